@@ -1,4 +1,3 @@
-//
 import { expect, it } from 'vitest';
 import { systemClock } from '../shared/clock.ts';
 import { hostLives } from './host_probe.ts';

@@ -1,12 +1,7 @@
 // A RaftNode that can be used before raft exists. The store is raft's state machine and raft is the store's
 // proposer, so one of the two needs a stand-in while it is built.
-import { SkeinError } from '../shared/errors.ts';
 import type { RaftNode } from './raft/api.ts';
-
-/** `raft-starting`: this manager has not read its log yet. */
-export function raftStarting(): SkeinError {
-  return new SkeinError('unavailable', 'raft-starting', 'this manager is starting: try again in a moment');
-}
+import { raftStarting } from './raft/errors.ts';
 
 /** Forwards every call to the node that `current` returns. While there is none, calls fail with `raft-starting`. */
 export function raftProxy(current: () => RaftNode | undefined): RaftNode {

@@ -31,7 +31,8 @@ import { BackupMaker } from './backup/service.ts';
 import { isRevoked } from './ca/server.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { hostLives } from './host_probe.ts';
-import { raftProxy, raftStarting } from './raft_proxy.ts';
+import { raftStarting } from './raft/errors.ts';
+import { raftProxy } from './raft_proxy.ts';
 import { waitingForLeader } from './leader/leader_wait.ts';
 import { LockKeeper } from './autolock/lock_keeper.ts';
 import { LeaderLoops } from './leader/leader_loops.ts';
@@ -59,7 +60,6 @@ export interface ManagerDependencies {
   readonly onLock: (lockKey: Uint8Array) => void;
 }
 
-/**  */
 export class RunningManager {
   readonly identity: CurrentIdentity;
   readonly watcher: IdentityWatcher;

@@ -1,4 +1,3 @@
-//
 import { describe, expect, it } from 'vitest';
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import { seededRandom, systemRandom } from '../../shared/random.ts';

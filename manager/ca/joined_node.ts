@@ -1,4 +1,3 @@
-//
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeRole } from '../../shared/model/node.ts';
 import type { IssuedCertificate } from './issue.ts';

@@ -1,4 +1,3 @@
-//
 import { expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { parseCertificates, verifyCertificate } from '../../shared/identity/certificate.ts';

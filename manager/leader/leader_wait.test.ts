@@ -1,4 +1,3 @@
-//
 import { describe, expect, it } from 'vitest';
 import { SkeinError } from '../../shared/errors.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -6,6 +5,7 @@ import { connectionLost, leaderMoved, noLeader } from '../../shared/rpc/errors.t
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { waitingForLeader } from './leader_wait.ts';
 import type { RaftStatus } from '../raft/api.ts';
+import { raftStarting } from '../raft/errors.ts';
 
 interface Books {
   listBooks(request: { readonly by: string }, context: CallContext): Promise<string>;
@@ -118,9 +118,12 @@ describe('a call that changes something', () => {
     expect(await answer).toBe('from 3');
   });
 
-  it('is retried when its leader had stepped down already', async () => {
+  it.each([
+    ['had stepped down already', leaderMoved('')],
+    ['has restarted and still reads its log', raftStarting()],
+  ])('is retried when its leader %s', async (_, refusal) => {
     const { raft, service } = setUp(async () => {
-      throw leaderMoved('');
+      throw refusal;
     });
     const answer = service.addBook({ by: 'a' }, context());
     await new Promise(setImmediate);

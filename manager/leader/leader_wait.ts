@@ -13,10 +13,13 @@ import type { RaftNode, RaftStatus } from '../raft/api.ts';
 const ELECTION_WAIT_MS = 5_000;
 /** Raft may still name a leader that cannot be reached. Look again after this time. */
 const LOST_RETRY_MS = 200;
-/** With these errors the call was certainly not carried out. */
-const UNDONE_CODES: readonly string[] = ['no-leader', 'leader-moved'];
+/**
+ * With these errors the call was certainly not carried out. `raft-starting` comes from a leader that restarted before
+ * the others missed it.
+ */
+const UNDONE_CODES: readonly string[] = ['no-leader', 'leader-moved', 'raft-starting'];
 /** With these errors the call may have been carried out, so only reading calls are retried. */
-const LOST_CODES: readonly string[] = ['connection-lost', 'unreachable', 'not-leader'];
+const LOST_CODES: readonly string[] = ['connection-lost', 'unreachable', 'not-leader', 'raft-stopped'];
 
 export interface LeaderWaitDependencies {
   readonly raft: Pick<RaftNode, 'status' | 'onStatus' | 'onLeadership'>;

@@ -1,4 +1,3 @@
-//
 import { describe, expect, test } from 'vitest';
 import type { ManagerStatus, Node } from '../../shared/model/node.ts';
 import type { RaftStatus } from '../raft/api.ts';

@@ -1,4 +1,3 @@
-//
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Logger, silentLogger } from '../../shared/log.ts';
 import type { Node } from '../../shared/model/node.ts';

@@ -98,6 +98,11 @@ export function transferFailed(reason: string): SkeinError {
   });
 }
 
+/** `raft-starting`: nothing was done, because this manager has not read its log yet. */
+export function raftStarting(): SkeinError {
+  return new SkeinError('unavailable', 'raft-starting', 'this manager is starting: try again in a moment');
+}
+
 /** `raft-stopped`: raft on this manager has stopped or failed. */
 export function raftStopped(cause?: unknown): SkeinError {
   return new SkeinError(

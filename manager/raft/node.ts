@@ -18,7 +18,7 @@ import {
   type Ready,
   type Write,
 } from './core/types.ts';
-import { entryTooLarge, notLeader, proposalDropped, raftStopped } from './errors.ts';
+import { entryTooLarge, notLeader, proposalDropped, raftStarting, raftStopped } from './errors.ts';
 import { Reachability } from './reachability.ts';
 import { IncomingSnapshots } from './incoming_snapshots.ts';
 import { MembershipChanges } from './membership_changes.ts';
@@ -383,7 +383,7 @@ export class ConsensusNode implements RaftNode {
 
   private running(): RaftCore {
     if (this.core === undefined) {
-      throw raftStopped();
+      throw raftStarting();
     }
     return this.core;
   }

@@ -1,4 +1,3 @@
-//
 import { describe, expect, it } from 'vitest';
 import { SkeinError } from '../../shared/errors.ts';
 import { Proposals } from './proposals.ts';

@@ -1,4 +1,3 @@
-//
 import { expect, it } from 'vitest';
 import type { Clock } from '../../shared/clock.ts';
 import { Ticker } from './ticker.ts';

@@ -1,4 +1,3 @@
-//
 import { expect, test } from 'vitest';
 import { randomInt, seededRandom } from '../../shared/random.ts';
 import { SortedIds } from './sorted_ids.ts';

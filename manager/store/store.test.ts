@@ -1,4 +1,3 @@
-//
 import { describe, expect, test } from 'vitest';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { jsonCodec } from '../../test/support/json_codec.ts';

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { type Random, randomInt, seededRandom } from '../../shared/random.ts';
 import { useCluster } from './support/cluster.ts';
 import { removeContainer, RUNS, runContainer } from './support/containers.ts';
-import { Engine } from './support/engine.ts';
+import { Engine, EngineError } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
 import { type Host, lab } from './support/lab.ts';
 import { measured } from './support/measures.ts';
@@ -65,7 +65,8 @@ async function operate(random: Random, turn: number): Promise<string> {
     return DONE;
   } catch (error) {
     const words = error instanceof Error ? error.message : String(error);
-    return EXPECTED_REFUSALS.test(words) ? REFUSED : `${kind} ${name}: ${words}`;
+    const isUnavailable = error instanceof EngineError && error.status === 503;
+    return isUnavailable || EXPECTED_REFUSALS.test(words) ? REFUSED : `${kind} ${name}: ${words}`;
   }
 }
 

@@ -1,4 +1,3 @@
-//
 import type { FuzzTarget } from './target.ts';
 import { diskTargets } from './targets/disk.ts';
 import { identityTargets } from './targets/identity.ts';

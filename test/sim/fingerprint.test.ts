@@ -1,4 +1,3 @@
-//
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../../manager/raft/core/types.ts';
 import { DatagramTransport } from './network/datagram_transport.ts';

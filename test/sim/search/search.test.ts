@@ -1,4 +1,3 @@
-//
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import { Search, type SeedResult, type Share, type Thread } from './search.ts';
