@@ -53,6 +53,17 @@ describe.each(dockerClients())('docker $version', (client) => {
     expect(await docker.ok(['ps', '-aq'])).toBe('');
   });
 
+  it('a container that removes itself keeps its files over a restart, and only its root is never synced', async () => {
+    const root = ['grep', ' / overlay ', '/proc/mounts'];
+    const id = await docker.ok(['run', '-d', '--rm', 'box:1', 'sleep', '1000']);
+    await docker.ok(['exec', id, 'touch', '/kept']);
+    await docker.ok(['restart', '-t', '0', id]);
+    expect(await docker.ok(['exec', id, 'ls', '/kept'])).toBe('/kept');
+    expect(await docker.ok(['exec', id, ...root])).toContain('volatile');
+    expect(await docker.ok(['run', '--name', 'synced', 'box:1', ...root])).not.toContain('volatile');
+    await docker.ok(['rm', '-f', id, 'synced']);
+  });
+
   it('the options of run reach the container', async () => {
     mkdirSync(BIND_SOURCE, { recursive: true });
     writeFileSync(`${BIND_SOURCE}/note`, 'from the host\n');

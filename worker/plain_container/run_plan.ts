@@ -46,6 +46,7 @@ export function planOfRun(
     ...plan,
     hostsLines: plan.hostsLines.map((line) => withDomain(line, hostname, host?.domainname)),
     writable,
+    isThrowaway: config.autoRemove,
     joined: namespaces,
     leaveStdinOpen: !stdinOnce,
     ...(appArmorProfile !== undefined && { appArmorProfile }),

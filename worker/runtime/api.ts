@@ -77,6 +77,8 @@ export interface DesiredContainer {
    * container again. Absent: the writes are deleted with the container.
    */
   readonly writable?: string;
+  /** `writable` is removed when the container ends, so it need not survive a crash of the host. */
+  readonly isThrowaway?: boolean;
   /** The AppArmor profile that the user named. Absent: the default one. */
   readonly appArmorProfile?: string;
   /** Absent for tasks, as the next two. */

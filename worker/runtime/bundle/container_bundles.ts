@@ -99,7 +99,7 @@ export class ContainerBundles {
       requireSources(desired),
     ]);
     await saveState(bundle, state);
-    const rootPath = await mountRoot(bundle, desired.lowerDirs, desired.writable);
+    const rootPath = await mountRoot(bundle, desired.lowerDirs, desired.writable, desired.isThrowaway);
     await ensureDirectory(rootPath, workingDirectory(desired));
     for (const { target, fill } of state.renewed === true ? [] : desired.mounts) {
       await fill?.(await resolveInRoot(rootPath, target));

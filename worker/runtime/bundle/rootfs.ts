@@ -1,7 +1,7 @@
 // A container's root file system: an overlay of the image's layers and a writable directory. Symbolic links of an image never
 // lead out of it.
 import { constants } from 'node:fs';
-import { lstat, mkdir, open, readlink, symlink } from 'node:fs/promises';
+import { lstat, mkdir, open, readlink, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { MNT, mount, unmountAside } from '../../kernel/mount.ts';
 import { hasErrno } from '../../kernel/errors.ts';
@@ -17,16 +17,22 @@ const READ_WITHOUT_WAITING = constants.O_RDONLY | constants.O_NONBLOCK | constan
 const NO_LAYER = 'l/none';
 /** mount(2) takes one page of options, with a closing zero. */
 const OPTIONS_MAX_BYTES = 4095;
+/** Without this option the unmount waits until the host's whole file system is synced. Linux has it since 5.10. */
+const VOLATILE = ',volatile';
+/** A volatile mount leaves this in the work directory, and the kernel refuses the next mount while it is there. */
+const VOLATILE_MARK = 'work/incompat/volatile';
 
 /**
  * Mounts the layers on `<bundle>/merged`. Where their paths do not fit into the kernel's page of options, short links stand
  * for them.
  * @param writable directory for what the container writes. Absent: the bundle.
+ * @param isThrowaway nobody reads what the container wrote after a crash of the host, so it is never synced
  */
 export async function mountRoot(
   bundle: string,
   lowerDirs: readonly string[],
   writable?: string,
+  isThrowaway = writable === undefined,
 ): Promise<string> {
   const merged = join(bundle, 'merged');
   const [upper, work] =
@@ -34,13 +40,16 @@ export async function mountRoot(
   for (const directory of [upper, work, 'merged']) {
     await mkdir(resolve(bundle, directory), { recursive: true, mode: 0o755 });
   }
+  await rm(resolve(bundle, work, VOLATILE_MARK), { recursive: true, force: true });
   if (lowerDirs.length === 0) {
     // overlayfs wants a lower directory. An image without layers has none.
     await mkdir(join(bundle, NO_LAYER), { recursive: true, mode: 0o755 });
   }
   const options = (layers: readonly string[]): string =>
     `lowerdir=${layers.join(':')},upperdir=${upper},workdir=${work}`;
-  const needLinks = options(lowerDirs).length > OPTIONS_MAX_BYTES || lowerDirs.some((d) => /[:,\\]/.test(d));
+  const needLinks =
+    options(lowerDirs).length + VOLATILE.length > OPTIONS_MAX_BYTES ||
+    lowerDirs.some((d) => /[:,\\]/.test(d));
   const layers = needLinks
     ? await linkLayers(bundle, lowerDirs)
     : lowerDirs.length === 0
@@ -50,11 +59,22 @@ export async function mountRoot(
   const before = process.cwd();
   process.chdir(bundle);
   try {
-    mount('overlay', merged, 'overlay', 0, options(layers));
+    mountOverlay(merged, options(layers), isThrowaway);
   } finally {
     process.chdir(before);
   }
   return merged;
+}
+
+function mountOverlay(target: string, options: string, isVolatile: boolean): void {
+  try {
+    mount('overlay', target, 'overlay', 0, isVolatile ? options + VOLATILE : options);
+  } catch (error) {
+    if (!isVolatile || !hasErrno(error, 'EINVAL')) {
+      throw error;
+    }
+    mountOverlay(target, options, false);
+  }
 }
 
 /** Unmounts a path if something is mounted there. A busy file system is detached, and ends with its last user. */
