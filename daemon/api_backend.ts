@@ -42,7 +42,10 @@ export async function createApiBackend(
     registries: { insecureRegistries, defaultRegistry, registryMirrors, proxy: proxySettings(process.env) },
     host: () => ({
       ...summary,
-      description: describe(''),
+      // Asks the kernel, and only `info` needs it.
+      get description() {
+        return describe('');
+      },
       root,
       balancer,
       debug: options.logLevel === 'debug',

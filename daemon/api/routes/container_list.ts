@@ -37,8 +37,11 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
       .filter((view) => (all || isUp(view.status) || view.status === 'restarting') && passes(view));
     const usage = query.boolean('size') ? await backend.imageUsage() : undefined;
     const shown: unknown[] = [];
+    // Most containers share their image with others.
+    const known = new Map<string, ReturnType<typeof imageOf>>();
     for (const view of limit > 0 ? views.slice(0, limit) : views) {
-      const image = imageOf(view);
+      const image = known.get(view.record.imageId) ?? imageOf(view);
+      known.set(view.record.imageId, image);
       shown.push({
         ...writeContainerSummary(view, image?.config, systemClock.now()),
         Image: shownImage(view.record.config.spec.image, image),
