@@ -12,7 +12,7 @@ import { raftMembershipMethods } from '../../shared/wire/methods/raft_membership
 import type { LocalManager } from './manager_supervisor.ts';
 
 export function connectLocalManager(clock: Clock, socket: string): LocalManager {
-  const connection = new RpcConnection({ clock }, { target: { kind: 'unix', path: socket } });
+  const connection = new RpcConnection({ clock }, { target: { kind: 'unix', path: socket }, isBulk: true });
   const manager = client(managerMethods, connection);
   return {
     control: client(controlMethods, connection),

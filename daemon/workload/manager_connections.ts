@@ -57,7 +57,7 @@ export class ManagerConnections implements ManagerDialer {
     const { clock, identity } = this.dependencies;
     const connection = new RpcConnection(
       { clock },
-      { target: { kind: 'tcp', address, trust: { kind: 'member', identity } } },
+      { target: { kind: 'tcp', address, trust: { kind: 'member', identity } }, isBulk: purpose !== '' },
     );
     this.connections.set(key, connection);
     return connection;

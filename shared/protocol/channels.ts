@@ -5,7 +5,7 @@ import type { ManagerPeer } from './dispatcher.ts';
 import type { CallContext } from './peer.ts';
 
 /** Largest piece of data in one message: large enough for speed, small enough to share a connection. */
-export const MAX_CHANNEL_DATA_BYTES = 128 * 1024;
+export const MAX_CHANNEL_DATA_BYTES = 256 * 1024;
 
 export type ChannelMessage =
   /** The first message of `open`. */

@@ -8,6 +8,7 @@ import { type Trust, TrustCredentials } from './credentials.ts';
 import { unreachable } from './errors.ts';
 import { unlessAborted } from './flow.ts';
 import {
+  BULK_WINDOW_BYTES,
   CONNECT_TIMEOUT_MS,
   FIRST_RECONNECT_DELAY_MS,
   KEEPALIVE_PERIOD_MS,
@@ -27,9 +28,16 @@ export interface RpcConnectionDependencies {
   readonly clock: Clock;
 }
 
+export interface RpcConnectionOptions {
+  readonly target: RpcTarget;
+  /** It carries much data, so it gets BULK_WINDOW_BYTES. */
+  readonly isBulk?: boolean;
+}
+
 export class RpcConnection {
   private readonly dependencies: RpcConnectionDependencies;
   private readonly target: RpcTarget;
+  private readonly isBulk: boolean;
   private readonly unsubscribe: (() => void) | undefined;
   private link: ClientLink | undefined;
   /** While it connects. */
@@ -38,9 +46,10 @@ export class RpcConnection {
   private former: readonly ClientLink[] = [];
   private closed = false;
 
-  constructor(dependencies: RpcConnectionDependencies, options: { readonly target: RpcTarget }) {
+  constructor(dependencies: RpcConnectionDependencies, options: RpcConnectionOptions) {
     this.dependencies = dependencies;
     this.target = options.target;
+    this.isBulk = options.isBulk ?? false;
     if (this.target.kind === 'tcp' && this.target.trust.kind === 'member') {
       this.unsubscribe = this.target.trust.identity.onChange(() => this.dropLink());
     }
@@ -163,16 +172,16 @@ export class RpcConnection {
   }
 
   private open(): ClientLink {
+    const window = this.isBulk ? { 'grpc-node.flow_control_window': BULK_WINDOW_BYTES } : {};
     if (this.target.kind === 'unix') {
-      const client = new Client(
-        `unix:${this.target.path}`,
-        ChannelCredentials.createInsecure(),
-        LOCAL_CHANNEL_OPTIONS,
-      );
+      const client = new Client(`unix:${this.target.path}`, ChannelCredentials.createInsecure(), {
+        ...LOCAL_CHANNEL_OPTIONS,
+        ...window,
+      });
       return new ClientLink(client);
     }
     const credentials = new TrustCredentials({ clock: this.clock }, { trust: this.target.trust });
-    const client = new Client(`dns:${this.target.address}`, credentials, CHANNEL_OPTIONS);
+    const client = new Client(`dns:${this.target.address}`, credentials, { ...CHANNEL_OPTIONS, ...window });
     return new ClientLink(client, credentials);
   }
 }

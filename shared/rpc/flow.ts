@@ -8,7 +8,7 @@ import type { Writable } from 'node:stream';
 export async function writeAll(
   source: AsyncIterable<unknown>,
   sink: Writable,
-  encode: (message: unknown) => Buffer,
+  encode: (message: unknown) => Buffer | readonly Buffer[],
   signal: AbortSignal,
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();
@@ -21,7 +21,7 @@ export async function writeAll(
         exhausted = true;
         break;
       }
-      if (!sink.write(encode(next.value))) {
+      if (!write(sink, encode(next.value))) {
         await waits.wait(() => drained(sink));
       }
     }
@@ -33,6 +33,17 @@ export async function writeAll(
       Promise.resolve(iterator.return?.()).catch(() => undefined);
     }
   }
+}
+
+/** @returns false when the sink is full */
+function write(sink: Writable, bytes: Buffer | readonly Buffer[]): boolean {
+  if (Buffer.isBuffer(bytes)) {
+    return sink.write(bytes);
+  }
+  sink.cork();
+  const hasRoom = bytes.map((part) => sink.write(part)).every(Boolean);
+  sink.uncork();
+  return hasRoom;
 }
 
 /** Yields the decoded messages of a source. Throws the reason of the signal when that ended them. */

@@ -4,7 +4,7 @@ import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Writable } from 'node:stream';
 import { messageTooLarge, requestIncomplete } from './errors.ts';
 import { MAX_ANSWER_BYTES } from './limits.ts';
-import { MessageReader, PREFIX_BYTES } from './message_reader.ts';
+import { MessageReader, PREFIX_BYTES, UNCOPIED_BYTES } from './message_reader.ts';
 import type { Admission } from './quota.ts';
 import type { StatusWithTrailer } from './status.ts';
 
@@ -148,13 +148,21 @@ export class IncomingCall {
 
 /** Adds the frame of gRPC to a message. Throws `message-too-large`. */
 export function framed(message: Buffer): Buffer {
+  return Buffer.concat([prefixOf(message), message]);
+}
+
+/** As `framed`, without a copy of a large message. */
+export function framedParts(message: Buffer): readonly Buffer[] {
+  return message.length < UNCOPIED_BYTES ? [framed(message)] : [prefixOf(message), message];
+}
+
+function prefixOf(message: Buffer): Buffer {
   if (message.length > MAX_ANSWER_BYTES) {
     throw messageTooLarge(`the answer has ${message.length} bytes, at most ${MAX_ANSWER_BYTES} can be sent`);
   }
-  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
+  const bytes = Buffer.allocUnsafe(PREFIX_BYTES);
   bytes[0] = 0;
   bytes.writeUInt32BE(message.length, 1);
-  message.copy(bytes, PREFIX_BYTES);
   return bytes;
 }
 

@@ -42,6 +42,11 @@ export const MAX_CALLS_PER_WORKER = 320;
  * Bytes of one worker's messages that no service has read yet. A normal worker sends few large messages at a time.
  */
 export const MAX_UNREAD_BYTES_PER_WORKER = 16 * 1024 * 1024;
+/**
+ * Bytes that may be under way on a connection for copies and layers. HTTP/2's own 64 KiB allow only 6 MB/s at a round
+ * trip of 10 ms. A ping waits behind these bytes, so they must pass within its time-out: that needs 2 Mbit/s.
+ */
+export const BULK_WINDOW_BYTES = 512 * 1024;
 /** Time for the two calls of a join. Then the connection is cut. */
 export const STRANGER_LIFE_MS = 30_000;
 /** A TLS handshake takes tens of milliseconds on a busy machine. This limit is for silent peers. */

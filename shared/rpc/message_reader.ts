@@ -1,4 +1,4 @@
-// Joins the pieces that HTTP/2 delivers into messages. Each piece is copied at once, because as an object a piece
+// Joins the pieces that HTTP/2 delivers into messages. Small pieces are copied at once, because as an object a piece
 // of one byte takes 130 bytes.
 import { compressionRefused, messageTooLarge, readingTooMuch } from './errors.ts';
 
@@ -11,6 +11,8 @@ export interface ReadBudget {
 
 /** Compression flag and length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const PREFIX_BYTES = 5;
+/** A message of this size is not copied where that can be avoided: the copies would keep the garbage collector busy. */
+export const UNCOPIED_BYTES = 32 * 1024;
 const NO_BYTES = Buffer.alloc(0);
 
 export class MessageReader {
@@ -19,7 +21,7 @@ export class MessageReader {
   private readonly budget: ReadBudget;
   private readonly prefix = Buffer.allocUnsafe(PREFIX_BYTES);
   private prefixFilled = 0;
-  private message = NO_BYTES;
+  private message: Buffer = NO_BYTES;
   private filled = 0;
   /** Bytes of the message; undefined until its prefix is whole. */
   private wanted: number | undefined;
@@ -97,6 +99,12 @@ export class MessageReader {
 
   /** Takes what the data has of the message from `at` on; returns how much that was. */
   private append(data: Buffer, at: number, wanted: number): number {
+    if (this.filled === 0 && wanted >= UNCOPIED_BYTES && data.length - at >= wanted) {
+      this.reserve(wanted);
+      this.message = data.subarray(at, at + wanted);
+      this.filled = wanted;
+      return wanted;
+    }
     const needed = Math.min(wanted, this.filled + data.length - at);
     if (needed > this.message.length) {
       this.grow(Math.min(wanted, Math.max(needed, 2 * this.message.length, this.firstBytes)));
@@ -106,10 +114,14 @@ export class MessageReader {
     return copied;
   }
 
-  private grow(bytes: number): void {
+  private reserve(bytes: number): void {
     if (!this.budget.take(bytes - this.message.length)) {
       throw readingTooMuch();
     }
+  }
+
+  private grow(bytes: number): void {
+    this.reserve(bytes);
     const grown = Buffer.allocUnsafe(bytes);
     this.message.copy(grown, 0, 0, this.filled);
     this.message = grown;

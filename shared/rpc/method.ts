@@ -33,6 +33,8 @@ export interface ClientStreamMethod<Request, Response> extends MethodBase<Reques
 
 export interface BidiMethod<Request, Response> extends MethodBase<Request, Response> {
   readonly kind: 'bidi';
+  /** It carries much data, so its connection gets BULK_WINDOW_BYTES. */
+  readonly isBulk?: true;
 }
 
 /** Marks a function that takes only the context. At run time nothing else shows that. */

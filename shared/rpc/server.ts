@@ -9,7 +9,7 @@ import type { CallContext } from '../protocol/peer.ts';
 import { CallScope } from './call_scope.ts';
 import { readAll, writeAll } from './flow.ts';
 import { type AdmittedCaller, Gate } from './gate.ts';
-import { framed, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
+import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
 import { MAX_CALLS_PER_STRANGER, MAX_STREAMS_PER_CONNECTION, STOP_GRACE_MS } from './limits.ts';
 import type { AcceptedConnection, RpcListener } from './listener.ts';
 import type { MethodTable } from './method.ts';
@@ -102,7 +102,7 @@ export class RpcServer implements Startable {
       socket.destroy();
       return;
     }
-    const connection = new ServerConnection(
+    const connection: ServerConnection = new ServerConnection(
       { clock },
       {
         socket,
@@ -110,7 +110,7 @@ export class RpcServer implements Startable {
         maxCalls: isStranger ? MAX_CALLS_PER_STRANGER : MAX_STREAMS_PER_CONNECTION,
       },
       {
-        onCall: (stream, headers) => this.take(key, stream, headers),
+        onCall: (stream, headers) => this.take(connection, key, stream, headers),
         onClosed: () => this.connections.delete(connection),
       },
     );
@@ -118,7 +118,12 @@ export class RpcServer implements Startable {
   }
 
   /** Accepts or refuses a call. Only its headers are read before. */
-  private take(connection: string, stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+  private take(
+    connection: ServerConnection,
+    key: string,
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+  ): void {
     if (!isGrpc(stream, headers['content-type'])) {
       return;
     }
@@ -129,10 +134,13 @@ export class RpcServer implements Startable {
     }
     let caller: AdmittedCaller;
     try {
-      caller = this.gate.admit(connection, headers, served.method);
+      caller = this.gate.admit(key, headers, served.method);
     } catch (error) {
       turnAway(stream, toStatus(asRefusal(error)));
       return;
+    }
+    if (served.method.kind === 'bidi' && served.method.isBulk === true) {
+      connection.widen();
     }
     served.run(new IncomingCall(stream, caller.admission), caller);
   }
@@ -195,7 +203,7 @@ export class RpcServer implements Startable {
     const scope = this.open(method, call);
     try {
       const responses = asIterable(run(scope));
-      const encode = (response: unknown) => framed(method.encodeResponse(response));
+      const encode = (response: unknown) => framedParts(method.encodeResponse(response));
       await writeAll(responses, call.open(), encode, scope.signal);
       call.finish();
     } catch (error) {

@@ -7,7 +7,7 @@ import {
 } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../clock.ts';
-import { KEEPALIVE_PERIOD_MS, KEEPALIVE_TIMEOUT_MS, MAX_HEADER_BYTES } from './limits.ts';
+import { BULK_WINDOW_BYTES, KEEPALIVE_PERIOD_MS, KEEPALIVE_TIMEOUT_MS, MAX_HEADER_BYTES } from './limits.ts';
 
 /** More than a turn of the event loop. */
 const LAST_LOOK_MS = 100;
@@ -30,6 +30,7 @@ export class ServerConnection {
   private readonly clock: Clock;
   private readonly session: ServerHttp2Session;
   private timer: Timer | undefined;
+  private isWide = false;
 
   constructor(
     dependencies: { readonly clock: Clock },
@@ -54,6 +55,15 @@ export class ServerConnection {
     });
     if (options.keepalive) {
       this.pingLater();
+    }
+  }
+
+  /** Lets the peer send BULK_WINDOW_BYTES before it waits for this side. */
+  widen(): void {
+    if (!this.isWide && !this.session.destroyed) {
+      this.isWide = true;
+      this.session.settings({ initialWindowSize: BULK_WINDOW_BYTES });
+      this.session.setLocalWindowSize(BULK_WINDOW_BYTES);
     }
   }
 

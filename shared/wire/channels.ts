@@ -1,7 +1,7 @@
 // Codecs of channels: their announcement, and the messages that carry bytes.
 import type { ChannelAnnouncement, ChannelMessage } from '../protocol/channels.ts';
 import type { ManagerPeer } from '../protocol/dispatcher.ts';
-import { decodeBytes, malformed, nonEmpty, required } from './fields.ts';
+import { malformed, nonEmpty, required } from './fields.ts';
 import type { ChannelAnnouncement__Output } from './generated/skein/v1/ChannelAnnouncement.ts';
 import type { ChannelMessage__Output } from './generated/skein/v1/ChannelMessage.ts';
 import type { ManagerPeer__Output } from './generated/skein/v1/ManagerPeer.ts';
@@ -40,7 +40,8 @@ function decodeMessage(wire: ChannelMessage__Output): ChannelMessage {
     case 'ready':
       return { kind: 'ready' };
     case 'data':
-      return { kind: 'data', data: decodeBytes(required(wire.data, 'ChannelMessage.data')) };
+      // Not copied, because the data is nearly all of the message that it keeps in memory.
+      return { kind: 'data', data: required(wire.data, 'ChannelMessage.data') };
     case 'end':
       return { kind: 'end' };
     default:
@@ -72,7 +73,18 @@ function decodeAnnouncement(wire: ChannelAnnouncement__Output): ChannelAnnouncem
   };
 }
 
-export const channelMessage = bytesCodec(messages.message('ChannelMessage'), encodeMessage, decodeMessage);
+const messageCodec = bytesCodec(messages.message('ChannelMessage'), encodeMessage, decodeMessage);
+/** The bytes that each message came as. A manager relays these, and encodes nothing again. */
+const received = new WeakMap<ChannelMessage, Buffer>();
+
+export const channelMessage: typeof messageCodec = {
+  encode: (message) => received.get(message) ?? messageCodec.encode(message),
+  decode: (bytes) => {
+    const message = messageCodec.decode(bytes);
+    received.set(message, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+    return message;
+  },
+};
 export const channelAnnouncement = bytesCodec(
   messages.message('ChannelAnnouncement'),
   encodeAnnouncement,

@@ -4,6 +4,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { systemClock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -12,6 +13,7 @@ import { takeConnection } from '../streams/hijack.ts';
 import { frame } from '../streams/log_stream.ts';
 import type { ForwardableUpgrade } from '../upgrades.ts';
 import { drain } from '../streams/upload.ts';
+import { ChannelPool } from './channel_pool.ts';
 import { type RemoteBackend, RemoteContainers } from './remote_containers.ts';
 
 /** Calls about one container or one command. */
@@ -31,11 +33,13 @@ const HOP_HEADERS = /^(?:connection|keep-alive|proxy-.*|te|trailer)$/i;
 
 export class Forwarder {
   private readonly remote: RemoteContainers;
-  private readonly backend: RemoteBackend;
+  private readonly channels: ChannelPool;
   private readonly log: Logger;
 
   constructor(dependencies: { readonly backend: RemoteBackend; readonly log: Logger }, app: FastifyInstance) {
-    this.backend = dependencies.backend;
+    const open = (nodeId: Id): Duplex => dependencies.backend.node.openChannel(nodeId);
+    this.channels = new ChannelPool({ clock: systemClock, open });
+    app.addHook('onClose', async () => this.channels.stop());
     this.log = dependencies.log;
     this.remote = new RemoteContainers(dependencies.backend);
     app.addHook('onRequest', async (request, reply) => {
@@ -58,7 +62,7 @@ export class Forwarder {
       return false;
     }
     this.note(nodeId, request);
-    const channel = this.backend.node.openChannel(nodeId);
+    const channel = this.channels.take(nodeId);
     channel.write(requestHead(request, url, request.rawHeaders));
     socket.unshift(head);
     this.join(socket, channel);
@@ -113,17 +117,23 @@ export class Forwarder {
 
   /** Resolves when the headers of the answer are here. The body of the request is sent meanwhile. */
   private ask(nodeId: Id, { raw, url }: FastifyRequest): Promise<IncomingMessage> {
-    const channel = this.backend.node.openChannel(nodeId);
+    const channel = this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
       const headers = raw.rawHeaders.filter((_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''));
       const there = httpRequest({
         ...{ method: raw.method, path: url, setDefaultHeaders: false },
-        headers: [...headers, 'Connection', 'close'],
+        headers: [...headers, 'Connection', 'keep-alive'],
         createConnection: () => channel,
       });
+      there.shouldKeepAlive = true;
       there.once('response', resolve);
-      there.once('error', reject);
+      there.on('error', reject);
       channel.once('error', reject);
+      // Node's HTTP client says this when the request and the answer are complete.
+      channel.once('free', () => {
+        channel.off('error', reject);
+        this.channels.give(nodeId, channel);
+      });
       pipeline(raw, there).catch(reject);
     });
   }
@@ -135,7 +145,7 @@ export class Forwarder {
     await drain(raw);
     reply.hijack();
     const socket = takeConnection(raw);
-    const channel = this.backend.node.openChannel(nodeId);
+    const channel = this.channels.take(nodeId);
     const headers = raw.rawHeaders.filter(
       (_, at, all) => !/^(?:connection|transfer-encoding|content-length)$/i.test(all[at - (at % 2)] ?? ''),
     );

@@ -85,7 +85,7 @@ export class RemoteContainers {
       }
       const [, service] = /^(.+)\.(?:\d+|[0-9a-z]{25})$/.exec(reference) ?? [];
       if (service !== undefined) {
-        return await control.listTasks({ filters: { service: [service] } }, context);
+        return await control.listTasks({ filters: { service: [service], name: [`${reference}.`] } }, context);
       }
       return isContainerIdPrefix(reference)
         ? await control.listTasks({ filters: { 'desired-state': ['running'] } }, context)
