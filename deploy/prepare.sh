@@ -72,6 +72,10 @@ if [ "${1:-}" = --test ] && [ ! -x "$client" ]; then
   [ -x "$client" ] || { apt-get update -qq && fetch_docker_client; }
   [ -x "$client" ] || command -v docker >/dev/null || die "no docker client: apt-get download docker.io failed"
 fi
+if [ "${1:-}" = --test ]; then
+  ensure_packages docker-compose || say "docker-compose cannot be installed: its tests will be skipped"
+  deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
+fi
 
 # Some of these only hold tests and their tools, which the build compiles too.
 sources=(package-lock.json shared manager worker daemon cli bench deploy/lab-vm proto test/support)

@@ -1,7 +1,7 @@
 // Runs this machine's unmodified docker commands against a socket: the one in PATH, and those that deploy/prepare.sh --test
 // unpacked (the client of Debian's docker.io).
 import { type ChildProcessByStdio, execFile, execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -17,6 +17,8 @@ export interface DockerClient {
   readonly path: string;
   /** As it tells it, e.g. `28.2.2`. */
   readonly version: string;
+  /** The folder of its plugins. */
+  readonly plugins?: string;
 }
 
 export interface Outcome {
@@ -45,6 +47,13 @@ export function dockerClients(): readonly DockerClient[] {
   return [...found.values()];
 }
 
+/** Debian 13's docker command with `compose` and `buildx`; undefined until deploy/docker-tools.sh has unpacked it. */
+export function dockerWithPlugins(): DockerClient | undefined {
+  const path = join(CACHE, 'trixie', 'docker');
+  const plugins = join(CACHE, 'trixie', 'cli-plugins');
+  return existsSync(path) ? { path, version: 'of Debian 13', plugins } : undefined;
+}
+
 export class Docker {
   readonly client: DockerClient;
   private readonly home: string;
@@ -54,6 +63,10 @@ export class Docker {
     this.client = client;
     // Settings of whoever runs the tests must not matter.
     this.home = mkdtempSync(join(tmpdir(), 'skt-docker-'));
+    if (client.plugins !== undefined) {
+      mkdirSync(join(this.home, '.docker'));
+      symlinkSync(client.plugins, join(this.home, '.docker', 'cli-plugins'));
+    }
     this.environment = {
       PATH: process.env['PATH'],
       HOME: this.home,
