@@ -22,8 +22,11 @@ vm_lab_used=
 # More files than these do not fail by chance.
 MOST_AGAIN=4
 unsteady=()
+# The process group of the simulator, while it runs beside other tests.
+simulator=
 
 finish() {
+  [ -z "$simulator" ] || kill -- "-$simulator" 2>/dev/null
   [ -z "$vm_lab_used" ] || deploy/lab-vm.sh down >/dev/null 2>&1 || true
   [ -z "$lab_used" ] || deploy/lab.sh down >/dev/null 2>&1 || true
   rm -rf "$reports"
@@ -43,10 +46,14 @@ gate() {
 
 # suite NAME SECONDS ARGS…: a vitest run; its own counts are added up.
 suite() {
-  local name=$1 status counts
-  say "$name tests"
+  say "$1 tests"
   run_suite "$@"
-  status=$?
+  count "$1" $?
+}
+
+# count NAME STATUS: adds up the reports of a suite.
+count() {
+  local name=$1 status=$2 counts
   read -r -a counts < <(node test/tally.mjs counts "$reports/$name".*.json)
   passed=$((passed + counts[0]))
   failed=$((failed + counts[1]))
@@ -79,23 +86,47 @@ reported() {
   timeout --kill-after=30 "$seconds" npx vitest run "$@" --reporter=dot --reporter=json --outputFile.json="$report"
 }
 
+# The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
+# It plays 500 histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
+start_simulator() {
+  set -m
+  chrt --idle 0 timeout --kill-after=30 3000 sh -c '
+    npx vitest run --config test/sim.config.ts --reporter=dot --reporter=json --outputFile.json="$1/sim.1.json"
+    echo $? >"$1/sim.status"
+    npm run --silent sim -- --seeds 500' sh "$reports" >"$reports/sim.log" 2>&1 </dev/null &
+  simulator=$!
+  set +m
+}
+
+await_simulator() {
+  gate simulation wait "$simulator"
+  simulator=
+  cat "$reports/sim.log"
+  count sim "$(cat "$reports/sim.status" 2>/dev/null || echo 1)"
+}
+
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
 
 deploy/prepare.sh --test || { echo "the machine could not be prepared"; echo "0 passed, 1 failed"; exit 1; }
+
+# Node.js reads extra certificates at every start, which takes up to 80 ms. Only tests that ask npm's registry need them.
+export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
+unset NODE_EXTRA_CA_CERTS
 
 gate format npx biome format .
 gate lint npx biome lint --error-on-warnings .
 gate scripts scripts_parse
 gate types npx tsc --noEmit -p tsconfig.json
 gate 'generated code' generated_code_is_current
-suite unit 600 --config vitest.config.ts
-suite sim 900 --config test/sim.config.ts
-# 500 histories of the whole control plane on all cores; a long search is `npm run sim -- --seeds 20000`.
-gate simulation npm run --silent sim -- --seeds 500
-if [ "${1:-}" != quick ]; then
+suite unit 900 --config vitest.config.ts
+start_simulator
+if [ "${1:-}" = quick ]; then
+  await_simulator
+else
   lab_used=1
-  suite cluster 1800 --config test/cluster.config.ts
+  suite cluster 2400 --config test/cluster.config.ts
+  await_simulator
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
     suite lab 900 --config test/lab.config.ts

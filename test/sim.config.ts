@@ -7,6 +7,7 @@ export default defineConfig({
     include: ['test/sim/**/*.test.ts'],
     pool: 'forks',
     maxWorkers: '100%',
-    testTimeout: 240_000,
+    // In test/run.sh they get only the processor time that other tests leave.
+    testTimeout: 1_200_000,
   },
 });

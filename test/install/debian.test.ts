@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run } from '../cluster/support/command.ts';
+import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
 
@@ -62,7 +62,7 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
     folder = mkdtempSync(join(tmpdir(), 'skt-debian-'));
     const built = process.env['SKEIN_PACKAGE'];
     if (built === undefined) {
-      await run(`${projectRoot}deploy/package.sh`, [folder], { timeoutMs: BUILD_LIMIT_MS });
+      await run(`${projectRoot}deploy/package.sh`, [folder], { timeoutMs: BUILD_LIMIT_MS, env: NPM_ENV });
     }
     await run('sh', ['-c', `cp ${built ?? `"${folder}"/skein_*.deb`} "${folder}/skein.deb"`]);
     await makeNewer(folder, join(folder, 'skein.deb'), join(folder, 'newer.deb'));

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/support/cluster.ts';
-import { run } from '../cluster/support/command.ts';
+import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { lab, projectRoot } from '../cluster/support/lab.ts';
 
 /** npm asks its registry for what is not in its cache, on a machine at work. */
@@ -32,7 +32,7 @@ describe('the npm package', () => {
   let folder = '';
   let installed = '';
   const npm = (...args: readonly string[]) =>
-    run('npm', ['--prefer-offline', '--loglevel=error', ...args], { timeoutMs: NPM_LIMIT_MS });
+    run('npm', ['--prefer-offline', '--loglevel=error', ...args], { timeoutMs: NPM_LIMIT_MS, env: NPM_ENV });
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'skt-npm-'));

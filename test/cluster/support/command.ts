@@ -17,6 +17,11 @@ export interface CommandOptions {
   readonly mayFail?: boolean;
 }
 
+/** For programs that ask npm's registry. test/run.sh keeps the machine's extra certificates from all others. */
+export const NPM_ENV = {
+  NODE_EXTRA_CA_CERTS: process.env['SKEIN_NPM_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'] ?? '',
+};
+
 const DEFAULT_TIMEOUT_MS = 30_000;
 
 /** @throws Error with command and output when the program fails (unless it may) or outlives its time-out */
