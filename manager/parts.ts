@@ -17,6 +17,7 @@ import { MembershipService } from './membership/service.ts';
 import { KeyManager } from './network_keys/key_manager.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { RaftNode } from './raft/api.ts';
+import { Advisor } from './scheduler/advisor.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { ReplicatedStore } from './store/store.ts';
 import { VolumePlaces } from './store/volume_places.ts';
@@ -62,9 +63,11 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   });
   const volumes = new VolumePlaces();
   const ca = new CaServer({ store, clock, random, log: log.child({ part: 'ca' }) });
+  const advisor = new Advisor({ clock, random, volumes });
   const control = new ControlApi({
     store,
     membership: raft,
+    advisor,
     clock,
     random,
     makeToken: (digest) => makeJoinToken(digest, random),
@@ -83,7 +86,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [
     new Allocator({ ...loop('allocator'), log: log.child({ part: 'allocator' }) }),
-    new Scheduler({ ...loop('scheduler'), volumes }),
+    new Scheduler({ ...loop('scheduler'), volumes, advisor }),
     dispatcher,
     logs,
     new Orchestrator(loop('orchestrator')),

@@ -3,7 +3,8 @@ import { ApiError, type Client } from '../client/client.ts';
 import { nodeId } from '../node/self.ts';
 import type { Service, Task } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
-import { CliError } from '../errors.ts';
+import { CliError, UsageError } from '../errors.ts';
+import { toggle } from '../flags/flag.ts';
 import { toFilters } from '../opts/filter.ts';
 import { TASK_LIST_FLAGS } from '../task/flags.ts';
 import { printTasks } from '../task/list.ts';
@@ -15,11 +16,15 @@ export const command = defineCommand({
     ['service ps web', 'show where each replica runs, and what became of those before it'],
     ['service ps --filter desired-state=running web', 'leave out the history'],
     ['service ps --no-trunc web', 'show whole error messages'],
+    ['service ps --explain web', 'say why replicas wait, or why they are on their nodes'],
   ],
-  flags: TASK_LIST_FLAGS,
+  flags: { explain: toggle('Say node by node why each task waits or is placed there'), ...TASK_LIST_FLAGS },
   args: { min: 1 },
   async run(context, { flags, args }) {
     const { api } = context;
+    if (flags.explain && (flags.quiet || flags.format?.startsWith('table'))) {
+      throw new UsageError('--explain prints no table: leave out --quiet and --format table');
+    }
     const found = await Promise.all(args.map((ref) => findService(api, ref)));
     const services = found.filter((service) => service !== undefined);
     const missing = args
@@ -30,7 +35,10 @@ export const command = defineCommand({
       const node = await Promise.all((filters['node'] ?? []).map((ref) => nodeId(api, ref)));
       const service = services.map(({ ID }) => ID);
       const tasks = await api.get<readonly Task[]>('/tasks', { filters: { ...filters, service, node } });
-      await printTasks(context, tasks, {
+      const print = flags.explain ? (await import('../task/explain.ts')).printExplanations : printTasks;
+      const hidesHistory =
+        flags.explain && filters['desired-state'] === undefined && filters['id'] === undefined;
+      await print(context, hidesHistory ? tasks.filter(isCurrent) : tasks, {
         ...flags,
         noResolve: flags['no-resolve'],
         noTrunc: flags['no-trunc'],
@@ -42,6 +50,10 @@ export const command = defineCommand({
     return 0;
   },
 });
+
+function isCurrent({ DesiredState }: Task): boolean {
+  return DesiredState !== 'shutdown' && DesiredState !== 'remove';
+}
 
 async function findService(api: Client, ref: string): Promise<Service | undefined> {
   try {

@@ -57,7 +57,7 @@ export async function printTasks(
   printList(stdout, COLUMNS, options, rows);
 }
 
-async function taskName(task: Task, names: Names): Promise<string> {
+export async function taskName(task: Task, names: Names): Promise<string> {
   const service = await names.service(task.ServiceID);
   return `${service}.${(task.Slot ?? 0) > 0 ? task.Slot : task.NodeID}`;
 }

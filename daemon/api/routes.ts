@@ -1,6 +1,7 @@
 // All groups of routes, and all that they need of the daemon. A new group gets a line in both lists.
 import type { RouteGroup } from './route_group.ts';
 import { absentPartRoutes } from './routes/absent_parts.ts';
+import { adviceRoutes } from './routes/advice.ts';
 import { archiveRoutes } from './routes/archive.ts';
 import { attachRoutes } from './routes/attach.ts';
 import { authRoutes } from './routes/auth.ts';
@@ -52,6 +53,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   backupRoutes,
   nodeRoutes,
   serviceRoutes,
+  adviceRoutes,
   logRoutes,
   networkRoutes,
   networkPruneRoutes,

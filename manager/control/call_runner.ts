@@ -2,6 +2,8 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Task } from '../../shared/model/task.ts';
+import type { TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { CallEnd, whenEnded } from '../../shared/rpc/call_end.ts';
@@ -21,9 +23,15 @@ export interface Membership {
   };
 }
 
+/** The part of the scheduler that answers questions. */
+export interface PlacementAdvisor {
+  explain(task: Task, view: ReadView): TaskExplanation;
+}
+
 export interface ControlDependencies {
   readonly store: Store;
   readonly membership: Membership;
+  readonly advisor: PlacementAdvisor;
   readonly clock: Clock;
   readonly random: Random;
   /** A new join token that carries the digest of the root certificate. */

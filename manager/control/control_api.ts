@@ -8,6 +8,7 @@ import { CONFIGS, DataCalls, SECRETS } from './data_objects.ts';
 import { watchEvents } from './events.ts';
 import { NetworkCalls } from './networks.ts';
 import { NodeCalls } from './nodes.ts';
+import { resolve } from './reference.ts';
 import { ServiceCalls } from './services.ts';
 import { TaskCalls } from './tasks.ts';
 
@@ -28,6 +29,7 @@ export class ControlApi implements ControlService {
   readonly removeService: Call<'removeService'>;
   readonly listTasks: Call<'listTasks'>;
   readonly getTask: Call<'getTask'>;
+  readonly explainTask: Call<'explainTask'>;
   readonly listNetworks: Call<'listNetworks'>;
   readonly getNetwork: Call<'getNetwork'>;
   readonly createNetwork: Call<'createNetwork'>;
@@ -72,6 +74,8 @@ export class ControlApi implements ControlService {
     const tasks = new TaskCalls(runner, dependencies.volumes);
     this.listTasks = (request, context) => tasks.list(request, context);
     this.getTask = (request, context) => tasks.get(request, context);
+    this.explainTask = ({ ref }, context) =>
+      runner.read(context, (view) => dependencies.advisor.explain(resolve(view, 'task', ref), view));
 
     const networks = new NetworkCalls(runner);
     this.listNetworks = async (request, context) => networks.list(request, context);

@@ -1,6 +1,6 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
 import { nodeMatches, parseConstraints } from '../../shared/model/constraint.ts';
-import type { Platform } from '../../shared/model/node.ts';
+import type { Node, Platform } from '../../shared/model/node.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volume_options.ts';
 import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/resource_math.ts';
@@ -45,12 +45,7 @@ export const FILTERS: readonly Filter[] = [
   {
     name: 'volume-driver',
     applies: ({ spec }) => foreignDrivers(spec).length > 0,
-    admits: ({ spec }, { node }) => {
-      const plugins = node.description?.engine.plugins ?? [];
-      return foreignDrivers(spec).every((driver) =>
-        plugins.some(({ type, name }) => type === 'Volume' && withTag(name) === withTag(driver)),
-      );
-    },
+    admits: ({ spec }, { node }) => missingDrivers(spec, node).length === 0,
     explain: (count, { spec }) =>
       onNodes(`volume driver ${foreignDrivers(spec).join(', ')} is not installed`)(count),
   },
@@ -114,6 +109,13 @@ export function explain(filters: readonly Filter[], demand: Demand, entries: Ite
   return reasons.length === 0 ? 'no suitable node' : `no suitable node (${reasons.join('; ')})`;
 }
 
+export function missingDrivers(spec: TaskSpec, node: Node): readonly string[] {
+  const plugins = node.description?.engine.plugins ?? [];
+  return foreignDrivers(spec).filter(
+    (driver) => !plugins.some(({ type, name }) => type === 'Volume' && withTag(name) === withTag(driver)),
+  );
+}
+
 /** Drivers that a node has only by a plugin. */
 function foreignDrivers({ container }: TaskSpec): readonly string[] {
   return container.mounts.flatMap(({ volume }) => {
@@ -132,7 +134,7 @@ type Parsed = ReturnType<typeof parseConstraints>;
 /** Parsed once for each list, because a list is checked against every node. Specs never change in place. */
 const parsed = new WeakMap<readonly string[], Parsed>();
 
-function parsedConstraints(list: readonly string[]): Parsed {
+export function parsedConstraints(list: readonly string[]): Parsed {
   let constraints = parsed.get(list);
   if (constraints === undefined) {
     constraints = parseConstraints(list);

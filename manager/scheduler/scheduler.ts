@@ -17,6 +17,7 @@ import {
 } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
+import type { Advisor } from './advisor.ts';
 import { hostPortsOf } from './group.ts';
 import { NodeResources } from './node_resources.ts';
 import { type Assignment, blockerOf, confirmNode, placeGroup, type Unplaced } from './placement.ts';
@@ -29,6 +30,8 @@ export interface SchedulerDependencies {
   readonly log: Logger;
   /** Which nodes have which volumes. */
   readonly volumes: VolumePlaces;
+  /** Reads the bookings while the scheduler runs. */
+  readonly advisor?: Advisor;
 }
 
 /** Rest between two passes, ms, so that tasks from several commits of the allocator are placed together. */
@@ -72,12 +75,14 @@ export class Scheduler implements Startable {
   }
 
   stop(): Promise<void> {
+    this.dependencies.advisor?.follow(undefined);
     return this.loop.stop();
   }
 
   private rebuild(): void {
     const { store, clock } = this.dependencies;
     this.resources.rebuild(store.view, clock.now());
+    this.dependencies.advisor?.follow(this.resources);
     this.waiting.clear();
     for (const task of store.view.all('task')) {
       this.waiting.note(task);

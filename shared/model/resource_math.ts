@@ -45,7 +45,7 @@ export function fitsBeside(capacity: ResourceSet, used: ResourceTotals, asked: R
   });
 }
 
-function countKind(set: ResourceSet, kind: string): number {
+export function countKind(set: ResourceSet, kind: string): number {
   let count = 0;
   for (const resource of set.generic) {
     count += resource.kind === kind ? countOf(resource) : 0;

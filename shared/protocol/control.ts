@@ -6,6 +6,7 @@ import type { Node, NodeSpec } from '../model/node.ts';
 import type { Config, ConfigSpec, Secret, SecretSpec } from '../model/secret.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Task } from '../model/task.ts';
+import type { TaskExplanation } from './advice.ts';
 import type { CallContext } from './peer.ts';
 
 /**
@@ -100,6 +101,7 @@ export interface ControlService {
 
   listTasks(request: ListRequest, context: CallContext): Promise<readonly Task[]>;
   getTask(request: Reference, context: CallContext): Promise<Task>;
+  explainTask(request: Reference, context: CallContext): Promise<TaskExplanation>;
 
   listNetworks(request: ListRequest, context: CallContext): Promise<readonly Network[]>;
   getNetwork(request: Reference, context: CallContext): Promise<Network>;

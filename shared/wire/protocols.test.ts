@@ -21,6 +21,12 @@ const reference = record({ ref: values.text });
 const update = { ref: values.text, version: values.count };
 const listRequest = record({ filters: protocol.filters });
 const serviceAnswer = record({ service: model.service, warnings: values.texts });
+const verdict = record({
+  nodeId: values.id,
+  hostname: values.text,
+  verdict: fc.constantFrom('chosen', 'possible', 'refused'),
+  reasons: values.texts,
+});
 const role = fc.constantFrom('worker', 'manager');
 
 interface Method {
@@ -77,6 +83,16 @@ const control: Cases<typeof controlMethods> = {
   removeService: [reference, done],
   listTasks: [listRequest, list(model.task)],
   getTask: [reference, model.task],
+  explainTask: [
+    reference,
+    record({
+      taskId: values.id,
+      state: fc.constantFrom('waiting', 'placed', 'ended'),
+      summary: values.text,
+      nodes: list(verdict),
+      omittedNodes: fc.nat(),
+    }),
+  ],
   listNetworks: [listRequest, list(model.network)],
   getNetwork: [reference, model.network],
   createNetwork: [record({ spec: model.networkSpec }), model.network],

@@ -8,6 +8,7 @@ import type { WriteTransaction } from '../../manager/store/api.ts';
 import { VolumePlaces } from '../../manager/store/volume_places.ts';
 import type { ReplicatedStore } from '../../manager/store/store.ts';
 import { ControlApi } from '../../manager/control/control_api.ts';
+import { Advisor } from '../../manager/scheduler/advisor.ts';
 import { VirtualClock } from './virtual_clock.ts';
 
 export interface Harness {
@@ -32,6 +33,7 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
     volumes,
     clock,
     random: seededRandom(1),
+    advisor: new Advisor({ clock, random: seededRandom(2), volumes }),
     membership: {
       readBarrier: () => raft.barrier(),
       status: () => ({ members: raft.members, active: raft.active }),

@@ -65,6 +65,7 @@ import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Out
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
+import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from './skein/v1/NodeVerdict.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
@@ -94,6 +95,7 @@ import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skei
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
 import type { TaskDefaults as _skein_v1_TaskDefaults, TaskDefaults__Output as _skein_v1_TaskDefaults__Output } from './skein/v1/TaskDefaults.ts';
+import type { TaskExplanation as _skein_v1_TaskExplanation, TaskExplanation__Output as _skein_v1_TaskExplanation__Output } from './skein/v1/TaskExplanation.ts';
 import type { TaskSpec as _skein_v1_TaskSpec, TaskSpec__Output as _skein_v1_TaskSpec__Output } from './skein/v1/TaskSpec.ts';
 import type { TaskStatus as _skein_v1_TaskStatus, TaskStatus__Output as _skein_v1_TaskStatus__Output } from './skein/v1/TaskStatus.ts';
 import type { Templating as _skein_v1_Templating, Templating__Output as _skein_v1_Templating__Output } from './skein/v1/Templating.ts';
@@ -156,6 +158,7 @@ export interface ProtoGrpcType {
       EventAction: EnumTypeDefinition
       EventActor: MessageTypeDefinition<_skein_v1_EventActor, _skein_v1_EventActor__Output>
       EventType: EnumTypeDefinition
+      ExplainedState: EnumTypeDefinition
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FilterValues: MessageTypeDefinition<_skein_v1_FilterValues, _skein_v1_FilterValues__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
@@ -199,6 +202,7 @@ export interface ProtoGrpcType {
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>
       NodeState: EnumTypeDefinition
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
+      NodeVerdict: MessageTypeDefinition<_skein_v1_NodeVerdict, _skein_v1_NodeVerdict__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
@@ -234,6 +238,7 @@ export interface ProtoGrpcType {
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>
       TaskDefaults: MessageTypeDefinition<_skein_v1_TaskDefaults, _skein_v1_TaskDefaults__Output>
+      TaskExplanation: MessageTypeDefinition<_skein_v1_TaskExplanation, _skein_v1_TaskExplanation__Output>
       TaskSpec: MessageTypeDefinition<_skein_v1_TaskSpec, _skein_v1_TaskSpec__Output>
       TaskState: EnumTypeDefinition
       TaskStatus: MessageTypeDefinition<_skein_v1_TaskStatus, _skein_v1_TaskStatus__Output>
@@ -251,6 +256,7 @@ export interface ProtoGrpcType {
       UpdateServiceRequest: MessageTypeDefinition<_skein_v1_UpdateServiceRequest, _skein_v1_UpdateServiceRequest__Output>
       UpdateState: EnumTypeDefinition
       UpdateStatus: MessageTypeDefinition<_skein_v1_UpdateStatus, _skein_v1_UpdateStatus__Output>
+      Verdict: EnumTypeDefinition
       ViewEncryption: MessageTypeDefinition<_skein_v1_ViewEncryption, _skein_v1_ViewEncryption__Output>
       ViewEndpoint: MessageTypeDefinition<_skein_v1_ViewEndpoint, _skein_v1_ViewEndpoint__Output>
       ViewNode: MessageTypeDefinition<_skein_v1_ViewNode, _skein_v1_ViewNode__Output>

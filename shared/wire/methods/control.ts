@@ -1,6 +1,7 @@
 // Calls of operators: for the local daemon, and for managers that forward a call to the leader.
 import type { ControlService } from '../../protocol/control.ts';
 import type { MethodTable } from '../../rpc/method.ts';
+import { taskExplanation } from '../advice.ts';
 import {
   createConfigRequest,
   createNetworkRequest,
@@ -64,6 +65,7 @@ export const controlMethods: MethodTable<ControlService> = {
 
   listTasks: control.read('ListTasks', listRequest, taskList),
   getTask: control.read('GetTask', reference, task),
+  explainTask: control.read('ExplainTask', reference, taskExplanation),
 
   listNetworks: control.read('ListNetworks', listRequest, networkList),
   getNetwork: control.read('GetNetwork', reference, network),

@@ -27,6 +27,7 @@ import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Ou
 import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service__Output } from '../../skein/v1/Service.ts';
 import type { ServiceResponse as _skein_v1_ServiceResponse, ServiceResponse__Output as _skein_v1_ServiceResponse__Output } from '../../skein/v1/ServiceResponse.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from '../../skein/v1/Task.ts';
+import type { TaskExplanation as _skein_v1_TaskExplanation, TaskExplanation__Output as _skein_v1_TaskExplanation__Output } from '../../skein/v1/TaskExplanation.ts';
 import type { UnlockKey as _skein_v1_UnlockKey, UnlockKey__Output as _skein_v1_UnlockKey__Output } from '../../skein/v1/UnlockKey.ts';
 import type { UpdateClusterRequest as _skein_v1_UpdateClusterRequest, UpdateClusterRequest__Output as _skein_v1_UpdateClusterRequest__Output } from '../../skein/v1/UpdateClusterRequest.ts';
 import type { UpdateConfigRequest as _skein_v1_UpdateConfigRequest, UpdateConfigRequest__Output as _skein_v1_UpdateConfigRequest__Output } from '../../skein/v1/UpdateConfigRequest.ts';
@@ -70,6 +71,15 @@ export interface ControlClient extends grpc.Client {
   createService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
   createService(argument: _skein_v1_CreateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
   createService(argument: _skein_v1_CreateServiceRequest, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
+  
+  ExplainTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  ExplainTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  ExplainTask(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  ExplainTask(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  explainTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  explainTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  explainTask(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
+  explainTask(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
   
   GetCluster(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
   GetCluster(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
@@ -312,6 +322,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CreateService: grpc.handleUnaryCall<_skein_v1_CreateServiceRequest__Output, _skein_v1_ServiceResponse>;
   
+  ExplainTask: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_TaskExplanation>;
+  
   GetCluster: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_Cluster>;
   
   GetConfig: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Config>;
@@ -371,6 +383,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CreateNetwork: MethodDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_Network, _skein_v1_CreateNetworkRequest__Output, _skein_v1_Network__Output>
   CreateSecret: MethodDefinition<_skein_v1_CreateSecretRequest, _skein_v1_Secret, _skein_v1_CreateSecretRequest__Output, _skein_v1_Secret__Output>
   CreateService: MethodDefinition<_skein_v1_CreateServiceRequest, _skein_v1_ServiceResponse, _skein_v1_CreateServiceRequest__Output, _skein_v1_ServiceResponse__Output>
+  ExplainTask: MethodDefinition<_skein_v1_Reference, _skein_v1_TaskExplanation, _skein_v1_Reference__Output, _skein_v1_TaskExplanation__Output>
   GetCluster: MethodDefinition<_skein_v1_Empty, _skein_v1_Cluster, _skein_v1_Empty__Output, _skein_v1_Cluster__Output>
   GetConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Config, _skein_v1_Reference__Output, _skein_v1_Config__Output>
   GetNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Network, _skein_v1_Reference__Output, _skein_v1_Network__Output>

@@ -1,0 +1,44 @@
+// Answers operators' questions about placement, and changes nothing. It reads the bookings of the running scheduler, so an
+// answer costs one pass over the nodes and none over the tasks.
+import type { Clock } from '../../shared/clock.ts';
+import type { Task } from '../../shared/model/task.ts';
+import type { TaskExplanation } from '../../shared/protocol/advice.ts';
+import type { Random } from '../../shared/random.ts';
+import type { ReadView } from '../store/api.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
+import type { DataSources } from './data_placement.ts';
+import { explainTask } from './explanation.ts';
+import { NodeResources } from './node_resources.ts';
+
+export interface AdvisorDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly volumes: VolumePlaces;
+}
+
+export class Advisor {
+  private readonly dependencies: AdvisorDependencies;
+  private live: NodeResources | undefined;
+
+  constructor(dependencies: AdvisorDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** @param resources undefined while no scheduler runs. Then each answer reads the bookings from the store. */
+  follow(resources: NodeResources | undefined): void {
+    this.live = resources;
+  }
+
+  explain(task: Task, view: ReadView): TaskExplanation {
+    return explainTask(task, this.sources(view), this.dependencies.clock.now());
+  }
+
+  private sources(view: ReadView): DataSources {
+    const { clock, random, volumes } = this.dependencies;
+    const resources = this.live ?? new NodeResources(random);
+    if (this.live === undefined) {
+      resources.rebuild(view, clock.now());
+    }
+    return { view, resources, places: volumes };
+  }
+}

@@ -1,0 +1,172 @@
+// Explains why a task waits, or why it is on its node. No decision is recorded, so the task is weighed against the
+// cluster as it is now, as if it held nothing. Pure.
+import { counted } from '../../shared/amount_text.ts';
+import { nodeProperty } from '../../shared/model/constraint.ts';
+import type { Node } from '../../shared/model/node.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { NodeVerdict, TaskExplanation } from '../../shared/protocol/advice.ts';
+import { dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
+import { beginningOf } from '../../shared/text.ts';
+import { DataPlacement, type DataSources } from './data_placement.ts';
+import { filtersFor } from './filters.ts';
+import { type Demand, demandOf } from './group.ts';
+import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
+import { objections } from './objections.ts';
+
+/** Nodes in one answer. The others have more against them. */
+export const MAX_EXPLAINED_NODES = 200;
+/** Longest label value that a sentence quotes. */
+const MAX_QUOTE_LENGTH = 100;
+const VERDICT_ORDER = { chosen: 0, possible: 1, refused: 2 };
+
+export interface Weighed {
+  readonly entry: NodeEntry;
+  readonly against: readonly string[];
+}
+
+interface Question extends DataSources {
+  readonly task: Task;
+  readonly demand: Demand;
+  readonly weighed: readonly Weighed[];
+  readonly now: number;
+}
+
+export function explainTask(task: Task, sources: DataSources, now: number): TaskExplanation {
+  const brief = { taskId: task.id, nodes: [], omittedNodes: 0 };
+  const own = sources.resources.get(task.nodeId);
+  const { state, error } = task.status;
+  const where = own === undefined ? '' : ` on ${hostnameOf(own.node)}`;
+  if (isTerminal(state)) {
+    return { ...brief, state: 'ended', summary: `Ended${where} as ${state}${error && `: ${error}`}.` };
+  }
+  if (task.desiredState === 'shutdown' || task.desiredState === 'remove') {
+    return { ...brief, state: 'ended', summary: `Is being stopped${where}.` };
+  }
+  if (task.work === 'address-claim') {
+    return { ...brief, state: 'placed', summary: `Holds the address of a plain container${where}.` };
+  }
+  if (state === 'new') {
+    return { ...brief, state: 'waiting', summary: `Waits for its addresses${error && `: ${error}`}.` };
+  }
+  if (task.nodeId !== '' && own === undefined) {
+    return { ...brief, state: 'ended', summary: 'Its node was removed from the cluster.' };
+  }
+  const explain = (): TaskExplanation => {
+    const demand = demandOf(task);
+    const weighed = weigh(demand, task.slot === 0 && own !== undefined ? [own] : sources.resources.nodes());
+    const question = { ...sources, task, demand, weighed, now };
+    const chosen = state === 'pending' ? undefined : own;
+    return {
+      taskId: task.id,
+      state: chosen === undefined ? 'waiting' : 'placed',
+      summary: chosen === undefined ? whyWaiting(question) : whyThere(question, chosen),
+      nodes: verdicts(weighed, demand, now, chosen),
+      omittedNodes: Math.max(0, weighed.length - MAX_EXPLAINED_NODES),
+    };
+  };
+  return own === undefined ? explain() : own.without(task.id, explain);
+}
+
+export function hostnameOf(node: Node): string {
+  return node.description?.hostname || node.id;
+}
+
+export function weigh(demand: Demand, entries: Iterable<NodeEntry>): readonly Weighed[] {
+  const filters = filtersFor(demand);
+  return Array.from(entries, (entry) => ({ entry, against: objections(filters, demand, entry) }));
+}
+
+export function verdicts(
+  weighed: readonly Weighed[],
+  demand: Demand,
+  now: number,
+  chosen?: NodeEntry,
+): readonly NodeVerdict[] {
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  return weighed
+    .map(({ entry, against }): NodeVerdict => {
+      const verdict = entry === chosen ? 'chosen' : against.length === 0 ? 'possible' : 'refused';
+      const reasons = against.length > 0 ? against : standing(entry, demand, now);
+      return { nodeId: entry.node.id, hostname: hostnameOf(entry.node), verdict, reasons };
+    })
+    .sort(
+      (a, b) =>
+        VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] ||
+        a.reasons.length - b.reasons.length ||
+        compare(a.hostname, b.hostname),
+    )
+    .slice(0, MAX_EXPLAINED_NODES);
+}
+
+/** The facts by which suitable nodes are ordered. */
+function standing(entry: NodeEntry, demand: Demand, now: number): readonly string[] {
+  const replicas = entry.serviceLoad(demand.serviceId);
+  const failures = entry.penalty(demand, now);
+  return [
+    `has ${counted(replicas, 'other replica')} and ${counted(entry.load - replicas, 'task')} of other services`,
+    ...spreadKeys(demand).map((key) => {
+      const value = beginningOf(nodeProperty(key)?.(entry.node) ?? '', MAX_QUOTE_LENGTH);
+      return value === '' ? `has no ${key}` : `has ${key}=${value}`;
+    }),
+    ...(failures === 0
+      ? []
+      : [
+          `comes last because ${failures} replicas failed there within ${FAILURE_MEMORY_MS / 60_000} minutes`,
+        ]),
+  ];
+}
+
+function spreadKeys({ spec }: Demand): readonly string[] {
+  const keys = (spec.placement?.preferences ?? []).map(({ spreadDescriptor }) => spreadDescriptor);
+  return keys.filter((key) => nodeProperty(key) !== undefined);
+}
+
+function whyWaiting(question: Question): string {
+  const { task, demand, weighed, now } = question;
+  if (task.status.blockedBy !== undefined) {
+    return 'Waits until the task that it replaces has ended.';
+  }
+  if (weighed.every(({ against }) => against.length > 0)) {
+    const only = weighed.length === 1 ? weighed[0] : undefined;
+    return only === undefined
+      ? `Waits because none of the ${weighed.length} nodes can take it.`
+      : `Waits because ${hostnameOf(only.entry.node)} cannot take it.`;
+  }
+  const home = new DataPlacement(question, { demand, filters: filtersFor(demand), now }).find(task);
+  return home.kind === 'waits'
+    ? `Waits for the node with its data: ${home.explanation}.`
+    : 'Waits for the next pass of the scheduler. A node can take it.';
+}
+
+function whyThere({ task, demand, weighed, view, now }: Question, own: NodeEntry): string {
+  const there = `Is on ${hostnameOf(own.node)}`;
+  if (task.slot === 0) {
+    return `${there} because a global service has a task on every suitable node.`;
+  }
+  const suitable = weighed.filter(({ against }) => against.length === 0).map(({ entry }) => entry);
+  if (!suitable.includes(own)) {
+    return `${there}, which suited it when it was placed and would not take it now.`;
+  }
+  if (suitable.length === 1) {
+    return `${there} because no other node can take it.`;
+  }
+  const volumes = dataVolumes(task);
+  const before = ranWithData(task, volumes, view.tasksBySlot(task.serviceId, task.slot));
+  if (before.some(({ nodeId }) => nodeId === task.nodeId)) {
+    return `${there} because its volume ${volumes[0]?.name} has its data there.`;
+  }
+  const keys = spreadKeys(demand);
+  if (keys.length > 0) {
+    return `${there}, one of ${suitable.length} suitable nodes. Replicas are spread over ${keys.join(', then ')}.`;
+  }
+  const emptier = suitable.filter(
+    (entry) => entry.serviceLoad(task.serviceId) < own.serviceLoad(task.serviceId),
+  );
+  if (emptier.length === 0) {
+    return `${there} because none of the ${suitable.length} suitable nodes has fewer replicas.`;
+  }
+  const better = emptier.find((entry) => entry.penalty(demand, now) === 0);
+  return better === undefined
+    ? `${there} because the service keeps failing on the nodes with fewer replicas.`
+    : `${there} because placed tasks stay where they are. ${hostnameOf(better.node)} has fewer replicas now.`;
+}
