@@ -35,6 +35,8 @@ export async function createApiBackend(
     living: parts.runtime.living,
     files: parts.files,
     measures: parts.measures,
+    figures: () => node.figures(),
+    useHistory: parts.sampler.history,
     imageUsage: () => images.diskUsage(),
     daemonId: await daemonId(root, random),
     version: SKEIN_VERSION,

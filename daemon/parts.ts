@@ -22,6 +22,7 @@ import { proxySettings } from '../worker/image/registry/proxy.ts';
 import { trustOptions } from '../worker/image/registry/trust.ts';
 import { UnpackThread } from '../worker/image/unpack_thread.ts';
 import { homeNamespace } from '../worker/kernel/namespace.ts';
+import type { Sampler } from '../worker/measures/sampler.ts';
 import { chooseBalancer } from '../worker/network/balance/balancer_choice.ts';
 import { readHostNetworks } from '../worker/network/host/host_networks.ts';
 import { EventBus } from '../worker/events/event_bus.ts';
@@ -44,6 +45,7 @@ import { ManagerProcess } from './node/manager_process.ts';
 import { SwarmNode } from './node/swarm_node.ts';
 import { type AgentParts, createAgent, endRemains } from './workload/agent.ts';
 import { containerEvents } from './workload/container_events.ts';
+import { createSampler } from './workload/figures.ts';
 import { NodeNetwork } from './workload/node_network.ts';
 import { TaskContainers } from './workload/task_containers.ts';
 
@@ -71,6 +73,7 @@ export interface DaemonParts {
   readonly volumes: LocalVolumes;
   readonly runtime: ContainerRuntime;
   readonly measures: ContainerMeasures;
+  readonly sampler: Sampler;
   readonly network: NodeNetwork;
   readonly userNetworks: UserNetworks;
   readonly containers: Containers;
@@ -112,6 +115,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     { root, execRoot, cgroupParent: options.cgroupParent },
   );
   const { measures, counting } = createMeasures(clock, runtime);
+  const sampler = createSampler({ clock, log, runtime }, root);
   const claims = createClaims(dependencies, root);
   const userNetworks: UserNetworks = new UserNetworks({
     ...{ clock, random, log: log.child({ part: 'network' }), emit: events.emit },
@@ -149,7 +153,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     });
   const agentParts: AgentParts = {
     ...{ clock, random, log: log.child({ part: 'agent' }) },
-    ...{ images, volumes, runtime, claims, network, describe },
+    ...{ images, volumes, runtime, sampler, claims, network, describe },
     acceptChannel: dependencies.acceptChannel,
   };
   const { node, tasks } = createNode(agentParts, events, log, options);
@@ -165,11 +169,12 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const builder = new Builder({ clock, random, images, containers, files }, { root, execRoot });
   return {
     ...{ events, images, volumes, runtime, measures, network, userNetworks, containers, taskContainers },
-    ...{ node, balancer, describe },
+    ...{ node, sampler, balancer, describe },
     files,
     builder,
     beforeApi: [
       counting,
+      sampler,
       startOnly(() => images.start()),
       runtime,
       startOnly(() => files.start()),

@@ -11,6 +11,7 @@ import { Allocator } from './allocator/allocator.ts';
 import { CaServer } from './ca/server.ts';
 import { ControlApi } from './control/control_api.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
+import { FigureCollector } from './figures/collector.ts';
 import { LogBroker } from './logs/broker.ts';
 import { MembershipKeeper } from './membership/keeper.ts';
 import { MembershipService } from './membership/service.ts';
@@ -48,6 +49,7 @@ export interface ManagerParts {
   readonly control: ControlApi;
   readonly dispatcher: Dispatcher;
   readonly logs: LogBroker;
+  readonly figures: FigureCollector;
   readonly membership: MembershipService;
   /** Makes the control loops, in the order in which they start. */
   readonly createLoops: () => readonly Startable[];
@@ -82,16 +84,18 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   });
   const dispatcher = new Dispatcher({ ...served('dispatcher'), managerAddresses, hostLives, volumes });
   const logs = new LogBroker(served('logs'));
+  const figures = new FigureCollector({ store, clock, probes: () => new Map() });
   const membership = new MembershipService({ store, raft, random, log, probe });
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [
     new Allocator({ ...loop('allocator'), log: log.child({ part: 'allocator' }) }),
     new Scheduler({ ...loop('scheduler'), volumes, advisor }),
+    figures,
     dispatcher,
     logs,
     new Orchestrator(loop('orchestrator')),
     new KeyManager(loop('network-keys')),
     new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
   ];
-  return { store, ca, control, dispatcher, logs, membership, createLoops };
+  return { store, ca, control, dispatcher, logs, figures, membership, createLoops };
 }

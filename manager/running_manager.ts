@@ -7,6 +7,7 @@ import type { Sealing } from '../shared/identity/sealing.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { ManagerService, ManagerState } from '../shared/protocol/control.ts';
+import type { FigureService } from '../shared/protocol/figures.ts';
 import type { LogService } from '../shared/protocol/logs.ts';
 import type { ManagerConfig } from '../shared/protocol/manager_process.ts';
 import type { CallContext } from '../shared/protocol/peer.ts';
@@ -23,6 +24,7 @@ import { caMethods } from '../shared/wire/methods/ca.ts';
 import { channelAnnouncerMethods, channelMethods } from '../shared/wire/methods/channels.ts';
 import { controlMethods } from '../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../shared/wire/methods/dispatcher.ts';
+import { figureMethods, figureReportMethods } from '../shared/wire/methods/figures.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
 import { managerMethods } from '../shared/wire/methods/manager.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
@@ -93,7 +95,7 @@ export class RunningManager {
     );
     this.peers = new PeerConnections({ clock, identity: this.identity });
     const raft = raftProxy(() => this.raft);
-    const { store, ca, control, dispatcher, logs, membership, createLoops } = managerParts({
+    const { store, ca, control, dispatcher, logs, figures, membership, createLoops } = managerParts({
       clock,
       random,
       log,
@@ -133,6 +135,7 @@ export class RunningManager {
       server.serve(controlMethods, atLeaderControl);
       server.serve(raftMembershipMethods, atLeaderMembership);
       server.serve(managerMethods, manager);
+      server.serve(figureMethods, atLeader<FigureService>(figureMethods, figures));
       // Agents find the leader themselves: a manager that does not lead tells them its address.
       server.serve(logMethods, server === this.local ? atLeaderLogs : agentsAnsweredHere(atLeaderLogs, logs));
     }
@@ -148,6 +151,7 @@ export class RunningManager {
     }
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
     this.cluster.serve(dispatcherMethods, dispatcher);
+    this.cluster.serve(figureReportMethods, figures);
     this.cluster.serve(raftTransportMethods, this.lateTransport());
     store.watch((event) => {
       if (event.kind === 'restored' || event.commit.changes.some((change) => change.table === 'cluster')) {

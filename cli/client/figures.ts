@@ -39,7 +39,7 @@ export interface ClusterFigures {
   readonly Tasks: readonly TaskUse[];
 }
 
-/** `GET /skein/figures/history?node=ID`: up to an hour, oldest first, 10 seconds apart. Without `node`: of the node that is asked. */
+/** `GET /skein/figures/history?node=ID`: up to an hour, oldest first, about 10 seconds apart. Without `node`: of the node that is asked. */
 export interface NodeHistory {
   readonly Samples: readonly MachineUse[];
 }

@@ -16,6 +16,7 @@ import { containerRoutes, type ContainerBackend } from './routes/containers.ts';
 import { type DiskUsageBackend, diskUsageRoutes } from './routes/disk_usage.ts';
 import { type EventBackend, eventRoutes } from './routes/events.ts';
 import { type ExecBackend, execRoutes } from './routes/exec.ts';
+import { type FigureBackend, figureRoutes } from './routes/figures.ts';
 import { type ImageBackend, imageRoutes } from './routes/images.ts';
 import { logRoutes } from './routes/logs.ts';
 import { networkCheckRoutes } from './routes/network_check.ts';
@@ -40,6 +41,7 @@ export interface Backend
     ContainerBackend,
     ContainerProcessBackend,
     ContainerStatsBackend,
+    FigureBackend,
     BuildBackend,
     ExecBackend,
     CommitBackend {}
@@ -67,6 +69,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   containerChangeRoutes,
   containerListRoutes,
   containerStatsRoutes,
+  figureRoutes,
   containerProcessRoutes,
   attachRoutes,
   buildRoutes,

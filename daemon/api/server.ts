@@ -112,7 +112,7 @@ export class ApiServer implements Startable {
   }
 }
 
-/** What a client of a manager may call on another node: the list of containers, one of them, or a command in it. */
+/** What a client of a manager may call on another node: the list of containers, one of them, a command in it, or the node's figures. */
 function isContainerPath(path: string): boolean {
-  return /^\/(?:exec|containers\/(?!create|prune)[^/?]+)(?:\/|\?|$)/.test(path);
+  return /^\/(?:exec|skein\/figures\/history|containers\/(?!create|prune)[^/?]+)(?:\/|\?|$)/.test(path);
 }

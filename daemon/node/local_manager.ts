@@ -6,6 +6,7 @@ import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { backupMethods } from '../../shared/wire/methods/backup.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
+import { figureMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import { managerMethods } from '../../shared/wire/methods/manager.ts';
 import { raftMembershipMethods } from '../../shared/wire/methods/raft_membership.ts';
@@ -17,6 +18,7 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
   return {
     control: client(controlMethods, connection),
     logs: client(logMethods, connection),
+    figures: client(figureMethods, connection),
     channels: client(channelMethods, connection),
     backup: client(backupMethods, connection),
     membership: client(raftMembershipMethods, connection),

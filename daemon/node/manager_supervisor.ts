@@ -10,6 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
+import type { FigureService } from '../../shared/protocol/figures.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -26,6 +27,7 @@ export interface ManagerHandle {
 export interface LocalManager {
   readonly control: ControlService;
   readonly logs: LogService;
+  readonly figures: FigureService;
   readonly channels: ChannelService;
   readonly backup: BackupService;
   readonly membership: RaftMembershipService;

@@ -10,6 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { NodeDescription, NodeRole } from '../../shared/model/node.ts';
 import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
+import type { FigureService } from '../../shared/protocol/figures.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
 import type { Random } from '../../shared/random.ts';
@@ -200,6 +201,10 @@ export class SwarmNode implements NodeBackend, Startable {
 
   control(): ControlService {
     return this.localManager().control;
+  }
+
+  figures(): FigureService {
+    return this.localManager().figures;
   }
 
   logs(): LogService {

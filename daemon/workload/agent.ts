@@ -13,15 +13,18 @@ import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
 import { Agent } from '../../worker/agent/agent.ts';
 import { ChannelJoiner } from '../../worker/agent/channel_joiner.ts';
+import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { LogPublisher } from '../../worker/agent/log_publisher.ts';
 import { TaskDatabase } from '../../worker/agent/task_database.ts';
 import { TaskManager } from '../../worker/agent/task_manager.ts';
 import type { AddressClaims } from '../../worker/address_claim/api.ts';
 import type { ImageStore } from '../../worker/image/api.ts';
+import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import type { LocalVolumes } from '../../worker/volume/local_volumes.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
+import { taskMeasurer } from './figures.ts';
 import { ManagerConnections } from './manager_connections.ts';
 import type { NodeNetwork } from './node_network.ts';
 import type { NodeState } from '../node/state_file.ts';
@@ -34,6 +37,7 @@ export interface AgentParts {
   readonly images: ImageStore;
   readonly volumes: LocalVolumes;
   readonly runtime: ContainerRuntime;
+  readonly sampler: Sampler;
   readonly claims: AddressClaims;
   readonly network: NodeNetwork;
   readonly describe: (trustRootPem: string) => NodeDescription;
@@ -79,6 +83,12 @@ export function createAgent(
         log,
         dial: (address) => connections.channels(address),
         accept: parts.acceptChannel,
+      }),
+      figures: new FigureReporter({
+        clock,
+        log,
+        dial: (address) => connections.figures(address),
+        measure: taskMeasurer(parts, tasks, nodeId),
       }),
       logs: new LogPublisher({ clock, log, tasks, runtime }, { nodeId }),
     },

@@ -4,11 +4,13 @@ import type { Clock } from '../../shared/clock.ts';
 import type { CurrentIdentity } from '../../shared/identity/identity.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { DispatcherService } from '../../shared/protocol/dispatcher.ts';
+import type { FigureReportService } from '../../shared/protocol/figures.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
+import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
 
@@ -29,6 +31,10 @@ export class ManagerConnections implements ManagerDialer {
 
   logs(address: string): LogService {
     return client(logMethods, this.get(address));
+  }
+
+  figures(address: string): FigureReportService {
+    return client(figureReportMethods, this.get(address));
   }
 
   /** Apart from the session's connection: what fills one does not delay the other. */

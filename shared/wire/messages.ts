@@ -5,6 +5,7 @@ import type { ProtoGrpcType as Channels } from './generated/channels.ts';
 import type { ProtoGrpcType as Control } from './generated/control.ts';
 import type { ProtoGrpcType as Dispatcher } from './generated/dispatcher.ts';
 import type { ProtoGrpcType as Empty } from './generated/empty.ts';
+import type { ProtoGrpcType as Figures } from './generated/figures.ts';
 import type { ProtoGrpcType as Logs } from './generated/logs.ts';
 import type { ProtoGrpcType as Objects } from './generated/objects.ts';
 import type { ProtoGrpcType as RaftMembership } from './generated/raft_membership.ts';
@@ -22,6 +23,7 @@ interface Types {
       Package<Control> &
       Package<Dispatcher> &
       Package<Empty> &
+      Package<Figures> &
       Package<Logs> &
       Package<Objects> &
       Package<RaftMembership> &
@@ -37,6 +39,7 @@ export const messages = openSchema<Types>([
   'control.proto',
   'dispatcher.proto',
   'empty.proto',
+  'figures.proto',
   'logs.proto',
   'objects.proto',
   'raft_membership.proto',

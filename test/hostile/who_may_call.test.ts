@@ -38,6 +38,8 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
     ].map((name) => [name, MANAGERS]),
   ),
   Dispatcher: { Session: NODES },
+  FigureReports: { Report: NODES },
+  Figures: { Read: MANAGERS },
   Logs: { Subscribe: MANAGERS, Listen: NODES, Publish: NODES },
   Manager: { GetState: MANAGERS },
   RaftMembership: { Join: MANAGERS, Leave: MANAGERS },

@@ -29,6 +29,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/orchestrator': ['shared', 'manager/store'],
   'manager/dispatcher': ['shared', 'manager/store'],
   'manager/logs': ['shared', 'manager/store'],
+  'manager/figures': ['shared', 'manager/store'],
+  'manager/autoscaler': ['shared', 'manager/store'],
   'manager/control': ['shared', 'manager/store'],
   'manager/network_keys': ['shared', 'manager/store'],
   'manager/ca': ['shared', 'manager/store'],

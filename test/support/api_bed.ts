@@ -27,6 +27,7 @@ import { silentLogger } from '../../shared/log.ts';
 import type { LogMessage, LogService } from '../../shared/protocol/logs.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import { seededRandom } from '../../shared/random.ts';
+import { History } from '../../worker/measures/history.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import { EventBus } from '../../worker/events/event_bus.ts';
 import { Builder } from '../../worker/build/builder.ts';
@@ -316,6 +317,8 @@ function backendOf(
       placesOf: (id) => runtime.living.countersOf(id),
       read: async (places) => new CounterFiles().read(places),
     }),
+    figures: () => ({ read: async function* () {} }),
+    useHistory: new History(),
     imageUsage: () => images.diskUsage(),
     files,
     builder: new Builder(

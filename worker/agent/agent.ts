@@ -24,6 +24,7 @@ import {
   applyAssignments,
 } from './assignment_set.ts';
 import type { ChannelJoiner } from './channel_joiner.ts';
+import type { FigureReporter } from './figure_reporter.ts';
 import { ManagerBook } from './manager_book.ts';
 import { RetryPause } from './retry_pause.ts';
 import { anyRuns, untilNoneRuns } from './running_tasks.ts';
@@ -65,6 +66,8 @@ export interface AgentDependencies {
     'setView' | 'removeView' | 'retainViews' | 'onApplied' | 'onEncryption' | 'setIdentity'
   >;
   readonly logs: LogSource;
+  /** Absent: this node reports no figures. */
+  readonly figures?: Pick<FigureReporter, 'serve'>;
   readonly channels: Pick<ChannelJoiner, 'join' | 'stop'>;
   /** The address claims of plain containers. */
   readonly claims: AddressClaims;
@@ -255,6 +258,7 @@ export class Agent implements Startable {
           this.volumes.opened((message) => session.send(message));
         }
         this.serveLogs(address, over.signal);
+        void this.dependencies.figures?.serve(address, over.signal);
       },
       onSession: (message) => this.noteSession(message),
       onAssignments: (message) => this.applyMessage(message),

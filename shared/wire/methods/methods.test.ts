@@ -11,6 +11,7 @@ import { caMethods } from './ca.ts';
 import { channelAnnouncerMethods, channelMethods } from './channels.ts';
 import { controlMethods } from './control.ts';
 import { dispatcherMethods } from './dispatcher.ts';
+import { figureMethods, figureReportMethods } from './figures.ts';
 import { logMethods } from './logs.ts';
 import { managerMethods } from './manager.ts';
 import { raftMembershipMethods } from './raft_membership.ts';
@@ -22,6 +23,8 @@ const TABLES = {
   Channels: channelMethods,
   Control: controlMethods,
   Dispatcher: dispatcherMethods,
+  FigureReports: figureReportMethods,
+  Figures: figureMethods,
   Logs: logMethods,
   Manager: managerMethods,
   RaftMembership: raftMembershipMethods,
@@ -45,6 +48,7 @@ const declared = loadSync(
     'channels.proto',
     'control.proto',
     'dispatcher.proto',
+    'figures.proto',
     'logs.proto',
     'raft_membership.proto',
   ].map((name) => join(proto, name)),

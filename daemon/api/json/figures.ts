@@ -1,0 +1,33 @@
+// The JSON of figures. cli/client/figures.ts describes it for clients.
+import type { MachineFigures, NodeFigures, Use } from '../../../shared/model/figures.ts';
+import { timestamp } from './fields.ts';
+
+export function writeUse({ at, nanoCpus, memoryBytes }: Use & { readonly at: number }) {
+  return { Read: timestamp(at), NanoCPUs: nanoCpus, MemoryBytes: memoryBytes };
+}
+
+export function writeMachine(machine: MachineFigures) {
+  return {
+    ...writeUse(machine),
+    TotalNanoCPUs: machine.totalNanoCpus,
+    TotalMemoryBytes: machine.totalMemoryBytes,
+    DiskBytes: machine.diskBytes,
+    TotalDiskBytes: machine.totalDiskBytes,
+    Load: machine.load,
+  };
+}
+
+export function writeFigures(nodes: readonly NodeFigures[]) {
+  return {
+    Nodes: nodes.map(({ nodeId, machine }) => ({ ID: nodeId, ...writeMachine(machine) })),
+    Tasks: nodes.flatMap(({ nodeId, tasks }) =>
+      tasks.map((task) => ({
+        ID: task.taskId,
+        NodeID: nodeId,
+        ServiceID: task.serviceId,
+        NanoCPUs: task.nanoCpus,
+        MemoryBytes: task.memoryBytes,
+      })),
+    ),
+  };
+}
