@@ -195,11 +195,27 @@ export interface Service extends ObjectMeta {
     readonly CompletedAt?: string;
     readonly Message?: string;
   };
+  readonly JobStatus?: { readonly Runs?: readonly JobRun[] };
+  readonly ScheduleStatus?: {
+    readonly NextAt: string;
+    readonly SkippedAt?: string;
+    readonly MissedAt?: string;
+  };
   readonly ServiceStatus?: {
     readonly RunningTasks: number;
     readonly DesiredTasks: number;
     readonly CompletedTasks?: number;
   };
+}
+
+export interface JobRun {
+  readonly Iteration: number;
+  readonly Cause: string;
+  readonly State: string;
+  readonly StartedAt: string;
+  readonly EndedAt?: string;
+  readonly ExitCode?: number;
+  readonly Err?: string;
 }
 
 export interface Task extends ObjectMeta {

@@ -80,3 +80,11 @@ export function truncateText(text: string, length: number): string {
   const characters = [...text];
   return characters.length <= length ? text : `${characters.slice(0, length - 1).join('')}…`;
 }
+
+/** `2027-01-05 03:00:00 +0100`, in the time zone of this machine. */
+export function localTime(time: string): string {
+  const date = new Date(time);
+  const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  const offset = /[+-]\d{4}/.exec(date.toTimeString())?.[0] ?? '';
+  return `${shifted.toISOString().slice(0, 19).replace('T', ' ')} ${offset}`;
+}

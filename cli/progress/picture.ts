@@ -95,10 +95,13 @@ function globalPicture(
   };
 }
 
-/** Of two tasks in a slot, the one that should still run, or else the later one. */
+/** Of two tasks in a slot, the one that completed a job, the one that should still run, or else the later one. */
 function moreTelling(present: Task | undefined, candidate: Task): Task {
   if (present === undefined) {
     return candidate;
+  }
+  if (present.DesiredState === 'complete' || candidate.DesiredState === 'complete') {
+    return present.DesiredState === 'complete' ? present : candidate;
   }
   const shouldRun = (task: Task) => (TERMINAL.includes(task.DesiredState) ? 0 : 1);
   if (shouldRun(present) !== shouldRun(candidate)) {

@@ -3,6 +3,7 @@
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
+import { localTime } from '../format/units.ts';
 import { type Display, makeDisplay } from './display.ts';
 import { picture } from './picture.ts';
 
@@ -11,7 +12,7 @@ const POLL_MS = 200;
 /** How long all must have run, where the update policy does not say: docker's default monitor. */
 const DEFAULT_MONITOR_MS = 5_000;
 
-type ServiceBefore = Pick<Service, 'ID' | 'UpdateStatus'>;
+type ServiceBefore = Pick<Service, 'ID' | 'UpdateStatus' | 'JobStatus'>;
 
 export interface WaitOptions {
   readonly quiet: boolean;
@@ -37,6 +38,8 @@ class Wait {
   private readonly before: ServiceBefore;
   private readonly display: Display;
   private convergedAt: number | undefined;
+  /** The run of a job that this wait follows. */
+  private iteration: number | undefined;
   private rollingBack = false;
   private rolledBackMessage = '';
 
@@ -79,8 +82,35 @@ class Wait {
     ]);
     const now = this.context.now();
     const seen = picture(service, tasks, nodes, this.rollingBack);
+    if (service.JobStatus !== undefined) {
+      return this.judgeJob(service, seen);
+    }
     const busy = ['updating', 'rollback_started'].includes(service.UpdateStatus?.State ?? '');
     return this.judge(seen, busy, now, monitorMs(service));
+  }
+
+  private judgeJob(
+    { JobStatus: job, ScheduleStatus: schedule }: Service,
+    seen: ReturnType<typeof picture>,
+  ): boolean {
+    const last = this.before.JobStatus?.Runs?.[0]?.Iteration ?? 0;
+    const runs = job?.Runs;
+    this.iteration ??= runs?.findLast((one) => one.Iteration > last && one.Cause === 'request')?.Iteration;
+    const run = runs?.find((one) => one.Iteration === this.iteration);
+    if (runs !== undefined && run === undefined) {
+      this.display.say(`next run: ${schedule === undefined ? 'none' : localTime(schedule.NextAt)}`);
+      return true;
+    }
+    this.display.show(seen, undefined);
+    if (run?.State === 'failed' || run?.State === 'replaced') {
+      throw new CliError(`job ${run.State}: ${run.Err ?? 'a later run has begun'}`);
+    }
+    // A Docker daemon reports no runs.
+    const isComplete = run === undefined ? seen.converged : run.State === 'complete';
+    if (isComplete) {
+      this.display.say('job complete');
+    }
+    return isComplete;
   }
 
   /** @param busy the managers watch the last tasks of an update themselves, and may still pause it or roll it back */

@@ -28,7 +28,7 @@ export const CREATE_FLAGS = {
   host: listOf('Set one or more custom host-to-IP mappings (host:ip)', parseHost, 'list'),
   label: list('Service labels', 'l'),
   'log-opt': list('Logging driver options'),
-  mode: text('Service mode ("replicated", "global") (default "replicated")'),
+  mode: text('Service mode ("replicated", "global", "replicated-job", "global-job") (default "replicated")'),
   mount: listOf('Attach a filesystem mount to the service', parseMount, 'mount'),
   name: text('Service name'),
   network: listOf('Network attachments', parseNetwork, 'network'),

@@ -50,7 +50,7 @@ export const command = defineCommand({
 export function serviceRow(service: Service): RowFields {
   const { Spec: spec, ServiceStatus: status } = service;
   const max = spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
-  const counts = `${status?.RunningTasks ?? 0}/${status?.DesiredTasks ?? spec.Mode?.Replicated?.Replicas ?? 0}`;
+  const counts = `${status?.RunningTasks ?? 0}/${status?.DesiredTasks ?? spec.Mode?.Replicated?.Replicas ?? 0}${completions(service)}`;
   return {
     ID: shortId(service.ID),
     Name: spec.Name,
@@ -62,12 +62,20 @@ export function serviceRow(service: Service): RowFields {
   };
 }
 
+function completions({ Spec: { Mode: mode = {} }, ServiceStatus: status }: Service): string {
+  if (mode.ReplicatedJob === undefined && mode.GlobalJob === undefined) {
+    return '';
+  }
+  const done = status?.CompletedTasks ?? 0;
+  return ` (${done}/${mode.ReplicatedJob?.TotalCompletions ?? done + (status?.DesiredTasks ?? 0)} completed)`;
+}
+
 export function modeName({ Spec: { Mode: mode = {} } }: Service): string {
   if (mode.Global !== undefined) {
     return 'global';
   }
   if (mode.GlobalJob !== undefined) {
-    return 'global-job';
+    return 'global job';
   }
-  return mode.ReplicatedJob === undefined ? 'replicated' : 'replicated-job';
+  return mode.ReplicatedJob === undefined ? 'replicated' : 'replicated job';
 }

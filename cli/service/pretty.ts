@@ -30,6 +30,13 @@ function mode({ Spec: { Mode: value = {} } }: Service): string[] {
   if (value.Global !== undefined) {
     return ['Service Mode:\tGlobal'];
   }
+  if (value.GlobalJob !== undefined) {
+    return ['Service Mode:\tGlobal Job'];
+  }
+  if (value.ReplicatedJob !== undefined) {
+    const { TotalCompletions: total = 1, MaxConcurrent: concurrent = 1 } = value.ReplicatedJob;
+    return ['Service Mode:\tReplicated Job', ` Completions:\t${total}`, ` Concurrent:\t${concurrent}`];
+  }
   return ['Service Mode:\tReplicated', ` Replicas:\t${value.Replicated?.Replicas ?? 1}`];
 }
 

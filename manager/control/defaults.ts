@@ -1,5 +1,6 @@
 // Fills in the defaults of a service's omitted fields when a request asks for it (`insertDefaults`). The values are Docker's.
 import { DEFAULT_STOP_GRACE_MS } from '../../shared/model/container.ts';
+import { isJob } from '../../shared/model/job.ts';
 import type {
   Placement,
   RestartPolicy,
@@ -31,8 +32,7 @@ function specWithDefaults(spec: ServiceSpec): ServiceSpec {
   return {
     ...spec,
     task: taskWithDefaults(spec.task),
-    update: spec.update ?? UPDATE,
-    rollback: spec.rollback ?? UPDATE,
+    ...(!isJob(spec.mode) && { update: spec.update ?? UPDATE, rollback: spec.rollback ?? UPDATE }),
     endpoint: spec.endpoint ?? { mode: 'vip', ports: [] },
   };
 }

@@ -15,6 +15,7 @@ import { expandTemplates, specTemplateMistake } from '../../shared/spec_template
 import type { ReadView } from '../store/api.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 import { notSupported } from './errors.ts';
+import { jobChecks } from './jobs.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -23,7 +24,7 @@ const NANO = 1e9;
 const MAX_TEMPLATES_LENGTH = 128 * 1024;
 
 export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
-  return [...CHECKS, cpuLimit(view), mountDepth(view)];
+  return [...CHECKS, ...jobChecks(view), cpuLimit(view), mountDepth(view)];
 }
 
 /** Checks values of the container one by one. */

@@ -1,6 +1,8 @@
 // The calls on services. Removing a service removes only the object. The orchestrator then ends its tasks.
 import { newId } from '../../shared/ids.ts';
+import { isJob, isOfNewestRun } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
 import type {
   ControlService,
   ListedService,
@@ -14,6 +16,7 @@ import type { CallRunner } from './call_runner.ts';
 import { withDefaults } from './defaults.ts';
 import { outOfSequence } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
+import { afterRequest } from './jobs.ts';
 import { resolve } from './reference.ts';
 import { judgeChange } from './changed_parts.ts';
 import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
@@ -79,7 +82,7 @@ export class ServiceCalls {
       checkServiceName(tx, request.spec.name);
       warnings = judgeChange(serviceChecks(tx), [], request.spec);
       const spec = checkAgainstCluster(tx, request.spec, id);
-      tx.create('service', { id, meta: NO_META, spec, specVersion: 1 });
+      tx.create('service', afterRequest({ id, meta: NO_META, spec, specVersion: 1 }, tx.now));
       return id;
     });
     return { service, warnings };
@@ -106,7 +109,7 @@ export class ServiceCalls {
       const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
       warnings = judgeChange(serviceChecks(tx), stored, changed.spec);
       // Written even if nothing differs, because clients wait for the next version.
-      tx.update('service', changed);
+      tx.update('service', afterRequest(changed, tx.now));
       return service.id;
     });
     return { service: updated, warnings };
@@ -142,10 +145,28 @@ function countTasks(view: ReadView, service: Service): ServiceStatusCounts {
   const tasks = view.tasksByService(service.id);
   const { mode } = service.spec;
   const running = tasks.filter((task) => task.status.state === 'running' && task.desiredState === 'running');
-  const wanted = tasks.filter((task) => task.desiredState === 'running');
+  const completed = tasks.filter((task) => task.status.state === 'complete' && isOfNewestRun(service, task));
   return {
     runningTasks: running.length,
-    desiredTasks: mode.kind === 'replicated' ? mode.replicas : wanted.length,
-    completedTasks: tasks.filter((task) => task.status.state === 'complete').length,
+    desiredTasks: desiredTasks(service, tasks, completed),
+    completedTasks: isJob(mode) ? countPlaces(completed) : completed.length,
   };
+}
+
+function desiredTasks(service: Service, tasks: readonly Task[], completed: readonly Task[]): number {
+  const { mode } = service.spec;
+  switch (mode.kind) {
+    case 'replicated':
+      return mode.replicas;
+    case 'global':
+      return tasks.filter((task) => task.desiredState === 'running').length;
+    case 'replicated-job':
+      return mode.maxConcurrent;
+    case 'global-job':
+      return countPlaces(tasks.filter((task) => isOfNewestRun(service, task))) - countPlaces(completed);
+  }
+}
+
+function countPlaces(tasks: readonly Task[]): number {
+  return new Set(tasks.map(({ slot, nodeId }) => slot || nodeId)).size;
 }

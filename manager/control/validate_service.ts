@@ -7,6 +7,8 @@ import { validateTask } from './validate_task.ts';
 
 /** Tasks that one cluster is built for. A greater number is a typing error. */
 export const MAX_REPLICAS = 100_000;
+/** Every completed task of a run stays in the store, and each plan of the job reads them all. */
+const MAX_COMPLETIONS = 10_000;
 const MAX_PORT = 65_535;
 /** Each published port needs entries in the kernel tables of every node. */
 const MAX_PORTS = 4_096;
@@ -22,11 +24,21 @@ export function validateServiceSpec(spec: ServiceSpec): void {
 }
 
 function validateMode(mode: ServiceMode): void {
+  if (mode.kind === 'replicated-job') {
+    checkJobCount('replicas', mode.totalCompletions);
+    checkJobCount('max-concurrent', mode.maxConcurrent);
+  }
   if (mode.kind !== 'replicated') {
     return;
   }
   if (!Number.isInteger(mode.replicas) || mode.replicas < 0 || mode.replicas > MAX_REPLICAS) {
     throw invalid(`Number of replicas must be between 0 and ${MAX_REPLICAS}: ${mode.replicas}`);
+  }
+}
+
+function checkJobCount(what: string, count: number): void {
+  if (!Number.isInteger(count) || count < 0 || count > MAX_COMPLETIONS) {
+    throw invalid(`${what} of a job must be between 0 and ${MAX_COMPLETIONS}: ${count}`);
   }
 }
 

@@ -1,5 +1,6 @@
 // Writes the steps of a plan into a transaction, as many as fit.
 import type { Cluster } from '../../shared/model/cluster.ts';
+import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, UpdateStatus } from '../../shared/model/service.ts';
 import { isTerminal, type Task, type TaskState, taskStateRank } from '../../shared/model/task.ts';
@@ -83,6 +84,9 @@ function applyChange(
     case 'update-status':
       writeStatus(tx, service, change.status);
       return;
+    case 'run':
+      writeRun(tx, service, change.run);
+      return;
     case 'roll-back':
       rollBack(tx, service, change.message);
       return;
@@ -115,6 +119,14 @@ function writeStatus(tx: WriteTransaction, service: Service | undefined, status:
   const stored = service === undefined ? undefined : tx.get('service', service.id);
   if (stored !== undefined) {
     tx.update('service', { ...stored, updateStatus: status });
+  }
+}
+
+function writeRun(tx: WriteTransaction, service: Service | undefined, run: JobRun): void {
+  const stored = service === undefined ? undefined : tx.get('service', service.id);
+  if (stored?.runs !== undefined) {
+    const runs = stored.runs.map((other) => (other.iteration === run.iteration ? run : other));
+    tx.update('service', { ...stored, runs });
   }
 }
 

@@ -24,6 +24,8 @@ export interface HealContext {
   /** False on a paused node of a global service: running tasks stay, and no task is made. */
   readonly mayCreate: boolean;
   readonly rejections: Rejections;
+  /** The run that new tasks of a job belong to. */
+  readonly jobIteration?: number;
 }
 
 export interface Healed extends Decision {
@@ -75,7 +77,7 @@ export function orphanChanges(tasks: readonly Task[], nodes: NodeLookup): readon
     .map((task) => ({ kind: 'orphan', taskId: task.id }));
 }
 
-function isLost(task: Task, nodes: NodeLookup): boolean {
+export function isLost(task: Task, nodes: NodeLookup): boolean {
   return task.nodeId !== '' && mustLeave(nodes(task.nodeId));
 }
 
@@ -134,6 +136,7 @@ export function replacement(instance: Instance, context: HealContext, serving: r
     slot: instance.slot,
     nodeId: instance.nodeId,
     desiredState: mustWait ? 'ready' : 'running',
+    ...(context.jobIteration !== undefined && { jobIteration: context.jobIteration }),
   };
 }
 
@@ -175,7 +178,7 @@ function endedForGood(task: Task, instance: Instance): boolean {
   return endedByItself(task) && !shouldRestart(task, instance);
 }
 
-function shutDown(task: Task): Change {
+export function shutDown(task: Task): Change {
   return { kind: 'desire', taskId: task.id, state: 'shutdown' };
 }
 

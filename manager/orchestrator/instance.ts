@@ -84,3 +84,14 @@ export function groupInstances(tasks: Iterable<Task>, global: boolean): Map<stri
   }
   return instances;
 }
+
+/** Groups the tasks of a job by their run. The tasks of any other service are one group. */
+export function groupByRun(tasks: readonly Task[]): ReadonlyMap<number | undefined, readonly Task[]> {
+  const runs = new Map<number | undefined, Task[]>();
+  for (const task of tasks) {
+    const run = runs.get(task.jobIteration) ?? [];
+    runs.set(task.jobIteration, run);
+    run.push(task);
+  }
+  return runs;
+}

@@ -1,5 +1,6 @@
 // Makes a new task from its service's spec.
 import type { Cluster, LogDriver } from '../../shared/model/cluster.ts';
+import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ContainerTask, TaskState } from '../../shared/model/task.ts';
@@ -11,6 +12,7 @@ export interface NewTask {
   /** Set for global services only. */
   readonly nodeId: Id;
   readonly desiredState: TaskState;
+  readonly jobIteration?: number;
   /** Epoch ms. */
   readonly now: number;
 }
@@ -19,7 +21,7 @@ export interface NewTask {
 export function newTask(service: Service, cluster: Cluster | undefined, made: NewTask): ContainerTask {
   const { spec } = service;
   const logDriver: LogDriver | undefined = spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver;
-  const place = spec.mode.kind === 'global' ? made.nodeId : String(made.slot);
+  const place = isPerNode(spec.mode) ? made.nodeId : String(made.slot);
   const task: ContainerTask = {
     id: made.id,
     work: 'container',
@@ -35,6 +37,7 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
     desiredState: made.desiredState,
     status: { state: 'new', timestamp: made.now, message: 'created', error: '', ports: [] },
     networks: [],
+    ...(made.jobIteration !== undefined && { jobIteration: made.jobIteration }),
   };
   return logDriver === undefined ? task : { ...task, logDriver };
 }

@@ -5,6 +5,9 @@ import { type Instance, isUnassigned, isWanted, type NodeLookup } from './instan
 import { isRepeated } from './rejections.ts';
 import { restartPolicy } from './restart.ts';
 
+/** Swarm's default of `--task-history-limit`. */
+export const DEFAULT_HISTORY_LIMIT = 5;
+
 /** True for a task that is being removed and does not run any more. */
 export function isRemovable(task: Task, nodes: NodeLookup): boolean {
   if (task.work === 'address-claim') {
@@ -20,7 +23,7 @@ export function isRemovable(task: Task, nodes: NodeLookup): boolean {
 /**
  * Ended tasks of an instance that can be deleted, oldest first: those beyond `limit` tasks, and rejections that a newer task
  * repeats. The newest task always stays, because it shows whether the instance has ended for good. Tasks that the restart
- * policy counts stay too.
+ * policy counts stay too, and so does the task that completed a place of a job.
  * @param limit tasks to keep in all; negative means all of them
  */
 export function surplusHistory(instance: Instance, limit: number): readonly Id[] {
@@ -32,6 +35,7 @@ export function surplusHistory(instance: Instance, limit: number): readonly Id[]
   const ended = instance.tasks
     .slice(1)
     .filter((task) => !isWanted(task) && isTerminal(task.status.state))
+    .filter((task) => task.jobIteration === undefined || task.status.state !== 'complete')
     .reverse();
   const repeated = maxAttempts > 0 ? [] : ended.filter((task) => isRepeated(task, nextOf(task, instance)));
   const others = ended.filter((task) => !repeated.includes(task));

@@ -1,8 +1,9 @@
 // The printable steps that the orchestrator's decisions return. The changes of one step are applied in one transaction. If
 // a plan is cut off after a step, the next plan has the rest.
+import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { UpdateStatus } from '../../shared/model/service.ts';
-import type { TaskState } from '../../shared/model/task.ts';
+import { isTerminal, type Task, type TaskState } from '../../shared/model/task.ts';
 
 export type Change =
   /** A new task of the service's current spec; `nodeId` is set for global services only. */
@@ -11,12 +12,15 @@ export type Change =
       readonly slot: number;
       readonly nodeId: Id;
       readonly desiredState: 'ready' | 'running';
+      readonly jobIteration?: number;
     }
   /** Raises the desired state, and never lowers it. */
   | { readonly kind: 'desire'; readonly taskId: Id; readonly state: TaskState }
   /** The task's node left the cluster, so no agent will report its end. */
   | { readonly kind: 'orphan'; readonly taskId: Id }
   | { readonly kind: 'update-status'; readonly status: UpdateStatus }
+  /** Writes the state of one run of a job. */
+  | { readonly kind: 'run'; readonly run: JobRun }
   /** Puts the previous spec back and starts the rollback towards it. */
   | { readonly kind: 'roll-back'; readonly message: string };
 
@@ -40,6 +44,24 @@ export function earlier(a: number | undefined, b: number | undefined): number | 
   return Math.min(a, b);
 }
 
+/** All steps in order, and the earliest time to wake. */
+export function merge(decisions: readonly Decision[]): Decision {
+  const steps = decisions.flatMap((one) => one.steps);
+  const wakeAtMs = decisions.reduce<number | undefined>(
+    (first, one) => earlier(first, one.wakeAtMs),
+    undefined,
+  );
+  return wakeAtMs === undefined ? { steps } : { steps, wakeAtMs };
+}
+
+/** Running tasks come first, because history can wait for a later transaction. */
+export function removalSteps(reason: string, tasks: readonly Task[]): Step[] {
+  return [...tasks]
+    .filter((task) => task.desiredState !== 'remove')
+    .sort((a, b) => Number(isTerminal(a.status.state)) - Number(isTerminal(b.status.state)))
+    .map((task) => ({ reason, changes: [{ kind: 'desire', taskId: task.id, state: 'remove' }] }));
+}
+
 /** One step, readable: `restart: create slot 2 (ready), shutdown t7`. */
 export function printStep(step: Step): string {
   return `${step.reason}: ${step.changes.map(printChange).join(', ')}`;
@@ -55,6 +77,8 @@ function printChange(change: Change): string {
       return `orphan ${change.taskId}`;
     case 'update-status':
       return `status ${change.status.state} "${change.status.message}"`;
+    case 'run':
+      return `run ${change.run.iteration} ${change.run.state}`;
     case 'roll-back':
       return `roll back "${change.message}"`;
   }

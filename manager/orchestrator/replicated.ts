@@ -9,7 +9,7 @@ export interface SlotChoice {
 }
 
 /** Slots filled by one plan, because a transaction takes no more. Its commit starts the next plan. */
-const MAX_NEW_SLOTS = 200;
+export const MAX_NEW_SLOTS = 200;
 
 /**
  * An instance with any task occupies its slot, even if that task has ended for good. Scaling down gives up slots without a

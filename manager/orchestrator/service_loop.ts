@@ -3,6 +3,7 @@
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
+import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
@@ -13,6 +14,7 @@ import { isUnassigned } from './instance.ts';
 import { matters } from './node_change.ts';
 import { printStep } from './plan.ts';
 import { NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
+import { historyLimit } from './task_reaper.ts';
 
 export interface LoopDependencies {
   readonly store: Store;
@@ -101,7 +103,7 @@ export class ServiceLoop implements Startable {
       this.dirty.add(task.serviceId);
     }
     for (const service of view.all('service')) {
-      if (service.spec.mode.kind === 'global') {
+      if (isPerNode(service.spec.mode)) {
         this.dirty.add(service.id);
       }
     }
@@ -155,6 +157,7 @@ export class ServiceLoop implements Startable {
       node: (nodeId) => view.get('node', nodeId),
       allNodes: () => view.all('node'),
       now,
+      historyLimit: historyLimit(view),
       memory: this.memories.get(id) ?? NO_MEMORY,
     });
   }

@@ -1,13 +1,15 @@
 // Plans everything that one service needs, from one consistent view of the store: scale, heal, update.
+import { isJob } from '../../shared/model/job.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
-import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { Task } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { chooseNodes } from './global.ts';
 import { decideHandovers } from './handover.ts';
 import { type HealContext, healInstance, orphanChanges, replacement } from './heal.ts';
 import { emptyInstance, groupInstances, type Instance, isWanted, type NodeLookup } from './instance.ts';
-import { type Change, type Decision, earlier, type Step } from './plan.ts';
+import { planJob } from './job_plan.ts';
+import { type Change, type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots } from './replicated.ts';
 import { decideUpdate, updateConfig } from './update.ts';
@@ -22,6 +24,8 @@ export interface ServiceSnapshot {
   /** All nodes; walked for global services only. */
   readonly allNodes: () => Iterable<Node>;
   readonly now: number;
+  /** The cluster's `--task-history-limit`. A job keeps the tasks of this many runs. */
+  readonly historyLimit?: number;
   /** From the plan before. */
   readonly memory: ServiceMemory;
 }
@@ -43,6 +47,9 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const { service, tasks } = snapshot;
   if (service === undefined) {
     return { steps: removalSteps('service removed', tasks), memory: NO_MEMORY };
+  }
+  if (isJob(service.spec.mode)) {
+    return planJob(service, snapshot);
   }
   const global = service.spec.mode.kind === 'global';
   const instances = groupInstances(tasks, global);
@@ -128,12 +135,4 @@ function leaveSteps(instance: Instance, nodes: NodeLookup): Step[] {
     .map((task) => ({ kind: 'desire', taskId: task.id, state: 'shutdown' }));
   changes.push(...orphanChanges(instance.tasks, nodes));
   return changes.length > 0 ? [{ reason: 'node not eligible', changes }] : [];
-}
-
-/** Running tasks come first, because history can wait for a later transaction. */
-function removalSteps(reason: string, tasks: readonly Task[]): Step[] {
-  return [...tasks]
-    .filter((task) => task.desiredState !== 'remove')
-    .sort((a, b) => Number(isTerminal(a.status.state)) - Number(isTerminal(b.status.state)))
-    .map((task) => ({ reason, changes: [{ kind: 'desire', taskId: task.id, state: 'remove' }] }));
 }

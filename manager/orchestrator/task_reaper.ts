@@ -1,5 +1,6 @@
 // Deletes obsolete task objects in batches. `obsolete_tasks.ts` decides which.
 import type { Startable } from '../../shared/lifecycle.ts';
+import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import {
   MAX_CHANGES_PER_TRANSACTION,
@@ -8,12 +9,9 @@ import {
   type WriteTransaction,
 } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
-import { groupInstances } from './instance.ts';
-import { isRemovable, surplusHistory } from './obsolete_tasks.ts';
+import { groupByRun, groupInstances } from './instance.ts';
+import { DEFAULT_HISTORY_LIMIT, isRemovable, surplusHistory } from './obsolete_tasks.ts';
 import type { LoopDependencies } from './service_loop.ts';
-
-/** Swarm's default of `--task-history-limit`. */
-const DEFAULT_HISTORY_LIMIT = 5;
 
 /** Rest between passes, ms, as in Swarm. Deleting history is never urgent, and batches need fewer raft entries. */
 const PASS_GAP_MS = 250;
@@ -124,7 +122,7 @@ export class TaskReaper implements Startable {
   }
 }
 
-function historyLimit(view: ReadView): number {
+export function historyLimit(view: ReadView): number {
   const cluster = [...view.all('cluster')][0];
   return cluster?.spec.orchestration.taskHistoryRetentionLimit ?? DEFAULT_HISTORY_LIMIT;
 }
@@ -134,8 +132,9 @@ function historyOf(view: ReadView, serviceId: Id, limit: number): readonly Id[] 
   if (service === undefined || limit < 0) {
     return [];
   }
-  const instances = groupInstances(view.tasksByService(serviceId), service.spec.mode.kind === 'global');
-  return [...instances.values()].flatMap((instance) => surplusHistory(instance, limit));
+  return [...groupByRun(view.tasksByService(serviceId)).values()]
+    .flatMap((tasks) => [...groupInstances(tasks, isPerNode(service.spec.mode)).values()])
+    .flatMap((instance) => surplusHistory(instance, limit));
 }
 
 /** Also called inside the transaction, because the task may have changed since it was noted. */
@@ -151,7 +150,8 @@ function isDoomed(view: ReadView, id: Id, limit: number): boolean {
   const peers = global
     ? view.tasksByNode(task.nodeId).filter((other) => other.serviceId === task.serviceId)
     : view.tasksBySlot(task.serviceId, task.slot);
-  const instance = groupInstances(peers, global).get(global ? task.nodeId : String(task.slot));
+  const ofRun = peers.filter((other) => other.jobIteration === task.jobIteration);
+  const instance = groupInstances(ofRun, global).get(global ? task.nodeId : String(task.slot));
   return instance !== undefined && surplusHistory(instance, limit).includes(id);
 }
 

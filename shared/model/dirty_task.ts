@@ -4,6 +4,7 @@
 import type { EndpointSpec } from './endpoint.ts';
 import type { Service, TaskSpec } from './service.ts';
 import { type Task, taskStateRank } from './task.ts';
+import { isOfNewestRun } from './job.ts';
 import type { Id } from './meta.ts';
 import type { Node } from './node.ts';
 import { placementAllows } from './placement_allows.ts';
@@ -13,6 +14,9 @@ const DEFAULT_ENDPOINT: EndpointSpec = { mode: 'vip', ports: [] };
 
 /** True when the task must be replaced to meet the spec of its service. */
 export function isDirty(service: Service, task: Task, nodes: (nodeId: Id) => Node | undefined): boolean {
+  if (task.jobIteration !== undefined) {
+    return !isOfNewestRun(service, task);
+  }
   if (task.work === 'address-claim' || task.specVersion === service.specVersion) {
     return false;
   }

@@ -2,10 +2,15 @@
 // manager accepts such a part only when every node knows it, so that no node runs half of a spec.
 import type { EnginePlugin, Node } from './node.ts';
 
-/** `mount-depth`: whether what is mounted below a read-only mount is read-only too. */
-export type Feature = 'mount-depth';
+const FEATURES = [
+  // Whether what is mounted below a read-only mount is read-only too.
+  'mount-depth',
+  // The modes of jobs, their runs and schedules.
+  'jobs',
+] as const;
 
-const FEATURES: readonly Feature[] = ['mount-depth'];
+export type Feature = (typeof FEATURES)[number];
+
 const PLUGIN_TYPE = 'Feature';
 
 /** What a node of this release lists. */

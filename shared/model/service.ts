@@ -5,6 +5,7 @@ import type { Annotations, Id, Meta } from './meta.ts';
 import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from './endpoint.ts';
 import type { Platform } from './node.ts';
 import type { ResourceRequirements } from './resources.ts';
+import type { JobRun, ScheduleStatus } from './job.ts';
 
 export type RestartCondition = 'none' | 'on-failure' | 'any';
 
@@ -42,7 +43,11 @@ export interface TaskSpec {
 
 export type ServiceMode =
   | { readonly kind: 'replicated'; readonly replicas: number }
-  | { readonly kind: 'global' };
+  | { readonly kind: 'global' }
+  /** Runs until `totalCompletions` tasks have completed, `maxConcurrent` at a time. 0 means all at once. */
+  | { readonly kind: 'replicated-job'; readonly maxConcurrent: number; readonly totalCompletions: number }
+  /** Runs until one task has completed on every node. */
+  | { readonly kind: 'global-job' };
 
 export type UpdateOrder = 'stop-first' | 'start-first';
 
@@ -104,4 +109,8 @@ export interface Service {
   readonly previousSpecVersion?: number;
   readonly endpoint?: Endpoint;
   readonly updateStatus?: UpdateStatus;
+  /** The runs of a job, newest first. Absent before the first. */
+  readonly runs?: readonly JobRun[];
+  /** Present while the managers follow a schedule for the service. */
+  readonly schedule?: ScheduleStatus;
 }

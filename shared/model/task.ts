@@ -91,6 +91,8 @@ interface TaskFields {
   /** Copy of the service's endpoint when the task was allocated (host ports are taken from here). */
   readonly endpoint?: Endpoint;
   readonly logDriver?: LogDriver;
+  /** The run of its job that the task belongs to. */
+  readonly jobIteration?: number;
 }
 
 /** Runs a container on its node. */

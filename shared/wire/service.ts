@@ -31,6 +31,7 @@ import type { UpdateFailureAction__Output } from './generated/skein/v1/UpdateFai
 import type { UpdateOrder__Output } from './generated/skein/v1/UpdateOrder.ts';
 import type { UpdateState__Output } from './generated/skein/v1/UpdateState.ts';
 import type { UpdateStatus__Output } from './generated/skein/v1/UpdateStatus.ts';
+import { decodeJobRun, decodeScheduleStatus, encodeJobRun, encodeScheduleStatus } from './job.ts';
 import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
 import type { Encoded } from './schema.ts';
 import { decodeTaskSpec, encodeTaskSpec } from './task_spec.ts';
@@ -59,9 +60,15 @@ const updateState = enumCodec<UpdateState__Output, UpdateState>()({
 });
 
 function encodeMode(mode: ServiceMode): Encoded<ServiceMode__Output> {
-  return mode.kind === 'replicated'
-    ? { replicated: { replicas: mode.replicas }, global: undefined }
-    : { replicated: undefined, global: {} };
+  return {
+    replicated: mode.kind === 'replicated' ? { replicas: mode.replicas } : undefined,
+    global: mode.kind === 'global' ? {} : undefined,
+    replicatedJob:
+      mode.kind === 'replicated-job'
+        ? { maxConcurrent: mode.maxConcurrent, totalCompletions: mode.totalCompletions }
+        : undefined,
+    globalJob: mode.kind === 'global-job' ? {} : undefined,
+  };
 }
 
 function decodeMode(wire: ServiceMode__Output): ServiceMode {
@@ -70,6 +77,16 @@ function decodeMode(wire: ServiceMode__Output): ServiceMode {
   }
   if (wire.global) {
     return { kind: 'global' };
+  }
+  if (wire.replicatedJob) {
+    return {
+      kind: 'replicated-job',
+      maxConcurrent: integer(wire.replicatedJob.maxConcurrent, 'ReplicatedJobMode.max_concurrent'),
+      totalCompletions: integer(wire.replicatedJob.totalCompletions, 'ReplicatedJobMode.total_completions'),
+    };
+  }
+  if (wire.globalJob) {
+    return { kind: 'global-job' };
   }
   throw malformed('ServiceMode.variant', 'is missing');
 }
@@ -177,6 +194,8 @@ export function encodeService(service: Service): Encoded<Service__Output> {
     previousSpecVersion: service.previousSpecVersion,
     endpoint: service.endpoint && encodeEndpoint(service.endpoint),
     updateStatus: service.updateStatus && encodeUpdateStatus(service.updateStatus),
+    runs: (service.runs ?? []).map(encodeJobRun),
+    schedule: service.schedule && encodeScheduleStatus(service.schedule),
   };
 }
 
@@ -198,6 +217,12 @@ export function decodeService(wire: Service__Output): Service {
   }
   if (wire.updateStatus) {
     service.updateStatus = decodeUpdateStatus(wire.updateStatus);
+  }
+  if (wire.runs.length > 0) {
+    service.runs = wire.runs.map(decodeJobRun);
+  }
+  if (wire.schedule) {
+    service.schedule = decodeScheduleStatus(wire.schedule);
   }
   return service;
 }

@@ -9,7 +9,7 @@ import { skein } from '../../cli/test/fake_daemon.ts';
 import { type Group, isGroup, type Leaf, ROOT } from '../../cli/tree.ts';
 import { type ApiBed, apiBed } from '../support/api_bed.ts';
 
-const REFUSED = /not implemented|is not supported|only be used with replicated-job mode/;
+const REFUSED = /not implemented|is not supported/;
 /** The command itself refuses such a line, so it would prove nothing. */
 const MISTYPED = /unknown flag|invalid argument|accepts no argument|requires [a-z ]*\d argument/;
 

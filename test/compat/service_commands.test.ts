@@ -215,7 +215,6 @@ describe.each(dockerClients())('docker $version', (client) => {
       ['port taken', ['--publish', '9090:1/udp', 'a'], /port '9090' is already in use by service 'web'/],
       ['memory below 4 MiB', ['--limit-memory', '1M', 'a'], /4 ?MiB/i],
       ['unknown secret', ['--secret', 'nowhere', 'a'], /secret not found: nowhere/],
-      ['a job', ['--mode', 'replicated-job', 'a'], /not implemented: service modes/],
       ['bad image', ['--no-resolve-image', 'UPPER'], /invalid reference|must be lowercase|not a valid/i],
     ];
     it.each(refused)('%s is refused', async (_situation, args, message) => {

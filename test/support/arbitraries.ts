@@ -13,7 +13,6 @@ import type {
   Endpoint,
   Placement,
   Service,
-  ServiceMode,
   ServiceSpec,
   TaskSpec,
   UpdateConfig,
@@ -47,6 +46,7 @@ import {
   time,
 } from './value_arbitraries.ts';
 import type { Arbitrary } from './value_arbitraries.ts';
+import { runs, schedule, serviceMode } from './job_arbitraries.ts';
 
 export const meta: Arbitrary<Meta> = record<Meta>({ version: count, createdAt: time, updatedAt: time });
 
@@ -82,11 +82,6 @@ export const taskSpec: Arbitrary<TaskSpec> = record<TaskSpec>(
     forceUpdate: count,
   },
   ['resources', 'restart', 'placement', 'logDriver'],
-);
-
-const serviceMode: Arbitrary<ServiceMode> = fc.oneof(
-  amount.map((replicas): ServiceMode => ({ kind: 'replicated', replicas })),
-  fc.constant<ServiceMode>({ kind: 'global' }),
 );
 
 const updateConfig: Arbitrary<UpdateConfig> = record<UpdateConfig>({
@@ -143,8 +138,10 @@ export const service: Arbitrary<Service> = record<Service>(
     previousSpecVersion: count,
     endpoint,
     updateStatus,
+    runs,
+    schedule,
   },
-  ['previousSpec', 'previousSpecVersion', 'endpoint', 'updateStatus'],
+  ['previousSpec', 'previousSpecVersion', 'endpoint', 'updateStatus', 'runs', 'schedule'],
 );
 
 const taskState = fc.constantFrom(...TASK_STATES);
@@ -195,8 +192,9 @@ const containerTask: Arbitrary<ContainerTask> = record<ContainerTask>(
     networks: list(attachment),
     endpoint,
     logDriver,
+    jobIteration: count,
   },
-  ['endpoint', 'logDriver'],
+  ['endpoint', 'logDriver', 'jobIteration'],
 );
 
 const addressClaimTask: Arbitrary<AddressClaimTask> = fc

@@ -1,5 +1,4 @@
 // Services and their specs between the Engine API's JSON and the model.
-import { SkeinError } from '../../../shared/errors.ts';
 import { parseCidr } from '../../../shared/model/cidr.ts';
 import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from '../../../shared/model/endpoint.ts';
 import type { ResourceRequirements, ResourceSet } from '../../../shared/model/resources.ts';
@@ -7,7 +6,6 @@ import type {
   Placement,
   RestartPolicy,
   Service,
-  ServiceMode,
   ServiceSpec,
   TaskSpec,
   UpdateConfig,
@@ -26,6 +24,7 @@ import {
   textOrNothing,
   timestamp,
 } from './fields.ts';
+import { readMode, writeJobStatus, writeMode, writeScheduleStatus } from './service_mode.ts';
 
 const DEFAULT_MONITOR_MS = 5_000;
 const DEFAULT_RESTART_DELAY_MS = 5_000;
@@ -47,20 +46,6 @@ export function readServiceSpec(json: Fields): ServiceSpec {
     ...(rollback !== undefined && { rollback: readUpdateConfig(rollback) }),
     ...(endpoint !== undefined && { endpoint: readEndpointSpec(endpoint) }),
   };
-}
-
-function readMode(json: Fields): ServiceMode {
-  if (json.object('ReplicatedJob') !== undefined || json.object('GlobalJob') !== undefined) {
-    throw notImplemented('service modes replicated-job and global-job');
-  }
-  const replicated = json.object('Replicated');
-  if (json.object('Global') !== undefined) {
-    if (replicated !== undefined) {
-      throw new SkeinError('invalid', 'bad-mode', 'must specify only one service mode');
-    }
-    return { kind: 'global' };
-  }
-  return { kind: 'replicated', replicas: replicated?.optionalUnsigned('Replicas') ?? 1 };
 }
 
 function readTaskSpec(json: Fields): TaskSpec {
@@ -180,7 +165,7 @@ export function writeServiceSpec(spec: ServiceSpec): Record<string, unknown> {
     Name: spec.name,
     Labels: spec.labels,
     TaskTemplate: writeTaskSpec(spec.task),
-    Mode: spec.mode.kind === 'global' ? { Global: {} } : { Replicated: { Replicas: spec.mode.replicas } },
+    Mode: writeMode(spec.mode),
     UpdateConfig: spec.update && writeUpdateConfig(spec.update),
     RollbackConfig: spec.rollback && writeUpdateConfig(spec.rollback),
     EndpointSpec: spec.endpoint && writeEndpointSpec(spec.endpoint),
@@ -311,6 +296,8 @@ export function writeService(service: Service, status?: ListedService['status'])
         CompletedAt: updateStatus.completedAt === undefined ? undefined : timestamp(updateStatus.completedAt),
         Message: updateStatus.message,
       }),
+    JobStatus: writeJobStatus(service),
+    ScheduleStatus: service.schedule && writeScheduleStatus(service.schedule),
     ServiceStatus: status && {
       RunningTasks: status.runningTasks,
       DesiredTasks: status.desiredTasks,

@@ -33,7 +33,8 @@ export function writeTask(task: Task, networks: ReadonlyMap<Id, Network>): Recor
       },
       PortStatus: compact({ Ports: listOrNothing(status.ports.map(writePort)) }),
     }),
-    DesiredState: task.desiredState,
+    DesiredState: isJobDone(task) ? 'complete' : task.desiredState,
+    JobIteration: task.jobIteration === undefined ? undefined : { Index: task.jobIteration },
     NetworksAttachments: listOrNothing(
       task.networks.flatMap((attachment) => {
         const network = networks.get(attachment.networkId);
@@ -43,6 +44,10 @@ export function writeTask(task: Task, networks: ReadonlyMap<Id, Network>): Recor
       }),
     ),
   });
+}
+
+function isJobDone({ jobIteration, status, desiredState }: Task): boolean {
+  return jobIteration !== undefined && status.state === 'complete' && desiredState !== 'remove';
 }
 
 /** As users know the container. The runtime knows a task's container by the task's id. */

@@ -213,7 +213,7 @@ describe('service specs', () => {
         400,
         /secret not found: pw/,
       ],
-      ['a job', small('x', { Mode: { ReplicatedJob: {} } }), 501, /not implemented: .*job/],
+      ['two modes', small('x', { Mode: { ReplicatedJob: {}, GlobalJob: {} } }), 400, /only one service mode/],
       ['a plugin', small('x', {}, {}, { Runtime: 'plugin' }), 501, /not implemented: task runtime plugin/],
       [
         'an image mount',

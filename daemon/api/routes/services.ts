@@ -67,8 +67,9 @@ export function serviceRoutes(app: FastifyInstance, backend: ClusterBackend, { r
 
   app.get('/tasks', async (request, reply) => {
     const context = callContext(reply);
-    const tasks = await backend.node.control().listTasks({ filters: new Query(request).filters() }, context);
-    return writeTasks(tasks, backend, context);
+    const filters = new Query(request).filters();
+    const tasks = await backend.node.control().listTasks({ filters }, context);
+    return writeTasks('_up-to-date' in filters ? tasks.map(forProgress) : tasks, backend, context);
   });
 
   app.get('/tasks/:id', async (request, reply) => {
@@ -100,6 +101,14 @@ async function create(
       }
     }
   }
+}
+
+/**
+ * The progress display of the docker command asks with the private filter `_up-to-date`. It waits for ever unless the slots
+ * of a job count from 0. Everywhere else they count from 1, because clients take slot 0 for a task of a global service.
+ */
+function forProgress(task: Task): Task {
+  return task.jobIteration !== undefined && task.slot > 0 ? { ...task, slot: task.slot - 1 } : task;
 }
 
 async function writeTasks(

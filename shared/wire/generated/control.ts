@@ -32,10 +32,12 @@ import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v
 import type { FilterValues as _skein_v1_FilterValues, FilterValues__Output as _skein_v1_FilterValues__Output } from './skein/v1/FilterValues.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from './skein/v1/GetServiceRequest.ts';
+import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
+import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from './skein/v1/ListConfigsResponse.ts';
 import type { ListNetworksResponse as _skein_v1_ListNetworksResponse, ListNetworksResponse__Output as _skein_v1_ListNetworksResponse__Output } from './skein/v1/ListNetworksResponse.ts';
@@ -75,6 +77,7 @@ import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from './skein/v1/Reference.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from './skein/v1/RemoveNodeRequest.ts';
+import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
 import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output as _skein_v1_ResourceLimits__Output } from './skein/v1/ResourceLimits.ts';
 import type { ResourceRequirements as _skein_v1_ResourceRequirements, ResourceRequirements__Output as _skein_v1_ResourceRequirements__Output } from './skein/v1/ResourceRequirements.ts';
@@ -82,6 +85,7 @@ import type { ResourceSet as _skein_v1_ResourceSet, ResourceSet__Output as _skei
 import type { RestartPolicy as _skein_v1_RestartPolicy, RestartPolicy__Output as _skein_v1_RestartPolicy__Output } from './skein/v1/RestartPolicy.ts';
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from './skein/v1/RevokedNode.ts';
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from './skein/v1/RootCa.ts';
+import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from './skein/v1/ScheduleStatus.ts';
 import type { SeccompOptions as _skein_v1_SeccompOptions, SeccompOptions__Output as _skein_v1_SeccompOptions__Output } from './skein/v1/SeccompOptions.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from './skein/v1/Secret.ts';
 import type { SecretReference as _skein_v1_SecretReference, SecretReference__Output as _skein_v1_SecretReference__Output } from './skein/v1/SecretReference.ts';
@@ -163,10 +167,12 @@ export interface ProtoGrpcType {
       FilterValues: MessageTypeDefinition<_skein_v1_FilterValues, _skein_v1_FilterValues__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GetServiceRequest: MessageTypeDefinition<_skein_v1_GetServiceRequest, _skein_v1_GetServiceRequest__Output>
+      GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
+      JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       ListConfigsResponse: MessageTypeDefinition<_skein_v1_ListConfigsResponse, _skein_v1_ListConfigsResponse__Output>
       ListNetworksResponse: MessageTypeDefinition<_skein_v1_ListNetworksResponse, _skein_v1_ListNetworksResponse__Output>
@@ -215,6 +221,7 @@ export interface ProtoGrpcType {
       RaftReachability: EnumTypeDefinition
       Reference: MessageTypeDefinition<_skein_v1_Reference, _skein_v1_Reference__Output>
       RemoveNodeRequest: MessageTypeDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_RemoveNodeRequest__Output>
+      ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>
       ResourceLimits: MessageTypeDefinition<_skein_v1_ResourceLimits, _skein_v1_ResourceLimits__Output>
       ResourceRequirements: MessageTypeDefinition<_skein_v1_ResourceRequirements, _skein_v1_ResourceRequirements__Output>
@@ -223,6 +230,9 @@ export interface ProtoGrpcType {
       RestartPolicy: MessageTypeDefinition<_skein_v1_RestartPolicy, _skein_v1_RestartPolicy__Output>
       RevokedNode: MessageTypeDefinition<_skein_v1_RevokedNode, _skein_v1_RevokedNode__Output>
       RootCa: MessageTypeDefinition<_skein_v1_RootCa, _skein_v1_RootCa__Output>
+      RunCause: EnumTypeDefinition
+      RunState: EnumTypeDefinition
+      ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>
       SeccompMode: EnumTypeDefinition
       SeccompOptions: MessageTypeDefinition<_skein_v1_SeccompOptions, _skein_v1_SeccompOptions__Output>
       Secret: MessageTypeDefinition<_skein_v1_Secret, _skein_v1_Secret__Output>

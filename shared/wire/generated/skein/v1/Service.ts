@@ -4,6 +4,8 @@ import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } f
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from '../../skein/v1/ServiceSpec.ts';
 import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endpoint__Output } from '../../skein/v1/Endpoint.ts';
 import type { UpdateStatus as _skein_v1_UpdateStatus, UpdateStatus__Output as _skein_v1_UpdateStatus__Output } from '../../skein/v1/UpdateStatus.ts';
+import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from '../../skein/v1/JobRun.ts';
+import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from '../../skein/v1/ScheduleStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Service {
@@ -15,10 +17,13 @@ export interface Service {
   'previousSpecVersion'?: (number | string | Long);
   'endpoint'?: (_skein_v1_Endpoint | null);
   'updateStatus'?: (_skein_v1_UpdateStatus | null);
+  'runs'?: (_skein_v1_JobRun)[];
+  'schedule'?: (_skein_v1_ScheduleStatus | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
   '_updateStatus'?: "updateStatus";
+  '_schedule'?: "schedule";
 }
 
 export interface Service__Output {
@@ -30,8 +35,11 @@ export interface Service__Output {
   'previousSpecVersion'?: (number);
   'endpoint'?: (_skein_v1_Endpoint__Output | null);
   'updateStatus'?: (_skein_v1_UpdateStatus__Output | null);
+  'runs': (_skein_v1_JobRun__Output)[];
+  'schedule'?: (_skein_v1_ScheduleStatus__Output | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
   '_updateStatus'?: "updateStatus";
+  '_schedule'?: "schedule";
 }

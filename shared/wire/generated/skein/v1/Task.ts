@@ -27,9 +27,11 @@ export interface Task {
   'endpoint'?: (_skein_v1_Endpoint | null);
   'logDriver'?: (_skein_v1_LogDriver | null);
   'attachment'?: (_skein_v1_AttachmentClaim | null);
+  'jobIteration'?: (number | string | Long);
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
+  '_jobIteration'?: "jobIteration";
 }
 
 export interface Task__Output {
@@ -49,7 +51,9 @@ export interface Task__Output {
   'endpoint'?: (_skein_v1_Endpoint__Output | null);
   'logDriver'?: (_skein_v1_LogDriver__Output | null);
   'attachment'?: (_skein_v1_AttachmentClaim__Output | null);
+  'jobIteration'?: (number);
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
+  '_jobIteration'?: "jobIteration";
 }

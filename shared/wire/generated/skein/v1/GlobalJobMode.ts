@@ -1,0 +1,8 @@
+// Original file: proto/specs.proto
+
+
+export interface GlobalJobMode {
+}
+
+export interface GlobalJobMode__Output {
+}

@@ -1,0 +1,38 @@
+// fast-check arbitraries for the modes of services, and for what the store keeps of jobs.
+import fc from 'fast-check';
+import type { JobRun, ScheduleStatus } from '../../shared/model/job.ts';
+import type { ServiceMode } from '../../shared/model/service.ts';
+import { type Arbitrary, amount, count, record, text, time } from './value_arbitraries.ts';
+
+export const serviceMode: Arbitrary<ServiceMode> = fc.oneof(
+  amount.map((replicas): ServiceMode => ({ kind: 'replicated', replicas })),
+  fc.constantFrom<ServiceMode>({ kind: 'global' }, { kind: 'global-job' }),
+  fc.tuple(amount, amount).map(
+    ([maxConcurrent, totalCompletions]): ServiceMode => ({
+      kind: 'replicated-job',
+      maxConcurrent,
+      totalCompletions,
+    }),
+  ),
+);
+
+export const runs: Arbitrary<readonly JobRun[]> = fc.array(
+  record<JobRun>(
+    {
+      iteration: count,
+      cause: fc.constantFrom('request', 'schedule', 'catch-up'),
+      state: fc.constantFrom('running', 'complete', 'failed', 'replaced'),
+      startedAt: time,
+      endedAt: time,
+      exitCode: amount,
+      error: text,
+    },
+    ['endedAt', 'exitCode'],
+  ),
+  { minLength: 1, maxLength: 2 },
+);
+
+export const schedule: Arbitrary<ScheduleStatus> = record<ScheduleStatus>(
+  { nextAt: time, skippedAt: time, missedAt: time },
+  ['skippedAt', 'missedAt'],
+);
