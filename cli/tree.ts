@@ -327,6 +327,10 @@ export const ROOT: Group = {
     save,
     search: leaf('Search Docker Hub for images', () => import('./image/search.ts')),
     tag,
+    top: leaf(
+      'Display the cluster live, or the running processes of a container',
+      () => import('./top/top.ts'),
+    ),
     version: leaf('Show the skein version information', () => import('./system/version.ts')),
   },
 };

@@ -1,4 +1,4 @@
-// Lays out the leader's explanations of tasks, for `service ps --explain` and `skein top`. Pure.
+// Lays out the leader's explanations of tasks, node by node. Pure.
 import type { NodeVerdict, TaskExplanation } from '../client/explain.ts';
 import { cellsOf, fitted, wrapped } from '../format/cells.ts';
 

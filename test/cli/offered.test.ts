@@ -46,7 +46,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   start: ['web'],
   stats: ['web'],
   stop: ['web'],
-  top: ['web'],
+  top: [],
   unpause: ['web'],
   wait: ['web'],
   ps: [],

@@ -1,0 +1,45 @@
+// `skein top` without a container: live in a terminal, and one picture anywhere else.
+import type { Context } from '../context.ts';
+import { fitted } from '../format/cells.ts';
+import { objectPrinter } from '../format/object.ts';
+import { readCluster } from './read.ts';
+import { Session } from './session.ts';
+import { tableLines } from './table.ts';
+import { arranged, listsOf, type View } from './view.ts';
+
+/** Width of a picture that goes to no terminal. */
+const PIPE_COLUMNS = 120;
+
+export async function showCluster(
+  context: Context,
+  view: View,
+  { once, format }: { readonly once: boolean; readonly format: string | undefined },
+): Promise<void> {
+  const { stdout, stderr, env } = context;
+  const print = format === undefined ? undefined : objectPrinter(stdout, format);
+  // Before the terminal is taken, so that ssh can ask for a password, and errors look as in any command.
+  const reading = await readCluster(context);
+  const { rows, problem } = reading;
+  if (!once && print === undefined && stdout.isTTY && env['TERM'] !== 'dumb' && context.stdin.isTTY) {
+    await new Session(context, { reading, view }).run();
+    return;
+  }
+  if (print === undefined) {
+    const width = (stdout.isTTY && stdout.columns) || PIPE_COLUMNS;
+    const tables = listsOf(rows, view).map((list) =>
+      tableLines(list, width)
+        .map((line) => `${fitted(line, width).trimEnd()}\n`)
+        .join(''),
+    );
+    stdout.write(tables.join('\n'));
+  } else {
+    print({
+      Nodes: arranged(rows.Nodes, view),
+      Services: arranged(rows.Services, view),
+      Tasks: arranged(rows.Tasks, view),
+    });
+  }
+  if (problem !== '') {
+    stderr.write(`${problem}\n`);
+  }
+}

@@ -1,0 +1,113 @@
+// Lays out one picture of `skein top`: a title, the lists, a message and the keys. Pure.
+import { wrapped } from '../format/cells.ts';
+import type { Reading } from './read.ts';
+import type { Row, Rows } from './rows.ts';
+import { tableLines } from './table.ts';
+import { type List, listsOf, selectedRow, type View } from './view.ts';
+
+export interface Size {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+export interface Line {
+  readonly text: string;
+  readonly style?: 'heading' | 'selected' | 'fault' | undefined;
+}
+
+const LEAST: Size = { columns: 40, rows: 10 };
+const MESSAGE_LINES = 2;
+/** A list has a header above it, and below it a line that counts its rows if some are hidden. */
+const LIST_FRAME_LINES = 2;
+
+const KEYS = {
+  node: 'Enter tasks  i inspect  d drain  / filter  f faults  o order',
+  service: 'Enter tasks  w why  l logs  e shell  s scale  r restart',
+  task: 'Esc back  w why  l logs  e shell  i inspect  / filter',
+  none: 'Esc back  / filter  f faults',
+};
+
+export function screenOf({ rows, problem }: Reading, view: View, size: Size): readonly Line[] {
+  if (size.columns < LEAST.columns || size.rows < LEAST.rows) {
+    const text = `skein top needs ${LEAST.columns} columns and ${LEAST.rows} lines. q quits.`;
+    return wrapped(text, size.columns).map((text) => ({ text }));
+  }
+  const lists = listsOf(rows, view);
+  const selected = selectedRow(lists, view);
+  const room = size.rows - MESSAGE_LINES - 2;
+  const heights = share(lists, room - lists.length * LIST_FRAME_LINES);
+  const body = lists.flatMap((list, index) => listLines(list, heights[index] ?? 1, size.columns, selected));
+  const fault = selected?.Fault ? `${selected.Name}: ${selected.Fault}` : '';
+  const message = promptOf(view) ?? view.notice ?? (problem || fault);
+  const keys =
+    view.prompt === undefined ? `? help  q quit  ${KEYS[selected?.Kind ?? 'none']}` : 'Esc cancels';
+  return [
+    { text: titleOf(rows, view), style: 'heading' },
+    ...filled(body, room),
+    ...filled(
+      wrapped(message, size.columns).map((text) => ({ text })),
+      MESSAGE_LINES,
+    ),
+    { text: keys, style: 'heading' },
+  ];
+}
+
+/** Exactly `count` lines. */
+export function filled(lines: readonly Line[], count: number): readonly Line[] {
+  return Array.from({ length: count }, (_, index) => lines[index] ?? { text: '' });
+}
+
+/** Each of two lists gets half of the room, and what the other does not need. */
+function share(lists: readonly List[], room: number): readonly number[] {
+  const [first = 0, second = 0] = lists.map(({ rows }) => Math.max(1, rows.length));
+  const upper = Math.min(first, Math.max(Math.floor(room / 2), room - second));
+  return [upper, room - upper];
+}
+
+function listLines(
+  { kind, rows }: List,
+  height: number,
+  width: number,
+  selected: Row | undefined,
+): readonly Line[] {
+  const at = selected === undefined ? 0 : rows.indexOf(selected);
+  const first = Math.max(0, Math.min(at - Math.floor(height / 2), rows.length - height));
+  const shown = rows.slice(first, first + height);
+  const [header = '', ...lines] = tableLines({ kind, rows: shown }, width, selected);
+  return [
+    { text: header, style: 'heading' },
+    ...shown.map(
+      (row, index): Line => ({
+        text: lines[index] ?? '',
+        style: row === selected ? 'selected' : row.Fault === '' ? undefined : 'fault',
+      }),
+    ),
+    ...(rows.length === 0 ? [{ text: '  (none)' }] : []),
+    { text: shown.length < rows.length ? `  (${first + 1}-${first + shown.length} of ${rows.length})` : '' },
+  ];
+}
+
+function titleOf({ Nodes, Services }: Rows, { opened, order, faultsOnly, filter }: View): string {
+  const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? '' : 's'}`;
+  const faults = [...Nodes, ...Services].filter(({ Fault }) => Fault !== '').length;
+  const subject =
+    opened === undefined
+      ? `${count(Nodes.length, 'node')}, ${count(Services.length, 'service')}, ${count(faults, 'fault')}`
+      : `tasks of ${opened.row.Kind} ${opened.row.Name}`;
+  return [`skein top: ${subject}`, `by ${order}`, faultsOnly && 'faults only', filter && `/${filter}`]
+    .filter(Boolean)
+    .join(' | ');
+}
+
+function promptOf({ prompt, filter }: View): string | undefined {
+  switch (prompt?.kind) {
+    case 'filter':
+      return `Filter by name: ${filter}_`;
+    case 'scale':
+      return `Scale ${prompt.service} from ${prompt.now} to: ${prompt.typed}_`;
+    case 'confirm':
+      return `${prompt.question} [y/N]`;
+    default:
+      return undefined;
+  }
+}
