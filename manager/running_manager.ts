@@ -27,6 +27,7 @@ import { dispatcherMethods } from '../shared/wire/methods/dispatcher.ts';
 import { figureMethods, figureReportMethods } from '../shared/wire/methods/figures.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
 import { managerMethods } from '../shared/wire/methods/manager.ts';
+import { overviewMethods } from '../shared/wire/methods/overview.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { BackupMaker } from './backup/service.ts';
@@ -40,6 +41,7 @@ import { LockKeeper } from './autolock/lock_keeper.ts';
 import { LeaderLoops } from './leader/leader_loops.ts';
 import type { LogBroker } from './logs/broker.ts';
 import type { MemberFile } from './raft/member_file.ts';
+import { Overview } from './overview/overview.ts';
 import { managerParts } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
 import { ConsensusNode } from './raft/node.ts';
@@ -150,6 +152,10 @@ export class RunningManager {
       server.serve(channelAnnouncerMethods, atLeader(channelAnnouncerMethods, dispatcher));
     }
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
+    this.local.serve(
+      overviewMethods,
+      new Overview({ store, clock, hasLeader: () => this.state().hasQuorum }),
+    );
     this.cluster.serve(dispatcherMethods, dispatcher);
     this.cluster.serve(figureReportMethods, figures);
     this.cluster.serve(raftTransportMethods, this.lateTransport());

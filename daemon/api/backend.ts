@@ -6,6 +6,7 @@ import type { NodeAvailability, NodeDescription } from '../../shared/model/node.
 import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import type { ProxySettings } from '../../worker/image/registry/proxy.ts';
@@ -95,6 +96,7 @@ export interface NodeBackend {
   control(): ControlService;
   logs(): LogService;
   backup(): BackupService;
+  overview(): OverviewService;
   managerState(): Promise<ManagerState>;
   /** A stream of bytes to the API of another node. @throws SkeinError `not-a-manager` */
   openChannel(nodeId: Id): Duplex;

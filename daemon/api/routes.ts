@@ -23,6 +23,7 @@ import { networkCheckRoutes } from './routes/network_check.ts';
 import { networkPruneRoutes } from './routes/network_prune.ts';
 import { type NetworkBackend, networkRoutes } from './routes/networks.ts';
 import { nodeRoutes } from './routes/nodes.ts';
+import { overviewRoutes } from './routes/overview.ts';
 import { configRoutes, secretRoutes } from './routes/secrets.ts';
 import { portForwardRoutes } from './routes/port_forward.ts';
 import { serviceRoutes } from './routes/services.ts';
@@ -54,6 +55,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   swarmRoutes,
   backupRoutes,
   nodeRoutes,
+  overviewRoutes,
   serviceRoutes,
   adviceRoutes,
   logRoutes,

@@ -9,6 +9,7 @@ import { controlMethods } from '../../shared/wire/methods/control.ts';
 import { figureMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import { managerMethods } from '../../shared/wire/methods/manager.ts';
+import { overviewMethods } from '../../shared/wire/methods/overview.ts';
 import { raftMembershipMethods } from '../../shared/wire/methods/raft_membership.ts';
 import type { LocalManager } from './manager_supervisor.ts';
 
@@ -21,6 +22,7 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
     figures: client(figureMethods, connection),
     channels: client(channelMethods, connection),
     backup: client(backupMethods, connection),
+    overview: client(overviewMethods, connection),
     membership: client(raftMembershipMethods, connection),
     getState: (context) => manager.getState(context),
     close: () => connection.close(),

@@ -12,6 +12,7 @@ import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { FigureService } from '../../shared/protocol/figures.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMembershipService } from '../../shared/protocol/raft.ts';
@@ -30,6 +31,7 @@ export interface LocalManager {
   readonly figures: FigureService;
   readonly channels: ChannelService;
   readonly backup: BackupService;
+  readonly overview: OverviewService;
   readonly membership: RaftMembershipService;
   getState(context: CallContext): Promise<ManagerState>;
   close(): void;

@@ -12,6 +12,7 @@ import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { FigureService } from '../../shared/protocol/figures.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
 import type { Random } from '../../shared/random.ts';
 import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
@@ -226,6 +227,10 @@ export class SwarmNode implements NodeBackend, Startable {
       throw noSwarm();
     }
     return this.membership.checkNetworks();
+  }
+
+  overview(): OverviewService {
+    return this.localManager().overview;
   }
 
   backup(): BackupService {

@@ -141,7 +141,7 @@ function checkAgainstCluster(view: ReadView, spec: ServiceSpec, serviceId: strin
 }
 
 /** Docker's counts. For a global service, the desired number is that of tasks that should run. */
-function countTasks(view: ReadView, service: Service): ServiceStatusCounts {
+export function countTasks(view: ReadView, service: Service): ServiceStatusCounts {
   const tasks = view.tasksByService(service.id);
   const { mode } = service.spec;
   const running = tasks.filter((task) => task.status.state === 'running' && task.desiredState === 'running');

@@ -97,7 +97,7 @@ function candidates(view: ReadView, filters: Filters): Iterable<Task> {
   return view.all('task');
 }
 
-function isUpToDate(view: ReadView, task: Task): boolean {
+export function isUpToDate(view: ReadView, task: Task): boolean {
   const service = view.get('service', task.serviceId);
   return service !== undefined && !isDirty(service, task, (nodeId) => view.get('node', nodeId));
 }

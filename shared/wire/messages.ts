@@ -8,6 +8,7 @@ import type { ProtoGrpcType as Empty } from './generated/empty.ts';
 import type { ProtoGrpcType as Figures } from './generated/figures.ts';
 import type { ProtoGrpcType as Logs } from './generated/logs.ts';
 import type { ProtoGrpcType as Objects } from './generated/objects.ts';
+import type { ProtoGrpcType as Overview } from './generated/overview.ts';
 import type { ProtoGrpcType as RaftMembership } from './generated/raft_membership.ts';
 import type { ProtoGrpcType as Specs } from './generated/specs.ts';
 import type { ProtoGrpcType as Store } from './generated/store.ts';
@@ -26,6 +27,7 @@ interface Types {
       Package<Figures> &
       Package<Logs> &
       Package<Objects> &
+      Package<Overview> &
       Package<RaftMembership> &
       Package<Specs> &
       Package<Store>;
@@ -42,6 +44,7 @@ export const messages = openSchema<Types>([
   'figures.proto',
   'logs.proto',
   'objects.proto',
+  'overview.proto',
   'raft_membership.proto',
   'specs.proto',
   'store.proto',

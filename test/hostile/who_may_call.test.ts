@@ -42,6 +42,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   Figures: { Read: MANAGERS },
   Logs: { Subscribe: MANAGERS, Listen: NODES, Publish: NODES },
   Manager: { GetState: MANAGERS },
+  Overview: { Watch: NOBODY },
   RaftMembership: { Join: MANAGERS, Leave: MANAGERS },
   RaftTransport: { Messages: MANAGERS, Snapshot: MANAGERS },
 };

@@ -25,6 +25,7 @@ import type { BackupService } from '../../shared/protocol/backup.ts';
 import { createRoot } from '../../shared/identity/signing.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { LogMessage, LogService } from '../../shared/protocol/logs.ts';
+import type { OverviewService } from '../../shared/protocol/overview.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { History } from '../../worker/measures/history.ts';
@@ -104,6 +105,10 @@ export class PlayedNode implements NodeBackend {
     this.restored = await text(request.backup);
     this.state = 'manager';
     return SELF;
+  }
+
+  overview(): OverviewService {
+    throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
   }
 
   backup(): BackupService {

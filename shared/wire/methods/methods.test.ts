@@ -14,6 +14,7 @@ import { dispatcherMethods } from './dispatcher.ts';
 import { figureMethods, figureReportMethods } from './figures.ts';
 import { logMethods } from './logs.ts';
 import { managerMethods } from './manager.ts';
+import { overviewMethods } from './overview.ts';
 import { raftMembershipMethods } from './raft_membership.ts';
 
 const TABLES = {
@@ -27,6 +28,7 @@ const TABLES = {
   Figures: figureMethods,
   Logs: logMethods,
   Manager: managerMethods,
+  Overview: overviewMethods,
   RaftMembership: raftMembershipMethods,
 };
 
@@ -50,6 +52,7 @@ const declared = loadSync(
     'dispatcher.proto',
     'figures.proto',
     'logs.proto',
+    'overview.proto',
     'raft_membership.proto',
   ].map((name) => join(proto, name)),
 );
@@ -101,6 +104,7 @@ describe('who may call', () => {
   it.each([
     ['Ca', caMethods, ['local manager stranger worker']],
     ['Backup', backupMethods, ['local']],
+    ['Overview', overviewMethods, ['local']],
     ['Control', controlMethods, ['local manager']],
     ['Manager', managerMethods, ['local manager']],
     ['Dispatcher', dispatcherMethods, ['manager worker']],

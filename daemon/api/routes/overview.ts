@@ -1,0 +1,26 @@
+// GET /skein/overview: the cluster in short and then its changes, one JSON object a line (`shared/overview_json.ts`).
+import type { FastifyInstance } from 'fastify';
+import type { OverviewPart } from '../../../shared/protocol/overview.ts';
+import type { ClusterBackend } from '../backend.ts';
+import { callContext } from '../request.ts';
+import type { RouteTools } from '../route_group.ts';
+import { sendStream } from '../streams/streaming.ts';
+
+export function overviewRoutes(app: FastifyInstance, { node }: ClusterBackend, { log }: RouteTools): void {
+  app.get('/skein/overview', (_request, reply) => {
+    const context = callContext(reply);
+    return sendStream(reply, 'application/json', lines(node.overview().watch(context), context.signal), log);
+  });
+}
+
+async function* lines(parts: AsyncIterable<OverviewPart>, signal: AbortSignal): AsyncGenerator<string> {
+  try {
+    for await (const { json } of parts) {
+      yield `${json}\n`;
+    }
+  } catch (error) {
+    if (!signal.aborted) {
+      throw error;
+    }
+  }
+}

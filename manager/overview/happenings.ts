@@ -1,0 +1,118 @@
+// Says in words what a change of the store means to an operator: deploys, deaths, new leaders. Most changes mean nothing. Pure.
+import type { Node, NodeAvailability } from '../../shared/model/node.ts';
+import { same } from '../../shared/model/same.ts';
+import type { Service, ServiceSpec, UpdateState } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import type { Moment } from '../../shared/overview_json.ts';
+import type { ReadView, StoreChange } from '../store/api.ts';
+import { imageName, MAX_TEXT_CHARACTERS, nodeName } from './summaries.ts';
+
+export type Happening = Omit<Moment, 'Serial' | 'Time'>;
+type Words = Pick<Moment, 'Text' | 'Fault'> & { readonly Kind?: 'leader' };
+
+const news = (Text: string): Words => ({ Text, Fault: false });
+const fault = (Text: string): Words => ({ Text: Text.slice(0, MAX_TEXT_CHARACTERS), Fault: true });
+
+export function happeningsOf(view: ReadView, change: StoreChange): readonly Happening[] {
+  const ID = change.object.id;
+  switch (change.table) {
+    case 'service': {
+      const { spec } = change.object;
+      const words =
+        change.action === 'update'
+          ? [...specChanges(change.previous.spec, spec), ...updateChanges(change.previous, change.object)]
+          : [news(change.action === 'create' ? `was created with ${imageName(spec)}` : 'was removed')];
+      return words.map((each) => ({ Kind: 'service', ID, Name: spec.name, ...each }));
+    }
+    case 'node': {
+      const words = change.action === 'update' ? [...nodeChanges(change.previous, change.object)] : [];
+      const removal = change.action === 'remove' ? [news('was removed')] : [];
+      return [...words, ...removal].map((each) => ({
+        Kind: 'node',
+        ID,
+        Name: nodeName(change.object),
+        ...each,
+      }));
+    }
+    case 'task':
+      return change.action === 'update' ? taskEnd(view, change.previous, change.object) : [];
+    default:
+      return [];
+  }
+}
+
+function* specChanges(before: ServiceSpec, after: ServiceSpec): Generator<Words> {
+  if (
+    before.mode.kind === 'replicated' &&
+    after.mode.kind === 'replicated' &&
+    before.mode.replicas !== after.mode.replicas
+  ) {
+    yield news(`was scaled from ${before.mode.replicas} to ${after.mode.replicas}`);
+  }
+  if (before.task.container.image !== after.task.container.image) {
+    yield news(`got the image ${imageName(after)}`);
+  } else if (after.task.forceUpdate > before.task.forceUpdate) {
+    yield news('was restarted');
+  } else if (!same(before.task, after.task) || !same(before.endpoint, after.endpoint)) {
+    yield news('got new settings');
+  }
+}
+
+function updateChanges(before: Service, { updateStatus }: Service): readonly Words[] {
+  if (updateStatus === undefined || updateStatus.state === before.updateStatus?.state) {
+    return [];
+  }
+  const words: Readonly<Record<UpdateState, readonly Words[]>> = {
+    updating: [],
+    completed: [news('completed its update')],
+    paused: [fault(`stopped updating: ${updateStatus.message}`)],
+    rollback_started: [news(`began to roll back: ${updateStatus.message}`)],
+    rollback_paused: [fault(`stopped rolling back: ${updateStatus.message}`)],
+    rollback_completed: [news('completed its rollback')],
+  };
+  return words[updateStatus.state];
+}
+
+const AVAILABILITY: Readonly<Record<NodeAvailability, string>> = {
+  active: 'was activated',
+  pause: 'was paused',
+  drain: 'was drained',
+};
+
+function* nodeChanges(before: Node, after: Node): Generator<Words> {
+  // A node has no name until it has described itself.
+  if (before.description === undefined && after.description !== undefined) {
+    yield news(`joined as a ${after.role}`);
+  }
+  if (before.status.state !== 'down' && after.status.state === 'down') {
+    yield fault(`went down: ${after.status.message}`);
+  }
+  if (before.status.state === 'down' && after.status.state === 'ready') {
+    yield news('is back');
+  }
+  if (before.spec.availability !== after.spec.availability) {
+    yield news(AVAILABILITY[after.spec.availability]);
+  }
+  if (before.role !== after.role) {
+    yield news(`became a ${after.role}`);
+  }
+  if (before.managerStatus?.leader !== true && after.managerStatus?.leader === true) {
+    yield { ...news('became the leader'), Kind: 'leader' };
+  }
+}
+
+function taskEnd(view: ReadView, before: Task, task: Task): readonly Happening[] {
+  const { state, error } = task.status;
+  if (
+    (state !== 'failed' && state !== 'rejected') ||
+    state === before.status.state ||
+    task.serviceId === ''
+  ) {
+    return [];
+  }
+  const node = view.get('node', task.nodeId);
+  const where = node === undefined ? '' : ` on ${nodeName(node)}`;
+  const words = fault(`${state === 'failed' ? 'failed' : 'could not start'}${where}: ${error}`);
+  const Name = task.slot === 0 ? task.serviceName : `${task.serviceName}.${task.slot}`;
+  return [{ Kind: 'task', ID: task.serviceId, Name, ...words }];
+}

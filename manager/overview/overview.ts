@@ -1,0 +1,108 @@
+// Streams the cluster in short from this manager's own copy of the store. It asks no leader, so a page goes on through an
+// election, and it works whichever release leads.
+import type { Clock } from '../../shared/clock.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { isContainerTask } from '../../shared/model/task.ts';
+import type { OverviewLine } from '../../shared/overview_json.ts';
+import type { OverviewPart, OverviewService } from '../../shared/protocol/overview.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import { eventsLost } from '../control/errors.ts';
+import type { Store, Tables } from '../store/api.ts';
+import { summarizeNetwork, summarizeNode, summarizeService, summarizeTask } from './summaries.ts';
+import { Timeline } from './timeline.ts';
+import { type ShownTable, Unsent } from './unsent.ts';
+
+/** Keeps one turn of the event loop at a few milliseconds. */
+const MAX_OBJECTS_PER_LINE = 500;
+/** The changes of this time go into one line. */
+const GATHER_MS = 100;
+/** A follower gets no event when it loses its leader, so it looks this often. */
+const LEADER_CHECK_MS = 2_000;
+/** A reader that falls so many more objects behind than it began with must watch again. */
+const MAX_BACKLOG = 100_000;
+
+export interface OverviewDependencies {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly hasLeader: () => boolean;
+}
+
+export class Overview implements OverviewService {
+  private readonly dependencies: OverviewDependencies;
+  private readonly timeline = new Timeline();
+
+  constructor(dependencies: OverviewDependencies) {
+    this.dependencies = dependencies;
+    const { store } = dependencies;
+    store.watch((event) => {
+      if (event.kind === 'commit') {
+        this.timeline.record(store.view, event.commit);
+      }
+    });
+  }
+
+  async *watch({ signal }: CallContext): AsyncGenerator<OverviewPart> {
+    const { store, clock, hasLeader } = this.dependencies;
+    const unsent = new Unsent(store.view);
+    const limit = unsent.size + MAX_BACKLOG;
+    let isLost = false;
+    let idle: AbortController | undefined;
+    const wake = () => idle?.abort();
+    const unwatch = store.watch((event) => {
+      if (event.kind === 'commit' && unsent.size < limit) {
+        unsent.add(store.view, event.commit);
+      } else {
+        isLost = true;
+      }
+      wake();
+    });
+    signal.addEventListener('abort', wake);
+    let serial = 0;
+    let hadLeader: boolean | undefined;
+    try {
+      while (!signal.aborted) {
+        if (isLost) {
+          throw eventsLost();
+        }
+        if (unsent.size === 0 && hadLeader === hasLeader()) {
+          idle = new AbortController();
+          await clock.sleep(LEADER_CHECK_MS, idle.signal).catch(() => undefined);
+          continue;
+        }
+        const line = this.nextLine(unsent, serial);
+        serial = line.Moments.at(-1)?.Serial ?? serial;
+        hadLeader = line.HasLeader;
+        yield { json: JSON.stringify(line) };
+        await clock.sleep(line.More ? 0 : GATHER_MS, signal).catch(() => undefined);
+      }
+    } finally {
+      unwatch();
+      signal.removeEventListener('abort', wake);
+    }
+  }
+
+  private nextLine(unsent: Unsent, serial: number): OverviewLine {
+    const { store, hasLeader } = this.dependencies;
+    const { view } = store;
+    const ids = unsent.take(MAX_OBJECTS_PER_LINE);
+    const removed: Id[] = [];
+    const present = <T extends ShownTable>(table: T): Tables[T][] => {
+      removed.push(...ids[table].filter((id) => view.get(table, id) === undefined));
+      return ids[table].map((id) => view.get(table, id)).filter((object) => object !== undefined);
+    };
+    const now = store.now();
+    return {
+      Time: now,
+      HasLeader: hasLeader(),
+      More: unsent.size > 0,
+      Nodes: present('node').map((node) => summarizeNode(node, this.timeline.downSince(node.id))),
+      Services: present('service').map((service) => summarizeService(view, service)),
+      Tasks: present('task')
+        .filter(isContainerTask)
+        .map((task) => summarizeTask(view, task)),
+      Networks: present('network').map(summarizeNetwork),
+      Removed: removed,
+      Moments: this.timeline.after(serial, now),
+    };
+  }
+}

@@ -1,0 +1,119 @@
+// The objects of the store in short. Every field is named here, so that a new field of a spec never reaches a browser by itself.
+import type { PortConfig } from '../../shared/model/endpoint.ts';
+import { isEncrypted, type Network } from '../../shared/model/network.ts';
+import type { Node } from '../../shared/model/node.ts';
+import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import { type ContainerTask, isTerminal, isUnhealthy } from '../../shared/model/task.ts';
+import type {
+  NetworkSummary,
+  NodeSummary,
+  PortSummary,
+  ServiceSummary,
+  TaskSummary,
+} from '../../shared/overview_json.ts';
+import { countTasks } from '../control/services.ts';
+import { isUpToDate } from '../control/tasks.ts';
+import type { ReadView } from '../store/api.ts';
+
+const STACK_LABEL = 'com.docker.stack.namespace';
+/** Workers write the errors of tasks. A longer one is cut. */
+export const MAX_TEXT_CHARACTERS = 500;
+
+export function nodeName(node: Node): string {
+  return node.description?.hostname || node.spec.name || node.id;
+}
+
+/** Without the digest, which nobody reads. */
+export function imageName(spec: ServiceSpec): string {
+  return spec.task.container.image.replace(/@.*$/, '');
+}
+
+/** @param downSince undefined when the node went down before this manager's log begins */
+export function summarizeNode(node: Node, downSince: number | undefined): NodeSummary {
+  const { description, managerStatus, status } = node;
+  const lostSince =
+    managerStatus?.unreachableSince ??
+    (status.state === 'down' ? (downSince ?? node.meta.updatedAt) : undefined);
+  return {
+    ID: node.id,
+    Name: nodeName(node),
+    Role: managerStatus?.leader === true ? 'leader' : node.role,
+    State: status.state,
+    Availability: node.spec.availability,
+    ...(lostSince !== undefined && { LostSince: lostSince }),
+    Address: status.address,
+    Version: description?.engine.version ?? '',
+    Platform:
+      description === undefined ? '' : `${description.platform.os}/${description.platform.architecture}`,
+    Resources: {
+      NanoCPUs: description?.resources.nanoCpus ?? 0,
+      MemoryBytes: description?.resources.memoryBytes ?? 0,
+    },
+    Labels: node.spec.labels,
+  };
+}
+
+export function summarizeService(view: ReadView, service: Service): ServiceSummary {
+  const { spec, previousSpec, updateStatus, endpoint } = service;
+  const counts = countTasks(view, service);
+  const addresses = new Map([
+    ...spec.task.networks.map(({ target }) => [target, ''] as const),
+    ...(endpoint?.virtualIps ?? [])
+      .toReversed()
+      .map(({ networkId, address }) => [networkId, address] as const),
+  ]);
+  return {
+    ID: service.id,
+    Name: spec.name,
+    Stack: spec.labels[STACK_LABEL] ?? '',
+    Image: imageName(spec),
+    ...(previousSpec !== undefined && { PreviousImage: imageName(previousSpec) }),
+    Mode: spec.mode.kind,
+    Wanted: counts.desiredTasks,
+    Running: counts.runningTasks,
+    Completed: counts.completedTasks,
+    ...(updateStatus !== undefined && {
+      Update: { State: updateStatus.state, Message: updateStatus.message },
+    }),
+    Ports: (endpoint?.ports ?? []).map(summarizePort),
+    Networks: [...addresses].map(([ID, cidr]) => ({ ID, VirtualIP: cidr.replace(/\/.*$/, '') })),
+    Constraints: spec.task.placement?.constraints ?? [],
+  };
+}
+
+export function summarizeTask(view: ReadView, task: ContainerTask): TaskSummary {
+  const { status } = task;
+  const hasEnded = isTerminal(status.state);
+  const { nanoCpus = 0, memoryBytes = 0 } = task.spec.resources?.reservations ?? {};
+  return {
+    ID: task.id,
+    ServiceID: task.serviceId,
+    NodeID: task.nodeId,
+    Slot: task.slot,
+    State: status.state,
+    DesiredState: task.desiredState,
+    Since: status.timestamp,
+    ...(status.error !== '' && { Error: status.error.slice(0, MAX_TEXT_CHARACTERS) }),
+    ...(hasEnded && status.container !== undefined && { ExitCode: status.container.exitCode }),
+    ...(isUnhealthy(status) && { Unhealthy: true }),
+    ...(!hasEnded && !isUpToDate(view, task) && { Outdated: true }),
+    ...(nanoCpus + memoryBytes > 0 && { Reserved: { NanoCPUs: nanoCpus, MemoryBytes: memoryBytes } }),
+    ...(status.ports.length > 0 && { Ports: status.ports.map(summarizePort) }),
+  };
+}
+
+export function summarizeNetwork({ id, spec, subnets }: Network): NetworkSummary {
+  const { ingress, internal, attachable } = spec;
+  const traits = { ingress, encrypted: isEncrypted(spec.driverOptions), internal, attachable };
+  return {
+    ID: id,
+    Name: spec.name,
+    Driver: spec.driver,
+    Subnets: subnets.map(({ subnet }) => subnet),
+    Traits: Object.entries(traits).flatMap(([name, has]) => (has ? [name] : [])),
+  };
+}
+
+function summarizePort({ published, target, protocol, mode }: PortConfig): PortSummary {
+  return { Published: published, Target: target, Protocol: protocol, Mode: mode };
+}

@@ -1,0 +1,110 @@
+// The JSON of `GET /skein/overview`: the cluster in short, and then its changes. The manager writes it and the web page reads it.
+// It leaves out environments, arguments, labels of services and credentials, because they may hold secrets.
+// Times are epoch milliseconds.
+
+export interface Amounts {
+  readonly NanoCPUs: number;
+  readonly MemoryBytes: number;
+}
+
+export interface NodeSummary {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Role: 'leader' | 'manager' | 'worker';
+  readonly State: string;
+  readonly Availability: string;
+  /** Present while the node is down, or while the leader cannot reach its manager. */
+  readonly LostSince?: number;
+  readonly Address: string;
+  readonly Version: string;
+  readonly Platform: string;
+  readonly Resources: Amounts;
+  readonly Labels: Readonly<Record<string, string>>;
+}
+
+export interface PortSummary {
+  readonly Published: number;
+  readonly Target: number;
+  readonly Protocol: string;
+  readonly Mode: 'ingress' | 'host';
+}
+
+export interface ServiceSummary {
+  readonly ID: string;
+  readonly Name: string;
+  /** Empty outside stacks. */
+  readonly Stack: string;
+  readonly Image: string;
+  /** Present when there is a spec to roll back to. */
+  readonly PreviousImage?: string;
+  readonly Mode: string;
+  readonly Wanted: number;
+  readonly Running: number;
+  readonly Completed: number;
+  readonly Update?: { readonly State: string; readonly Message: string };
+  readonly Ports: readonly PortSummary[];
+  readonly Networks: readonly { readonly ID: string; readonly VirtualIP: string }[];
+  readonly Constraints: readonly string[];
+}
+
+export interface TaskSummary {
+  readonly ID: string;
+  readonly ServiceID: string;
+  /** Empty while it waits for a node. */
+  readonly NodeID: string;
+  readonly Slot: number;
+  readonly State: string;
+  readonly DesiredState: string;
+  readonly Since: number;
+  readonly Error?: string;
+  readonly ExitCode?: number;
+  readonly Unhealthy?: true;
+  /** An update has to replace it. */
+  readonly Outdated?: true;
+  readonly Reserved?: Amounts;
+  /** Ports of mode `host`, as its node bound them. */
+  readonly Ports?: readonly PortSummary[];
+}
+
+export interface NetworkSummary {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Driver: string;
+  readonly Subnets: readonly string[];
+  /** Some of `ingress`, `encrypted`, `internal` and `attachable`. */
+  readonly Traits: readonly string[];
+}
+
+/** An entry of the timeline. */
+export interface Moment {
+  /** Counts up within one manager process. */
+  readonly Serial: number;
+  readonly Time: number;
+  readonly Kind: 'service' | 'task' | 'node' | 'leader';
+  readonly Fault: boolean;
+  /** Of the node or service. A task's entry has the id of its service. */
+  readonly ID: string;
+  readonly Name: string;
+  /** Continues the name, for example `went down`. */
+  readonly Text: string;
+}
+
+/** One line. An object replaces the one with its id. */
+export interface OverviewLine {
+  /** The manager's clock. */
+  readonly Time: number;
+  /** Without a leader this manager's copy of the cluster may be old. */
+  readonly HasLeader: boolean;
+  /** More objects follow at once. The first line without this completes the picture. */
+  readonly More: boolean;
+  readonly Nodes: readonly NodeSummary[];
+  readonly Services: readonly ServiceSummary[];
+  readonly Tasks: readonly TaskSummary[];
+  readonly Networks: readonly NetworkSummary[];
+  readonly Removed: readonly string[];
+  readonly Moments: readonly Moment[];
+}
+
+export const TIMELINE_SPAN_MS = 3_600_000;
+/** Each kind has its own limit, so that a service that keeps failing does not push out the death of a node. */
+export const MAX_MOMENTS_OF_KIND = 500;

@@ -1,0 +1,23 @@
+// Original file: proto/overview.proto
+
+import type * as grpc from '@grpc/grpc-js'
+import type { MethodDefinition } from '@grpc/proto-loader'
+import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
+import type { OverviewPart as _skein_v1_OverviewPart, OverviewPart__Output as _skein_v1_OverviewPart__Output } from '../../skein/v1/OverviewPart.ts';
+
+export interface OverviewClient extends grpc.Client {
+  Watch(argument: _skein_v1_Empty, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_OverviewPart__Output>;
+  Watch(argument: _skein_v1_Empty, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_OverviewPart__Output>;
+  watch(argument: _skein_v1_Empty, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_OverviewPart__Output>;
+  watch(argument: _skein_v1_Empty, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_OverviewPart__Output>;
+  
+}
+
+export interface OverviewHandlers extends grpc.UntypedServiceImplementation {
+  Watch: grpc.handleServerStreamingCall<_skein_v1_Empty__Output, _skein_v1_OverviewPart>;
+  
+}
+
+export interface OverviewDefinition extends grpc.ServiceDefinition {
+  Watch: MethodDefinition<_skein_v1_Empty, _skein_v1_OverviewPart, _skein_v1_Empty__Output, _skein_v1_OverviewPart__Output>
+}

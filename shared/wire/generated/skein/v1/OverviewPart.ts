@@ -1,0 +1,10 @@
+// Original file: proto/overview.proto
+
+
+export interface OverviewPart {
+  'json'?: (string);
+}
+
+export interface OverviewPart__Output {
+  'json': (string);
+}

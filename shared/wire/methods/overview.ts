@@ -1,0 +1,16 @@
+// Only the local socket gives the overview, because every manager answers from its own copy of the store.
+import type { OverviewPart, OverviewService } from '../../protocol/overview.ts';
+import type { MethodTable } from '../../rpc/method.ts';
+import { messages } from '../messages.ts';
+import { bytesCodec } from '../schema.ts';
+import { streamMethods } from './build.ts';
+
+const overviewPart = bytesCodec(
+  messages.message('OverviewPart'),
+  ({ json }: OverviewPart) => ({ json }),
+  ({ json }): OverviewPart => ({ json }),
+);
+
+export const overviewMethods: MethodTable<OverviewService> = {
+  watch: streamMethods('Overview', ['local']).serverStreamWithoutRequest('Watch', overviewPart),
+};
