@@ -50,6 +50,8 @@ export async function createApiBackend(
       },
       root,
       balancer,
+      logDriver: options.logDriver,
+      warnings: () => [...summary.warnings(), ...parts.runtime.forwarding.warnings()],
       debug: options.logLevel === 'debug',
     }),
     localNetworks: () => network.views(),

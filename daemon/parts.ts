@@ -112,7 +112,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
         tasks: () => tasks(),
       }),
     },
-    { root, execRoot, cgroupParent: options.cgroupParent },
+    { root, execRoot, cgroupParent: options.cgroupParent, logDriver: options.logDriver },
   );
   const { measures, counting } = createMeasures(clock, runtime);
   const sampler = createSampler({ clock, log, runtime }, root);

@@ -42,7 +42,7 @@ export const SHARED_FLAGS = {
   'limit-cpu': cpus('Limit CPUs'),
   'limit-memory': bytes('Limit Memory'),
   'limit-pids': unsigned('Limit maximum number of processes (default 0 = unlimited)'),
-  'log-driver': text('Logging driver for service ("json-file", "local", "none") (default "json-file")'),
+  'log-driver': text('Logging driver for service (json-file, local, journald, syslog, gelf, fluentd, none)'),
   'max-concurrent': unsigned('Number of job tasks to run concurrently (default equal to --replicas)'),
   'no-healthcheck': toggle('Disable any container-specified HEALTHCHECK'),
   'no-resolve-image': toggle('Do not query the registry to resolve image digest and supported platforms'),

@@ -10,6 +10,7 @@ import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import type { ProxySettings } from '../../worker/image/registry/proxy.ts';
+import type { LogDriver } from '../../shared/model/cluster.ts';
 
 /** As `docker info` tells it: `Swarm.LocalNodeState`. */
 export type LocalNodeState = 'inactive' | 'pending' | 'active' | 'error' | 'locked';
@@ -118,6 +119,8 @@ export interface HostFacts {
   readonly runtime: string;
   readonly root: string;
   readonly storageDriver: string;
+  /** For containers that name none. */
+  readonly logDriver: LogDriver;
   /** The program that balances virtual addresses: `ipvs` or `nft`. */
   readonly balancer: string;
   /** How containers are confined, in Docker's words: `name=apparmor`, `name=seccomp,profile=builtin` … */

@@ -2,6 +2,8 @@
 import { parseArgs } from 'node:util';
 import { SkeinError } from '../../shared/errors.ts';
 import { LOG_LEVELS, type LogLevel } from '../../shared/log.ts';
+import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../shared/log_driver.ts';
+import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { GenericResource } from '../../shared/model/resources.ts';
 import { type RegistryFlags, readRegistryFlags } from './registry_flags.ts';
 
@@ -18,6 +20,8 @@ export interface DaemonOptions extends RegistryFlags {
   /** Whether this daemon takes /var/run/docker.sock and /var/lib/docker, and what containers see there. */
   readonly dockerPaths: DockerPaths;
   readonly logLevel: LogLevel;
+  /** For containers that name none. */
+  readonly logDriver: LogDriver;
   readonly pidfile: string;
   readonly cgroupParent: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -54,6 +58,8 @@ Options:
                                tools for Docker find it: on, off, or auto (default: on, unless --exec-root is given)
       --pidfile FILE           Where to write the process id (default <exec-root>/skeind.pid)
   -l, --log-level LEVEL        ${LOG_LEVELS.join(', ')} (default info)
+      --log-driver NAME        Log driver of containers that name none (default json-file)
+      --log-opt KEY=VALUE      Option of that log driver; may be repeated
       --label KEY=VALUE        Label of this engine, for constraints; may be repeated
       --node-generic-resource KIND=NUMBER
                                What else this node has, for services with --generic-resource; may be repeated
@@ -107,6 +113,7 @@ export function parseOptions(argv: readonly string[]): Invocation {
       group: values.group ?? '',
       dockerPaths: dockerPaths(values['docker-paths'] ?? 'auto', execRoot),
       logLevel: oneOf('--log-level', values['log-level'] ?? 'info', LOG_LEVELS),
+      logDriver: readLogDriver(values['log-driver'] || DEFAULT_LOG_DRIVER, values['log-opt'] ?? []),
       pidfile: absolute('--pidfile', values.pidfile ?? `${execRoot}/skeind.pid`),
       cgroupParent: checkCgroup(values['cgroup-parent'] ?? 'skein'),
       labels: Object.fromEntries((values.label ?? []).map(splitLabel)),
@@ -128,6 +135,8 @@ export const FLAGS = {
   group: { type: 'string', short: 'G' },
   'docker-paths': { type: 'string' },
   'log-level': { type: 'string', short: 'l' },
+  'log-driver': { type: 'string' },
+  'log-opt': { type: 'string', multiple: true },
   pidfile: { type: 'string' },
   'cgroup-parent': { type: 'string' },
   label: { type: 'string', multiple: true },
@@ -217,6 +226,19 @@ function checkPort(text: string): number {
     throw invalid(`--data-path-port takes a port from 1024 to 49151, not '${text}'`);
   }
   return port;
+}
+
+function readLogDriver(name: string, pairs: readonly string[]): LogDriver {
+  const wrong = pairs.find((pair) => pair.indexOf('=') < 1);
+  if (wrong !== undefined) {
+    throw invalid(`--log-opt takes KEY=VALUE, not '${wrong}'`);
+  }
+  const driver = { name, options: Object.fromEntries(pairs.map(splitLabel)) };
+  const mistake = logDriverMistake(driver);
+  if (mistake !== undefined) {
+    throw invalid(mistake);
+  }
+  return driver;
 }
 
 function splitLabel(label: string): [string, string] {

@@ -11,7 +11,7 @@ import type { HostFacts as ApiHostFacts } from '../api/backend.ts';
 import type { NodeNetwork } from '../workload/node_network.ts';
 import type { Host } from './host.ts';
 
-export type HostSummary = Omit<ApiHostFacts, 'description' | 'root' | 'balancer' | 'debug'>;
+export type HostSummary = Omit<ApiHostFacts, 'description' | 'root' | 'balancer' | 'debug' | 'logDriver'>;
 
 export interface HostSummaryDependencies {
   readonly clock: Clock;

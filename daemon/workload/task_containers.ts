@@ -175,7 +175,7 @@ function viewOf(
 ): ContainerView {
   const { resources } = task.spec;
   const { exit, startedAt, phase } = info;
-  const logDriver = task.logDriver ?? task.spec.logDriver;
+  const logDriver = info.logDriver ?? task.logDriver ?? task.spec.logDriver;
   const networks = networkNames.map((target) => ({ target, aliases: [] }));
   return {
     record: {

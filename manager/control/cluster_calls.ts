@@ -10,7 +10,7 @@ import { judgeChange } from './changed_parts.ts';
 import type { CallRunner } from './call_runner.ts';
 import { invalid, notFound, notSupported, outOfSequence, precondition } from './errors.ts';
 import { checkLabels } from './names.ts';
-import { CLUSTER_CHECKS } from './service_checks.ts';
+import { clusterChecks } from './service_checks.ts';
 
 /** Swarm's limit, ms. With a shorter one, nodes would renew their certificates all the time. */
 const MIN_CERT_EXPIRY_MS = 3_600_000;
@@ -43,6 +43,8 @@ export class ClusterCalls {
         throw outOfSequence('cluster', cluster.id);
       }
       validateClusterSpec(cluster.spec, request.spec);
+      // The API returns no warnings for this call.
+      judgeChange(clusterChecks(tx), [cluster.spec], request.spec);
       tx.update('cluster', {
         ...cluster,
         spec: request.spec,
@@ -128,8 +130,6 @@ function validateClusterSpec(stored: ClusterSpec, spec: ClusterSpec): void {
     throw invalid('the task history limit must be a whole number');
   }
   validateRaft(spec.raft);
-  // The API returns no warnings for this call.
-  judgeChange(CLUSTER_CHECKS, [stored], spec);
   const { logDriver } = spec.taskDefaults;
   const mistake = logDriver && logDriverMistake(logDriver);
   if (mistake !== undefined && !same(logDriver, stored.taskDefaults.logDriver)) {

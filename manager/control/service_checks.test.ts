@@ -56,7 +56,11 @@ const REFUSED: readonly (readonly [string, ServiceSpec])[] = [
     'invalid log opt max-size=ten: write a size such as 10m',
     inTask({ logDriver: { name: 'local', options: { 'max-file': '2', 'max-size': 'ten' } } }),
   ],
-  ['log driver "syslog" is not available', inTask({ logDriver: { name: 'syslog', options: {} } })],
+  [
+    'log driver syslog needs this release on every node',
+    inTask({ logDriver: { name: 'syslog', options: {} } }),
+  ],
+  ['log driver "splunk" is not available', inTask({ logDriver: { name: 'splunk', options: {} } })],
   [
     'BindOptions.ReadOnlyForceRecursive needs this release on every node: upgrade',
     mounted({

@@ -3,7 +3,7 @@
 import { valueProblems } from '../../shared/container/values.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isImageId, parseReference } from '../../shared/image_reference.ts';
-import { logDriverMistake } from '../../shared/log_driver.ts';
+import { logOptionMistake, logOptionsConflict, newerLogParts } from '../../shared/log_driver.ts';
 import type { ClusterSpec, LogDriver } from '../../shared/model/cluster.ts';
 import { NODE_PROPERTIES, nodeProperty } from '../../shared/model/constraint.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
@@ -24,7 +24,13 @@ const NANO = 1e9;
 const MAX_TEMPLATES_LENGTH = 128 * 1024;
 
 export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
-  return [...CHECKS, ...jobChecks(view), cpuLimit(view), mountDepth(view)];
+  return [
+    ...CHECKS,
+    ...jobChecks(view),
+    cpuLimit(view),
+    mountDepth(view),
+    ...logChecks<ServiceSpec>(view, ({ task }) => task.logDriver),
+  ];
 }
 
 /** Checks values of the container one by one. */
@@ -75,7 +81,6 @@ const CHECKS: readonly ServiceCheck[] = [
       return problem === undefined ? undefined : `invalid volume at ${target}: ${problem}`;
     },
   ),
-  checkParts(({ task }) => logOptions(task.logDriver), logDriverMistake),
   checkParts(
     ({ task }) => task.networks.flatMap(({ driverOptions }) => Object.keys(driverOptions)),
     (name) => `not implemented: driver option ${name} for a service's network: leave it out`,
@@ -91,9 +96,28 @@ const CHECKS: readonly ServiceCheck[] = [
 ];
 
 /** Checks the default log driver, which tasks get if their service names none. */
-export const CLUSTER_CHECKS: readonly PartCheck<ClusterSpec>[] = [
-  checkParts(({ taskDefaults }) => logOptions(taskDefaults.logDriver), logDriverMistake),
-];
+export function clusterChecks(view: ReadView): readonly PartCheck<ClusterSpec>[] {
+  return logChecks(view, ({ taskDefaults }) => taskDefaults.logDriver);
+}
+
+function logChecks<Spec>(
+  view: ReadView,
+  driverOf: (spec: Spec) => LogDriver | undefined,
+): readonly PartCheck<Spec>[] {
+  return [
+    checkParts((spec) => logOptions(driverOf(spec)), logOptionMistake),
+    checkParts(
+      (spec) =>
+        [driverOf(spec) ?? { name: '', options: {} }].flatMap((driver) => logOptionsConflict(driver) ?? []),
+      (conflict) => conflict,
+    ),
+    checkParts(
+      (spec) => newerLogParts(driverOf(spec)),
+      (part) => upgradeProblem(view.all('node'), 'log-drivers', part),
+      notSupported,
+    ),
+  ];
+}
 
 /** Each option by itself, so that a wrong stored option does not prevent the change of another. */
 function logOptions(driver: LogDriver | undefined): readonly LogDriver[] {

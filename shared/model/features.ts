@@ -5,6 +5,8 @@ import type { EnginePlugin, Node } from './node.ts';
 const FEATURES = [
   // Whether what is mounted below a read-only mount is read-only too.
   'mount-depth',
+  // Log drivers that send to a server, `mode=non-blocking`, and all of Docker's fields in a tag.
+  'log-drivers',
   // The modes of jobs, their runs and schedules.
   'jobs',
 ] as const;

@@ -305,6 +305,7 @@ function backendOf(
       runtime: 'crun',
       root,
       storageDriver: 'overlay2',
+      logDriver: { name: 'json-file', options: {} },
       balancer: 'nftables',
       securityOptions: ['name=seccomp,profile=builtin'],
       controllers: new Set(['cpu', 'cpuset', 'memory', 'pids']),

@@ -48,7 +48,17 @@ export async function prepareTask(
   );
   const mounts = await resolveMounts(volumes, task.id, spec, image.config.volumes, signal);
   signal.throwIfAborted();
-  const desired = taskContainer({ task, spec, image, lowerDirs, sandbox, mounts, ...files });
+  const { defaultLogDriver } = runtime;
+  const desired = taskContainer({
+    task,
+    spec,
+    image,
+    lowerDirs,
+    sandbox,
+    mounts,
+    defaultLogDriver,
+    ...files,
+  });
   for (const warning of [...platformWarnings(image), ...(await runtime.create(desired))]) {
     dependencies.log.warn({ task: task.id }, warning);
   }

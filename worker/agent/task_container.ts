@@ -1,6 +1,8 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
+import { withNodeDefault } from '../../shared/log_driver.ts';
+import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
@@ -73,8 +75,9 @@ export function taskContainer(parts: {
   readonly mounts: readonly HostMount[];
   readonly secrets: readonly FilePayload[];
   readonly configs: readonly FilePayload[];
+  readonly defaultLogDriver?: LogDriver | undefined;
 }): DesiredContainer {
-  const { task, spec, image, ...rest } = parts;
+  const { task, spec, image, defaultLogDriver, ...rest } = parts;
   // Docker tells a task its reserved resources this way.
   const reserved = reservationsOf(task.spec).generic.map(
     ({ kind, value }) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${value}`,
@@ -87,12 +90,13 @@ export function taskContainer(parts: {
       name: task.name,
       labels: { ...spec.labels, ...taskLabels(task) },
       imageId: image.id,
+      createdAt: task.meta.createdAt,
     },
     hostname: hostnameOf(task, spec),
     spec: { ...spec, env: [...spec.env, ...reserved] },
     image: image.config,
     resources: task.spec.resources,
-    logDriver: task.logDriver ?? task.spec.logDriver,
+    logDriver: withNodeDefault(task.logDriver ?? task.spec.logDriver, defaultLogDriver),
   });
   // No client is attached when it starts, and later ones come and go.
   return { ...desired, leaveStdinOpen: true };

@@ -20,7 +20,7 @@ export interface RunParts {
 }
 
 export function planOfRun(
-  { id, name, imageId, config }: ContainerRecord,
+  { id, name, imageId, createdAt, config }: ContainerRecord,
   { writable, joined = {}, ...parts }: RunParts,
 ): DesiredContainer {
   const { spec, resources, logDriver, stdinOnce } = config;
@@ -34,7 +34,7 @@ export function planOfRun(
   const plan = desiredContainer({
     ...parts,
     id,
-    shown: { id, name, labels: spec.labels, imageId },
+    shown: { id, name, labels: spec.labels, imageId, createdAt },
     hostname,
     spec: { ...spec, hosts },
     secrets: [],

@@ -6,6 +6,7 @@ import type { ResourceRequirements } from '../../shared/model/resources.ts';
 import type { ImageConfig } from '../image/api.ts';
 import type { HealthReport } from './health/health_check.ts';
 import type { HostLimits, HostOptions } from './host_options.ts';
+import type { LogOrigin } from './logs/log_origin.ts';
 
 /** The bytes of a secret or config, and where the container finds them. They are written to a tmpfs only. */
 export interface FilePayload {
@@ -67,6 +68,8 @@ export interface DesiredContainer {
   readonly logDriver: LogDriver | undefined;
   /** What `logs --details` shows before each line. */
   readonly logDetails?: string;
+  /** For a driver that sends to a server. */
+  readonly logOrigin?: LogOrigin | undefined;
   /**
    * Descriptors of skeind that the container's conmon keeps open. After a restart, skeind takes them back from conmon. The
    * container does not get them.
@@ -118,6 +121,8 @@ export interface ContainerInfo {
   readonly cleaned: boolean;
   /** See `DesiredContainer`. */
   readonly logDetails?: string;
+  /** Absent for containers of earlier releases. */
+  readonly logDriver?: LogDriver;
   /** What it sees of this host. */
   readonly mounts: readonly HostMount[];
   readonly exit?: ContainerExit;

@@ -10,6 +10,7 @@ import type { Sandbox } from '../network/api.ts';
 import type { DesiredContainer, FilePayload, HostMount } from './api.ts';
 import { commandOf, environmentOf } from './spec/config_json.ts';
 import { type LogSubject, logDetails } from './logs/log_details.ts';
+import { logOrigin } from './logs/log_origin.ts';
 
 /** Characters of an id that Docker shows. */
 const SHORT_ID_LENGTH = 12;
@@ -21,6 +22,8 @@ export interface ShownContainer {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly imageId: string;
+  /** Epoch ms. */
+  readonly createdAt: number;
 }
 
 export interface ContainerParts {
@@ -43,13 +46,15 @@ export function desiredContainer({ sandbox, shown, ...parts }: ContainerParts): 
   const sysctls = Object.fromEntries(
     Object.entries(parts.spec.sysctls).filter(([name]) => !name.startsWith('net.')),
   );
+  const subject = logSubject(parts, shown);
   return {
     ...parts,
     spec: { ...parts.spec, sysctls },
     netnsPath: sandbox.netnsPath,
     resolvConf: sandbox.resolvConf,
     hostsLines: sandbox.hostsLines,
-    logDetails: logDetails(parts.logDriver, logSubject(parts, shown)),
+    logDetails: logDetails(parts.logDriver, subject),
+    logOrigin: logOrigin(parts.logDriver, subject, shown.createdAt),
     ...(sandbox.keep !== undefined && { keep: sandbox.keep }),
   };
 }

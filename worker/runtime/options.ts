@@ -1,6 +1,7 @@
 // What the runtime needs of the daemon, and what can be chosen about it.
 import type { Clock } from '../../shared/clock.ts';
 import type { Logger } from '../../shared/log.ts';
+import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { Random } from '../../shared/random.ts';
 import type { EmitContainerEvent } from '../events/api.ts';
 import type { AppArmorSource } from './bundle/container_bundles.ts';
@@ -29,4 +30,6 @@ export interface RuntimeOptions {
   /** Parent of all containers' cgroups. Each skeind on a machine needs its own. Default `skein`. */
   readonly cgroupParent?: string;
   readonly concurrency?: number;
+  /** For tasks that name none. Default `json-file`. */
+  readonly logDriver?: LogDriver;
 }

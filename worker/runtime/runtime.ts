@@ -21,6 +21,7 @@ import { ExitWatcher } from './conmon/exit_watcher.ts';
 import type { HealthReport } from './health/health_check.ts';
 import { type HostFacts, entriesOf } from './host/host_facts.ts';
 import { type LogFiles, LogRotation } from './logs/log_rotation.ts';
+import { LogForwarding } from './logs/forward/log_forwarding.ts';
 import { ExecSessions } from './exec/exec_sessions.ts';
 import { LivingContainers } from './living_containers.ts';
 import { OciRuntime } from './conmon/oci_runtime.ts';
@@ -52,6 +53,8 @@ export class ContainerRuntime implements Startable {
   readonly execs: ExecSessions;
   /** What can be done with containers that run. */
   readonly living: LivingContainers;
+  readonly forwarding: LogForwarding;
+  readonly defaultLogDriver: RuntimeOptions['logDriver'];
   private readonly slots: Semaphore;
   private readonly states: ContainerStates;
   private readonly logs: LogRotation;
@@ -84,6 +87,8 @@ export class ContainerRuntime implements Startable {
       run: (id) => this.bundles.run(id),
     });
     this.logs = new LogRotation(dependencies, (id) => this.bundles.bundle(id));
+    this.forwarding = new LogForwarding({ ...dependencies, filesOf: (state) => this.logs.files(state) });
+    this.defaultLogDriver = options.logDriver;
     this.slots = new Semaphore(options.concurrency ?? DEFAULT_CONCURRENCY);
     this.exits = new ExitWatcher(
       {
@@ -111,6 +116,9 @@ export class ContainerRuntime implements Startable {
         await this.bundles.removeTraces(id, this.cgroupPath(id));
       }
     }
+    for (const state of this.states.all()) {
+      this.forwarding.follow(state);
+    }
     this.scheduleSweep();
   }
 
@@ -120,8 +128,9 @@ export class ContainerRuntime implements Startable {
     this.sweepTimer?.cancel();
     this.exits.stop();
     this.execs.stop();
-    await this.logs.stop();
     await this.pending.settled();
+    await this.forwarding.stop();
+    await this.logs.stop();
     if (this.states.all().every((state) => state.phase === 'exited')) {
       await removeCgroup(this.host, `/${this.cgroupParent}`);
     }
@@ -166,6 +175,7 @@ export class ContainerRuntime implements Startable {
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
       await this.states.update(made.state);
       await this.logs.watch(state);
+      this.forwarding.follow(this.states.get(state.id) ?? state);
       return made.warnings;
     } catch (error) {
       await this.oci.delete(desired.id);
@@ -228,6 +238,7 @@ export class ContainerRuntime implements Startable {
   /** Like `clean`, but removes the log too and forgets the container. */
   async remove(id: string): Promise<void> {
     await this.clean(id);
+    await this.forwarding.remove(id);
     this.states.forget(id);
     this.logs.forget(id);
     await rm(this.bundles.bundle(id), { recursive: true, force: true });
@@ -306,6 +317,7 @@ export class ContainerRuntime implements Startable {
     await this.states.update({ ...state, phase: 'exited', exit }).catch((error: unknown) => {
       this.log.error({ container: id, error: errorMessage(error) }, 'cannot save the exit of a container');
     });
+    this.forwarding.follow({ ...state, phase: 'exited' });
     this.execs.containerEnded(id);
     this.states.notePaused(id, false);
     this.exitListeners.call(id, exit);

@@ -4,7 +4,7 @@ import { healthcheckProblem } from '../../../shared/container/healthcheck.ts';
 import { mountProblem } from '../../../shared/container/mounts.ts';
 import { valueProblems } from '../../../shared/container/values.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../../shared/log_driver.ts';
+import { logDriverMistake, withNodeDefault } from '../../../shared/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import type { ContainerSpec, Mount, Privileges } from '../../../shared/model/container.ts';
 import type { ResourceRequirements } from '../../../shared/model/resources.ts';
@@ -27,7 +27,7 @@ import { readHostOptions, refuseConflicts } from './host_options.ts';
 const MAX_CHARACTERS = 0xffff;
 const RESTART_POLICIES = ['no', 'on-failure', 'always', 'unless-stopped'] as const;
 
-export function readContainerConfig(json: Fields): ContainerConfig {
+export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver): ContainerConfig {
   const host = json.section('HostConfig');
   refuseUnservedConfig(host);
   const networking: ContainerNetworking = json.boolean('NetworkDisabled')
@@ -63,7 +63,7 @@ export function readContainerConfig(json: Fields): ContainerConfig {
     publishAll: host.boolean('PublishAllPorts') && networking.kind !== 'host',
     restart,
     autoRemove,
-    logDriver: readLogDriver(host.section('LogConfig')),
+    logDriver: readLogDriver(host.section('LogConfig'), defaultLogDriver),
     binds: host.strings('Binds'),
     ...(exposedPorts.length > 0 && { exposedPorts }),
     ...(shell.length > 0 && { shell }),
@@ -88,8 +88,8 @@ function isCharacters(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= MAX_CHARACTERS;
 }
 
-function readLogDriver(json: Fields): LogDriver {
-  const driver = { name: json.string('Type') || DEFAULT_LOG_DRIVER, options: json.stringMap('Config') };
+function readLogDriver(json: Fields, ofNode: LogDriver | undefined): LogDriver {
+  const driver = withNodeDefault({ name: json.string('Type'), options: json.stringMap('Config') }, ofNode);
   const mistake = logDriverMistake(driver);
   if (mistake !== undefined) {
     throw badConfig(mistake);

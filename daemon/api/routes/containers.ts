@@ -44,7 +44,7 @@ export function containerRoutes(
 
   app.post('/containers/create', async (request, reply) => {
     const query = new Query(request);
-    const asked = readContainerConfig(body(request, 'ContainerConfig'));
+    const asked = readContainerConfig(body(request, 'ContainerConfig'), backend.host().logDriver);
     const nameOf = (target: string) => backend.userNetworks.find(target)?.spec.name;
     const config = { ...asked, networking: withNetworkNames(asked.networking, nameOf) };
     const platform = query.string('platform');

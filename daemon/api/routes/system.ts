@@ -15,6 +15,7 @@ import { limited } from '../limited.ts';
 import { callContext } from '../request.ts';
 import type { EventBackend } from './events.ts';
 import { API_VERSION, MIN_API_VERSION } from '../version.ts';
+import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
 
 export interface SystemBackend extends ClusterBackend, EventBackend {
   readonly images: ImageStore;
@@ -98,7 +99,7 @@ async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<
       Volume: ['local'],
       Network: ['bridge', 'host', 'ipvlan', 'macvlan', 'null', 'overlay'],
       Authorization: [],
-      Log: ['json-file'],
+      Log: LOG_DRIVERS,
     },
     MemoryLimit: limits('memory'),
     SwapLimit: host.limitsSwap,
@@ -118,7 +119,7 @@ async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<
     BridgeNfIp6tables: true,
     NGoroutines: facts.activities,
     SystemTime: timestamp(Date.now()),
-    LoggingDriver: 'json-file',
+    LoggingDriver: host.logDriver.name,
     CgroupDriver: 'cgroupfs',
     CgroupVersion: host.cgroupVersion,
     NEventsListener: backend.events.readerCount,

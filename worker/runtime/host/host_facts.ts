@@ -4,6 +4,7 @@ import { access, constants, readFile, readdir, statfs } from 'node:fs/promises';
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { CAPABILITIES } from '../../../shared/container/capabilities.ts';
+import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { NodeDescription } from '../../../shared/model/node.ts';
 import type { GenericResource } from '../../../shared/model/resources.ts';
@@ -135,8 +136,7 @@ export function describeHost(
       version: options.version,
       labels: options.labels,
       plugins: [
-        { type: 'Log', name: 'json-file' },
-        { type: 'Log', name: 'local' },
+        ...LOG_DRIVERS.map((name) => ({ type: 'Log', name })),
         { type: 'Network', name: 'host' },
         { type: 'Network', name: 'overlay' },
         { type: 'Volume', name: 'local' },

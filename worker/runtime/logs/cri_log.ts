@@ -77,6 +77,11 @@ function parseTime(text: string): Pick<LogLine, 'timestamp' | 'nanos'> | undefin
   return Number.isNaN(epoch) ? undefined : { timestamp: epoch + Math.floor(nanos / 1e6), nanos: nanos % 1e6 };
 }
 
+/** RFC 3339 in UTC, with nine digits after the second. */
+export function formatTime({ timestamp, nanos }: Pick<LogLine, 'timestamp' | 'nanos'>): string {
+  return `${new Date(timestamp).toISOString().slice(0, -1)}${String(nanos).padStart(6, '0')}Z`;
+}
+
 /** Turns the bytes of a container's log into lines. The bytes come file by file, in chunks of any size. */
 export class LogParser {
   private readonly joiner = new LineJoiner();
@@ -139,6 +144,11 @@ export class LogParser {
     return this.joiner.begun(before);
   }
 
+  /** What was added but not returned yet, in the form of the file. A new parser that is given this goes on like this one. */
+  held(): Buffer {
+    return Buffer.concat([...this.joiner.held(), this.rest]);
+  }
+
   /** Ends the log. Returns the lines that have no line feed. */
   end(): readonly LogLine[] {
     return this.joiner.end();
@@ -188,6 +198,14 @@ class LineJoiner {
       this.open.delete(piece.stream);
       lines.push(lineOf(line));
     }
+  }
+
+  held(): readonly Uint8Array[] {
+    return [...this.open.values()].flatMap(({ first, parts }) => [
+      Buffer.from(`${formatTime(first)} ${first.stream} P `),
+      ...parts,
+      Buffer.of(LINE_FEED),
+    ]);
   }
 
   begun(before: number): readonly LogLine[] {

@@ -4,12 +4,12 @@ import {
   DEFAULT_LOG_DRIVER,
   logDriverMistake,
   logPattern,
-  type LogTagData,
+  isServerDriver,
 } from '../../../shared/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
-import { evaluate } from '../../../shared/template/evaluate.ts';
-import { GO_FUNCTIONS } from '../../../shared/template/functions.ts';
-import { parseTemplate } from '../../../shared/template/parser.ts';
+import { fillLogTag, type LogTagData } from '../../../shared/log_tag.ts';
+import { TemplateError } from '../../../shared/template/template_error.ts';
+import { badSpec } from '../errors.ts';
 
 /** A container as clients see it. */
 export interface LogSubject {
@@ -24,20 +24,28 @@ export function logDetails(driver: LogDriver | undefined, subject: LogSubject): 
   const { name = '', options = {} } = driver ?? {};
   // Earlier releases stored specs without checking these options.
   if (
-    (name || DEFAULT_LOG_DRIVER) !== DEFAULT_LOG_DRIVER ||
+    ((name || DEFAULT_LOG_DRIVER) !== DEFAULT_LOG_DRIVER && !isServerDriver(name)) ||
     logDriverMistake({ name, options }) !== undefined
   ) {
     return '';
   }
+  const { tag = '' } = options;
+  const details = { ...logAttributes(options, subject), ...(tag !== '' && { tag: logTag(tag, subject) }) };
+  return joinDetails(Object.entries(details));
+}
+
+/** The labels and variables that the options choose. */
+export function logAttributes(
+  options: LogDriver['options'],
+  subject: LogSubject,
+): Readonly<Record<string, string>> {
   const env = Object.fromEntries(
     subject.env.filter((line) => line.includes('=')).map((line) => cut(line, line.indexOf('='))),
   );
-  const details = {
+  return {
     ...chosen(subject.labels, options['labels'], options['labels-regex']),
     ...chosen(env, options['env'], options['env-regex']),
-    ...tagOf(options['tag'], subject.tag),
   };
-  return joinDetails(Object.entries(details));
 }
 
 export function joinDetails(details: readonly (readonly [string, string])[]): string {
@@ -57,8 +65,15 @@ function chosen(
   return Object.fromEntries(Object.entries(values).filter(([key]) => wanted.has(key) || matches?.test(key)));
 }
 
-function tagOf(template = '', data: LogTagData): Readonly<Record<string, string>> {
-  return template === '' ? {} : { tag: evaluate(parseTemplate(template), data, GO_FUNCTIONS) };
+/** @throws SkeinError `bad-container-spec` */
+export function logTag(template: string, { tag, labels }: LogSubject): string {
+  try {
+    return fillLogTag(template, tag, labels);
+  } catch (error) {
+    throw error instanceof TemplateError
+      ? badSpec(`invalid log opt tag=${template}: ${error.message}`)
+      : error;
+  }
 }
 
 /** Like url.QueryEscape in Go. */

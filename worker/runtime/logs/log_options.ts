@@ -1,6 +1,12 @@
 // Reads the size limits of a log from the options of its driver. Unknown options are ignored here, because they can only be
 // in specs of earlier releases: new specs with them are refused. Pure.
-import { logDriverMistake, parseLogFiles, parseLogFlag, parseLogSize } from '../../../shared/log_driver.ts';
+import {
+  isServerDriver,
+  logDriverMistake,
+  parseLogFiles,
+  parseLogFlag,
+  parseLogSize,
+} from '../../../shared/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { badSpec } from '../errors.ts';
 
@@ -14,6 +20,7 @@ const MIN_BYTES = 4096;
  * lines would be lost. Readers still get no more than the user's limit.
  */
 const MIN_FILE_BYTES = 4 * 1024 * 1024;
+const BUFFER_OPTIONS = ['max-buffer-size', 'fluentd-buffer-limit'] as const;
 
 export interface LogLimits {
   readonly maxBytes: number;
@@ -28,6 +35,23 @@ export interface LogLimits {
 /** @throws SkeinError `bad-container-spec` */
 export function logLimits(driver: LogDriver | undefined): LogLimits {
   const { name = '', options = {} } = driver ?? {};
+  return isServerDriver(name) ? cacheLimits({ name, options }) : fileLimits({ name, options });
+}
+
+/** The log is also the buffer for lines that the server has not taken. So it holds at least the buffer that the user asks for. */
+function cacheLimits(driver: LogDriver): LogLimits {
+  const mistake = logDriverMistake(driver);
+  if (mistake !== undefined) {
+    throw badSpec(mistake);
+  }
+  const options = Object.entries(driver.options).map(([key, value]) => [key.replace(/^cache-/, ''), value]);
+  const limits = fileLimits({ name: 'local', options: Object.fromEntries(options) });
+  const bufferBytes = Math.max(...BUFFER_OPTIONS.map((key) => parseLogSize(driver.options[key] ?? '') ?? 0));
+  // One more, because the newest file may be nearly empty.
+  return { ...limits, maxFiles: Math.max(limits.maxFiles, Math.ceil(bufferBytes / limits.maxBytes) + 1) };
+}
+
+function fileLimits({ name, options }: LogDriver): LogLimits {
   const { 'max-size': size, 'max-file': files, compress = 'false' } = options;
   const heeded = {
     ...(size !== undefined && { 'max-size': size }),

@@ -8,7 +8,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import { type LogLine, LogParser } from './cri_log.ts';
 import type { LogFiles } from './log_rotation.ts';
-import { LOG_FILE, type LogFile } from './log_segments.ts';
+import { closeAll, LOG_FILE, type LogFile } from './log_segments.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 /** Lines that a tail keeps in memory. A longer tail is cut. */
@@ -196,12 +196,6 @@ class LogCursor {
       }
       throw error;
     }
-  }
-}
-
-async function closeAll(files: readonly LogFile[]): Promise<void> {
-  for (const { handle } of files) {
-    await handle.close();
   }
 }
 

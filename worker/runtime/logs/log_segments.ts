@@ -67,7 +67,7 @@ export class LogSegments {
         files.push({ handle, sequence, inode, from: 0, to, isCompressed: name.endsWith(COMPRESSED) });
       }
     }
-    const newest = await this.unnamed(files);
+    const newest = await this.unnamed();
     return withinLimits(newest === undefined ? files : [...files, newest], limits);
   }
 
@@ -93,12 +93,12 @@ export class LogSegments {
   }
 
   /** The file that conmon writes to, if it has no link yet. On a full disk no link can be made. */
-  private async unnamed(named: readonly LogFile[]): Promise<LogFile | undefined> {
+  private async unnamed(): Promise<LogFile | undefined> {
     const now = await this.status(LOG_FILE);
     if (now === undefined || now.ino === this.newestInode) {
       return undefined;
     }
-    const sequence = (named.at(-1)?.sequence ?? 0) + 1;
+    const sequence = (this.known?.at(-1)?.sequence ?? 0) + 1;
     const handle = await ignoreMissing(open(join(this.directory, LOG_FILE)));
     return handle && { handle, sequence, inode: now.ino, from: 0, to: now.size, isCompressed: false };
   }
@@ -119,6 +119,12 @@ export class LogSegments {
       this.newestInode = (newest && (await this.status(newest.name))?.ino) ?? 0;
     }
     return this.known;
+  }
+}
+
+export async function closeAll(files: readonly LogFile[]): Promise<void> {
+  for (const { handle } of files) {
+    await handle.close();
   }
 }
 

@@ -298,7 +298,7 @@ describe('other values of a spec', () => {
     expect(logLimits(undefined)).toMatchObject({ maxBytes: 10 * 2 ** 20, maxFiles: 3 });
     const options = { 'max-size': '1m', 'max-file': '5' };
     expect(logLimits({ name: 'json-file', options })).toMatchObject({ maxBytes: 2 ** 20, maxFiles: 5 });
-    expect(() => logLimits({ name: 'syslog', options: {} })).toThrow('log driver "syslog" is not available');
+    expect(() => logLimits({ name: 'splunk', options: {} })).toThrow('log driver "splunk" is not available');
     expect(() => logLimits({ name: '', options: { 'max-size': 'x' } })).toThrow('max-size');
   });
 

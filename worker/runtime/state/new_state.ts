@@ -23,7 +23,7 @@ export function newState(
   cgroupsPath: string,
   { isRenewed }: { readonly isRenewed: boolean },
 ): ContainerState {
-  const { id, spec, image, logDriver, logDetails, mounts } = desired;
+  const { id, spec, image, logDriver, logDetails, logOrigin, mounts } = desired;
   const stopSignal = (spec.stopSignal ?? '') || image.stopSignal || DEFAULT_STOP_SIGNAL;
   signalNumber(stopSignal);
   return {
@@ -34,6 +34,8 @@ export function newState(
     startedAt: 0,
     log: logLimits(logDriver),
     ...(logDetails !== undefined && { logDetails }),
+    ...(logDriver !== undefined && { logDriver }),
+    ...(logOrigin !== undefined && { logOrigin }),
     exit: undefined,
     cleaned: false,
     ...(isRenewed && { renewed: true }),

@@ -2,11 +2,13 @@
 // bundle, and every field is checked when it is read. It holds no secret.
 import { open, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import type { ContainerExit, ContainerInfo, ContainerPhase, HostMount } from '../api.ts';
 import { keptDescriptors } from '../conmon/conmon.ts';
 import type { LogLimits } from '../logs/log_options.ts';
 import type { ProcessIdentity } from '../host/process_identity.ts';
+import { type LogOrigin, readLogFields } from '../logs/log_origin.ts';
 
 const FORMAT = 1;
 const FILE = 'state.json';
@@ -25,6 +27,8 @@ export interface ContainerState {
   readonly log: LogLimits;
   /** Absent in the states of earlier releases. */
   readonly logDetails?: string;
+  readonly logDriver?: LogDriver;
+  readonly logOrigin?: LogOrigin;
   readonly mounts: readonly HostMount[];
   readonly exit: ContainerExit | undefined;
   /** Mounts, cgroup and run-time files are removed. Only the log is left. */
@@ -44,6 +48,7 @@ export function infoOf(state: ContainerState): ContainerInfo {
     cleaned: state.cleaned,
     mounts: state.mounts,
     ...(state.logDetails !== undefined && { logDetails: state.logDetails }),
+    ...(state.logDriver !== undefined && { logDriver: state.logDriver }),
     ...(state.exit === undefined ? {} : { exit: state.exit }),
     ...(state.monitor !== undefined &&
       state.kept !== undefined &&
@@ -102,6 +107,7 @@ export function parseState(text: string): ContainerState | undefined {
     cgroupsPath: textOf(fields['cgroupsPath']),
     log: readLimits(log),
     logDetails: textOf(fields['logDetails']),
+    ...readLogFields(fields),
     mounts: Array.isArray(fields['mounts']) ? fields['mounts'].flatMap(mount) : [],
     exit: exit(fields['exit']),
     cleaned: fields['cleaned'] === true,

@@ -1,0 +1,70 @@
+// The template of `--log-opt tag`: its fields and functions, as in Docker. Pure.
+import { type Shape, templateMistake } from './template/check.ts';
+import { evaluate } from './template/evaluate.ts';
+import { type Functions, GO_FUNCTIONS, numberOf, textOf } from './template/functions.ts';
+import { parseTemplate } from './template/parser.ts';
+import { TemplateError } from './template/template_error.ts';
+
+const BASIC_FIELDS = [
+  ...(['ID', 'FullID', 'Name', 'Command', 'Hostname', 'DaemonName'] as const),
+  ...(['ImageID', 'ImageFullID', 'ImageName'] as const),
+] as const;
+const BASIC: Readonly<Record<string, Shape>> = Object.fromEntries(BASIC_FIELDS.map((name) => [name, 'text']));
+const FIELDS: Readonly<Record<string, Shape>> = {
+  ...BASIC,
+  ContainerID: 'text',
+  ContainerName: 'text',
+  ContainerImageID: 'text',
+  ContainerImageName: 'text',
+  ContainerLabels: { kind: 'map', values: 'text' },
+};
+const FUNCTIONS: Functions = {
+  ...GO_FUNCTIONS,
+  json: (value) => JSON.stringify(value),
+  lower: (text) => textOf(text).toLowerCase(),
+  upper: (text) => textOf(text).toUpperCase(),
+  split: (text, separator) => textOf(text).split(textOf(separator)),
+  join: (texts, separator) => [texts].flat().map(textOf).join(textOf(separator)),
+  truncate: (text, length) => textOf(text).slice(0, numberOf(length)),
+};
+
+export type LogTagData = Readonly<Record<(typeof BASIC_FIELDS)[number], string>>;
+
+/** @throws TemplateError */
+export function fillLogTag(
+  template: string,
+  data: LogTagData,
+  labels: Readonly<Record<string, string>>,
+): string {
+  const all = {
+    ...data,
+    ContainerID: data.FullID,
+    ContainerName: `/${data.Name}`,
+    ContainerImageID: data.ImageFullID,
+    ContainerImageName: data.ImageName,
+    ContainerLabels: labels,
+  };
+  return evaluate(parseTemplate(template), all, FUNCTIONS);
+}
+
+export function logTagMistake(template: string): string | undefined {
+  return mistakeWith(template, FIELDS, FUNCTIONS);
+}
+
+/** Whether a node without the feature `log-drivers` can fill it. */
+export function isBasicLogTag(template: string): boolean {
+  return mistakeWith(template, BASIC, GO_FUNCTIONS) === undefined;
+}
+
+function mistakeWith(template: string, fields: typeof FIELDS, functions: Functions): string | undefined {
+  try {
+    const names = new Set([...Object.keys(functions), 'and', 'or']);
+    const mistake = templateMistake(parseTemplate(template), { kind: 'fields', fields }, names);
+    return mistake && `${mistake}. Known are .${Object.keys(fields).join(', .')}`;
+  } catch (error) {
+    if (error instanceof TemplateError) {
+      return error.message;
+    }
+    throw error;
+  }
+}
