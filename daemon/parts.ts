@@ -153,13 +153,14 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     });
   const agentParts: AgentParts = {
     ...{ clock, random, log: log.child({ part: 'agent' }) },
-    ...{ images, volumes, runtime, sampler, claims, network, describe },
+    ...{ images, volumes, runtime, sampler, claims, network, userNetworks, describe },
     acceptChannel: dependencies.acceptChannel,
   };
   const { node, tasks } = createNode(agentParts, events, log, options);
   const taskContainers: TaskContainers = new TaskContainers({
     ...{ runtime, images, tasks },
     networkName: (networkId) => network.nameOf(networkId),
+    addressesOn: (networkId) => network.addressesOn(networkId),
     describe: () => ({
       hostname: hostname(),
       platform: { architecture: host.facts.architecture, os: 'linux' },

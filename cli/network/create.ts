@@ -35,7 +35,7 @@ export const command = defineCommand({
     ipv6: toggle('Enable or disable IPv6 address assignment'),
     label: list('Set metadata on a network'),
     opt: list('Set driver specific options', 'o', 'map'),
-    scope: unserved(text("Control the network's scope")),
+    scope: text('local, or swarm for a bridge, macvlan or ipvlan network that services can join'),
     subnet: commaList('Subnet in CIDR format that represents a network segment'),
   },
   args: { min: 1, max: 1 },
@@ -47,7 +47,10 @@ export const command = defineCommand({
       body: {
         Name: name,
         Driver:
-          flags.driver ?? (flags['config-only'] || flags['config-from'] !== undefined ? 'bridge' : 'overlay'),
+          flags.driver ??
+          (flags.scope === 'local' || flags['config-only'] || flags['config-from'] !== undefined
+            ? 'bridge'
+            : 'overlay'),
         Scope: flags.scope ?? '',
         Options: toMap(flags.opt),
         Labels: toMap(flags.label),

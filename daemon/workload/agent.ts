@@ -22,6 +22,8 @@ import type { ImageStore } from '../../worker/image/api.ts';
 import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
+import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
+import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
 import type { LocalVolumes } from '../../worker/volume/local_volumes.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
 import { taskMeasurer } from './figures.ts';
@@ -40,6 +42,7 @@ export interface AgentParts {
   readonly sampler: Sampler;
   readonly claims: AddressClaims;
   readonly network: NodeNetwork;
+  readonly userNetworks: UserNetworks;
   readonly describe: (trustRootPem: string) => NodeDescription;
   /** Serves a client that reaches this node through a manager. */
   readonly acceptChannel: (stream: Duplex, manager: ManagerPeer) => void;
@@ -135,7 +138,7 @@ export function createAgent(
 
 /** What works without a cluster: the tasks of this node, and their networks. */
 function localParts(
-  { clock, log, images, volumes, runtime, network: { plane } }: AgentParts,
+  { clock, log, images, volumes, runtime, userNetworks, network: { plane } }: AgentParts,
   { root }: NodePlace,
   { nodeId, description }: { readonly nodeId: string; readonly description: NodeDescription },
 ): { readonly network: LinuxNetworkPlane; readonly tasks: TaskManager } {
@@ -144,7 +147,7 @@ function localParts(
     log,
     runtime,
     images,
-    network: plane,
+    network: new TaskNetworks({ plane, networks: userNetworks }),
     volumes,
     database: new TaskDatabase({ log }, { root }),
     node: () => ({

@@ -68,6 +68,11 @@ export class NodeNetwork implements Startable {
     return this.made?.nameOf(networkId);
   }
 
+  /** CIDRs of this node's containers on a network, by task. */
+  addressesOn(networkId: Id): ReadonlyMap<Id, readonly string[]> {
+    return this.made?.addressesOn(networkId) ?? new Map();
+  }
+
   /** What this node knows of the cluster's networks. */
   views(): readonly NetworkView[] {
     return (this.made?.views() ?? []).filter(({ networkId }) => this.made?.isOwn(networkId) !== true);

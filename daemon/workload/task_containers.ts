@@ -22,6 +22,8 @@ import type { LogReadOptions } from '../../worker/runtime/logs/log_reader.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 
 export interface TaskContainersDependencies {
+  /** CIDRs of this node's containers on a network, by task. */
+  readonly addressesOn: (networkId: Id) => ReadonlyMap<Id, readonly string[]>;
   readonly runtime: ContainerRuntime;
   readonly images: Pick<ImageStore, 'heldBy'>;
   /** The tasks of this node's agent. */
@@ -55,13 +57,29 @@ export class TaskContainers {
   }
 
   list(): readonly ContainerView[] {
-    const { runtime, images, tasks, networkName } = this.dependencies;
-    return tasks().flatMap((task) => {
+    const { runtime, images, networkName } = this.dependencies;
+    return this.addressedTasks().flatMap((task) => {
       const info = runtime.get(task.id);
       const networks = task.networks.map(({ networkId }) => networkName(networkId) ?? networkId);
       const spec = this.specOf(task);
       return info === undefined ? [] : [viewOf(task, spec, info, networks, images.heldBy(task.id)?.id)];
     });
+  }
+
+  /** With the addresses that this node chose. */
+  private addressedTasks(): readonly ContainerTask[] {
+    const known = new Map<Id, ReadonlyMap<Id, readonly string[]>>();
+    const chosen = (networkId: Id, taskId: Id): readonly string[] => {
+      const byTask = known.get(networkId) ?? this.dependencies.addressesOn(networkId);
+      known.set(networkId, byTask);
+      return byTask.get(taskId) ?? [];
+    };
+    return this.dependencies.tasks().map((task) => ({
+      ...task,
+      networks: task.networks.map((one) =>
+        one.addresses.length > 0 ? one : { ...one, addresses: chosen(one.networkId, task.id) },
+      ),
+    }));
   }
 
   /** The spec with its placeholders filled in, as the container got it. */

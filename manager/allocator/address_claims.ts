@@ -27,15 +27,23 @@ export function allocateClaim(
   if (resolved.kind === 'wait') {
     return { kind: 'wait', wait: resolved.wait };
   }
-  if (resolved.kind !== 'overlay') {
+  const local = resolved.kind === 'node-local' ? resolved.spec : undefined;
+  if (resolved.kind !== 'overlay' && local === undefined) {
     return rejected(task, 'not-attachable', `network ${claim.target} not manually attachable`, now);
   }
-  const given = addressesFor(task, claim, network, view, used);
+  const given = local === undefined ? addressesFor(task, claim, network, view, used) : { addresses: [] };
   if ('code' in given) {
     return rejected(task, given.code, given.message, now);
   }
   const status = { ...task.status, state: 'assigned' as const, timestamp: now, message: 'addresses given' };
-  const networks = [{ networkId: network.id, addresses: given.addresses, aliases: config?.aliases ?? [] }];
+  const networks = [
+    {
+      networkId: network.id,
+      addresses: given.addresses,
+      aliases: config?.aliases ?? [],
+      ...(local !== undefined && { local }),
+    },
+  ];
   return { kind: 'done', task: { ...task, status: { ...status, error: '' }, networks } };
 }
 

@@ -1,6 +1,6 @@
 // Finds the network that a spec names, and says whether it can be used yet.
 import type { Id } from '../../shared/model/meta.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network, NetworkSpec } from '../../shared/model/network.ts';
 import type { ReadView } from '../store/api.ts';
 import { isAllocated, type UsedAddresses } from './used_addresses.ts';
 import type { Wait } from './waiting.ts';
@@ -8,8 +8,9 @@ import type { Wait } from './waiting.ts';
 /** Networks that every node has. They are not in the store. */
 const NODE_NETWORKS: ReadonlySet<string> = new Set(['host', 'none', 'bridge']);
 
+/** `spec` goes into every task, so it has no labels. The predefined networks need none. */
 export type NetworkTarget =
-  | { readonly kind: 'node-local'; readonly networkId: Id }
+  | { readonly kind: 'node-local'; readonly networkId: Id; readonly spec?: NetworkSpec }
   | { readonly kind: 'overlay'; readonly network: Network }
   | { readonly kind: 'wait'; readonly wait: Wait };
 
@@ -22,7 +23,9 @@ export function resolveTarget(target: string, view: ReadView): NetworkTarget {
       : { kind: 'wait', wait: { reason: `network ${target} not found`, keys: ['network'] } };
   }
   if (network.spec.driver !== 'overlay') {
-    return { kind: 'node-local', networkId: network.spec.driver === 'host' ? 'host' : network.id };
+    return network.spec.driver === 'host'
+      ? { kind: 'node-local', networkId: 'host' }
+      : { kind: 'node-local', networkId: network.id, spec: { ...network.spec, labels: {} } };
   }
   if (isAllocated(network)) {
     return { kind: 'overlay', network };

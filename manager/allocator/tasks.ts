@@ -94,7 +94,8 @@ function attach(
     if (addresses === undefined) {
       return giveUp(noRoom(networkId, view, used));
     }
-    attachments.push({ networkId, addresses, aliases });
+    const local = resolved.kind === 'node-local' ? resolved.spec : undefined;
+    attachments.push({ networkId, addresses, aliases, ...(local !== undefined && { local }) });
   }
   return { attachments };
 }

@@ -8,6 +8,7 @@ import {
   formatIp,
   parseCidr,
 } from '../../shared/model/cidr.ts';
+import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network, NetworkSpec } from '../../shared/model/network.ts';
 import { addressesOf } from '../../shared/model/node.ts';
@@ -16,7 +17,7 @@ import type { ListRequest, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import type { CallRunner } from './call_runner.ts';
-import { inUse, nameTaken, notPermitted } from './errors.ts';
+import { inUse, invalid, nameTaken, notPermitted } from './errors.ts';
 import { compileFilters, type FilterRules, labelRule } from './filters.ts';
 import { sameName } from './names.ts';
 import { resolve } from './reference.ts';
@@ -64,6 +65,7 @@ export class NetworkCalls {
     validateNetworkSpec(request.spec);
     const id = newId(this.calls.random);
     return this.calls.writeObject(context, 'network', (tx) => {
+      checkRelease(tx, request.spec);
       checkBesideOthers(tx, request.spec);
       checkBesideNodes(tx, request.spec);
       const meta = { version: 0, createdAt: 0, updatedAt: 0 };
@@ -78,6 +80,14 @@ export class NetworkCalls {
       checkUnused(tx, network);
       tx.remove('network', network.id);
     });
+  }
+}
+
+function checkRelease(view: ReadView, { driver }: NetworkSpec): void {
+  const part = `a network of the swarm with driver ${driver}`;
+  const problem = driver === 'overlay' ? undefined : upgradeProblem(view.all('node'), 'local-networks', part);
+  if (problem !== undefined) {
+    throw invalid(problem);
   }
 }
 
@@ -101,7 +111,8 @@ function checkBesideOthers(view: ReadView, spec: NetworkSpec): void {
 
 /** A user may choose a subnet around the nodes, but not one with a node's address: tasks could not reach that node. */
 function checkBesideNodes(view: ReadView, spec: NetworkSpec): void {
-  const subnets = subnetsOfSpec(spec);
+  // macvlan and ipvlan are made for the nodes' own subnet.
+  const subnets = ['overlay', 'bridge'].includes(spec.driver) ? subnetsOfSpec(spec) : [];
   for (const node of subnets.length === 0 ? [] : view.all('node')) {
     for (const address of addressesOf(node)) {
       const subnet = subnets.find((one) => cidrHasIp(one, address));

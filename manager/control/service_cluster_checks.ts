@@ -2,6 +2,7 @@
 // exist. It replaces network names by ids, and writes nothing.
 import { clusterPorts } from '../../shared/model/cluster_ports.ts';
 import type { NetworkAttachmentConfig, PortConfig } from '../../shared/model/endpoint.ts';
+import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';
@@ -78,7 +79,7 @@ function portsOf(service: Service): readonly PortConfig[] {
   );
 }
 
-/** Replaces the names of networks by ids, except `host` and `none`. @throws SkeinError when a network does not exist */
+/** Replaces the names of networks by ids, except the predefined ones. @throws SkeinError when a network does not exist */
 export function resolveNetworks(view: ReadView, spec: ServiceSpec): ServiceSpec {
   const networks = spec.task.networks.map((attachment) => resolveAttachment(view, attachment));
   const targets = networks.map((attachment) => attachment.target);
@@ -105,7 +106,11 @@ function resolveAttachment(view: ReadView, attachment: NetworkAttachmentConfig):
     return attachment;
   }
   if (target === 'bridge') {
-    throw invalid('network bridge cannot be used for services: create an overlay network instead');
+    const problem = upgradeProblem(view.all('node'), 'local-networks', 'a service on network bridge');
+    if (problem !== undefined && view.servicesByNetwork(target).length === 0) {
+      throw invalid(problem);
+    }
+    return attachment;
   }
   const network = resolve(view, 'network', target);
   if (network.spec.ingress) {

@@ -72,7 +72,6 @@ describe('create', () => {
   test.each([
     ['network foo not found', 'not-found', { task: attach('foo') }],
     ['network front is given twice', 'invalid', { task: attach('net1', 'front') }],
-    ['network bridge cannot be used for services', 'invalid', { task: attach('bridge') }],
     ['network host cannot be combined with other networks', 'invalid', { task: attach('front', 'host') }],
     [
       'the routing mesh does not reach tasks on network host',

@@ -12,6 +12,7 @@ import {
 import {
   type IpamConfig,
   type IpamOptions,
+  LOCAL_DRIVERS,
   type NetworkSpec,
   VXLAN_ID_OPTION,
   VXLAN_IDS,
@@ -33,8 +34,14 @@ export function validateNetworkSpec(spec: NetworkSpec): void {
   if (PREDEFINED.includes(spec.name)) {
     throw notPermitted(`operation is not permitted on predefined ${spec.name} network`);
   }
-  if (spec.driver !== 'overlay') {
+  if (spec.driver !== 'overlay' && !LOCAL_DRIVERS.includes(spec.driver)) {
     throw invalid(`network driver '${spec.driver}' cannot span the swarm: use overlay`);
+  }
+  if (spec.ingress && spec.driver !== 'overlay') {
+    throw invalid('an ingress network needs the driver overlay');
+  }
+  if (spec.configFrom !== undefined && spec.driver === 'overlay') {
+    throw invalid('an overlay network cannot take its settings from a config-only network');
   }
   if (spec.ingress && spec.internal) {
     throw invalid('an ingress network cannot be internal');

@@ -94,7 +94,7 @@ function serveOne(
   if (network === undefined) {
     return refusal(claim, 'network-not-found', `network ${claim.target} not found`);
   }
-  if (!network.spec.attachable || network.spec.ingress || network.spec.driver !== 'overlay') {
+  if (!network.spec.attachable || network.spec.ingress) {
     return refusal(claim, 'not-attachable', `network ${claim.target} not manually attachable`);
   }
   const isOn = ({ claim: other, spec }: AddressClaimTask) =>

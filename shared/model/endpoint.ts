@@ -1,5 +1,6 @@
 // How a service or task is reached: ports, VIP mode, network attachments.
 import type { Id } from './meta.ts';
+import type { NetworkSpec } from './network.ts';
 
 export type PortProtocol = 'tcp' | 'udp' | 'sctp';
 export type PublishMode = 'ingress' | 'host';
@@ -32,4 +33,6 @@ export interface NetworkAttachment {
   /** CIDRs, IPv4 first. Empty until allocated. */
   readonly addresses: readonly string[];
   readonly aliases: readonly string[];
+  /** Only for a network that is no overlay. The node makes its own instance of it, and chooses the addresses. */
+  readonly local?: NetworkSpec;
 }

@@ -7,6 +7,8 @@ const FEATURES = [
   'mount-depth',
   // Log drivers that send to a server, `mode=non-blocking`, and all of Docker's fields in a tag.
   'log-drivers',
+  // Services on bridge, macvlan and ipvlan networks.
+  'local-networks',
   // The modes of jobs, their runs and schedules.
   'jobs',
 ] as const;

@@ -16,7 +16,7 @@ export interface IpamOptions {
 }
 
 export interface NetworkSpec extends Annotations {
-  /** `overlay`, or for the predefined node-local ones `host`. */
+  /** `overlay`, or one of `LOCAL_DRIVERS`. */
   readonly driver: string;
   readonly driverOptions: Readonly<Record<string, string>>;
   readonly ipv6: boolean;
@@ -24,7 +24,12 @@ export interface NetworkSpec extends Annotations {
   readonly attachable: boolean;
   readonly ingress: boolean;
   readonly ipam: IpamOptions;
+  /** Each node takes addresses and options from its config-only network of this name. Not for overlays. */
+  readonly configFrom?: string;
 }
+
+/** Drivers whose networks do not span nodes. */
+export const LOCAL_DRIVERS: readonly string[] = ['bridge', 'macvlan', 'ipvlan'];
 
 /** Docker's driver option for the VXLAN identifier of a network. */
 export const VXLAN_ID_OPTION = 'com.docker.network.driver.overlay.vxlanid_list';

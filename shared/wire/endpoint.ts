@@ -17,6 +17,7 @@ import type { PortConfig__Output } from './generated/skein/v1/PortConfig.ts';
 import type { PortProtocol__Output } from './generated/skein/v1/PortProtocol.ts';
 import type { PublishMode__Output } from './generated/skein/v1/PublishMode.ts';
 import type { Encoded } from './schema.ts';
+import { decodeNetworkSpec, encodeNetworkSpec } from './network.ts';
 
 const portProtocol = enumCodec<PortProtocol__Output, PortProtocol>()({
   PORT_PROTOCOL_UNSPECIFIED: undefined,
@@ -83,6 +84,7 @@ export function encodeAttachment(attachment: NetworkAttachment): Encoded<Network
     networkId: attachment.networkId,
     addresses: attachment.addresses,
     aliases: attachment.aliases,
+    local: attachment.local && encodeNetworkSpec(attachment.local),
   };
 }
 
@@ -91,5 +93,6 @@ export function decodeAttachment(wire: NetworkAttachment__Output): NetworkAttach
     networkId: nonEmpty(wire.networkId, 'NetworkAttachment.network_id'),
     addresses: wire.addresses,
     aliases: wire.aliases,
+    ...(wire.local && { local: decodeNetworkSpec(wire.local) }),
   };
 }

@@ -43,6 +43,7 @@ export function encodeNetworkSpec(spec: NetworkSpec): Encoded<NetworkSpec__Outpu
     attachable: spec.attachable,
     ingress: spec.ingress,
     ipam: { driver: ipam.driver, options: ipam.options, configs: ipam.configs.map(encodeIpamConfig) },
+    configFrom: spec.configFrom,
   };
 }
 
@@ -57,6 +58,7 @@ export function decodeNetworkSpec(wire: NetworkSpec__Output): NetworkSpec {
     attachable: wire.attachable,
     ingress: wire.ingress,
     ipam: { driver: ipam.driver, options: ipam.options, configs: ipam.configs.map(decodeIpamConfig) },
+    ...(wire.configFrom !== undefined && { configFrom: wire.configFrom }),
   };
 }
 

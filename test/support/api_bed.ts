@@ -332,7 +332,7 @@ function backendOf(
       { root, execRoot: root },
     ),
     taskContainers: new TaskContainers({
-      ...{ runtime, images, tasks: () => [], networkName: () => undefined },
+      ...{ runtime, images, tasks: () => [], addressesOn: () => new Map(), networkName: () => undefined },
       describe: () => ({ hostname: 'h1', platform: { os: 'linux', architecture: 'x86_64' } }),
     }),
     containerCounts: () => ({ running: 1, paused: 0, stopped: 2 }),

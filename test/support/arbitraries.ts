@@ -50,11 +50,39 @@ import { runs, schedule, serviceMode } from './job_arbitraries.ts';
 
 export const meta: Arbitrary<Meta> = record<Meta>({ version: count, createdAt: time, updatedAt: time });
 
-export const attachment: Arbitrary<NetworkAttachment> = record<NetworkAttachment>({
-  networkId: id,
-  addresses: texts,
-  aliases: texts,
-});
+export const networkSpec: Arbitrary<NetworkSpec> = record<NetworkSpec>(
+  {
+    ...annotations,
+    driver: text,
+    driverOptions: labels,
+    ipv6: fc.boolean(),
+    internal: fc.boolean(),
+    attachable: fc.boolean(),
+    ingress: fc.boolean(),
+    ipam: record<NetworkSpec['ipam']>({
+      driver: text,
+      options: labels,
+      configs: list(
+        record<NetworkSpec['ipam']['configs'][number]>(
+          { subnet: text, range: text, gateway: text, auxAddresses: labels },
+          ['subnet', 'range', 'gateway'],
+        ),
+      ),
+    }),
+    configFrom: text,
+  },
+  ['configFrom'],
+);
+
+export const attachment: Arbitrary<NetworkAttachment> = record<NetworkAttachment>(
+  {
+    networkId: id,
+    addresses: texts,
+    aliases: texts,
+    local: networkSpec,
+  },
+  ['local'],
+);
 
 const placement: Arbitrary<Placement> = record<Placement>({
   constraints: texts,
@@ -308,26 +336,6 @@ export const node: Arbitrary<Node> = record<Node>(
   },
   ['description', 'managerStatus', 'overlayIndex', 'vtepAddress', 'encryption'],
 );
-
-export const networkSpec: Arbitrary<NetworkSpec> = record<NetworkSpec>({
-  ...annotations,
-  driver: text,
-  driverOptions: labels,
-  ipv6: fc.boolean(),
-  internal: fc.boolean(),
-  attachable: fc.boolean(),
-  ingress: fc.boolean(),
-  ipam: record<NetworkSpec['ipam']>({
-    driver: text,
-    options: labels,
-    configs: list(
-      record<NetworkSpec['ipam']['configs'][number]>(
-        { subnet: text, range: text, gateway: text, auxAddresses: labels },
-        ['subnet', 'range', 'gateway'],
-      ),
-    ),
-  }),
-});
 
 export const subnet: Arbitrary<Subnet> = record<Subnet>({ subnet: text, gateway: text, range: text }, [
   'range',

@@ -6,7 +6,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ImageStore } from '../image/api.ts';
-import type { NetworkPlane } from '../network/api.ts';
+import type { TaskPlane } from '../network/api.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { removeAnonymousVolumes } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
@@ -16,7 +16,7 @@ export interface EndDependencies {
   readonly log: Logger;
   readonly runtime: ContainerRuntime;
   readonly images: ImageStore;
-  readonly network: NetworkPlane;
+  readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
 }
 

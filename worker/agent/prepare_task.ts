@@ -6,7 +6,7 @@ import { type TemplateNode, expandSpec } from '../../shared/task_template.ts';
 import type { ImageStore } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
-import type { NetworkPlane } from '../network/api.ts';
+import type { TaskPlane } from '../network/api.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
@@ -17,7 +17,7 @@ export interface PrepareDependencies {
   readonly log: Logger;
   readonly runtime: ContainerRuntime;
   readonly images: ImageStore;
-  readonly network: NetworkPlane;
+  readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
   readonly payloads: PayloadSource;
   readonly node: () => TemplateNode;

@@ -156,6 +156,8 @@ export interface NetworkPlane extends Startable {
    */
   farewell(taskId: Id, limitMs: number): Promise<void>;
   detach(taskId: Id): Promise<void>;
+  /** CIDRs of the sandboxes on a network, by task. Includes sandboxes that are not taken over yet. */
+  addressesOn(networkId: Id): ReadonlyMap<Id, readonly string[]>;
   /**
    * After a restart of the daemon: takes over the sandboxes of these requests, with their name servers, and removes the
    * others.
@@ -163,3 +165,6 @@ export interface NetworkPlane extends Startable {
    */
   readopt(requests: readonly AttachRequest[], concerns?: (taskId: Id) => boolean): Promise<void>;
 }
+
+/** What the life of a task needs of the plane. */
+export type TaskPlane = Pick<NetworkPlane, 'attach' | 'shut' | 'farewell' | 'detach' | 'readopt'>;

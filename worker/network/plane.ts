@@ -234,7 +234,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
 
   /** The network's name; undefined if the node takes no part in it. */
   nameOf(networkId: Id): string | undefined {
-    return this.networks.get(networkId)?.view?.name;
+    return this.networkOf(networkId)?.view?.name;
   }
 
   onApplied(listener: AppliedListener): () => void {
@@ -301,6 +301,10 @@ export class LinuxNetworkPlane implements NetworkPlane {
       networkIds,
       signal,
     );
+  }
+
+  addressesOn(networkId: Id): ReadonlyMap<Id, readonly string[]> {
+    return this.sandboxes.addressesOn(networkId === 'bridge' ? LOCAL_NETWORK_ID : networkId);
   }
 
   shut(taskId: Id): Promise<void> {

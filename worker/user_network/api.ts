@@ -3,7 +3,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkSpec, Subnet } from '../../shared/model/network.ts';
 
 export interface UserNetwork {
-  /** 64 hexadecimal digits, as in Docker. Ids of the cluster's networks are shorter. */
+  /** 64 hexadecimal digits, as in Docker. An instance of a network of the swarm has that network's shorter id. */
   readonly id: Id;
   /** Epoch ms. */
   readonly createdAt: number;

@@ -2,6 +2,7 @@
 import type { NetworkSpec } from '../../shared/model/network.ts';
 import type { UserNetwork } from './api.ts';
 import { badNetwork } from './errors.ts';
+import { unservedOption } from './options.ts';
 
 /** The driver that Docker shows for a configuration. */
 export const CONFIG_DRIVER = 'null';
@@ -13,13 +14,32 @@ export function withConfiguration(
   source: UserNetwork | undefined,
 ): NetworkSpec {
   if (source?.configOnly !== true) {
-    throw badNetwork(`configuration network "${name}" not found: make it with --config-only`);
+    throw badNetwork(`configuration network "${name}" not found: make it on this node with --config-only`);
   }
+  refuseOwnSettings(spec);
+  const { ipam, ipv6, driverOptions, labels } = source.spec;
+  return { ...spec, ipam, ipv6, driverOptions, labels: { ...labels, ...spec.labels } };
+}
+
+/** For a network that takes its settings from a configuration. @throws SkeinError `bad-network` */
+export function refuseOwnSettings(spec: NetworkSpec): void {
   if (spec.ipv6 || spec.ipam.configs.length > 0 || Object.keys(spec.driverOptions).length > 0) {
     throw badNetwork(
       'user specified configurations are not supported if the network depends on a configuration network',
     );
   }
-  const { ipam, ipv6, driverOptions, labels } = source.spec;
-  return { ...spec, ipam, ipv6, driverOptions, labels: { ...labels, ...spec.labels } };
+}
+
+/** The settings that a network of the swarm has on this node. @throws SkeinError `bad-network` */
+export function instanceSpec(spec: NetworkSpec, own: readonly UserNetwork[]): NetworkSpec {
+  const { configFrom } = spec;
+  const source = own.find((one) => one.spec.name === configFrom);
+  const whole = configFrom === undefined ? spec : withConfiguration(spec, configFrom, source);
+  const option = unservedOption(whole);
+  if (option !== undefined) {
+    throw badNetwork(
+      `network ${spec.name} cannot have the option ${option}: take it out of the configuration`,
+    );
+  }
+  return whole;
 }

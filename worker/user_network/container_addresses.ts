@@ -44,12 +44,20 @@ export class AllNetworks implements ContainerAddresses {
       for (const [position, wish] of others.entries()) {
         const attachment = more[position];
         if (attachment !== undefined) {
-          given.set(wish, attachment);
+          const { networkId, local } = attachment;
+          given.set(
+            wish,
+            local === undefined
+              ? attachment
+              : await networks.joinInstance(networkId, local, { ...request, ...wish }),
+          );
         }
       }
     } catch (error) {
-      for (const { networkId } of [...given.values()].filter((one) => !before.has(one.networkId))) {
-        await networks.leave(request.containerId, networkId);
+      for (const { networkId } of this.attached(request.containerId).filter(
+        (one) => !before.has(one.networkId),
+      )) {
+        await this.release(request.containerId, networkId);
       }
       throw error;
     }
@@ -68,13 +76,16 @@ export class AllNetworks implements ContainerAddresses {
 
   attached(containerId: Id): readonly NetworkAttachment[] {
     const { networks, cluster } = this.dependencies;
-    const own = networks.list().flatMap(({ id }) =>
+    const own = networks.all().flatMap(({ id }) =>
       networks
         .membersOf(id)
         .filter((member) => member.containerId === containerId)
         .map(({ addresses, aliases }) => ({ networkId: id, addresses, aliases })),
     );
-    return [...own, ...cluster.attached(containerId)];
+    const claimed = cluster
+      .attached(containerId)
+      .filter(({ networkId }) => !own.some((one) => one.networkId === networkId));
+    return [...own, ...claimed];
   }
 
   onLost(listener: (lost: LostAttachment) => void): () => void {

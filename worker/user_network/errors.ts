@@ -16,6 +16,14 @@ export function networkNotFound(reference: string): SkeinError {
   return new SkeinError('not-found', 'network-not-found', `network ${reference} not found`);
 }
 
+export function notOfSwarm(name: string): SkeinError {
+  return new SkeinError(
+    'not-found',
+    'network-not-found',
+    `network ${name} not found in the swarm, it belongs to this node alone: services need one with --scope swarm or --driver overlay`,
+  );
+}
+
 export function networkNameTaken(name: string): SkeinError {
   return new SkeinError('conflict', 'network-name-taken', `network with name ${name} already exists`);
 }

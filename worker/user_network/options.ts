@@ -3,8 +3,6 @@ import type { NetworkSpec } from '../../shared/model/network.ts';
 import type { DirectLink } from '../network/api.ts';
 import { badNetwork } from './errors.ts';
 
-export const DRIVERS: readonly string[] = ['bridge', 'macvlan', 'ipvlan'];
-
 const MTU = 'com.docker.network.driver.mtu';
 /** The smallest packets of IPv4 (RFC 791), and the largest. */
 const MTU_MIN = 68;

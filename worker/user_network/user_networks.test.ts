@@ -34,7 +34,7 @@ async function open(around: readonly string[] = []): Promise<UserNetworks> {
     ...{ clock: systemClock, log: silentLogger, random: seededRandom(views.length + 1) },
     file: new NetworkFile({ log: silentLogger }, { path: join(directory, 'networks.json') }),
     around: () => around,
-    network: async () => ({ setView: (view) => void views.push(view) }),
+    network: async () => ({ addressesOn: () => new Map(), setView: (view) => void views.push(view) }),
     discard: async (id) => void discarded.push(id),
     remembered: () => remembered,
   });

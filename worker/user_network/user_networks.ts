@@ -1,8 +1,10 @@
 // The networks that users define on this node: kept on disk, and carried out by the network plane while containers are on
-// them. Gives addresses to containers. Knows nothing of the cluster's networks.
+// them. Gives addresses to containers. A network of the swarm that is no overlay has an *instance* here, from its first
+// container to its last.
 import type { Clock } from '../../shared/clock.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { SkeinError, errorMessage } from '../../shared/errors.ts';
+import { isId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
@@ -14,6 +16,7 @@ import type { Random } from '../../shared/random.ts';
 import type { EmitEvent } from '../events/api.ts';
 import type { AttachRequest, NetworkPlane } from '../network/api.ts';
 import type { ConfigUse, NetworkMember, RangesAround, UserNetwork } from './api.ts';
+import { instanceSpec } from './config_network.ts';
 import {
   configurationAlone,
   configurationInUse,
@@ -41,7 +44,7 @@ export interface UserNetworksDependencies {
   readonly file: Pick<NetworkFile, 'load' | 'save'>;
   readonly around: RangesAround;
   /** Started at its first use. */
-  readonly network: () => Promise<Pick<NetworkPlane, 'setView'>>;
+  readonly network: () => Promise<Pick<NetworkPlane, 'setView' | 'addressesOn'>>;
   /** Removes the network from the kernel, if it is there. */
   readonly discard: (networkId: Id) => Promise<void>;
   /** What containers had on a network when they ran last, as CIDRs. */
@@ -82,13 +85,28 @@ export class UserNetworks implements Startable {
     return this.changes.settled();
   }
 
-  list(): readonly UserNetwork[] {
+  /** With the instances. */
+  all(): readonly UserNetwork[] {
     return [...this.networks.values()];
+  }
+
+  /** Those that users defined on this node. */
+  list(): readonly UserNetwork[] {
+    return this.all().filter(({ id }) => !isId(id));
+  }
+
+  instances(): readonly UserNetwork[] {
+    return this.all().filter(({ id }) => isId(id));
+  }
+
+  /** Finds instances too. */
+  get(networkId: Id): UserNetwork | undefined {
+    return this.networks.get(networkId);
   }
 
   /** By id, name, or the beginning of an id that no other has. */
   find(reference: string): UserNetwork | undefined {
-    const exact = this.networks.get(reference) ?? this.list().find(({ spec }) => spec.name === reference);
+    const exact = this.list().find(({ id, spec }) => id === reference || spec.name === reference);
     const begins = /^[0-9a-f]+$/.test(reference)
       ? this.list().filter(({ id }) => id.startsWith(reference))
       : [];
@@ -102,53 +120,20 @@ export class UserNetworks implements Startable {
   /** @throws SkeinError `network-name-taken`, `bad-network`, `subnet-overlaps`, `no-free-subnet` */
   create(spec: NetworkSpec, use: ConfigUse = {}): Promise<UserNetwork> {
     return this.changes.run(async () => {
-      if (this.list().some((other) => other.spec.name === spec.name)) {
+      if (this.all().some((other) => other.spec.name === spec.name)) {
         throw networkNameTaken(spec.name);
       }
-      if (this.networks.size >= NETWORKS_MAX) {
-        throw new SkeinError(
-          'exhausted',
-          'too-many-networks',
-          `this node has ${NETWORKS_MAX} networks, the most that it looks after: remove some (docker network prune)`,
-        );
-      }
-      this.refuseSharedParent(spec);
-      const { clock, random, around } = this.dependencies;
-      const taken = {
-        networks: this.list().map((other) => ({ name: other.spec.name, subnets: other.subnets })),
-        around: around(),
-      };
-      const network: UserNetwork = {
-        id: Buffer.from(random.bytes(ID_BYTES)).toString('hex'),
-        createdAt: clock.now(),
-        spec,
-        subnets: use.configOnly === true ? [] : chooseSubnets(spec, taken, (length) => random.bytes(length)),
-        ...use,
-      };
-      await this.dependencies.file.save([...this.list(), network]);
-      this.networks.set(network.id, network);
-      this.emit('create', network);
-      return network;
+      return this.add(Buffer.from(this.dependencies.random.bytes(ID_BYTES)).toString('hex'), spec, use);
     });
   }
 
-  /** The kernel's part goes first. If the daemon is killed in between, the network is still there. */
   remove(reference: string): Promise<void> {
     return this.changes.run(async () => {
       const network = this.find(reference);
       if (network === undefined) {
         throw networkNotFound(reference);
       }
-      const { id, spec } = network;
-      this.refuseInUse(network);
-      await this.dependencies.discard(id);
-      // A container may have joined meanwhile.
-      this.refuseInUse(network);
-      await this.dependencies.file.save(this.list().filter((other) => other.id !== id));
-      this.networks.delete(id);
-      this.members.delete(id);
-      this.emit('destroy', network);
-      this.dependencies.log.info({ network: spec.name }, 'a network was removed');
+      await this.drop(network);
     });
   }
 
@@ -165,7 +150,7 @@ export class UserNetworks implements Startable {
         }
       }
     }
-    return this.list()
+    return this.all()
       .filter(({ id }) => this.membersOf(id).length > 0)
       .map((network) => this.nextView(network));
   }
@@ -185,15 +170,35 @@ export class UserNetworks implements Startable {
     const members = this.membersIn(networkId);
     const addresses =
       members.get(containerId)?.addresses ??
-      chooseAddresses(network, joining, this.useOf(networkId, containerId));
+      chooseAddresses(network, joining, this.useOf(networkId, containerId, plane.addressesOn(networkId)));
     members.set(containerId, { containerId, containerName, aliases, addresses });
     plane.setView(this.nextView(network));
     return { networkId, addresses, aliases };
   }
 
+  /** As `join`, for a network of the swarm. Makes its instance if this is the first container. */
+  async joinInstance(networkId: Id, spec: NetworkSpec, joining: Joining): Promise<NetworkAttachment> {
+    try {
+      return await this.changes.run(async () => {
+        if (!this.networks.has(networkId)) {
+          const { configFrom } = spec;
+          await this.add(
+            networkId,
+            instanceSpec(spec, this.list()),
+            configFrom === undefined ? {} : { configFrom },
+          );
+        }
+        return this.join(networkId, joining);
+      });
+    } catch (error) {
+      await this.dropUnusedInstances();
+      throw error;
+    }
+  }
+
   /** @param networkId this one alone; absent: all */
   async leave(containerId: Id, networkId?: Id): Promise<void> {
-    const left = this.list().filter(
+    const left = this.all().filter(
       ({ id }) => (networkId === undefined || id === networkId) && this.members.get(id)?.delete(containerId),
     );
     if (left.length > 0) {
@@ -202,6 +207,64 @@ export class UserNetworks implements Startable {
         plane.setView(this.nextView(network));
       }
     }
+    if (left.some(({ id }) => isId(id))) {
+      await this.dropUnusedInstances();
+    }
+  }
+
+  /** Removes the instances that no container is on. One that cannot be removed now goes at the next call. */
+  async dropUnusedInstances(): Promise<void> {
+    const work = this.changes.run(async () => {
+      for (const network of this.instances().filter(({ id }) => this.membersOf(id).length === 0)) {
+        if ((await this.dependencies.network()).addressesOn(network.id).size === 0) {
+          await this.drop(network);
+        }
+      }
+    });
+    await work.catch((error: unknown) =>
+      this.dependencies.log.warn({ error: errorMessage(error) }, 'an unused network could not be removed'),
+    );
+  }
+
+  private async add(id: Id, spec: NetworkSpec, use: ConfigUse): Promise<UserNetwork> {
+    if (this.networks.size >= NETWORKS_MAX) {
+      throw new SkeinError(
+        'exhausted',
+        'too-many-networks',
+        `this node has ${NETWORKS_MAX} networks, the most that it looks after: remove some (docker network prune)`,
+      );
+    }
+    this.refuseSharedParent(spec);
+    const { clock, random, around } = this.dependencies;
+    const taken = {
+      networks: this.all().map((other) => ({ name: other.spec.name, subnets: other.subnets })),
+      around: around(),
+    };
+    const network: UserNetwork = {
+      id,
+      createdAt: clock.now(),
+      spec,
+      subnets: use.configOnly === true ? [] : chooseSubnets(spec, taken, (length) => random.bytes(length)),
+      ...use,
+    };
+    await this.dependencies.file.save([...this.all(), network]);
+    this.networks.set(network.id, network);
+    this.emit('create', network);
+    return network;
+  }
+
+  /** The kernel's part goes first. If the daemon is killed in between, the network is still there. */
+  private async drop(network: UserNetwork): Promise<void> {
+    const { id, spec } = network;
+    this.refuseInUse(network);
+    await this.dependencies.discard(id);
+    // A container may have joined meanwhile.
+    this.refuseInUse(network);
+    await this.dependencies.file.save(this.all().filter((other) => other.id !== id));
+    this.networks.delete(id);
+    this.members.delete(id);
+    this.emit('destroy', network);
+    this.dependencies.log.info({ network: spec.name }, 'a network was removed');
   }
 
   private nextView(network: UserNetwork): NetworkView {
@@ -215,13 +278,17 @@ export class UserNetworks implements Startable {
     return members;
   }
 
-  private useOf(networkId: Id, containerId: Id): AddressUse {
+  /** @param sandboxes after a restart, tasks have addresses before the agent has made them members again */
+  private useOf(networkId: Id, containerId: Id, sandboxes: ReadonlyMap<Id, readonly string[]>): AddressUse {
+    const ofTasks = [...sandboxes].flatMap(([id, addresses]) =>
+      isId(id) ? addresses.map((address) => [hostOf(address), `task ${id}`] as const) : [],
+    );
     const held = this.membersOf(networkId).flatMap(({ containerName, addresses }) =>
       addresses.map((address) => [hostOf(address), containerName] as const),
     );
     const known = this.dependencies.remembered(networkId);
     return {
-      held: new Map(held),
+      held: new Map([...ofTasks, ...held]),
       last: known.flatMap((one) => (one.containerId === containerId ? one.addresses : [])),
       remembered: new Set(
         known.flatMap((one) => (one.containerId === containerId ? [] : one.addresses.map(hostOf))),
@@ -237,7 +304,7 @@ export class UserNetworks implements Startable {
   /** The kernel would mix up their addresses. */
   private refuseSharedParent(spec: NetworkSpec): void {
     const parent = directLinkOf(spec)?.parent;
-    const other = this.list().find((one) => directLinkOf(one.spec)?.parent === parent);
+    const other = this.all().find((one) => directLinkOf(one.spec)?.parent === parent);
     if (parent !== undefined && other !== undefined) {
       throw parentTaken(other.spec.name, parent);
     }
@@ -245,7 +312,7 @@ export class UserNetworks implements Startable {
 
   private refuseInUse({ id, spec }: UserNetwork): void {
     const members = this.membersOf(id);
-    const user = this.list().find(({ configFrom }) => configFrom === spec.name);
+    const user = this.all().find(({ configFrom }) => configFrom === spec.name);
     if (user !== undefined) {
       throw configurationInUse(spec.name, user.spec.name);
     }

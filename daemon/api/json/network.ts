@@ -23,7 +23,7 @@ export function readNetworkSpec(json: Fields): NetworkSpec {
   if (isConfigured && driver === 'overlay') {
     throw notImplemented('config-only networks (--config-only, --config-from) with driver overlay');
   }
-  if (scope !== '' && (scope === 'swarm') !== (driver === 'overlay')) {
+  if (scope === 'local' && driver === 'overlay') {
     throw notImplemented(`networks with driver ${driver} and scope ${scope}: leave the scope out`);
   }
   if (json.section('Options').has('dsr')) {
@@ -73,14 +73,14 @@ export function writeNetwork(network: Network): Record<string, unknown> {
     IPAM: {
       Driver: spec.ipam.driver,
       Options: mapOrNothing(spec.ipam.options) ?? null,
-      Config: network.subnets.map((item) =>
+      Config: (spec.driver === 'overlay' ? network.subnets : spec.ipam.configs).map((item) =>
         compact({ Subnet: item.subnet, IPRange: item.range, Gateway: item.gateway }),
       ),
     },
     Internal: spec.internal,
     Attachable: spec.attachable,
     Ingress: spec.ingress,
-    ConfigFrom: { Network: '' },
+    ConfigFrom: { Network: spec.configFrom ?? '' },
     ConfigOnly: false,
     Containers: null,
     Options: {

@@ -1,9 +1,10 @@
 // Networks that users define on this node, in the Engine API's JSON.
+import { isId, taskContainerId } from '../../../shared/ids.ts';
 import { hostOf } from '../../../shared/model/cidr.ts';
-import type { NetworkSpec } from '../../../shared/model/network.ts';
+import { LOCAL_DRIVERS, type NetworkSpec } from '../../../shared/model/network.ts';
 import { taskMac } from '../../../worker/network/desired/addressing.ts';
 import type { ConfigUse, NetworkMember, UserNetwork } from '../../../worker/user_network/api.ts';
-import { DRIVERS, unservedOption } from '../../../worker/user_network/options.ts';
+import { unservedOption } from '../../../worker/user_network/options.ts';
 import { notImplemented } from '../errors.ts';
 import { compact, type Fields, mapOrNothing, timestamp } from './fields.ts';
 
@@ -18,7 +19,7 @@ export function readConfigUse(json: Fields): ConfigUse {
 
 /** @throws SkeinError `not-implemented` for what a network of one node cannot do, `bad-network` */
 export function refuseUnservedNetwork(spec: NetworkSpec): void {
-  if (!DRIVERS.includes(spec.driver)) {
+  if (!LOCAL_DRIVERS.includes(spec.driver)) {
     throw notImplemented(
       `networks with driver '${spec.driver}': take bridge for this node alone, or overlay for the whole swarm`,
     );
@@ -33,7 +34,7 @@ export function refuseUnservedNetwork(spec: NetworkSpec): void {
   if (ipamOption !== undefined) {
     throw notImplemented(`IPAM option '${ipamOption}'`);
   }
-  const option = unservedOption(spec);
+  const option = spec.configFrom === undefined ? unservedOption(spec) : undefined;
   if (option !== undefined) {
     throw notImplemented(`network option ${option}`);
   }
@@ -48,7 +49,7 @@ export function writeUserNetwork(
     Name: spec.name,
     Id: id,
     Created: timestamp(createdAt),
-    Scope: 'local',
+    Scope: isId(id) ? 'swarm' : 'local',
     Driver: spec.driver,
     EnableIPv4: true,
     EnableIPv6: spec.ipv6,
@@ -70,10 +71,16 @@ export function writeUserNetwork(
     Ingress: false,
     ConfigFrom: { Network: configFrom },
     ConfigOnly: configOnly === true,
-    Containers: Object.fromEntries(members.map((member) => [member.containerId, writeMember(member)])),
+    Containers: Object.fromEntries(
+      members.map((member) => [shownId(member.containerId), writeMember(member)]),
+    ),
     Options: spec.driverOptions,
     Labels: spec.labels,
   };
+}
+
+function shownId(id: string): string {
+  return isId(id) ? taskContainerId(id) : id;
 }
 
 function writeMember({ containerId, containerName, addresses }: NetworkMember): Record<string, unknown> {

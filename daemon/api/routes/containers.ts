@@ -64,7 +64,8 @@ export function containerRoutes(
       ...writeContainer(view, image?.config, {
         appArmor: securityOptions.includes('name=apparmor'),
         ownCgroups: cgroupVersion === '2',
-        subnetsOf: (networkId) => backend.userNetworks.find(networkId)?.subnets ?? [],
+        subnetsOf: (networkId) =>
+          (backend.userNetworks.get(networkId) ?? backend.userNetworks.find(networkId))?.subnets ?? [],
       }),
       ...(new Query(request).boolean('size') &&
         (await containerSize(backend, view, await backend.imageUsage()))),

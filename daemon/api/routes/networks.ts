@@ -1,6 +1,7 @@
 // /networks: the cluster's overlays, and the node-local ones that services may name.
 import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
+import { isId } from '../../../shared/ids.ts';
 import type { Id, Labels } from '../../../shared/model/meta.ts';
 import type { NetworkSpec } from '../../../shared/model/network.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -10,7 +11,7 @@ import type { Filters } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ConfigUse, UserNetwork } from '../../../worker/user_network/api.ts';
 import { CONFIG_DRIVER, withConfiguration } from '../../../worker/user_network/config_network.ts';
-import { networkNameTaken, networkNotFound } from '../../../worker/user_network/errors.ts';
+import { networkNameTaken, networkNotFound, notOfSwarm } from '../../../worker/user_network/errors.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { hasLabel } from '../filters/filter_values.ts';
@@ -28,8 +29,12 @@ import { BRIDGE, writeBridge } from '../json/bridge_network.ts';
 import { writeNetworkContainers } from '../json/network_containers.ts';
 import { writeNetworkView } from '../json/network_view.ts';
 import { writeNetworkStatus } from '../json/network_status.ts';
+import { isForSwarm, swarmSpec, swarmWarning } from '../json/network_scope.ts';
 import { readConfigUse, refuseUnservedNetwork, writeUserNetwork } from '../json/user_network.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
+
+/** As `network ls` shows ids. */
+const SHORT_ID_LENGTH = 12;
 
 export interface NetworkBackend extends ClusterBackend, ContainerSource {
   readonly userNetworks: UserNetworks;
@@ -51,7 +56,10 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
           .localNetworks()
           .filter((view) => matches(overlayWords(view), filters))
           .map((view) => writeNetworkView(view, nodeId));
-    const defined = userNetworks.list().filter((network) => matches(userWords(network), filters));
+    // A manager has listed the networks of the instances already.
+    const defined = (controlAvailable ? userNetworks.list() : userNetworks.all()).filter((network) =>
+      matches(userWords(network), filters),
+    );
     const local = PREDEFINED_NETWORKS.filter((name) => matches(predefinedWords(name), filters));
     return [
       ...networks,
@@ -73,9 +81,25 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
     }
     const { controlAvailable, nodeId } = backend.node.status();
     if (!controlAvailable) {
-      return writeNetworkView(findView(backend.localNetworks(), ref), nodeId);
+      const instance = userNetworks
+        .instances()
+        .find(({ id, spec }) => spec.name === ref || id === ref || id.slice(0, SHORT_ID_LENGTH) === ref);
+      return instance === undefined
+        ? writeNetworkView(findView(backend.localNetworks(), ref), nodeId)
+        : writeUserNetwork(instance, userNetworks.membersOf(instance.id));
+    }
+    if (userNetworks.find(ref)?.spec.name === ref && !(await hasClusterNetwork(backend, ref, context))) {
+      throw notOfSwarm(ref);
     }
     const network = await backend.node.control().getNetwork({ ref }, context);
+    const instance = userNetworks.get(network.id);
+    if (instance !== undefined) {
+      const spec = { ...instance.spec, labels: network.spec.labels };
+      return writeUserNetwork(
+        { ...instance, spec, createdAt: network.meta.createdAt },
+        userNetworks.membersOf(network.id),
+      );
+    }
     const { services, tasks } = await holders(backend, network.id, context);
     return {
       ...writeNetwork(network),
@@ -87,19 +111,19 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
 
   app.post('/networks/create', async (request, reply) => {
     const json = body(request, 'NetworkCreateRequest');
-    const spec = readNetworkSpec(json);
+    const [spec, use] = [readNetworkSpec(json), readConfigUse(json)];
     const context = callContext(reply);
-    if (spec.driver === 'overlay') {
+    if (isForSwarm(spec, json.string('Scope'), backend.node.status().controlAvailable)) {
       if (userNetworks.find(spec.name)?.spec.name === spec.name) {
         throw networkNameTaken(spec.name);
       }
-      const network = await backend.node.control().createNetwork({ spec }, context);
-      return reply.code(201).send({ Id: network.id, Warning: '' });
+      const network = await backend.node.control().createNetwork({ spec: swarmSpec(spec, use) }, context);
+      return reply.code(201).send({ Id: network.id, Warning: swarmWarning(network.spec) });
     }
     if (isPredefined(spec.name) || (await hasClusterNetwork(backend, spec.name, context))) {
       throw networkNameTaken(spec.name);
     }
-    const network = await createUserNetwork(userNetworks, spec, readConfigUse(json));
+    const network = await createUserNetwork(userNetworks, spec, use);
     return reply.code(201).send({ Id: network.id, Warning: '' });
   });
 
@@ -152,17 +176,20 @@ function createUserNetwork(networks: UserNetworks, spec: NetworkSpec, use: Confi
   return networks.create(whole, use);
 }
 
-/** Services can use `host` and `none`, so clients may ask for them as networks of the swarm. */
+/** Services can use these, so clients may ask for them as networks of the swarm. */
 function ownNetwork(
-  { containers, startedAt }: NetworkBackend,
+  { containers, taskContainers, startedAt }: NetworkBackend,
   name: string,
   scope: 'local' | 'swarm',
 ): Record<string, unknown> {
   return name === BRIDGE
-    ? writeBridge(
-        containers.list().map((container) => container.view()),
-        startedAt,
-      )
+    ? {
+        ...writeBridge(
+          [...containers.list().map((container) => container.view()), ...taskContainers.list()],
+          startedAt,
+        ),
+        Scope: scope,
+      }
     : writePredefined(name, scope, startedAt);
 }
 
@@ -250,7 +277,7 @@ interface NetworkWords {
 
 function userWords({ id, spec }: UserNetwork): NetworkWords {
   const { name, driver, labels } = spec;
-  return { name, id, driver, scope: 'local', type: 'custom', labels };
+  return { name, id, driver, scope: isId(id) ? 'swarm' : 'local', type: 'custom', labels };
 }
 
 function predefinedWords(name: string): NetworkWords {

@@ -96,6 +96,7 @@ export function fakeNetwork(log: string[], shutMs = 0): NetworkPlane {
     detach: async (id) => {
       log.push(`detach ${short(id)}`);
     },
+    addressesOn: () => new Map(),
     readopt: async (requests: readonly AttachRequest[]) => {
       log.push(`readopt ${requests.map((request) => short(request.taskId)).join(' ')}`.trim());
     },

@@ -215,6 +215,15 @@ export class SandboxKeeper {
     }
   }
 
+  addressesOn(networkId: Id): ReadonlyMap<Id, readonly string[]> {
+    const held = Array.from(this.held, ([taskId, { record }]) => [taskId, record] as const);
+    return new Map(
+      [...held, ...this.recovered].flatMap(([taskId, { interfaces }]) =>
+        interfaces.filter((one) => one.networkId === networkId).map((one) => [taskId, cidrsOf(one)] as const),
+      ),
+    );
+  }
+
   /** A view is new: name servers may have waited for it. */
   viewsChanged(): void {
     for (const { resolver } of this.held.values()) {

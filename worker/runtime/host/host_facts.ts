@@ -137,8 +137,7 @@ export function describeHost(
       labels: options.labels,
       plugins: [
         ...LOG_DRIVERS.map((name) => ({ type: 'Log', name })),
-        { type: 'Network', name: 'host' },
-        { type: 'Network', name: 'overlay' },
+        ...['bridge', 'host', 'ipvlan', 'macvlan', 'overlay'].map((name) => ({ type: 'Network', name })),
         { type: 'Volume', name: 'local' },
         ...FEATURE_PLUGINS,
       ],

@@ -12,6 +12,8 @@ export interface NetworkSpec {
   'attachable'?: (boolean);
   'ingress'?: (boolean);
   'ipam'?: (_skein_v1_IpamOptions | null);
+  'configFrom'?: (string);
+  '_configFrom'?: "configFrom";
 }
 
 export interface NetworkSpec__Output {
@@ -23,4 +25,6 @@ export interface NetworkSpec__Output {
   'attachable': (boolean);
   'ingress': (boolean);
   'ipam': (_skein_v1_IpamOptions__Output | null);
+  'configFrom'?: (string);
+  '_configFrom'?: "configFrom";
 }
