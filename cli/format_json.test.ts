@@ -77,6 +77,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'service logs': 'the bytes of the tasks, which have a format of their own',
   'service rm': ID,
   'service rollback': FRAMES,
+  'service run': FRAMES,
   'service scale': FRAMES,
   'service update': FRAMES,
   'swarm backup': 'writes a file',
@@ -101,7 +102,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
 
 const TOKEN = 'SWMTKN-1-worker';
 const UNLOCK_KEY = 'SWMKEY-1-key';
-const web = service('web');
+const run = { Iteration: 1, Cause: 'request', State: 'running', StartedAt: '2026-01-01T00:00:00Z' };
+const web = { ...service('web'), JobStatus: { Runs: [run] } };
 const data = {
   ID: 'd1',
   CreatedAt: web.CreatedAt,
@@ -178,6 +180,7 @@ const WORDS: Readonly<Record<string, readonly string[]>> = {
   'container prune': ['--force'],
   'container stats': ['--no-stream', 'x'],
   'image history': ['x'],
+  'service runs': ['x'],
   ps: [],
   stats: ['--no-stream', 'x'],
   'image prune': ['--force'],

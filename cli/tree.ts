@@ -90,6 +90,8 @@ const SERVICE: Group = {
     ps: leaf('List the tasks of one or more services', () => import('./service/ps.ts')),
     rm: leaf('Remove one or more services', () => import('./service/rm.ts'), 'remove'),
     rollback: leaf("Revert changes to a service's configuration", () => import('./service/rollback.ts')),
+    run: leaf('Run a job now', () => import('./service/run.ts')),
+    runs: leaf('List the runs of a job', () => import('./service/runs.ts')),
     scale: leaf('Scale one or multiple replicated services', () => import('./service/scale.ts')),
     update: leaf('Update a service', () => import('./service/update.ts')),
   },

@@ -15,6 +15,7 @@ export const command = defineCommand({
       'service create --name web --replicas 3 --publish 8080:80 nginx:alpine',
       'three replicas behind port 8080 of every node',
     ],
+    ["service create --name backup --schedule '0 3 * * *' backup:1", 'a job that runs every night'],
     ['service create --mode global --constraint node.role==worker agent:1', 'one task on each worker'],
     [
       'service create --name db --secret source=pw,target=db_pw --mount type=volume,source=data,target=/data db:1',

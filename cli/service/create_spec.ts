@@ -80,7 +80,7 @@ function containerLists(flags: Flags, resolved: Resolved): Record<string, unknow
 }
 
 function serviceMode(flags: Flags): Json {
-  const mode = flags.mode ?? 'replicated';
+  const mode = flags.mode ?? (flags.schedule ? 'replicated-job' : 'replicated');
   const { replicas, 'max-concurrent': concurrent } = flags;
   if (mode !== 'replicated' && mode !== 'replicated-job') {
     if (replicas !== undefined) {

@@ -1,5 +1,6 @@
 // The flags that service create and service update share: each is one value of the spec, set when given.
 import { bytes, cpus, duration, float, integer, text, toggle, unserved, unsigned } from '../flags/flag.ts';
+import { POLICY_FLAGS } from './policy_labels.ts';
 
 const TIME = '(ns|us|ms|s|m|h)';
 
@@ -20,6 +21,7 @@ function policyFlags<P extends 'update' | 'rollback'>(prefix: P, noun: string) {
 }
 
 export const SHARED_FLAGS = {
+  ...POLICY_FLAGS,
   ...policyFlags('update', 'update'),
   ...policyFlags('rollback', 'rollback'),
   'credential-spec': unserved(

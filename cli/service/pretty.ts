@@ -1,7 +1,7 @@
 // A service described for people, as docker's --pretty.
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
-import { ago, binarySize } from '../format/units.ts';
+import { ago, binarySize, localTime } from '../format/units.ts';
 
 export function prettyService(service: Service, networks: ReadonlyMap<string, string>): string {
   const { Spec: spec } = service;
@@ -12,6 +12,9 @@ export function prettyService(service: Service, networks: ReadonlyMap<string, st
     `Name:\t\t${spec.Name}`,
     ...map('Labels:', spec.Labels),
     ...mode(service),
+    ...(service.ScheduleStatus === undefined
+      ? []
+      : [`Next Run:\t${localTime(service.ScheduleStatus.NextAt)}`]),
     ...updateStatus(service),
     ...placement(service),
     ...policy('Update', spec.UpdateConfig),

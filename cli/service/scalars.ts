@@ -2,6 +2,7 @@
 // that create and update share the table.
 import { UsageError } from '../errors.ts';
 import { shellWords } from '../opts/resources.ts';
+import { applyPolicies } from './policy_labels.ts';
 
 /** JSON under construction: a copy of a spec that flags are written into. */
 export type Json = { [key: string]: unknown };
@@ -80,6 +81,7 @@ export function applyScalars(
     setPath(spec, `${CONTAINER}.Command`, shellWords(String(flags['entrypoint'])));
   }
   applyHealth(spec, flags, changed);
+  applyPolicies(spec, flags);
   if (changed('credential-spec')) {
     setPath(spec, `${CONTAINER}.Privileges.CredentialSpec`, credentialSpec(String(flags['credential-spec'])));
   }

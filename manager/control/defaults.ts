@@ -9,6 +9,7 @@ import type {
   TaskSpec,
   UpdateConfig,
 } from '../../shared/model/service.ts';
+import { taskSpecToRun } from '../../shared/schedule/labels.ts';
 
 const RESTART: RestartPolicy = { condition: 'any', delayMs: 5_000, maxAttempts: 0 };
 
@@ -31,7 +32,7 @@ export function withDefaults(service: Service): Service {
 function specWithDefaults(spec: ServiceSpec): ServiceSpec {
   return {
     ...spec,
-    task: taskWithDefaults(spec.task),
+    task: taskWithDefaults(taskSpecToRun(spec)),
     ...(!isJob(spec.mode) && { update: spec.update ?? UPDATE, rollback: spec.rollback ?? UPDATE }),
     endpoint: spec.endpoint ?? { mode: 'vip', ports: [] },
   };

@@ -82,7 +82,7 @@ export class ServiceCalls {
       checkServiceName(tx, request.spec.name);
       warnings = judgeChange(serviceChecks(tx), [], request.spec);
       const spec = checkAgainstCluster(tx, request.spec, id);
-      tx.create('service', afterRequest({ id, meta: NO_META, spec, specVersion: 1 }, tx.now));
+      tx.create('service', afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, tx.now));
       return id;
     });
     return { service, warnings };
@@ -109,7 +109,7 @@ export class ServiceCalls {
       const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
       warnings = judgeChange(serviceChecks(tx), stored, changed.spec);
       // Written even if nothing differs, because clients wait for the next version.
-      tx.update('service', afterRequest(changed, tx.now));
+      tx.update('service', afterRequest(service, changed, tx.now));
       return service.id;
     });
     return { service: updated, warnings };

@@ -4,6 +4,7 @@ import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ContainerTask, TaskState } from '../../shared/model/task.ts';
+import { taskSpecToRun } from '../../shared/schedule/labels.ts';
 
 export interface NewTask {
   readonly id: Id;
@@ -32,7 +33,7 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
     serviceName: spec.name,
     slot: made.slot,
     nodeId: made.nodeId,
-    spec: spec.task,
+    spec: taskSpecToRun(spec),
     specVersion: service.specVersion,
     desiredState: made.desiredState,
     status: { state: 'new', timestamp: made.now, message: 'created', error: '', ports: [] },

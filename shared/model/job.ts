@@ -32,6 +32,8 @@ export interface ScheduleStatus {
 
 /** Runs that a service remembers. Every write of the service carries them. */
 export const RUNS_KEPT = 20;
+/** Runs at once where overlap is allowed, so that a job that hangs cannot fill the cluster. */
+export const MAX_OPEN_RUNS = 10;
 
 export function isJob({ kind }: ServiceMode): boolean {
   return kind === 'replicated-job' || kind === 'global-job';
@@ -44,6 +46,10 @@ export function isPerNode({ kind }: ServiceMode): boolean {
 
 export function isOfNewestRun(service: Service, task: Task): boolean {
   return task.jobIteration === service.runs?.[0]?.iteration;
+}
+
+export function openRuns({ runs = [] }: Service): number {
+  return runs.filter(({ state }) => state === 'running').length;
 }
 
 /** Returns the job with one more run. @param others what happens to runs that have not ended */

@@ -1,0 +1,33 @@
+// Flags that Docker does not have. Each is stored as a label of the service, so that stack files can set it and updates by the
+// docker command keep it.
+import { text } from '../flags/flag.ts';
+
+export const POLICY_FLAGS = {
+  schedule: text('Run as a job at these times ("0 3 * * *", "@daily", "@every 5m")'),
+  'schedule-catch-up': text('Runs for times that an outage missed ("none", "once") (default "none")'),
+  'schedule-overlap': text('If the last run has not ended ("skip", "replace", "allow") (default "skip")'),
+  'time-zone': text('Time zone of the schedule (default "UTC")'),
+};
+
+const LABELS: Readonly<Record<keyof typeof POLICY_FLAGS, string>> = {
+  schedule: 'skein.schedule',
+  'schedule-catch-up': 'skein.schedule.catch-up',
+  'schedule-overlap': 'skein.schedule.overlap',
+  'time-zone': 'skein.schedule.time-zone',
+};
+
+/** An empty value removes the label, and the labels of its options. */
+export function applyPolicies(spec: Record<string, unknown>, flags: Readonly<Record<string, unknown>>): void {
+  for (const [flag, label] of Object.entries(LABELS)) {
+    const values = [flags[flag] ?? []].flat();
+    if (values.length > 0) {
+      const value = values.join(',');
+      const present = Object.entries(spec['Labels'] ?? {});
+      spec['Labels'] = Object.fromEntries(
+        value === ''
+          ? present.filter(([key]) => !`${key}.`.startsWith(`${label}.`))
+          : [...present, [label, value]],
+      );
+    }
+  }
+}
