@@ -18,10 +18,11 @@ export interface ApiBackendDependencies {
   readonly random: Random;
   readonly host: Host;
   readonly parts: DaemonParts;
+  readonly metrics: Backend['metrics'];
 }
 
 export async function createApiBackend(
-  { clock, random, host, parts }: ApiBackendDependencies,
+  { clock, random, host, parts, metrics }: ApiBackendDependencies,
   options: DaemonOptions,
 ): Promise<Backend> {
   const { node, images, volumes, network, userNetworks, containers, taskContainers } = parts;
@@ -36,6 +37,7 @@ export async function createApiBackend(
     files: parts.files,
     measures: parts.measures,
     figures: () => node.figures(),
+    metrics,
     useHistory: parts.sampler.history,
     imageUsage: () => images.diskUsage(),
     daemonId: await daemonId(root, random),

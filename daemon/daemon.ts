@@ -13,6 +13,8 @@ import { createApiBackend } from './api_backend.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import { readHost } from './host/host.ts';
 import { openApiSocket } from './listening/open_api_socket.ts';
+import { MetricsServer } from './metrics/metrics_server.ts';
+import { NodeMetrics } from './metrics/node_metrics.ts';
 import { createParts } from './parts.ts';
 import { lockDirectory } from './root/directory_lock.ts';
 import { closeRoot } from './root/private_root.ts';
@@ -70,13 +72,18 @@ export class Daemon implements Startable {
       },
       options,
     );
-    const backend = await createApiBackend({ clock, random, host, parts }, options);
+    const metrics = new NodeMetrics({ clock, parts }, options);
+    const metricsPort =
+      options.metricsAddress === undefined
+        ? []
+        : [new MetricsServer({ log, metrics: metrics.read }, options.metricsAddress)];
+    const backend = await createApiBackend({ clock, random, host, parts, metrics: metrics.read }, options);
     const api: ApiServer = new ApiServer(
       { clock, log: apiLog, backend },
       { sockets: socket.descriptors, hosts: hosts.filter((one) => one.startsWith('tcp://')), tls },
     );
     this.survivors = [parts.node, parts.containers];
-    for (const part of [...parts.beforeApi, api, ...parts.afterApi]) {
+    for (const part of [...parts.beforeApi, metrics, ...metricsPort, api, ...parts.afterApi]) {
       await part.start();
       this.started.push(part);
     }

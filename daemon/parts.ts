@@ -8,7 +8,6 @@ import { errorMessage } from '../shared/errors.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { NodeDescription } from '../shared/model/node.ts';
-import type { ContainerTask } from '../shared/model/task.ts';
 import type { Random } from '../shared/random.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
 import { ClaimFile } from '../worker/address_claim/claim_file.ts';
@@ -43,7 +42,7 @@ import { withClusterEvents } from './node/cluster_events.ts';
 import { connectLocalManager } from './node/local_manager.ts';
 import { ManagerProcess } from './node/manager_process.ts';
 import { SwarmNode } from './node/swarm_node.ts';
-import { type AgentParts, createAgent, endRemains } from './workload/agent.ts';
+import { type AgentParts, type AgentView, createAgent, endRemains } from './workload/agent.ts';
 import { containerEvents } from './workload/container_events.ts';
 import { createSampler } from './workload/figures.ts';
 import { NodeNetwork } from './workload/node_network.ts';
@@ -74,6 +73,7 @@ export interface DaemonParts {
   readonly runtime: ContainerRuntime;
   readonly measures: ContainerMeasures;
   readonly sampler: Sampler;
+  readonly unsentStates: AgentView['unsentStates'];
   readonly network: NodeNetwork;
   readonly userNetworks: UserNetworks;
   readonly containers: Containers;
@@ -156,7 +156,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     ...{ images, volumes, runtime, sampler, claims, network, userNetworks, describe },
     acceptChannel: dependencies.acceptChannel,
   };
-  const { node, tasks } = createNode(agentParts, events, log, options);
+  const { node, tasks, unsentStates } = createNode(agentParts, events, log, options);
   const taskContainers: TaskContainers = new TaskContainers({
     ...{ runtime, images, tasks },
     networkName: (networkId) => network.nameOf(networkId),
@@ -170,7 +170,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const builder = new Builder({ clock, random, images, containers, files }, { root, execRoot });
   return {
     ...{ events, images, volumes, runtime, measures, network, userNetworks, containers, taskContainers },
-    ...{ node, sampler, balancer, describe },
+    ...{ node, sampler, unsentStates, balancer, describe },
     files,
     builder,
     beforeApi: [
@@ -246,17 +246,17 @@ function createNode(
   events: EventBus,
   log: Logger,
   options: DaemonOptions,
-): { readonly node: SwarmNode; readonly tasks: () => readonly ContainerTask[] } {
+): AgentView & { readonly node: SwarmNode } {
   const { clock, random, describe } = agentParts;
   const { root, execRoot, logLevel, dataPathPort } = options;
-  let tasks: () => readonly ContainerTask[] = () => [];
+  let current: AgentView | undefined;
   const node = new SwarmNode(
     {
       ...{ clock, random, log: log.child({ part: 'node' }) },
       enrolment: new Enrolment({ clock, random, caMethods }),
       createAgent: (identity, state) => {
         const agent = createAgent(agentParts, { root, identity, state });
-        tasks = agent.tasks;
+        current = agent;
         return agent;
       },
       describe: () => describe(''),
@@ -270,7 +270,7 @@ function createNode(
     },
     { root, managerSocket: join(execRoot, 'manager.sock'), logLevel, dataPathPort },
   );
-  return { node, tasks: () => tasks() };
+  return { node, tasks: () => current?.tasks() ?? [], unsentStates: () => current?.unsentStates() ?? 0 };
 }
 
 /** Checks the layers that earlier versions unpacked, while the daemon works. */

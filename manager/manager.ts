@@ -71,6 +71,7 @@ export class Manager implements Startable {
     await Promise.all([running.cluster.stop(), running.local.stop()]);
     await running.watcher.stop();
     await running.keeper.stop();
+    running.metrics.stop();
     running.peers.close();
   }
 

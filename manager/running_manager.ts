@@ -24,7 +24,7 @@ import { caMethods } from '../shared/wire/methods/ca.ts';
 import { channelAnnouncerMethods, channelMethods } from '../shared/wire/methods/channels.ts';
 import { controlMethods } from '../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../shared/wire/methods/dispatcher.ts';
-import { figureMethods, figureReportMethods } from '../shared/wire/methods/figures.ts';
+import { figureMethods, figureReportMethods, managerMetricsMethods } from '../shared/wire/methods/figures.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
 import { managerMethods } from '../shared/wire/methods/manager.ts';
 import { overviewMethods } from '../shared/wire/methods/overview.ts';
@@ -34,6 +34,7 @@ import { BackupMaker } from './backup/service.ts';
 import { isRevoked } from './ca/server.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { hostLives } from './host_probe.ts';
+import { ManagerMetrics } from './metrics/manager_metrics.ts';
 import { raftStarting } from './raft/errors.ts';
 import { raftProxy } from './raft_proxy.ts';
 import { waitingForLeader } from './leader/leader_wait.ts';
@@ -72,6 +73,7 @@ export class RunningManager {
   readonly store: ReplicatedStore;
   readonly cluster: RpcServer;
   readonly local: RpcServer;
+  readonly metrics: ManagerMetrics;
   raft: ConsensusNode | undefined;
   leadership: LeaderLoops | undefined;
   private transport: StreamTransport | undefined;
@@ -151,6 +153,14 @@ export class RunningManager {
       server.serve(channelMethods, switchboard);
       server.serve(channelAnnouncerMethods, atLeader(channelAnnouncerMethods, dispatcher));
     }
+    this.metrics = new ManagerMetrics({
+      clock,
+      store,
+      dispatcher,
+      raftStatus: () => raft.status(),
+      isLeader: () => this.leads,
+    });
+    this.local.serve(managerMetricsMethods, this.metrics);
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
     this.local.serve(
       overviewMethods,

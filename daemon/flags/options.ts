@@ -5,6 +5,7 @@ import { LOG_LEVELS, type LogLevel } from '../../shared/log.ts';
 import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../shared/log_driver.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { GenericResource } from '../../shared/model/resources.ts';
+import type { HostPort } from '../host/addresses.ts';
 import { type RegistryFlags, readRegistryFlags } from './registry_flags.ts';
 
 export interface DaemonOptions extends RegistryFlags {
@@ -31,6 +32,8 @@ export interface DaemonOptions extends RegistryFlags {
   readonly balancer: 'auto' | 'nft' | 'ipvs';
   /** Default of `swarm init --data-path-port`. */
   readonly dataPathPort: number;
+  /** Where Prometheus reads `/metrics`. An empty host means all addresses. */
+  readonly metricsAddress: HostPort | undefined;
   readonly tls: { readonly caCert: string; readonly cert: string; readonly key: string } | undefined;
 }
 
@@ -67,6 +70,7 @@ Options:
       --runtime NAME           auto, crun or runc (default auto)
       --balancer NAME          auto, ipvs or nft (default auto)
       --data-path-port PORT    VXLAN port of a swarm made here (default ${DEFAULT_DATA_PATH_PORT})
+      --metrics-addr HOST:PORT Serve /metrics for Prometheus there, without TLS or login (default: only on the socket)
       --registry-mirror URL    Ask this host for Docker Hub's images first; may be repeated
       --default-registry HOST  Registry that takes the place of Docker Hub
       --insecure-registry ADDR HOST[:PORT] or a range such as 10.0.0.0/8: any certificate will do there, or
@@ -122,6 +126,7 @@ export function parseOptions(argv: readonly string[]): Invocation {
       balancer: oneOf('--balancer', values.balancer ?? 'auto', ['auto', 'ipvs', 'nft']),
       dataPathPort: checkPort(values['data-path-port'] ?? String(DEFAULT_DATA_PATH_PORT)),
       ...readRegistryFlags(values, invalid),
+      metricsAddress: metricsAddress(values['metrics-addr'] ?? ''),
       tls: tlsFiles(values),
     },
   };
@@ -144,6 +149,7 @@ export const FLAGS = {
   runtime: { type: 'string' },
   balancer: { type: 'string' },
   'data-path-port': { type: 'string' },
+  'metrics-addr': { type: 'string' },
   'insecure-registry': { type: 'string', multiple: true },
   'default-registry': { type: 'string' },
   'registry-mirror': { type: 'string', multiple: true },
@@ -239,6 +245,18 @@ function readLogDriver(name: string, pairs: readonly string[]): LogDriver {
     throw invalid(mistake);
   }
   return driver;
+}
+
+function metricsAddress(text: string): HostPort | undefined {
+  if (text === '') {
+    return undefined;
+  }
+  const [, inBrackets, plain = '', digits = '0'] = /^(?:\[([\da-f:.]+)\]|([\w.-]*)):(\d+)$/i.exec(text) ?? [];
+  const port = Number(digits);
+  if (port < 1 || port > 65_535) {
+    throw invalid(`--metrics-addr takes HOST:PORT, for example 127.0.0.1:9323, not '${text}'`);
+  }
+  return { host: inBrackets ?? plain, port };
 }
 
 function splitLabel(label: string): [string, string] {

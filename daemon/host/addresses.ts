@@ -5,7 +5,7 @@ import { SkeinError } from '../../shared/errors.ts';
 
 export const DEFAULT_CLUSTER_PORT = 2377;
 
-interface HostPort {
+export interface HostPort {
   readonly host: string;
   readonly port: number;
 }

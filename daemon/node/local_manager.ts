@@ -6,7 +6,7 @@ import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { backupMethods } from '../../shared/wire/methods/backup.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
-import { figureMethods } from '../../shared/wire/methods/figures.ts';
+import { figureMethods, managerMetricsMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import { managerMethods } from '../../shared/wire/methods/manager.ts';
 import { overviewMethods } from '../../shared/wire/methods/overview.ts';
@@ -20,6 +20,7 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
     control: client(controlMethods, connection),
     logs: client(logMethods, connection),
     figures: client(figureMethods, connection),
+    metrics: client(managerMetricsMethods, connection),
     channels: client(channelMethods, connection),
     backup: client(backupMethods, connection),
     overview: client(overviewMethods, connection),

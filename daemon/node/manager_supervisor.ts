@@ -10,7 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
-import type { FigureService } from '../../shared/protocol/figures.ts';
+import type { FigureService, ManagerMetricsService } from '../../shared/protocol/figures.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
@@ -29,6 +29,7 @@ export interface LocalManager {
   readonly control: ControlService;
   readonly logs: LogService;
   readonly figures: FigureService;
+  readonly metrics: ManagerMetricsService;
   readonly channels: ChannelService;
   readonly backup: BackupService;
   readonly overview: OverviewService;

@@ -237,6 +237,10 @@ export class SwarmNode implements NodeBackend, Startable {
     return this.localManager().backup;
   }
 
+  async managerMetrics(): Promise<string> {
+    return await this.localManager().metrics.read(localContext(LOCAL_CALL_MS));
+  }
+
   managerState(): Promise<ManagerState> {
     return this.localManager().getState(localContext(LOCAL_CALL_MS));
   }

@@ -48,6 +48,13 @@ export interface AgentParts {
   readonly acceptChannel: (stream: Duplex, manager: ManagerPeer) => void;
 }
 
+/** What other parts of the daemon may see of the agent. */
+export interface AgentView {
+  readonly tasks: () => readonly ContainerTask[];
+  /** States of tasks that the leader has not confirmed yet. */
+  readonly unsentStates: () => number;
+}
+
 /** Where a node keeps what it runs. */
 export interface NodePlace {
   readonly root: string;
@@ -62,10 +69,7 @@ export interface AgentPlace extends NodePlace {
  * @returns an agent that is not started. `start` first takes over the tasks that still run, then it looks for the
  * leader.
  */
-export function createAgent(
-  parts: AgentParts,
-  place: AgentPlace,
-): AgentHandle & { readonly tasks: () => readonly ContainerTask[] } {
+export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle & AgentView {
   const { clock, random, log, runtime } = parts;
   const { identity, state, root } = place;
   const { nodeId, rootPem } = identity.get();
@@ -108,6 +112,7 @@ export function createAgent(
     onSession: (listener) => agent.onSession(listener),
     checkNetworks: () => network.report(),
     tasks: () => tasks.list(),
+    unsentStates: () => agent.statuses.size,
     start: async () => {
       await parts.network.started();
       await tasks.start();

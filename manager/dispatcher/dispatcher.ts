@@ -71,7 +71,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
   private readonly dependencies: DispatcherDependencies;
   private readonly store: Store;
   private readonly clock: Clock;
-  private readonly sessions = new Map<Id, Session>();
+  readonly sessions = new Map<Id, Session>();
   private readonly liveness: Liveness;
   private readonly rate: RegistrationRate;
   private leaderState: LeaderState | undefined;

@@ -2,6 +2,7 @@
 // informs watchers. It is the state machine of raft. It knows no byte format, network or disk.
 import type { Clock } from '../../shared/clock.ts';
 import { assert } from '../../shared/errors.ts';
+import { Tally } from '../../shared/metrics/tally.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { AppliedEntry, StateMachine } from '../raft/api.ts';
 import type {
@@ -32,6 +33,7 @@ export interface StoreDependencies {
 
 export class ReplicatedStore implements Store, StateMachine {
   readonly view: ReadView;
+  readonly transactions: Tally;
   private readonly codec: StoreCodec;
   private readonly state = new State();
   private readonly time: StoreTime;
@@ -41,6 +43,7 @@ export class ReplicatedStore implements Store, StateMachine {
 
   constructor(dependencies: StoreDependencies) {
     this.codec = dependencies.codec;
+    this.transactions = new Tally(dependencies.clock);
     this.view = new View(this.state);
     this.time = new StoreTime(dependencies.clock, () => this.state.latestTime);
     this.commits = new GroupCommit({ ...dependencies, time: this.time, state: this.state });
@@ -56,7 +59,7 @@ export class ReplicatedStore implements Store, StateMachine {
   }
 
   update<R>(write: (tx: WriteTransaction) => R): Promise<R> {
-    return this.commits.submit(write);
+    return this.transactions.count(this.commits.submit(write));
   }
 
   watch(listener: (event: StoreEvent) => void): () => void {

@@ -18,3 +18,9 @@ export interface FigureService {
   /** The latest figures of each node that reports. Ends after the last node. */
   read(context: CallContext): AsyncIterable<NodeFigures>;
 }
+
+/** Served by every manager, for its own daemon. */
+export interface ManagerMetricsService {
+  /** In Prometheus's text format. */
+  read(context: CallContext): Promise<string>;
+}

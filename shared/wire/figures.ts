@@ -57,3 +57,9 @@ export const figureRequest = bytesCodec(
     probes: probes.map(({ taskId, port, path, queries }) => ({ taskId, port, path, queries })),
   }),
 );
+
+export const metricsText = bytesCodec(
+  messages.message('MetricsText'),
+  (text: string) => ({ text }),
+  ({ text }) => text,
+);

@@ -43,6 +43,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   Logs: { Subscribe: MANAGERS, Listen: NODES, Publish: NODES },
   Manager: { GetState: MANAGERS },
   Overview: { Watch: NOBODY },
+  ManagerMetrics: { Read: NOBODY },
   RaftMembership: { Join: MANAGERS, Leave: MANAGERS },
   RaftTransport: { Messages: MANAGERS, Snapshot: MANAGERS },
 };

@@ -324,6 +324,7 @@ function backendOf(
       read: async (places) => new CounterFiles().read(places),
     }),
     figures: () => ({ read: async function* () {} }),
+    metrics: async () => Buffer.alloc(0),
     useHistory: new History(),
     imageUsage: () => images.diskUsage(),
     files,

@@ -92,7 +92,7 @@ export type AgentConnection =
 export class Agent implements Startable {
   private readonly dependencies: AgentDependencies;
   private readonly options: AgentOptions;
-  private readonly statuses = new StatusQueue();
+  readonly statuses = new StatusQueue();
   private readonly applied = new Map<Id, number>();
   private encryption: NodeEncryption | undefined;
   private readonly sessionListeners = new Set<(message: SessionMessage) => void>();

@@ -32,6 +32,11 @@ export class EventBus {
     return this.readers.size;
   }
 
+  /** Events that wait for slow readers. */
+  get backlog(): number {
+    return [...this.readers].reduce((sum, { size }) => sum + size, 0);
+  }
+
   /** Emits an event of this node. */
   readonly emit = (event: NodeEvent): void => {
     // Clients ask for events since the last one that they saw. So each has a time of its own.

@@ -13,6 +13,7 @@ import {
   type Reference,
   splitSearch,
 } from '../../shared/image_reference.ts';
+import { Tally } from '../../shared/metrics/tally.ts';
 import type { EmitEvent } from '../events/api.ts';
 import { addLayer } from './add_layer.ts';
 import type {
@@ -64,6 +65,7 @@ export interface LocalImageStoreOptions extends RegistryOptions {
 
 export class LocalImageStore implements ImageStore {
   private readonly emit: EmitEvent;
+  readonly pullTally: Tally;
   private readonly dependencies: LocalImageStoreDependencies;
   private readonly options: LocalImageStoreOptions;
   private readonly content: ContentStore;
@@ -78,6 +80,7 @@ export class LocalImageStore implements ImageStore {
   constructor(dependencies: LocalImageStoreDependencies, options: LocalImageStoreOptions) {
     this.emit = dependencies.emit ?? (() => undefined);
     this.dependencies = dependencies;
+    this.pullTally = new Tally(dependencies.clock);
     this.options = options;
     this.registries = new Registries(dependencies, options);
     this.content = new ContentStore(options.directory);
@@ -179,7 +182,11 @@ export class LocalImageStore implements ImageStore {
     }
     const reference = parseReference(text);
     const key = `${fullName(reference)} ${options.platform ?? ''} ${fingerprint(options.auth)}`;
-    return this.pulls.run(key, (signal) => this.pullNow(reference, { ...options, signal }), options.signal);
+    return this.pulls.run(
+      key,
+      (signal) => this.pullTally.count(this.pullNow(reference, { ...options, signal })),
+      options.signal,
+    );
   }
 
   async remoteTags(

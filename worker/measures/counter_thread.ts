@@ -5,8 +5,8 @@ import type { Clock, Timer } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { CounterPlaces, Counters } from './api.ts';
 
-/** Whoever watches containers asks every second. An idle thread costs about 10 MB. */
-const IDLE_MS = 10_000;
+/** Prometheus asks once a minute by default. An idle thread costs about 10 MB. */
+const IDLE_MS = 70_000;
 /** Limit of the thread's heap. It holds the numbers of one request. */
 const HEAP_MB = 64;
 

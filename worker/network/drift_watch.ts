@@ -18,6 +18,8 @@ export interface DriftWatchDependencies {
 }
 
 export class DriftWatch {
+  /** For the metrics: all differences that were repaired, and the problems of the last comparison. */
+  readonly counts = { repairs: 0, problems: 0 };
   private readonly dependencies: DriftWatchDependencies;
   private timer: Timer | undefined;
   private readonly backOff = new BackOff({ firstMs: RETRY_FIRST_MS, lastMs: CHECK_INTERVAL_MS });
@@ -54,10 +56,12 @@ export class DriftWatch {
       if (this.isFirst) {
         log.info({ networkId, differences }, 'the network was set up');
       } else {
+        this.counts.repairs += differences.length;
         log.warn({ networkId, differences }, 'the network differed from its plan: mended');
       }
     }
     this.isFirst = false;
+    this.counts.problems = findings.reduce((sum, { problems }) => sum + problems.length, 0);
     this.ofHost = findings.flatMap(({ networkId, problems }) => (networkId === HOST_PART ? problems : []));
     return findings;
   }

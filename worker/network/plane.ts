@@ -75,7 +75,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   /** Networks whose containers share an interface of the host. */
   private readonly directs = new Map<Id, DirectNetwork>();
   private readonly sandboxes: SandboxKeeper;
-  private readonly drift: DriftWatch;
+  readonly drift: DriftWatch;
   private identity: OverlayIdentity | undefined;
   private stopped = false;
   private isRecovered = false;

@@ -1,8 +1,9 @@
-// Calls of skein's own: what the cluster uses now, and the last hour of a node or a container. The forwarder takes a
-// request for another node's history to that node.
+// Calls of skein's own: metrics, what the cluster uses now, and the last hour of a node or a container. The forwarder
+// takes a request for another node's history to that node.
 import type { FastifyInstance } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
+import { EXPOSITION_TYPE } from '../../../shared/metrics/exposition.ts';
 import { FIGURES_PERIOD_MS, type NodeFigures } from '../../../shared/model/figures.ts';
 import type { FigureService } from '../../../shared/protocol/figures.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
@@ -17,9 +18,16 @@ export interface FigureBackend extends ContainerSource {
   /** @throws SkeinError `not-a-manager`, `not-in-swarm`, `locked` */
   readonly figures: () => FigureService;
   readonly useHistory: History;
+  /** In Prometheus's text format. */
+  readonly metrics: () => Promise<Buffer>;
 }
 
 export function figureRoutes(app: FastifyInstance, backend: FigureBackend, { log }: RouteTools): void {
+  app.get('/metrics', async (_request, reply) => {
+    const text = await backend.metrics();
+    return reply.type(EXPOSITION_TYPE).send(text);
+  });
+
   app.get('/skein/figures', async (request, reply) => {
     const context = callContext(reply);
     const first = await readAll(backend, context);

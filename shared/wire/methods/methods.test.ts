@@ -11,7 +11,7 @@ import { caMethods } from './ca.ts';
 import { channelAnnouncerMethods, channelMethods } from './channels.ts';
 import { controlMethods } from './control.ts';
 import { dispatcherMethods } from './dispatcher.ts';
-import { figureMethods, figureReportMethods } from './figures.ts';
+import { figureMethods, figureReportMethods, managerMetricsMethods } from './figures.ts';
 import { logMethods } from './logs.ts';
 import { managerMethods } from './manager.ts';
 import { overviewMethods } from './overview.ts';
@@ -29,6 +29,7 @@ const TABLES = {
   Logs: logMethods,
   Manager: managerMethods,
   Overview: overviewMethods,
+  ManagerMetrics: managerMetricsMethods,
   RaftMembership: raftMembershipMethods,
 };
 

@@ -1,0 +1,37 @@
+// The state of the cluster as metrics: nodes, tasks and services. Only the leader serves them, so that sums over all
+// managers are right. Pure.
+import { labelText, metric, type Series, seriesBy } from '../../shared/metrics/exposition.ts';
+import { TASK_STATES } from '../../shared/model/task.ts';
+import { countTasks } from '../control/services.ts';
+import type { ReadView } from '../store/api.ts';
+
+export function clusterMetrics(view: ReadView): string {
+  const nodes = countStates(['ready', 'down', 'unknown', 'disconnected'], view.all('node'));
+  const tasks = countStates(TASK_STATES, view.tasksByDesiredState('running'));
+  const desired: Series[] = [];
+  const running: Series[] = [];
+  for (const service of view.all('service')) {
+    const labels = labelText({ service: service.spec.name });
+    const { desiredTasks, runningTasks } = countTasks(view, service);
+    desired.push([labels, desiredTasks]);
+    running.push([labels, runningTasks]);
+  }
+  return [
+    metric('skein_nodes', 'Nodes of the cluster.', seriesBy('state', nodes)),
+    metric('skein_tasks', 'Tasks that should run.', seriesBy('state', tasks)),
+    metric('skein_scheduler_waiting_tasks', 'Tasks that wait for a node.', tasks['pending'] ?? 0),
+    metric('skein_service_desired_replicas', 'Replicas that should run.', desired),
+    metric('skein_service_running_replicas', 'Replicas that run.', running),
+  ].join('');
+}
+
+function countStates(
+  states: readonly string[],
+  objects: Iterable<{ readonly status: { readonly state: string } }>,
+): Readonly<Record<string, number>> {
+  const counts = Object.fromEntries(states.map((state) => [state, 0]));
+  for (const { status } of objects) {
+    counts[status.state] = (counts[status.state] ?? 0) + 1;
+  }
+  return counts;
+}

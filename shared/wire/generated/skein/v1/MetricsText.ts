@@ -1,0 +1,10 @@
+// Original file: proto/figures.proto
+
+
+export interface MetricsText {
+  'text'?: (string);
+}
+
+export interface MetricsText__Output {
+  'text': (string);
+}
