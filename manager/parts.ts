@@ -8,6 +8,8 @@ import type { Logger } from '../shared/log.ts';
 import type { Random } from '../shared/random.ts';
 import { storeCodec } from '../shared/wire/store.ts';
 import { Allocator } from './allocator/allocator.ts';
+import { Autoscaler } from './autoscaler/autoscaler.ts';
+import { probesByNode } from './autoscaler/scaled_services.ts';
 import { CaServer } from './ca/server.ts';
 import { ControlApi } from './control/control_api.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
@@ -84,7 +86,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   });
   const dispatcher = new Dispatcher({ ...served('dispatcher'), managerAddresses, hostLives, volumes });
   const logs = new LogBroker(served('logs'));
-  const figures = new FigureCollector({ store, clock, probes: () => new Map() });
+  const figures = new FigureCollector({ store, clock, probes: () => probesByNode(store.view) });
   const membership = new MembershipService({ store, raft, random, log, probe });
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [
@@ -94,6 +96,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     dispatcher,
     logs,
     new Orchestrator(loop('orchestrator')),
+    new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
     new KeyManager(loop('network-keys')),
     new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
   ];

@@ -43,3 +43,14 @@ export interface ClusterFigures {
 export interface NodeHistory {
   readonly Samples: readonly MachineUse[];
 }
+
+/** Part of a service that scales itself. Its events have the same texts as `autoscale.reason` and `autoscale.note`. */
+export interface AutoscaleStatus {
+  /** The last change. */
+  readonly ScaledAt?: string;
+  readonly From?: number;
+  readonly To?: number;
+  readonly Reason?: string;
+  /** Why the service cannot follow its load now. */
+  readonly Note?: string;
+}

@@ -1,5 +1,6 @@
 // The Engine API's JSON, as far as commands read it. What may be absent in an answer is optional here;
 // the whole description is Docker's public API reference (versions 1.41 to 1.50).
+import type { AutoscaleStatus } from './figures.ts';
 
 export interface Version {
   readonly Index: number;
@@ -184,6 +185,7 @@ export interface ServiceMode {
 export interface Service extends ObjectMeta {
   readonly Spec: ServiceSpec;
   readonly PreviousSpec?: ServiceSpec;
+  readonly AutoscaleStatus?: AutoscaleStatus;
   readonly Endpoint?: {
     readonly Spec?: { readonly Mode?: string; readonly Ports?: readonly Port[] };
     readonly Ports?: readonly Port[];

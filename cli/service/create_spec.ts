@@ -3,6 +3,7 @@ import type { Values } from '../flags/flag.ts';
 import { UsageError } from '../errors.ts';
 import { resolveEnvironment, toMap } from '../opts/pairs.ts';
 import type { ServiceNetwork } from '../client/types.ts';
+import { applyAutoscale } from './autoscale.ts';
 import type { CREATE_FLAGS } from './create_flags.ts';
 import type { PinnedImage } from './resolve.ts';
 import { applyScalars, type Json, setPath } from './scalars.ts';
@@ -32,6 +33,7 @@ export function buildSpec(flags: Flags, changed: (name: FlagName) => boolean, re
     EndpointSpec: { Mode: 'vip' },
   };
   applyScalars(spec, flags, (name) => Object.hasOwn(flags, name) && changed(name as FlagName));
+  applyAutoscale(spec, flags);
   const lists: Readonly<Record<string, unknown>> = {
     ...containerLists(flags, resolved),
     'EndpointSpec.Ports': flags.publish,

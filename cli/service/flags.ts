@@ -1,6 +1,7 @@
 // The flags that service create and service update share: each is one value of the spec, set when given.
 import { bytes, cpus, duration, float, integer, text, toggle, unserved, unsigned } from '../flags/flag.ts';
 import { POLICY_FLAGS } from './policy_labels.ts';
+import { AUTOSCALE_FLAGS } from './autoscale.ts';
 
 const TIME = '(ns|us|ms|s|m|h)';
 
@@ -53,6 +54,7 @@ export const SHARED_FLAGS = {
   'read-only': toggle("Mount the container's root filesystem as read only"),
   replicas: unsigned('Number of tasks'),
   'replicas-max-per-node': unsigned('Maximum number of tasks per node (default 0 = unlimited)'),
+  ...AUTOSCALE_FLAGS,
   'reserve-cpu': cpus('Reserve CPUs'),
   'reserve-memory': bytes('Reserve Memory'),
   'restart-condition': text('Restart when condition is met ("none", "on-failure", "any") (default "any")'),

@@ -2,6 +2,7 @@
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { ago, binarySize, localTime } from '../format/units.ts';
+import { autoscaleLines } from './autoscale.ts';
 
 export function prettyService(service: Service, networks: ReadonlyMap<string, string>): string {
   const { Spec: spec } = service;
@@ -15,6 +16,7 @@ export function prettyService(service: Service, networks: ReadonlyMap<string, st
     ...(service.ScheduleStatus === undefined
       ? []
       : [`Next Run:\t${localTime(service.ScheduleStatus.NextAt)}`]),
+    ...autoscaleLines(service, Date.now()).map((line) => ` Autoscaler:\t${line}`),
     ...updateStatus(service),
     ...placement(service),
     ...policy('Update', spec.UpdateConfig),

@@ -8,6 +8,7 @@ import { toggle } from '../flags/flag.ts';
 import { toFilters } from '../opts/filter.ts';
 import { TASK_LIST_FLAGS } from '../task/flags.ts';
 import { printTasks } from '../task/list.ts';
+import { autoscaleLines } from './autoscale.ts';
 
 export const command = defineCommand({
   usage: 'service ps [OPTIONS] SERVICE [SERVICE...]',
@@ -43,6 +44,16 @@ export const command = defineCommand({
         noResolve: flags['no-resolve'],
         noTrunc: flags['no-trunc'],
       });
+    }
+    if (!flags.quiet && flags.format === undefined) {
+      // On standard error, because scripts read the table.
+      context.stderr.write(
+        services
+          .flatMap((one) =>
+            autoscaleLines(one, context.now()).map((line) => `Autoscaler of ${one.Spec.Name}: ${line}\n`),
+          )
+          .join(''),
+      );
     }
     if (missing.length > 0) {
       throw new CliError(missing.join('\n'));

@@ -46,6 +46,7 @@ export const UPDATE_FLAGS = {
   'mount-rm': list('Remove a mount by its target path'),
   'network-add': listOf('Add a network', parseNetwork, 'network'),
   'network-rm': list('Remove a network'),
+  'no-autoscale': toggle('Stop scaling automatically, and keep the present number of tasks'),
   'placement-pref-add': listOf('Add a placement preference', parsePreference, 'pref'),
   'placement-pref-rm': listOf('Remove a placement preference', parsePreference, 'pref'),
   'publish-add': listOf('Add or update a published port', parsePublish, 'port'),

@@ -4,6 +4,7 @@ import { CliError, UsageError } from '../errors.ts';
 import type { Values } from '../flags/flag.ts';
 import { resolveEnvironment, toMap } from '../opts/pairs.ts';
 import { shellWords } from '../opts/resources.ts';
+import { applyAutoscale } from './autoscale.ts';
 import { capability } from './create_spec.ts';
 import type { PinnedImage } from './resolve.ts';
 import { applyScalars, getPath, type Json, setPath } from './scalars.ts';
@@ -36,6 +37,7 @@ export function updateSpec(
   applyScalars(spec, flags, (name) => Object.hasOwn(flags, name) && changed(name as FlagName));
   applyImage(spec, resolved.image);
   applyMode(spec, present, flags);
+  applyAutoscale(spec, flags);
   if (changed('args')) {
     setPath(spec, `${CONTAINER}.Args`, shellWords(flags.args ?? ''));
   }

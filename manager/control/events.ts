@@ -96,8 +96,17 @@ function serviceAttributes(service: Service, previous: Service | undefined): Att
   return {
     name,
     ...changed('replicas', replicas(previous), replicas(service)),
+    ...autoscaleAttributes(service, previous),
     ...changed('image', previous.spec.task.container.image, service.spec.task.container.image),
     ...changed('updatestate', previous.updateStatus?.state ?? '', service.updateStatus?.state ?? ''),
+  };
+}
+
+function autoscaleAttributes({ autoscale }: Service, { autoscale: before }: Service): Attributes {
+  const { last, note = '' } = autoscale ?? {};
+  return {
+    ...(last !== undefined && last.at !== before?.last?.at && { 'autoscale.reason': last.reason }),
+    ...(note !== '' && note !== before?.note && { 'autoscale.note': note }),
   };
 }
 

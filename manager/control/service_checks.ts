@@ -13,6 +13,7 @@ import { volumeProblem } from '../../shared/model/volume_options.ts';
 import { mountTargetProblem } from '../../shared/mount_target.ts';
 import { expandTemplates, specTemplateMistake } from '../../shared/spec_template.ts';
 import type { ReadView } from '../store/api.ts';
+import { autoscaleChecks } from './autoscale_checks.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 import { notSupported } from './errors.ts';
 import { jobChecks } from './jobs.ts';
@@ -28,6 +29,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...CHECKS,
     ...jobChecks(view),
     cpuLimit(view),
+    ...autoscaleChecks(view),
     mountDepth(view),
     ...logChecks<ServiceSpec>(view, ({ task }) => task.logDriver),
   ];

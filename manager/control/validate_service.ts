@@ -1,12 +1,15 @@
 // Checks a service spec by itself. Pure. `service_cluster_checks.ts` checks it against other objects, inside the transaction.
 import type { EndpointSpec, PortConfig } from '../../shared/model/endpoint.ts';
-import type { ServiceMode, ServiceSpec, UpdateConfig } from '../../shared/model/service.ts';
+import {
+  MAX_REPLICAS,
+  type ServiceMode,
+  type ServiceSpec,
+  type UpdateConfig,
+} from '../../shared/model/service.ts';
 import { invalid } from './errors.ts';
 import { checkDnsName, checkLabels } from './names.ts';
 import { validateTask } from './validate_task.ts';
 
-/** Tasks that one cluster is built for. A greater number is a typing error. */
-export const MAX_REPLICAS = 100_000;
 /** Every completed task of a run stays in the store, and each plan of the job reads them all. */
 const MAX_COMPLETIONS = 10_000;
 const MAX_PORT = 65_535;

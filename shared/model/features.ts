@@ -11,6 +11,8 @@ const FEATURES = [
   'local-networks',
   // The modes of jobs, their runs and schedules.
   'jobs',
+  // The labels by which a service scales itself, and the autoscaler's status.
+  'autoscale',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -7,6 +7,9 @@ import type { Platform } from './node.ts';
 import type { ResourceRequirements } from './resources.ts';
 import type { JobRun, ScheduleStatus } from './job.ts';
 
+/** Tasks that one cluster is built for. A greater number is a typing error. */
+export const MAX_REPLICAS = 100_000;
+
 export type RestartCondition = 'none' | 'on-failure' | 'any';
 
 export interface RestartPolicy {
@@ -84,6 +87,20 @@ export interface UpdateStatus {
   readonly message: string;
 }
 
+/** What the autoscaler says about a service. */
+export interface AutoscaleStatus {
+  readonly last?: AutoscaleChange;
+  /** Why the service cannot follow its load now, or empty. */
+  readonly note: string;
+}
+
+export interface AutoscaleChange {
+  readonly at: number;
+  readonly from: number;
+  readonly to: number;
+  readonly reason: string;
+}
+
 export interface VirtualIp {
   readonly networkId: Id;
   /** CIDR, e.g. `10.0.1.2/24`. */
@@ -107,6 +124,7 @@ export interface Service {
   readonly previousSpec?: ServiceSpec;
   /** Also present without `previousSpec`, after a failed update was rolled back. So no version is used twice. */
   readonly previousSpecVersion?: number;
+  readonly autoscale?: AutoscaleStatus;
   readonly endpoint?: Endpoint;
   readonly updateStatus?: UpdateStatus;
   /** The runs of a job, newest first. Absent before the first. */

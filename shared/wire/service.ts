@@ -9,6 +9,7 @@ import type {
   UpdateState,
   UpdateStatus,
 } from '../model/service.ts';
+import { decodeAutoscale, encodeAutoscale } from './autoscale.ts';
 import { decodeEndpointSpec, decodePort, encodeEndpointSpec, encodePort } from './endpoint.ts';
 import type { Mutable } from './fields.ts';
 import {
@@ -192,6 +193,7 @@ export function encodeService(service: Service): Encoded<Service__Output> {
     specVersion: service.specVersion,
     previousSpec: service.previousSpec && encodeServiceSpec(service.previousSpec),
     previousSpecVersion: service.previousSpecVersion,
+    autoscale: service.autoscale && encodeAutoscale(service.autoscale),
     endpoint: service.endpoint && encodeEndpoint(service.endpoint),
     updateStatus: service.updateStatus && encodeUpdateStatus(service.updateStatus),
     runs: (service.runs ?? []).map(encodeJobRun),
@@ -208,6 +210,9 @@ export function decodeService(wire: Service__Output): Service {
   };
   if (wire.previousSpec) {
     service.previousSpec = decodeServiceSpec(wire.previousSpec);
+  }
+  if (wire.autoscale) {
+    service.autoscale = decodeAutoscale(wire.autoscale);
   }
   if (wire.previousSpecVersion !== undefined) {
     service.previousSpecVersion = integer(wire.previousSpecVersion, 'Service.previous_spec_version');

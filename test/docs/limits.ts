@@ -17,7 +17,7 @@ const WAITS = 'The rest waits.';
 
 export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   Objects: [
-    ['Replicas of a service', 'manager/control', 'MAX_REPLICAS', 'count', REFUSED],
+    ['Replicas of a service', 'shared/model', 'MAX_REPLICAS', 'count', REFUSED],
     ['Published ports of a service', 'manager/control', 'MAX_PORTS', 'count', REFUSED],
     ['Name of a service or network, characters', 'manager/control', 'MAX_DNS_NAME_LENGTH', 'count', REFUSED],
     ['Name of a secret or config, characters', 'manager/control', 'MAX_DATA_NAME_LENGTH', 'count', REFUSED],

@@ -10,6 +10,8 @@ import type { Node, NodeDescription, NodeSpec } from '../../shared/model/node.ts
 import type { ModelObjects, TableName } from '../../shared/model/objects.ts';
 import type { Config, Secret, SecretSpec } from '../../shared/model/secret.ts';
 import type {
+  AutoscaleChange,
+  AutoscaleStatus,
   Endpoint,
   Placement,
   Service,
@@ -164,12 +166,16 @@ export const service: Arbitrary<Service> = record<Service>(
     specVersion: count,
     previousSpec: serviceSpec,
     previousSpecVersion: count,
+    autoscale: record<AutoscaleStatus>(
+      { note: text, last: record<AutoscaleChange>({ at: time, from: count, to: count, reason: text }) },
+      ['last'],
+    ),
     endpoint,
     updateStatus,
     runs,
     schedule,
   },
-  ['previousSpec', 'previousSpecVersion', 'endpoint', 'updateStatus', 'runs', 'schedule'],
+  ['previousSpec', 'previousSpecVersion', 'autoscale', 'endpoint', 'updateStatus', 'runs', 'schedule'],
 );
 
 const taskState = fc.constantFrom(...TASK_STATES);

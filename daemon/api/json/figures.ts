@@ -1,5 +1,6 @@
 // The JSON of figures. cli/client/figures.ts describes it for clients.
 import type { MachineFigures, NodeFigures, Use } from '../../../shared/model/figures.ts';
+import type { AutoscaleStatus } from '../../../shared/model/service.ts';
 import { timestamp } from './fields.ts';
 
 export function writeUse({ at, nanoCpus, memoryBytes }: Use & { readonly at: number }) {
@@ -29,5 +30,12 @@ export function writeFigures(nodes: readonly NodeFigures[]) {
         MemoryBytes: task.memoryBytes,
       })),
     ),
+  };
+}
+
+export function writeAutoscale({ last, note }: AutoscaleStatus) {
+  return {
+    ...(last && { ScaledAt: timestamp(last.at), From: last.from, To: last.to, Reason: last.reason }),
+    ...(note !== '' && { Note: note }),
   };
 }

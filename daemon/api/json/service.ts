@@ -24,6 +24,7 @@ import {
   textOrNothing,
   timestamp,
 } from './fields.ts';
+import { writeAutoscale } from './figures.ts';
 import { readMode, writeJobStatus, writeMode, writeScheduleStatus } from './service_mode.ts';
 
 const DEFAULT_MONITOR_MS = 5_000;
@@ -277,6 +278,7 @@ export function writeService(service: Service, status?: ListedService['status'])
     CreatedAt: timestamp(service.meta.createdAt),
     UpdatedAt: timestamp(service.meta.updatedAt),
     Spec: writeServiceSpec(service.spec),
+    AutoscaleStatus: service.autoscale && writeAutoscale(service.autoscale),
     PreviousSpec: service.previousSpec && writeServiceSpec(service.previousSpec),
     Endpoint:
       endpoint === undefined

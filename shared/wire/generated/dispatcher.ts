@@ -12,6 +12,8 @@ import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Out
 import type { AttachmentRefusal as _skein_v1_AttachmentRefusal, AttachmentRefusal__Output as _skein_v1_AttachmentRefusal__Output } from './skein/v1/AttachmentRefusal.ts';
 import type { Attachments as _skein_v1_Attachments, Attachments__Output as _skein_v1_Attachments__Output } from './skein/v1/Attachments.ts';
 import type { AttachmentsRefused as _skein_v1_AttachmentsRefused, AttachmentsRefused__Output as _skein_v1_AttachmentsRefused__Output } from './skein/v1/AttachmentsRefused.ts';
+import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
+import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
@@ -138,6 +140,8 @@ export interface ProtoGrpcType {
       AttachmentRefusal: MessageTypeDefinition<_skein_v1_AttachmentRefusal, _skein_v1_AttachmentRefusal__Output>
       Attachments: MessageTypeDefinition<_skein_v1_Attachments, _skein_v1_Attachments__Output>
       AttachmentsRefused: MessageTypeDefinition<_skein_v1_AttachmentsRefused, _skein_v1_AttachmentsRefused__Output>
+      AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
+      AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>

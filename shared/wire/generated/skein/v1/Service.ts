@@ -6,6 +6,7 @@ import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endp
 import type { UpdateStatus as _skein_v1_UpdateStatus, UpdateStatus__Output as _skein_v1_UpdateStatus__Output } from '../../skein/v1/UpdateStatus.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from '../../skein/v1/JobRun.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from '../../skein/v1/ScheduleStatus.ts';
+import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from '../../skein/v1/AutoscaleStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Service {
@@ -19,11 +20,13 @@ export interface Service {
   'updateStatus'?: (_skein_v1_UpdateStatus | null);
   'runs'?: (_skein_v1_JobRun)[];
   'schedule'?: (_skein_v1_ScheduleStatus | null);
+  'autoscale'?: (_skein_v1_AutoscaleStatus | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
   '_updateStatus'?: "updateStatus";
   '_schedule'?: "schedule";
+  '_autoscale'?: "autoscale";
 }
 
 export interface Service__Output {
@@ -37,9 +40,11 @@ export interface Service__Output {
   'updateStatus'?: (_skein_v1_UpdateStatus__Output | null);
   'runs': (_skein_v1_JobRun__Output)[];
   'schedule'?: (_skein_v1_ScheduleStatus__Output | null);
+  'autoscale'?: (_skein_v1_AutoscaleStatus__Output | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
   '_updateStatus'?: "updateStatus";
   '_schedule'?: "schedule";
+  '_autoscale'?: "autoscale";
 }
