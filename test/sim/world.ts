@@ -72,6 +72,8 @@ export class Violation extends Error {
 const MAX_EVENTS = 3_000_000;
 
 export class World {
+  /** What a running container uses. While it is unset, nodes report no figures. */
+  nanoCpusOfTask: (() => number) | undefined;
   readonly seed: number;
   now = 0;
   events = 0;

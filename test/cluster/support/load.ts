@@ -11,12 +11,12 @@ import { SECOND } from './services.ts';
  * Answers with its host name, and `/slow` with CHUNKS pieces of CHUNK_BYTES, one every CHUNK_PAUSE_MS. At SIGTERM
  * it takes the connections that wait to be accepted (closing the socket would reset them; a starved process may
  * have many, and node accepts one in each turn of its loop) and no more, says good-bye on those it has
- * (`Connection: close` with their next answer), and exits when the last is closed.
+ * (`Connection: close` with their next answer), and exits when the last is closed. `/metrics` counts all requests but health checks.
  */
 const SERVER = `
 const http = require('node:http'), net = require('node:net');
 const name = require('node:os').hostname();
-let ending = false;
+let ending = false, requests = 0;
 const slow = (response) => {
   const piece = Buffer.alloc(CHUNK_BYTES, 'x');
   let left = CHUNKS;
@@ -30,7 +30,9 @@ const slow = (response) => {
 };
 const server = http.createServer((request, response) => {
   if (ending) response.setHeader('connection', 'close');
-  if (request.url === '/slow') slow(response); else response.end(name);
+  if (request.headers['user-agent'] !== 'Wget') requests += 1;
+  if (request.url === '/metrics') response.end('requests_total ' + requests);
+  else if (request.url === '/slow') slow(response); else response.end(name);
 });
 server.keepAliveTimeout = 0;
 server.listen({ port: Number(process.argv[1]), backlog: 4096 });

@@ -11,11 +11,14 @@ import type { Peer } from '../../../shared/protocol/peer.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import type { Random } from '../../../shared/random.ts';
 import { dispatcherMethods } from '../../../shared/wire/methods/dispatcher.ts';
+import { figureReportMethods } from '../../../shared/wire/methods/figures.ts';
+import { FigureReporter } from '../../../worker/agent/figure_reporter.ts';
 import { NO_VOLUMES } from '../../../worker/agent/test/no_volumes.ts';
 import { Agent } from '../../../worker/agent/agent.ts';
 import type { AssignmentSet } from '../../../worker/agent/assignment_set.ts';
 import { NodeClaims } from '../../../worker/address_claim/node_claims.ts';
 import type { ClaimStorage } from '../../../worker/address_claim/claim_file.ts';
+import { nodeFigures, taskFigures } from '../../support/figures.ts';
 import { node } from '../../support/objects.ts';
 import { Executor, type Machine } from './executor.ts';
 import { hostOf, placeOfAddress, renewalMethods } from './manager_process.ts';
@@ -131,6 +134,7 @@ export class AgentProcess {
         network: this.network(),
         logs: { serve: () => new Promise(() => undefined) },
         channels: { join: () => undefined, stop: () => undefined },
+        figures: { serve: (address, signal) => this.reportFigures(address, signal) },
         volumes: NO_VOLUMES,
         claims: this.claims,
       },
@@ -142,6 +146,23 @@ export class AgentProcess {
         vtepAddress: hostOf(place),
       },
     );
+  }
+
+  private async reportFigures(leader: string, signal: AbortSignal): Promise<void> {
+    const { clock, log, rpc, world, containers } = this.dependencies;
+    const use = world.nanoCpusOfTask;
+    if (use !== undefined) {
+      await new FigureReporter({
+        clock,
+        log,
+        dial: (address) => rpc.client(figureReportMethods, this.caller(), placeOfAddress(address)),
+        measure: async () =>
+          nodeFigures(
+            this.options.nodeId,
+            containers.running().map(({ id }) => taskFigures({ taskId: id, nanoCpus: use() })),
+          ),
+      }).serve(leader, signal);
+    }
   }
 
   private network() {

@@ -30,6 +30,7 @@ import { type LeaderRoute, toLeader } from '../../../shared/rpc/forward.ts';
 import type { MethodTable } from '../../../shared/rpc/method.ts';
 import { controlMethods } from '../../../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../../../shared/wire/methods/dispatcher.ts';
+import { figureReportMethods } from '../../../shared/wire/methods/figures.ts';
 import { managerMethods } from '../../../shared/wire/methods/manager.ts';
 import { raftTransportMethods } from '../../../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../../../shared/wire/methods/raft_membership.ts';
@@ -122,6 +123,7 @@ export class ManagerProcess {
       [raftMembershipMethods, atLeader<RaftMembershipService>(raftMembershipMethods, this.parts.membership)],
       [managerMethods, manager],
       [dispatcherMethods, this.parts.dispatcher],
+      [figureReportMethods, this.parts.figures],
       [renewalMethods, atLeader(renewalMethods, { renew: (request) => this.renew(request.nodeId) })],
       [raftTransportMethods, this.lateTransport()],
     ]);
