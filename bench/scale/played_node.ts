@@ -1,0 +1,104 @@
+// A worker without containers: a real certificate and a real session, in which every task runs at once.
+import { AsyncQueue } from '../../shared/async/queue.ts';
+import { systemClock as clock, type Timer } from '../../shared/clock.ts';
+import { CurrentIdentity, type Identity } from '../../shared/identity/identity.ts';
+import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
+import { client } from '../../shared/rpc/client.ts';
+import { RpcConnection } from '../../shared/rpc/connection.ts';
+import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
+
+const QUEUE_MAX = 10_000;
+const REPORTS_PER_MESSAGE = 1_000;
+const RETRY_MS = 1_000;
+
+export class PlayedNode {
+  /** It has got its assignments. */
+  isReady = false;
+  lostSessions = 0;
+  private readonly number: number;
+  private readonly connection: RpcConnection;
+  private sequence = 0;
+
+  constructor(number: number, identity: Identity, address: string) {
+    this.number = number;
+    const trust = { kind: 'member', identity: new CurrentIdentity(identity) } as const;
+    this.connection = new RpcConnection({ clock }, { target: { kind: 'tcp', address, trust } });
+  }
+
+  async play(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.session(signal).catch(() => undefined);
+      this.lostSessions += Number(this.isReady);
+      this.isReady = false;
+      await clock.sleep(RETRY_MS, signal).catch(() => undefined);
+    }
+    this.connection.close();
+  }
+
+  private async session(signal: AbortSignal): Promise<void> {
+    const said = new AsyncQueue<AgentMessage>(QUEUE_MAX);
+    said.push(this.registration());
+    const dispatcher = client(dispatcherMethods, this.connection);
+    let beat: Timer | undefined;
+    try {
+      for await (const message of dispatcher.session(said, { peer: { kind: 'local' }, signal })) {
+        if (message.kind === 'registered' || message.kind === 'heartbeat') {
+          beat = clock.after(message.heartbeatPeriodMs, () => said.push({ kind: 'heartbeat' }));
+        } else if (message.kind === 'assignments') {
+          this.isReady = true;
+          this.answer(message.changes, said);
+        }
+      }
+    } finally {
+      beat?.cancel();
+      said.close();
+    }
+  }
+
+  private answer(changes: readonly AssignmentChange[], said: AsyncQueue<AgentMessage>): void {
+    const items = changes.flatMap((change) => (change.action === 'update' ? [change.item] : []));
+    const updates = items.flatMap((item) => (item.kind === 'task' ? reportsOf(item.task) : []));
+    for (let from = 0; from < updates.length; from += REPORTS_PER_MESSAGE) {
+      this.sequence += 1;
+      said.push({
+        kind: 'status',
+        sequence: this.sequence,
+        updates: updates.slice(from, from + REPORTS_PER_MESSAGE),
+      });
+    }
+    const views = [
+      ...items.flatMap((item) => (item.kind === 'view' ? [item.view] : [])),
+      ...changes.flatMap((change) => (change.action === 'revise' ? [change.revision.view] : [])),
+    ];
+    if (views.length > 0) {
+      said.push({ kind: 'views-applied', views });
+    }
+  }
+
+  private registration(): AgentMessage {
+    return {
+      kind: 'register',
+      description: {
+        hostname: `played${this.number}`,
+        platform: { architecture: 'x86_64', os: 'linux' },
+        resources: { nanoCpus: 16e9, memoryBytes: 2 ** 36, generic: [] },
+        engine: { version: '1', labels: {}, plugins: FEATURE_PLUGINS },
+        trustRootPem: '',
+        networks: [],
+      },
+      // From the range for benchmarks (RFC 2544). No packet goes there.
+      vtepAddress: `198.18.${this.number >> 7}.${(this.number & 127) + 1}`,
+      address: '',
+      takesRevisions: true,
+    };
+  }
+}
+
+function reportsOf({ id, desiredState, status }: Task): StatusUpdate[] {
+  const state = isTerminal(desiredState) ? 'shutdown' : desiredState;
+  return state === status.state || isTerminal(status.state)
+    ? []
+    : [{ taskId: id, status: { state, timestamp: clock.now(), message: state, error: '', ports: [] } }];
+}
