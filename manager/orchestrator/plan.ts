@@ -28,6 +28,8 @@ export interface Step {
   /** For logs and tests, for example `scale up`, `restart` or `update`. */
   readonly reason: string;
   readonly changes: readonly Change[];
+  /** The step stays right while the service is unchanged, whatever its tasks report. It needs no new plan. */
+  readonly isLasting?: true;
 }
 
 export interface Decision {
@@ -59,7 +61,11 @@ export function removalSteps(reason: string, tasks: readonly Task[]): Step[] {
   return [...tasks]
     .filter((task) => task.desiredState !== 'remove')
     .sort((a, b) => Number(isTerminal(a.status.state)) - Number(isTerminal(b.status.state)))
-    .map((task) => ({ reason, changes: [{ kind: 'desire', taskId: task.id, state: 'remove' }] }));
+    .map((task) => ({
+      reason,
+      changes: [{ kind: 'desire', taskId: task.id, state: 'remove' }],
+      isLasting: true,
+    }));
 }
 
 /** One step, readable: `restart: create slot 2 (ready), shutdown t7`. */

@@ -8,8 +8,8 @@ export interface SlotChoice {
   readonly missing: readonly number[];
 }
 
-/** Slots filled by one plan, because a transaction takes no more. Its commit starts the next plan. */
-export const MAX_NEW_SLOTS = 200;
+/** Slots filled by one plan. Other services wait meanwhile, for about a second. */
+export const MAX_NEW_SLOTS = 5_000;
 
 /**
  * An instance with any task occupies its slot, even if that task has ended for good. Scaling down gives up slots without a

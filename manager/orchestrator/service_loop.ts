@@ -11,6 +11,7 @@ import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { applySteps } from './apply.ts';
 import { isUnassigned } from './instance.ts';
+import { applyLasting, Rests } from './large_service.ts';
 import { matters } from './node_change.ts';
 import { printStep } from './plan.ts';
 import { NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
@@ -36,9 +37,14 @@ export class ServiceLoop implements Startable {
   private readonly dirty = new Set<Id>();
   private readonly memories = new Map<Id, ServiceMemory>();
   private readonly timers = new Map<Id, Timer>();
+  private readonly rests: Rests;
 
   constructor(dependencies: LoopDependencies) {
     this.dependencies = dependencies;
+    this.rests = new Rests(dependencies, (id) => {
+      this.dirty.add(id);
+      this.loop.wake();
+    });
     this.loop = new WatchLoop(
       dependencies,
       {
@@ -60,6 +66,7 @@ export class ServiceLoop implements Startable {
       timer.cancel();
     }
     this.timers.clear();
+    this.rests.stop();
     await this.loop.stop();
   }
 
@@ -83,7 +90,9 @@ export class ServiceLoop implements Startable {
         decides(change.previous, task) ||
         (isExplained(change.previous, task) && this.isUpdating(task.serviceId))
       ) {
-        this.dirty.add(task.serviceId);
+        if (!this.rests.defers(change)) {
+          this.dirty.add(task.serviceId);
+        }
       }
     } else if (change.table === 'node') {
       if (change.action !== 'update' || matters(change.previous, change.object)) {
@@ -137,12 +146,14 @@ export class ServiceLoop implements Startable {
     if (plan.steps.length > 0) {
       const outcome = await store.update((tx) => {
         const fresh = this.plan(id, tx, tx.now);
-        return { fresh, applied: applySteps(tx, tx.get('service', id), fresh.steps, random) };
+        const service = tx.get('service', id);
+        return { fresh, service, applied: applySteps(tx, service, fresh.steps, random) };
       });
       plan = outcome.fresh;
       const steps = plan.steps.slice(0, outcome.applied).map(printStep);
       log.debug({ service: id, steps, planned: plan.steps.length }, 'service reconciled');
       if (outcome.applied < plan.steps.length) {
+        await applyLasting(this.dependencies, outcome.service, plan.steps.slice(outcome.applied));
         this.dirty.add(id);
         this.loop.wake();
       }

@@ -98,7 +98,7 @@ function replicatedPlaces(
   const steps = drop.flatMap((instance) => removalSteps('scale down', instance.tasks));
   for (const slot of missing) {
     const instance = instances.get(String(slot)) ?? emptyInstance(String(slot), false);
-    steps.push({ reason: 'scale up', changes: [replacement(instance, context)] });
+    steps.push({ reason: 'scale up', changes: [replacement(instance, context)], isLasting: true });
   }
   return { keep: keep.map((instance) => ({ instance, context })), steps };
 }

@@ -2,6 +2,7 @@
 import type { Startable } from '../../shared/lifecycle.ts';
 import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Task } from '../../shared/model/task.ts';
 import {
   MAX_CHANGES_PER_TRANSACTION,
   type ReadView,
@@ -50,12 +51,12 @@ export class TaskReaper implements Startable {
     const { view } = this.dependencies.store;
     if (change.table === 'task' && change.action !== 'remove') {
       if (change.action === 'create') {
-        this.services.add(change.object.serviceId);
+        this.noteHistory(change.object);
       } else if (change.object.desiredState === 'remove') {
         this.tasks.add(change.object.id);
       } else if (change.object.status.state !== change.previous.status.state) {
         if (change.object.work === 'container') {
-          this.services.add(change.object.serviceId);
+          this.noteHistory(change.object);
         } else {
           this.tasks.add(change.object.id);
         }
@@ -68,6 +69,15 @@ export class TaskReaper implements Startable {
       for (const service of view.all('service')) {
         this.services.add(service.id);
       }
+    }
+  }
+
+  /** The first task of a replica has no history. So the start of a large service costs no walk through its tasks. */
+  private noteHistory({ serviceId, slot }: Task): void {
+    const { view } = this.dependencies.store;
+    const isReplica = view.get('service', serviceId)?.spec.mode.kind === 'replicated';
+    if (!isReplica || view.tasksBySlot(serviceId, slot).length > 1) {
+      this.services.add(serviceId);
     }
   }
 
