@@ -1,5 +1,5 @@
 // Randomness as an argument: from the system for the daemon, from a seed for tests and simulation.
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt as systemInt } from 'node:crypto';
 
 export interface Random {
   /** Uniform in [0, 1). */
@@ -8,7 +8,8 @@ export interface Random {
 }
 
 export const systemRandom: Random = {
-  next: () => randomBytes(6).readUIntBE(0, 6) / 2 ** 48,
+  // Node keeps a pool of bytes for this call, which makes it much cheaper than `randomBytes`.
+  next: () => systemInt(2 ** 47) / 2 ** 47,
   bytes: (length) => randomBytes(length),
 };
 

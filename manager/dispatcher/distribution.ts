@@ -18,6 +18,10 @@ import { Views } from './views.ts';
 
 /** Changes are collected for this long after a flush, ms. So there are at most 25 updates of a view in a second. */
 const FLUSH_GAP_MS = 40;
+/** After a view went to many nodes, changes are collected for longer. Each message and its answer cost about 0.25 ms. */
+const REST_PER_NODE_MS = 0.5;
+/** A stopping replica waits for its view, so the rest stays well below that wait's limit. */
+const LONGEST_REST_MS = 500;
 const FLUSH_RETRY_MS = 200;
 /** Wait before a slow agent is tried again, ms. */
 const BACKLOG_RETRY_MS = 100;
@@ -223,6 +227,7 @@ export class Distribution {
     }
     if (this.views.isDirty) {
       for (const { networkId, nodeIds } of this.views.rebuild(this.storeVersion)) {
+        this.loop.rest(Math.min(nodeIds.size * REST_PER_NODE_MS, LONGEST_REST_MS));
         for (const nodeId of nodeIds) {
           this.mark(nodeId, (marks) => marks.views.add(networkId));
         }

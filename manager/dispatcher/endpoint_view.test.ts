@@ -173,6 +173,21 @@ describe('the view of a network', () => {
     expect([...recipientsOf(store.view, 'ingress')]).toEqual(['n1', 'n2', 'n4']);
   });
 
+  it('of the ingress goes to no node of a large cluster that publishes nothing', async () => {
+    const store = await setUp();
+    await store.update((tx) => {
+      for (let index = 10; index < 70; index += 1) {
+        tx.create('node', ready(`n${index}`, index));
+      }
+      for (const { id } of tx.tasksByNetwork('ingress')) {
+        tx.remove('task', id);
+      }
+    });
+    expect(recipientsOf(store.view, 'ingress').size).toBe(63);
+    await store.update((tx) => tx.remove('service', 'web'));
+    expect(recipientsOf(store.view, 'ingress').size).toBe(0);
+  });
+
   it('of the ingress lists a task’s own ports if its service publishes others now', async () => {
     const store = await setUp();
     const now = store.view.get('service', 'web')?.endpoint;

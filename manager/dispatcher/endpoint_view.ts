@@ -28,6 +28,11 @@ import { clusterOf } from './session_info.ts';
 
 export type ViewContent = Omit<NetworkView, 'version'>;
 
+/**
+ * A small cluster keeps its routing mesh ready, so that the first published port works at once. A larger one builds it
+ * when a port is published, because every node must hear of every other one.
+ */
+const IDLE_MESH_NODES_MAX = 50;
 const ASSIGNED_RANK = taskStateRank('assigned');
 
 /** True for a task that has a node and has not ended. */
@@ -53,6 +58,10 @@ export function isUp(node: Node): boolean {
   return node.status.state === 'ready' || node.status.state === 'unknown';
 }
 
+function isMeshKept(view: ReadView, ingressId: Id): boolean {
+  return view.count('node') <= IDLE_MESH_NODES_MAX || view.servicesByNetwork(ingressId).length > 0;
+}
+
 /** The nodes that need the view: those with tasks on the network. For the ingress network, all that are up. */
 export function recipientsOf(view: ReadView, networkId: Id): ReadonlySet<Id> {
   const network = view.get('network', networkId);
@@ -65,7 +74,7 @@ export function recipientsOf(view: ReadView, networkId: Id): ReadonlySet<Id> {
       recipients.add(task.nodeId);
     }
   }
-  if (network.spec.ingress) {
+  if (network.spec.ingress && (recipients.size > 0 || isMeshKept(view, networkId))) {
     for (const node of view.all('node')) {
       if (isUp(node)) {
         recipients.add(node.id);

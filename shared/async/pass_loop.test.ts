@@ -33,6 +33,16 @@ it('runs at once when idle and gathers what comes within the gap', async () => {
   expect(at).toEqual([0, 10, 54]);
 });
 
+it('rests longer only after the pass that asks for it', async () => {
+  const { clock, loop, at } = setUp(async (pass) => {
+    loop.rest(pass === 1 ? 300 : 1);
+    loop.wake();
+  });
+  loop.wake();
+  await clock.advance(315);
+  expect(at).toEqual([0, 300, 310]);
+});
+
 it('runs once more for wakes during a pass, never two passes at a time', async () => {
   const { clock, loop, at } = setUp(() => clock.sleep(100));
   loop.wake();

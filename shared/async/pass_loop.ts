@@ -29,6 +29,7 @@ export class PassLoop {
   private readonly options: PassLoopOptions;
   private state: 'idle' | 'scheduled' | 'running' | 'stopped' = 'idle';
   private again = false;
+  private gapMs = 0;
   private timer: Timer | undefined;
   private current: Promise<void> = Promise.resolve();
   private earliestMs = Number.NEGATIVE_INFINITY;
@@ -49,6 +50,11 @@ export class PassLoop {
     } else if (this.state === 'idle') {
       this.schedule(this.earliestMs - this.dependencies.clock.monotonic());
     }
+  }
+
+  /** For a pass that was costly: the gap after it is at least this long. */
+  rest(gapMs: number): void {
+    this.gapMs = Math.max(this.gapMs, gapMs);
   }
 
   /** Starts no more passes. Resolves when the running one has ended. */
@@ -77,21 +83,21 @@ export class PassLoop {
   }
 
   private async run(): Promise<void> {
-    let waitMs = this.options.gapMs;
+    this.gapMs = this.options.gapMs;
     try {
       await this.dependencies.pass();
     } catch (error) {
-      waitMs = this.options.retryMs;
+      this.gapMs = this.options.retryMs;
       this.again = true;
       this.report(error);
     }
     if (this.stopped) {
       return;
     }
-    this.earliestMs = this.dependencies.clock.monotonic() + waitMs;
+    this.earliestMs = this.dependencies.clock.monotonic() + this.gapMs;
     this.state = 'idle';
     if (this.again) {
-      this.schedule(waitMs);
+      this.schedule(this.gapMs);
     }
   }
 
