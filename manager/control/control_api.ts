@@ -27,6 +27,7 @@ export class ControlApi implements ControlService {
   readonly createService: Call<'createService'>;
   readonly updateService: Call<'updateService'>;
   readonly removeService: Call<'removeService'>;
+  readonly streamTasks: Call<'streamTasks'>;
   readonly listTasks: Call<'listTasks'>;
   readonly getTask: Call<'getTask'>;
   readonly explainTask: Call<'explainTask'>;
@@ -72,6 +73,7 @@ export class ControlApi implements ControlService {
     this.removeService = (request, context) => services.remove(request, context);
 
     const tasks = new TaskCalls(runner, dependencies.volumes);
+    this.streamTasks = (request, context) => tasks.stream(request, context);
     this.listTasks = (request, context) => tasks.list(request, context);
     this.getTask = (request, context) => tasks.get(request, context);
     this.explainTask = ({ ref }, context) =>

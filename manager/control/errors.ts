@@ -55,6 +55,11 @@ export function outOfSequence(noun: string, id: Id): SkeinError {
   return new SkeinError('conflict', 'out-of-sequence', 'update out of sequence', { data: { noun, id } });
 }
 
+/** `list-too-long`: the caller asks for the list in slices instead. */
+export function listTooLong(most: number): SkeinError {
+  return new SkeinError('exhausted', 'list-too-long', `the list has more than ${most} entries`);
+}
+
 /** `deadline` (504): no majority answered in time. A change may still be committed later. */
 export function deadlineExceeded(waitedMs: number): SkeinError {
   return new SkeinError(

@@ -8,8 +8,12 @@ import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import type { CallRunner } from './call_runner.ts';
 import { withDataNote } from './data_notes.ts';
+import { listTooLong } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
 import { resolve, tryResolve } from './reference.ts';
+
+/** A slice takes a few milliseconds, and fits a message even if each task has 100 KB. */
+const SLICE_TASKS = 128;
 
 export class TaskCalls {
   private readonly calls: CallRunner;
@@ -20,21 +24,46 @@ export class TaskCalls {
     this.volumes = volumes;
   }
 
-  list(request: ListRequest, context: CallContext): Promise<readonly Task[]> {
+  list(
+    { filters, most = Number.POSITIVE_INFINITY }: ListRequest & { readonly most?: number },
+    context: CallContext,
+  ): Promise<readonly Task[]> {
     return this.calls.read(context, (view) => {
-      const filters = lowerCaseStates(request.filters);
-      const matches = compileFilters(filters, rules(view, filters));
-      const isShown = shownBy(filters);
-      return [...candidates(view, filters)]
-        .filter((task) => isShown(task) && matches(task))
-        .map((task) => withDataNote(task, view, this.volumes));
+      const tasks: Task[] = [];
+      for (const task of matching(view, filters)) {
+        if (tasks.length >= most) {
+          throw listTooLong(most);
+        }
+        tasks.push(withDataNote(task, view, this.volumes));
+      }
+      return tasks;
     });
+  }
+
+  /** Tasks are immutable, so the references are a snapshot. Only the encoding takes long. */
+  async *stream({ filters }: ListRequest, context: CallContext): AsyncGenerator<readonly Task[]> {
+    const tasks = await this.calls.read(context, (view) => [...matching(view, filters)]);
+    for (let from = 0; from < tasks.length; from += SLICE_TASKS) {
+      const slice = tasks.slice(from, from + SLICE_TASKS);
+      yield slice.map((task) => withDataNote(task, this.calls.store.view, this.volumes));
+    }
   }
 
   get(request: Reference, context: CallContext): Promise<Task> {
     return this.calls.read(context, (view) =>
       withDataNote(resolve(view, 'task', request.ref), view, this.volumes),
     );
+  }
+}
+
+function* matching(view: ReadView, asked: Filters): Generator<Task> {
+  const filters = lowerCaseStates(asked);
+  const matches = compileFilters(filters, rules(view, filters));
+  const isShown = shownBy(filters);
+  for (const task of candidates(view, filters)) {
+    if (isShown(task) && matches(task)) {
+      yield task;
+    }
   }
 }
 

@@ -99,7 +99,13 @@ export interface ControlService {
   ): Promise<{ readonly service: Service; readonly warnings: readonly string[] }>;
   removeService(request: Reference, context: CallContext): Promise<void>;
 
-  listTasks(request: ListRequest, context: CallContext): Promise<readonly Task[]>;
+  /** @throws SkeinError `list-too-long` for more than `most` tasks */
+  listTasks(
+    request: ListRequest & { readonly most?: number },
+    context: CallContext,
+  ): Promise<readonly Task[]>;
+  /** The same list in slices, all from one state of the store. */
+  streamTasks(request: ListRequest, context: CallContext): AsyncIterable<readonly Task[]>;
   getTask(request: Reference, context: CallContext): Promise<Task>;
   explainTask(request: Reference, context: CallContext): Promise<TaskExplanation>;
 

@@ -31,6 +31,15 @@ export const listRequest = bytesCodec(
   (wire): ListRequest => ({ filters: decodeFilters(wire.filters) }),
 );
 
+export const listTasksRequest = bytesCodec(
+  messages.message('ListTasksRequest'),
+  ({ filters, most = 0 }: RequestOf<'listTasks'>) => ({ filters: encodeFilters(filters), most }),
+  ({ filters, most }): RequestOf<'listTasks'> => ({
+    filters: decodeFilters(filters),
+    ...(most > 0 && { most }),
+  }),
+);
+
 export const listServicesRequest = bytesCodec(
   messages.message('ListServicesRequest'),
   (request: RequestOf<'listServices'>) => ({

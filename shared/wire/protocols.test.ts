@@ -81,7 +81,8 @@ const control: Cases<typeof controlMethods> = {
     serviceAnswer,
   ],
   removeService: [reference, done],
-  listTasks: [listRequest, list(model.task)],
+  listTasks: [record({ filters: protocol.filters, most: fc.integer({ min: 1 }) }), list(model.task)],
+  streamTasks: [listRequest, list(model.task)],
   getTask: [reference, model.task],
   explainTask: [
     reference,

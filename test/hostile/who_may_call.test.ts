@@ -31,7 +31,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
       ...['GetCluster', 'UpdateCluster', 'GetUnlockKey', 'WatchEvents'],
       ...['ListNodes', 'GetNode', 'UpdateNode', 'RemoveNode'],
       ...['ListServices', 'GetService', 'CreateService', 'UpdateService', 'RemoveService'],
-      ...['ListTasks', 'GetTask', 'ExplainTask'],
+      ...['ListTasks', 'StreamTasks', 'GetTask', 'ExplainTask'],
       ...['ListNetworks', 'GetNetwork', 'CreateNetwork', 'RemoveNetwork', 'RotateNetworkKeys'],
       ...['ListSecrets', 'GetSecret', 'CreateSecret', 'UpdateSecret', 'RemoveSecret'],
       ...['ListConfigs', 'GetConfig', 'CreateConfig', 'UpdateConfig', 'RemoveConfig'],

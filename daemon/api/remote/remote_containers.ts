@@ -6,6 +6,7 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { findContainer, type ContainerSource } from '../find_container.ts';
+import { allTasks } from '../task_list.ts';
 import type { NodeBackend } from '../backend.ts';
 
 /** Commands on other nodes that this daemon remembers. Clients use the id of a new command at once. */
@@ -88,7 +89,7 @@ export class RemoteContainers {
         return await control.listTasks({ filters: { service: [service], name: [`${reference}.`] } }, context);
       }
       return isContainerIdPrefix(reference)
-        ? await control.listTasks({ filters: { 'desired-state': ['running'] } }, context)
+        ? await allTasks(control, { 'desired-state': ['running'] }, context)
         : [];
     } catch (error) {
       if (error instanceof SkeinError && error.kind === 'not-found') {

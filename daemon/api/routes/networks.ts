@@ -32,6 +32,7 @@ import { writeNetworkStatus } from '../json/network_status.ts';
 import { isForSwarm, swarmSpec, swarmWarning } from '../json/network_scope.ts';
 import { readConfigUse, refuseUnservedNetwork, writeUserNetwork } from '../json/user_network.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
+import { allTasks } from '../task_list.ts';
 
 /** As `network ls` shows ids. */
 const SHORT_ID_LENGTH = 12;
@@ -260,7 +261,7 @@ async function holders(
   const control = backend.node.control();
   const [services, tasks] = await Promise.all([
     control.listServices({ filters: {}, status: false }, context),
-    control.listTasks({ filters: { network: [networkId], runtime: ['container', 'attachment'] } }, context),
+    allTasks(control, { network: [networkId], runtime: ['container', 'attachment'] }, context),
   ]);
   return { services: services.map(({ service }) => service), tasks };
 }

@@ -2,6 +2,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Random } from '../../../shared/random.ts';
 import { SkeinError } from '../../../shared/errors.ts';
+import type { Network } from '../../../shared/model/network.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
@@ -13,11 +14,17 @@ import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
 import { registryAuthHeader } from '../registry_auth.ts';
 import type { RouteTools } from '../route_group.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
+import { sendStream } from '../streams/streaming.ts';
+import { taskSlices } from '../task_list.ts';
 
 /** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
 const NAME_ATTEMPTS = 5;
 
-export function serviceRoutes(app: FastifyInstance, backend: ClusterBackend, { random }: RouteTools): void {
+export function serviceRoutes(
+  app: FastifyInstance,
+  backend: ClusterBackend,
+  { log, random }: RouteTools,
+): void {
   app.get('/services', async (request, reply) => {
     const query = new Query(request);
     const listed = await backend.node
@@ -68,14 +75,19 @@ export function serviceRoutes(app: FastifyInstance, backend: ClusterBackend, { r
   app.get('/tasks', async (request, reply) => {
     const context = callContext(reply);
     const filters = new Query(request).filters();
-    const tasks = await backend.node.control().listTasks({ filters }, context);
-    return writeTasks('_up-to-date' in filters ? tasks.map(forProgress) : tasks, backend, context);
+    const slices = await taskSlices(backend.node.control(), filters, context);
+    const writer = taskWriter(backend, context);
+    const write = (tasks: readonly Task[]) =>
+      writer('_up-to-date' in filters ? tasks.map(forProgress) : tasks);
+    return Symbol.asyncIterator in slices
+      ? sendStream(reply, 'application/json', jsonList(slices, write), log)
+      : write([...slices].flat());
   });
 
   app.get('/tasks/:id', async (request, reply) => {
     const context = callContext(reply);
     const task = await backend.node.control().getTask({ ref: parameter(request, 'id') }, context);
-    const [written] = await writeTasks([task], backend, context);
+    const [written] = await taskWriter(backend, context)([task]);
     return written;
   });
 }
@@ -111,15 +123,30 @@ function forProgress(task: Task): Task {
   return task.jobIteration !== undefined && task.slot > 0 ? { ...task, slot: task.slot - 1 } : task;
 }
 
-async function writeTasks(
-  tasks: readonly Task[],
-  backend: ClusterBackend,
-  context: CallContext,
-): Promise<unknown[]> {
-  const attached = tasks.some((task) => task.networks.length > 0);
-  const networks = attached ? await backend.node.control().listNetworks({ filters: {} }, context) : [];
-  const byId = new Map(networks.map((network) => [network.id, network]));
-  return tasks.map((task) => writeTask(task, byId));
+function taskWriter(backend: ClusterBackend, context: CallContext) {
+  let byId: ReadonlyMap<string, Network> | undefined;
+  return async (tasks: readonly Task[]): Promise<unknown[]> => {
+    if (byId === undefined && tasks.some((task) => task.networks.length > 0)) {
+      const networks = await backend.node.control().listNetworks({ filters: {} }, context);
+      byId = new Map(networks.map((network) => [network.id, network]));
+    }
+    const networks = byId ?? new Map();
+    return tasks.map((task) => writeTask(task, networks));
+  };
+}
+
+/** One JSON array from slices, none of which is empty. */
+async function* jsonList(
+  slices: AsyncIterable<readonly Task[]>,
+  write: ReturnType<typeof taskWriter>,
+): AsyncGenerator<string> {
+  let before = '';
+  yield '[';
+  for await (const slice of slices) {
+    yield before + JSON.stringify(await write(slice)).slice(1, -1);
+    before = ',';
+  }
+  yield ']';
 }
 
 /** The client's credentials travel in a header; the nodes need them to pull. */

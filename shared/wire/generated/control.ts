@@ -48,6 +48,7 @@ import type { ListRequest as _skein_v1_ListRequest, ListRequest__Output as _skei
 import type { ListSecretsResponse as _skein_v1_ListSecretsResponse, ListSecretsResponse__Output as _skein_v1_ListSecretsResponse__Output } from './skein/v1/ListSecretsResponse.ts';
 import type { ListServicesRequest as _skein_v1_ListServicesRequest, ListServicesRequest__Output as _skein_v1_ListServicesRequest__Output } from './skein/v1/ListServicesRequest.ts';
 import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServicesResponse__Output as _skein_v1_ListServicesResponse__Output } from './skein/v1/ListServicesResponse.ts';
+import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from './skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from './skein/v1/ListTasksResponse.ts';
 import type { ListedService as _skein_v1_ListedService, ListedService__Output as _skein_v1_ListedService__Output } from './skein/v1/ListedService.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
@@ -185,6 +186,7 @@ export interface ProtoGrpcType {
       ListSecretsResponse: MessageTypeDefinition<_skein_v1_ListSecretsResponse, _skein_v1_ListSecretsResponse__Output>
       ListServicesRequest: MessageTypeDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesRequest__Output>
       ListServicesResponse: MessageTypeDefinition<_skein_v1_ListServicesResponse, _skein_v1_ListServicesResponse__Output>
+      ListTasksRequest: MessageTypeDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksRequest__Output>
       ListTasksResponse: MessageTypeDefinition<_skein_v1_ListTasksResponse, _skein_v1_ListTasksResponse__Output>
       ListedService: MessageTypeDefinition<_skein_v1_ListedService, _skein_v1_ListedService__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>

@@ -10,6 +10,7 @@ import {
   getServiceRequest,
   listRequest,
   listServicesRequest,
+  listTasksRequest,
   reference,
   removeNodeRequest,
   updateClusterRequest,
@@ -63,7 +64,8 @@ export const controlMethods: MethodTable<ControlService> = {
   updateService: control.unary('UpdateService', updateServiceRequest, serviceResponse),
   removeService: control.unary('RemoveService', reference, emptyResponse),
 
-  listTasks: control.read('ListTasks', listRequest, taskList),
+  listTasks: control.read('ListTasks', listTasksRequest, taskList),
+  streamTasks: streams.serverStream('StreamTasks', listRequest, taskList),
   getTask: control.read('GetTask', reference, task),
   explainTask: control.read('ExplainTask', reference, taskExplanation),
 

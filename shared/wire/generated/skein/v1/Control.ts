@@ -18,6 +18,7 @@ import type { ListRequest as _skein_v1_ListRequest, ListRequest__Output as _skei
 import type { ListSecretsResponse as _skein_v1_ListSecretsResponse, ListSecretsResponse__Output as _skein_v1_ListSecretsResponse__Output } from '../../skein/v1/ListSecretsResponse.ts';
 import type { ListServicesRequest as _skein_v1_ListServicesRequest, ListServicesRequest__Output as _skein_v1_ListServicesRequest__Output } from '../../skein/v1/ListServicesRequest.ts';
 import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServicesResponse__Output as _skein_v1_ListServicesResponse__Output } from '../../skein/v1/ListServicesResponse.ts';
+import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from '../../skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from '../../skein/v1/ListTasksResponse.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
@@ -198,14 +199,14 @@ export interface ControlClient extends grpc.Client {
   listServices(argument: _skein_v1_ListServicesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListServicesResponse__Output>): grpc.ClientUnaryCall;
   listServices(argument: _skein_v1_ListServicesRequest, callback: grpc.requestCallback<_skein_v1_ListServicesResponse__Output>): grpc.ClientUnaryCall;
   
-  ListTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  ListTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  ListTasks(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  ListTasks(argument: _skein_v1_ListRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  listTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  listTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  listTasks(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
-  listTasks(argument: _skein_v1_ListRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  ListTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  ListTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  ListTasks(argument: _skein_v1_ListTasksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  ListTasks(argument: _skein_v1_ListTasksRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  listTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  listTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  listTasks(argument: _skein_v1_ListTasksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  listTasks(argument: _skein_v1_ListTasksRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   
   RemoveConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RemoveConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -260,6 +261,11 @@ export interface ControlClient extends grpc.Client {
   rotateNetworkKeys(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   rotateNetworkKeys(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   rotateNetworkKeys(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
+  StreamTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
+  StreamTasks(argument: _skein_v1_ListRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
+  streamTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
+  streamTasks(argument: _skein_v1_ListRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
   
   UpdateCluster(argument: _skein_v1_UpdateClusterRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
   UpdateCluster(argument: _skein_v1_UpdateClusterRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
@@ -350,7 +356,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListServices: grpc.handleUnaryCall<_skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse>;
   
-  ListTasks: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse>;
+  ListTasks: grpc.handleUnaryCall<_skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse>;
   
   RemoveConfig: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
@@ -363,6 +369,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   RemoveService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
   RotateNetworkKeys: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_Empty>;
+  
+  StreamTasks: grpc.handleServerStreamingCall<_skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse>;
   
   UpdateCluster: grpc.handleUnaryCall<_skein_v1_UpdateClusterRequest__Output, _skein_v1_Cluster>;
   
@@ -397,13 +405,14 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListNodes: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNodesResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse__Output>
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
   ListServices: MethodDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesResponse, _skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse__Output>
-  ListTasks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListTasksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse__Output>
+  ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
   RemoveConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNode: MethodDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_Empty, _skein_v1_RemoveNodeRequest__Output, _skein_v1_Empty__Output>
   RemoveSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RotateNetworkKeys: MethodDefinition<_skein_v1_Empty, _skein_v1_Empty, _skein_v1_Empty__Output, _skein_v1_Empty__Output>
+  StreamTasks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListTasksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse__Output>
   UpdateCluster: MethodDefinition<_skein_v1_UpdateClusterRequest, _skein_v1_Cluster, _skein_v1_UpdateClusterRequest__Output, _skein_v1_Cluster__Output>
   UpdateConfig: MethodDefinition<_skein_v1_UpdateConfigRequest, _skein_v1_Config, _skein_v1_UpdateConfigRequest__Output, _skein_v1_Config__Output>
   UpdateNode: MethodDefinition<_skein_v1_UpdateNodeRequest, _skein_v1_Node, _skein_v1_UpdateNodeRequest__Output, _skein_v1_Node__Output>
