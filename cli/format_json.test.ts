@@ -158,6 +158,7 @@ const ANSWERS: Answers = {
   'POST /volumes/prune': { json: { VolumesDeleted: ['data'], SpaceReclaimed: 2 } },
   'POST /networks/prune': { json: { NetworksDeleted: ['net'] } },
   'POST /skein/network/check': { json: [report] },
+  'POST /skein/doctor': { json: { Findings: [] } },
   'GET /configs': { json: [data] },
   'GET /configs/x': { json: data },
   'GET /secrets': { json: [data] },

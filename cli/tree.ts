@@ -302,6 +302,7 @@ export const ROOT: Group = {
       () => import('./container/diff.ts'),
     ),
     create,
+    doctor: leaf('Find what is wrong or will be, and say how to mend it', () => import('./system/doctor.ts')),
     events,
     export: leaf("Export a container's filesystem as a tar archive", () => import('./container/export.ts')),
     build,

@@ -28,7 +28,7 @@ export async function createApiBackend(
   const { node, images, volumes, network, userNetworks, containers, taskContainers } = parts;
   const { balancer, describe } = parts;
   const { root, insecureRegistries, defaultRegistry, registryMirrors } = options;
-  const summary = await readHostSummary({ clock, host, network }, options);
+  const { missingParts, ...summary } = await readHostSummary({ clock, host, network }, options);
   return {
     ...{ node, images, volumes, userNetworks, containers, taskContainers, events: parts.events },
     execs: parts.runtime.execs,
@@ -56,6 +56,10 @@ export async function createApiBackend(
       warnings: () => [...summary.warnings(), ...parts.runtime.forwarding.warnings()],
       debug: options.logLevel === 'debug',
     }),
+    doctor: async () => {
+      const { Doctor } = await import('./doctor/doctor.ts');
+      return new Doctor({ clock, node, images, missingParts }, { root, apiCertificate: options.tls?.cert });
+    },
     localNetworks: () => network.views(),
     containerCounts: () => countContainers(parts),
   };

@@ -9,7 +9,7 @@ export function printable(text: string): string {
 }
 
 export function cellsOf(text: string): number {
-  return ASCII.test(text) ? text.length : stringWidth(text);
+  return ASCII.test(text) ? text.length : stringWidth(printable(text));
 }
 
 /** The longest beginning that fits. */

@@ -67,7 +67,7 @@ it('prints use, reservations and faults in 80 columns', async () => {
      !h2    down        0  [             ]     -/0%  [             ]     -/0%     -
 
       SERVICE  REPLICAS     CPU    MEMORY  NOTE
-     !db       2/3            -         -  no  [2~
+     !db       2/3            -         -  no  [2Jnode
       web      2/2        50.0%      1GiB  web:1
     "
   `);

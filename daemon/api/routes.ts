@@ -14,6 +14,7 @@ import { type ContainerStatsBackend, containerStatsRoutes } from './routes/conta
 import { type BuildBackend, buildRoutes } from './routes/build.ts';
 import { containerRoutes, type ContainerBackend } from './routes/containers.ts';
 import { type DiskUsageBackend, diskUsageRoutes } from './routes/disk_usage.ts';
+import { type DoctorBackend, doctorRoutes } from './routes/doctor.ts';
 import { type EventBackend, eventRoutes } from './routes/events.ts';
 import { type ExecBackend, execRoutes } from './routes/exec.ts';
 import { type FigureBackend, figureRoutes } from './routes/figures.ts';
@@ -36,6 +37,7 @@ export interface Backend
   extends SystemBackend,
     EventBackend,
     DiskUsageBackend,
+    DoctorBackend,
     NetworkBackend,
     ImageBackend,
     VolumeBackend,
@@ -51,6 +53,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   systemRoutes,
   eventRoutes,
   diskUsageRoutes,
+  doctorRoutes,
   absentPartRoutes,
   swarmRoutes,
   backupRoutes,

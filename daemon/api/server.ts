@@ -112,7 +112,9 @@ export class ApiServer implements Startable {
   }
 }
 
-/** What a client of a manager may call on another node: the list of containers, one of them, a command in it, or the node's figures. */
+/** What a client of a manager may call on another node: the list of containers, one of them, a command in it, or the node's figures and facts. */
 function isContainerPath(path: string): boolean {
-  return /^\/(?:exec|skein\/figures\/history|containers\/(?!create|prune)[^/?]+)(?:\/|\?|$)/.test(path);
+  return /^\/(?:exec|skein\/doctor\/facts|skein\/figures\/history|containers\/(?!create|prune)[^/?]+)(?:\/|\?|$)/.test(
+    path,
+  );
 }

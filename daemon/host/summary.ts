@@ -10,8 +10,13 @@ import type { HostFacts } from '../../worker/runtime/host/host_facts.ts';
 import type { HostFacts as ApiHostFacts } from '../api/backend.ts';
 import type { NodeNetwork } from '../workload/node_network.ts';
 import type { Host } from './host.ts';
+import { HOST_PARTS, type HostPart } from './host_parts.ts';
 
-export type HostSummary = Omit<ApiHostFacts, 'description' | 'root' | 'balancer' | 'debug' | 'logDriver'>;
+const NEEDED_CONTROLLERS = ['cpu', 'memory', 'pids'];
+
+export type HostSummary = Omit<ApiHostFacts, 'description' | 'root' | 'balancer' | 'debug' | 'logDriver'> & {
+  missingParts(): readonly HostPart[];
+};
 
 export interface HostSummaryDependencies {
   readonly clock: Clock;
@@ -45,6 +50,19 @@ export async function readHostSummary(
       ...(facts.seccomp ? ['name=seccomp,profile=builtin'] : []),
       ...(facts.cgroupMode === 'v2' ? ['name=cgroupns'] : []),
     ],
+    missingParts: () => {
+      vxlan ||= hasVxlan(probePath);
+      const has: Record<HostPart, boolean> = {
+        vxlan,
+        nftables: (network.hindrance ?? support.nftProblem) === '',
+        cgroups: NEEDED_CONTROLLERS.every((name) => facts.controllers.has(name)),
+        seccomp: facts.seccomp,
+        esp: encryption.length === 0,
+        ipvs: support.ipvs,
+        init: facts.initPath !== undefined,
+      };
+      return HOST_PARTS.filter((part) => !has[part]);
+    },
     warnings: () => {
       vxlan ||= hasVxlan(probePath);
       // Once the node has networks, they know better than the probe at the start.
@@ -77,7 +95,7 @@ async function osRelease(): Promise<Readonly<Record<string, string>>> {
 
 function warningsOf(facts: HostFacts): string[] {
   const warnings: string[] = [];
-  for (const controller of ['cpu', 'memory', 'pids']) {
+  for (const controller of NEEDED_CONTROLLERS) {
     if (!facts.controllers.has(controller)) {
       warnings.push(
         `WARNING: no cgroup controller '${controller}': services with such a limit will be refused here`,

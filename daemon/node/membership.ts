@@ -8,6 +8,7 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { NodeRole } from '../../shared/model/node.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
+import type { AgentConnection } from '../../worker/agent/agent.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import { CertificateKeeper, type Renewals } from './certificate_keeper.ts';
 import type { IdentityStore } from './identity_store.ts';
@@ -21,6 +22,7 @@ export interface SessionNews {
 
 export interface AgentHandle extends Startable {
   onSession(listener: (news: SessionNews) => void): () => void;
+  connection(): AgentConnection;
   /** Compares this node's networks with their plans, repairs them and reports what differed. */
   checkNetworks(): Promise<readonly NetworkReport[]>;
   /**
@@ -83,6 +85,11 @@ export class Membership implements Startable {
 
   get state(): NodeState {
     return this.current;
+  }
+
+  /** Who this node is, and whether the leader hears it. */
+  get standing(): { readonly identity: Identity; readonly connection: AgentConnection } {
+    return { identity: this.identity.get(), connection: this.agent.connection() };
   }
 
   get role(): NodeRole {

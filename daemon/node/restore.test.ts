@@ -56,6 +56,7 @@ function nodeIn(directory: string): SwarmNode {
       connectLocal: () => ({ close: () => undefined }) as never,
       createAgent: () => ({
         ...{ start: nothing, stop: nothing, shutDown: nothing, handOver: nothing, leave: nothing },
+        connection: () => ({ state: 'disconnected', error: '' }),
         checkNetworks: async () => [],
         onSession: (listener) => {
           listener({ desiredRole: 'manager', managers: [] });

@@ -48,6 +48,7 @@ beforeEach(async () => {
       listener({ desiredRole: role, managers: [] });
       return () => undefined;
     },
+    connection: () => ({ state: 'disconnected', error: '' }),
     checkNetworks: async () => [],
     start: async () => {
       if (problem !== undefined) {

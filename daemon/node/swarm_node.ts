@@ -162,6 +162,10 @@ export class SwarmNode implements NodeBackend, Startable {
     };
   }
 
+  standing(): Membership['standing'] | undefined {
+    return this.membership?.standing;
+  }
+
   init(request: InitRequest): Promise<Id> {
     return this.changes.run(() => {
       const { manager, membership } = this;

@@ -110,6 +110,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   const unsubscribe = identity.onChange((renewed) => agent.describe(parts.describe(renewed.rootPem)));
   return {
     onSession: (listener) => agent.onSession(listener),
+    connection: () => agent.connection(),
     checkNetworks: () => network.report(),
     tasks: () => tasks.list(),
     unsentStates: () => agent.statuses.size,

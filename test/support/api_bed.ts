@@ -314,6 +314,7 @@ function backendOf(
       debug: false,
       warnings: () => [],
     }),
+    doctor: () => Promise.reject(new Error('the doctor needs a real node')),
     userNetworks: idleNetworks(),
     containers,
     execs: runtime.execs,

@@ -114,8 +114,18 @@ export interface NetworkReport {
   readonly differences: readonly string[];
   /** Problems that skein cannot repair, e.g. `no route to …`. */
   readonly problems: readonly string[];
+  /** The nodes that `problems` names as silent. Absent: none. */
+  readonly silentTunnels?: readonly SilentTunnel[];
   /** Only for encrypted networks. */
   readonly peers?: readonly PeerReport[];
+}
+
+export interface SilentTunnel {
+  readonly nodeId: Id;
+  readonly address: string;
+  readonly port: number;
+  /** Its line in the report. */
+  readonly problem: string;
 }
 
 export interface NetworkPlane extends Startable {

@@ -3,7 +3,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
-import type { NetworkReport, PeerReport } from './api.ts';
+import type { NetworkReport, PeerReport, SilentTunnel } from './api.ts';
 
 /** Stands for the host's own namespace among network ids. */
 export const HOST_PART = 'host';
@@ -19,6 +19,7 @@ export interface Finding {
   readonly differences: readonly string[];
   /** What keeps the network from working, one line each. */
   readonly problems: readonly string[];
+  readonly silentTunnels?: readonly SilentTunnel[];
 }
 
 /**
@@ -52,11 +53,13 @@ export function reportOf(
   }[],
   peers: ReadonlyMap<Id, readonly PeerReport[]>,
 ): readonly NetworkReport[] {
-  const found = (networkId: Id): Pick<NetworkReport, 'differences' | 'problems'> => {
+  const found = (networkId: Id): Pick<NetworkReport, 'differences' | 'problems' | 'silentTunnels'> => {
     const own = findings.filter((finding) => finding.networkId === networkId);
+    const silentTunnels = own.flatMap((finding) => finding.silentTunnels ?? []);
     return {
       differences: own.flatMap(({ differences }) => differences),
       problems: own.flatMap(({ problems }) => problems),
+      ...(silentTunnels.length > 0 && { silentTunnels }),
     };
   };
   return [
@@ -64,12 +67,12 @@ export function reportOf(
     ...networks.map((network) => {
       const { networkId, view } = network;
       const reached = peers.get(networkId);
-      const { differences, problems } = found(networkId);
+      const { problems, ...rest } = found(networkId);
       return {
         networkId,
         name: view?.name ?? '',
         version: view?.version ?? 0,
-        differences,
+        ...rest,
         problems: [...problems, ...network.problems()],
         ...(reached === undefined ? {} : { peers: reached }),
       };

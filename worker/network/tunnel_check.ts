@@ -36,13 +36,17 @@ export function checkTunnels(
     const asked = peers.filter(({ vtepAddress }) => host.hasRoute(vtepAddress));
     const trips = await roundTrips(clock, path, addressOf(identity), asked.map(addressOf));
     const silent = asked.filter((node) => !trips.has(addressOf(node)));
+    const silentTunnels = silent.map(({ nodeId, vtepAddress }) => ({
+      nodeId,
+      address: vtepAddress,
+      port: identity.dataPathPort,
+      problem: `no answer from node ${nodeId} through the tunnel to ${vtepAddress}: open ${identity.dataPathPort}/udp between the hosts; if it is, see "skein network check" there`,
+    }));
     return {
       networkId,
       differences: [],
-      problems: silent.map(
-        ({ nodeId, vtepAddress }) =>
-          `no answer from node ${nodeId} through the tunnel to ${vtepAddress}: open ${identity.dataPathPort}/udp between the hosts; if it is, see "skein network check" there`,
-      ),
+      problems: silentTunnels.map(({ problem }) => problem),
+      silentTunnels,
     };
   });
   return Promise.all(tests);

@@ -1,0 +1,45 @@
+// Asks another node for its facts through a channel, and checks the answer.
+import { type IncomingMessage, request } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { type NodeFacts, readNodeFacts } from './facts.ts';
+
+/** Full lists of facts take half of this. */
+const MAX_ANSWER_BYTES = 256 * 1024;
+
+/** Ends the channel. @returns undefined for a node of an earlier release, which refuses the path */
+export async function askNode(
+  channel: Duplex,
+  images: readonly string[],
+  signal: AbortSignal,
+): Promise<NodeFacts | undefined> {
+  try {
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      const headers = { 'content-type': 'application/json' };
+      channel.on('error', reject);
+      request(
+        { method: 'POST', path: '/skein/doctor/facts', headers, signal, createConnection: () => channel },
+        resolve,
+      )
+        .on('error', reject)
+        .end(JSON.stringify({ Images: images }));
+    });
+    if (answer.statusCode === 403 || answer.statusCode === 404) {
+      return undefined;
+    }
+    if (answer.statusCode !== 200) {
+      throw new Error(`it answered with status ${answer.statusCode}`);
+    }
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    for await (const chunk of answer) {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > MAX_ANSWER_BYTES) {
+        throw new Error(`its answer has more than ${MAX_ANSWER_BYTES} bytes`);
+      }
+    }
+    return readNodeFacts(JSON.parse(Buffer.concat(chunks).toString()));
+  } finally {
+    channel.destroy();
+  }
+}

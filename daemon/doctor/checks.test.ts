@@ -1,0 +1,113 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { SkeinError } from '../../shared/errors.ts';
+import type { Node } from '../../shared/model/node.ts';
+import { node, task, taskSpec } from '../../test/support/objects.ts';
+import { checkCluster, checkImages } from './cluster_checks.ts';
+import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';
+import { DAY_MS, type Finding } from './finding.ts';
+import { checkClocks, checkPorts } from './link_checks.ts';
+import { checkNode } from './node_checks.ts';
+
+const GIB = 1024 ** 3;
+const WELL: NodeFacts = {
+  ...{ beganAt: 0, endedAt: 0, disk: { bytes: 100 * GIB, freeBytes: 50 * GIB, inodes: 0, freeInodes: 0 } },
+  ...{ missingParts: [], certificates: [], silentPeers: [], networkProblems: [], missingImages: [] },
+};
+const brief = (findings: readonly Finding[]) =>
+  findings.map(({ severity, check, node }) => `${severity} ${check} ${node}`.trim()).join(', ');
+const disk = (over: Partial<NodeFacts['disk']>) => ({ disk: { ...WELL.disk, ...over } });
+const life = (kind: 'node' | 'api' | 'root', from: number, to: number) => ({
+  certificates: [{ kind, notBefore: from * DAY_MS, notAfter: to * DAY_MS }],
+});
+
+it.each<[string, Partial<NodeFacts>]>([
+  ['', {}],
+  ['warning disk', disk({ freeBytes: 9 * GIB })],
+  ['', disk({ bytes: 10_000 * GIB, freeBytes: 500 * GIB })],
+  ['critical disk', disk({ freeBytes: GIB / 4 })],
+  ['critical disk', disk({ inodes: 1_000, freeInodes: 3 })],
+  ['critical kernel, note kernel', { missingParts: ['vxlan', 'ipvs'] }],
+  ['', life('node', -72, 18)],
+  ['warning certificates', life('node', -80, 10)],
+  ['critical certificates', life('node', -91, -1)],
+  ['critical clocks', life('node', 1, 91)],
+  ['warning certificates', life('api', -1, 20)],
+  ['warning certificates', life('root', -7_000, 100)],
+])('a node gets "%s" for %j', (expected, over) => {
+  expect(brief(checkNode('', { ...WELL, ...over }))).toBe(expected);
+});
+
+it.each([
+  ['a slow answer is no skew', [0, 9_000, 0], 10_000, ''],
+  ['the odd clock is named', [0, 9_000, 0], 10, 'warning clocks n1'],
+  ['the node that asks may have the odd clock', [0, DAY_MS, DAY_MS], 10, 'critical clocks n0'],
+])('%s', (_title, times, answeredAt, expected) => {
+  const nodes = times.map((at, index) => ({
+    name: `n${index}`,
+    askedAt: 0,
+    answeredAt,
+    facts: { ...WELL, beganAt: at, endedAt: at },
+  }));
+  expect(brief(checkClocks(nodes))).toBe(expected);
+});
+
+it('a closed tunnel is blamed on the node that all others miss', () => {
+  const missing = (name: string, ...others: string[]) => ({
+    name,
+    facts: {
+      ...WELL,
+      silentPeers: others.map(
+        (nodeId): SilentPeer => ({ nodeId, protocol: 'esp', port: 0, address: 'fd00::1' }),
+      ),
+    },
+  });
+  expect(
+    checkPorts([missing('b', 'a', 'c'), missing('a', 'b'), missing('c', 'b')], ({ nodeId }) => nodeId),
+  ).toMatchObject([{ node: 'b', command: 'ip6tables -I INPUT -s NODES_SUBNET -p esp -j ACCEPT' }]);
+});
+
+const manager = (id: string, reachability: 'reachable' | 'unreachable' = 'reachable'): Node =>
+  node({ id, role: 'manager', managerStatus: { raftId: 1, address: '', leader: id === 'a', reachability } });
+
+it('a fourth manager that is lost is the one to demote', () => {
+  const nodes = [manager('a'), manager('b'), manager('c'), manager('d', 'unreachable')];
+  const findings = checkCluster({ nodes, services: [], tasks: [] }, 0);
+  expect(brief(findings)).toBe('critical managers d, warning managers');
+  expect(findings[1]?.command).toBe('skein node demote d');
+});
+
+it.each([
+  [2, ''],
+  [3, 'warning memory'],
+  [5, 'critical memory'],
+])('%i tasks of half a node each on two nodes give "%s"', (count, expected) => {
+  const nodes = [manager('a'), node({ id: 'b' })];
+  const memoryBytes = (nodes[0]?.description?.resources.memoryBytes ?? 0) / 2;
+  const spec = taskSpec({
+    resources: {
+      limits: { nanoCpus: 0, memoryBytes: 0, pids: 0 },
+      reservations: { nanoCpus: 0, memoryBytes, generic: [] },
+    },
+  });
+  const tasks = Array.from({ length: count }, (_, index) => task({ id: `t${index}`, spec }));
+  expect(brief(checkCluster({ nodes, services: [], tasks }, 0))).toBe(expected);
+});
+
+it('a name stays one word in a command', () => {
+  expect(checkImages(node({ id: 'a' }), ["it's $HOME"])[0]?.command).toBe("skein pull 'it'\\''s $HOME'");
+});
+
+it('damaged facts are refused or judged, and break nothing', () => {
+  expect(readNodeFacts(WELL)).toEqual(WELL);
+  fc.assert(
+    fc.property(fc.constantFrom(...Object.keys(WELL)), fc.jsonValue(), (field, value) => {
+      try {
+        checkNode('a', readNodeFacts({ ...WELL, [field]: value }));
+      } catch (error) {
+        expect(error).toBeInstanceOf(SkeinError);
+      }
+    }),
+    { seed: 1, numRuns: 300 },
+  );
+});

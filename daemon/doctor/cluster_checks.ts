@@ -1,0 +1,204 @@
+// Judges what the managers know: their own number, lost nodes, reserved memory, services and images. Pure.
+import { bytesText, counted } from '../../shared/amount_text.ts';
+import type { Node } from '../../shared/model/node.ts';
+import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { reservationsOf } from '../../shared/model/resource_math.ts';
+import type { Service } from '../../shared/model/service.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { absence } from '../../shared/task_volumes.ts';
+import { MAX_FACTS } from './facts.ts';
+import { DAY_MS, expiryText, type Finding, shellWord } from './finding.ts';
+
+/** A node that is down cannot renew its certificate. Notice before it expires, ms. */
+const ABSENT_NOTICE_MS = 14 * DAY_MS;
+
+export interface ClusterState {
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+  /** Those that are meant to run. */
+  readonly tasks: readonly Task[];
+}
+
+export function nameOf({ id, description }: Node): string {
+  return description?.hostname || id;
+}
+
+export function checkCluster(cluster: ClusterState, now: number): readonly Finding[] {
+  return [
+    ...checkManagers(cluster.nodes),
+    ...cluster.nodes.flatMap((node) => checkPresence(node, now)),
+    ...checkMemory(cluster),
+    ...checkServices(cluster),
+  ];
+}
+
+function checkManagers(nodes: readonly Node[]): readonly Finding[] {
+  const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
+  const lost = managers.filter(({ managerStatus }) => managerStatus?.reachability === 'unreachable');
+  const workers = nodes.filter(
+    ({ managerStatus, status }) => managerStatus === undefined && status.state === 'ready',
+  );
+  const spare = Math.floor((managers.length - 1) / 2) - lost.length;
+  const findings = lost.map(
+    (node): Finding => ({
+      severity: spare > 0 ? 'warning' : 'critical',
+      check: 'managers',
+      node: nameOf(node),
+      problem: `The leader cannot reach this manager. The cluster can lose ${spare > 0 ? spare : 'no'} more.`,
+      command: 'systemctl start skeind && skein doctor',
+    }),
+  );
+  const change = (verb: string, some: readonly Node[]) =>
+    `skein node ${verb} ${some.map((node) => referenceOf(node, nodes)).join(' ')}`;
+  if (managers.length % 2 === 0 && managers.length > 0) {
+    const followers = [...lost, ...managers.filter(({ managerStatus }) => !managerStatus?.leader)];
+    findings.push({
+      severity: 'warning',
+      check: 'managers',
+      node: '',
+      problem: `${managers.length} managers survive no more failures than ${managers.length - 1}. Make their number odd.`,
+      command:
+        workers.length > 0 && lost.length === 0
+          ? change('promote', workers.slice(0, 1))
+          : change('demote', followers.slice(0, 1)),
+    });
+  } else if (managers.length === 1 && workers.length >= 2) {
+    findings.push({
+      severity: 'note',
+      check: 'managers',
+      node: '',
+      problem: 'There is one manager. While it is down, no task is replaced.',
+      command: change('promote', workers.slice(0, 2)),
+    });
+  }
+  return findings;
+}
+
+/** The host name if it is plain and names no other node. */
+function referenceOf(node: Node, nodes: readonly Node[]): string {
+  const name = nameOf(node);
+  const isShared = nodes.some((other) => other !== node && (nameOf(other) === name || other.id === name));
+  return /^\w[\w.-]*$/.test(name) && !isShared ? name : node.id;
+}
+
+function checkPresence(node: Node, now: number): readonly Finding[] {
+  const { id, status, spec, certificate, role } = node;
+  if (status.state === 'ready') {
+    return [];
+  }
+  const left = certificate.expiresAt - now;
+  const there = { node: nameOf(node), command: 'systemctl start skeind && skein doctor' };
+  const absent: Finding = {
+    ...there,
+    // A drained node is usually down on purpose.
+    severity: spec.availability === 'drain' ? 'note' : status.state === 'down' ? 'critical' : 'warning',
+    check: 'nodes',
+    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. If it is gone for good, remove it: skein node rm --force ${id}`,
+  };
+  const problem = `The node's certificate ${expiryText(left)}. A worker that returns after that must join again.`;
+  return role === 'worker' && left < ABSENT_NOTICE_MS
+    ? [absent, { ...there, severity: 'warning', check: 'certificates', problem }]
+    : [absent];
+}
+
+function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
+  const memoryOf = (node: Node) => node.description?.resources.memoryBytes ?? 0;
+  const active = nodes
+    .filter((node) => absence(node) === undefined)
+    .sort((a, b) => memoryOf(b) - memoryOf(a));
+  const places = new Set(['', ...active.map(({ id }) => id)]);
+  const counting = tasks.filter(({ nodeId, status }) => places.has(nodeId) && !isTerminal(status.state));
+  const reservedBy = (task: Task) => reservationsOf(taskSpecOf(task)).memoryBytes;
+  const reservedByAll = (some: readonly Task[]) => some.reduce((sum, task) => sum + reservedBy(task), 0);
+  const [largest] = active;
+  const [greediest] = counting
+    .filter((task) => reservedBy(task) > 0)
+    .sort((a, b) => reservedBy(b) - reservedBy(a));
+  if (largest === undefined || greediest === undefined) {
+    return [];
+  }
+  const reserved = reservedByAll(counting);
+  const total = active.reduce((sum, node) => sum + memoryOf(node), 0);
+  const found = {
+    check: 'memory',
+    node: '',
+    command: `skein service update --reserve-memory LESS ${shellWord(greediest.serviceName)}`,
+  } as const;
+  if (reservedBy(greediest) > memoryOf(largest)) {
+    const problem = `A task of ${greediest.serviceName} reserves ${bytesText(reservedBy(greediest))}, and the largest node has ${bytesText(memoryOf(largest))}.`;
+    return [{ ...found, severity: 'critical', problem }];
+  }
+  const excess = (who: string, has: number) =>
+    `Services reserve ${bytesText(reserved)}, and ${who} have ${bytesText(has)}. Add a node, or reserve less.`;
+  if (reserved > total) {
+    return [{ ...found, severity: 'critical', problem: excess('the active nodes', total) }];
+  }
+  // Tasks of global services end with their node.
+  const ending = reservedByAll(counting.filter(({ slot, nodeId }) => slot === 0 && nodeId === largest.id));
+  const left = total - memoryOf(largest);
+  return active.length > 1 && reserved - ending > left
+    ? [
+        {
+          ...found,
+          severity: 'warning',
+          problem: excess(`if ${nameOf(largest)} fails the other nodes`, left),
+        },
+      ]
+    : [];
+}
+
+function checkServices({ services, tasks }: ClusterState): readonly Finding[] {
+  const waiting = new Map<string, { readonly count: number; readonly reason: string }>();
+  for (const {
+    serviceId,
+    status: { state, error, blockedBy },
+  } of tasks) {
+    if ((state === 'new' || state === 'pending') && error !== '' && blockedBy === undefined) {
+      waiting.set(serviceId, { count: (waiting.get(serviceId)?.count ?? 0) + 1, reason: error });
+    }
+  }
+  return services.flatMap(({ id, spec: { name }, updateStatus }): readonly Finding[] => {
+    const found = (problem: string, verb: string): Finding => ({
+      severity: 'warning',
+      check: 'services',
+      node: '',
+      problem,
+      command: `skein service ${verb} ${shellWord(name)}`,
+    });
+    const waits = waiting.get(id);
+    return [
+      ...(waits === undefined
+        ? []
+        : [found(`${name} has ${counted(waits.count, 'task')} waiting: ${waits.reason}.`, 'ps --explain')]),
+      ...(updateStatus?.state === 'paused' ? [found(`${name}: ${updateStatus.message}.`, 'rollback')] : []),
+      ...(updateStatus?.state === 'rollback_paused'
+        ? [found(`${name}: ${updateStatus.message}.`, 'ps --no-trunc')]
+        : []),
+    ];
+  });
+}
+
+/** The images that a drained node may need when it is active again. It has missed every update since its drain. */
+export function imagesFor(node: Node, services: readonly Service[]): readonly string[] {
+  const allowed =
+    node.spec.availability === 'drain'
+      ? services.filter(({ spec }) => placementAllows(spec.task.placement, node))
+      : [];
+  return [...new Set(allowed.map(({ spec }) => spec.task.container.image))].slice(0, MAX_FACTS);
+}
+
+export function checkImages(node: Node, missing: readonly string[]): readonly Finding[] {
+  return missing.length === 0
+    ? []
+    : [
+        {
+          // Many clusters keep their managers drained for good.
+          severity: node.role === 'manager' ? 'note' : 'warning',
+          check: 'images',
+          node: nameOf(node),
+          problem: `This drained node lacks ${counted(missing.length, 'image')} of services that may run there when it is active again.`,
+          command: missing.map((image) => `skein pull ${shellWord(image)}`).join('; '),
+        },
+      ];
+}

@@ -1,0 +1,143 @@
+// The shell of `skein doctor`. A working manager examines every node and the cluster. Any other node examines itself,
+// because the doctor is needed most when the managers cannot be asked.
+import { hostname } from 'node:os';
+import { eachOf } from '../../shared/async/each_of.ts';
+import { withTimeLimit } from '../../shared/async/time_limit.ts';
+import { errorMessage } from '../../shared/errors.ts';
+import type { Node } from '../../shared/model/node.ts';
+import { askNode } from './ask_node.ts';
+import { checkCluster, checkImages, type ClusterState, imagesFor, nameOf } from './cluster_checks.ts';
+import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
+import type { NodeFacts } from './facts.ts';
+import { type Finding, READ_LOG, type Report, SEVERITIES } from './finding.ts';
+import { checkClocks, checkPorts, type Examined } from './link_checks.ts';
+import { checkNode } from './node_checks.ts';
+
+/** Nodes that are examined at the same time. */
+const MAX_NODES_AT_ONCE = 64;
+/** Time for the managers' lists, and for one node's facts, ms. */
+const ANSWER_MS = 15_000;
+/** No further node is asked after this time, so that the report comes before the client gives up, ms. */
+const ROUND_MS = 60_000;
+
+export class Doctor {
+  private readonly dependencies: ExamineDependencies;
+  private readonly options: ExamineOptions;
+
+  constructor(dependencies: ExamineDependencies, options: ExamineOptions) {
+    this.dependencies = dependencies;
+    this.options = options;
+  }
+
+  facts(images: readonly string[]): Promise<NodeFacts> {
+    return examine(this.dependencies, this.options, images);
+  }
+
+  async report(signal: AbortSignal): Promise<Report> {
+    const isManager = this.dependencies.node.standing()?.identity.role === 'manager';
+    const report = isManager
+      ? await this.readCluster(signal).then(
+          (cluster) => this.ofCluster(cluster, signal),
+          (error: unknown) => this.ofThisNode(`This manager cannot read the cluster: ${errorMessage(error)}`),
+        )
+      : await this.ofThisNode();
+    const rank = ({ severity }: Finding) => SEVERITIES.indexOf(severity);
+    const findings = report.findings.toSorted(
+      (a, b) => rank(a) - rank(b) || a.check.localeCompare(b.check) || a.node.localeCompare(b.node),
+    );
+    return { ...report, findings };
+  }
+
+  private readCluster(signal: AbortSignal): Promise<ClusterState> {
+    const { clock, node } = this.dependencies;
+    return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
+      const control = node.control();
+      const context = { peer: { kind: 'local' }, signal: limited } as const;
+      const [nodes, listed, tasks] = await Promise.all([
+        control.listNodes({ filters: {} }, context),
+        control.listServices({ filters: {}, status: false }, context),
+        control.listTasks({ filters: { 'desired-state': ['running'] } }, context),
+      ]);
+      return { nodes, services: listed.map(({ service }) => service), tasks };
+    });
+  }
+
+  private async ofThisNode(managerProblem?: string): Promise<Report> {
+    const { node } = this.dependencies;
+    const name = hostname();
+    const facts = await this.facts([]);
+    const findings = [...checkNode(name, facts), ...checkPorts([{ name, facts }], ({ address }) => address)];
+    const connection = node.standing()?.connection;
+    const cutOff = { severity: 'critical', check: 'managers', node: name, command: READ_LOG } as const;
+    if (node.status().state === 'locked') {
+      findings.push({ ...cutOff, problem: 'This manager is locked.', command: 'skein swarm unlock' });
+    } else if (managerProblem !== undefined) {
+      findings.push({ ...cutOff, problem: managerProblem });
+    } else if (connection?.state === 'disconnected') {
+      findings.push({ ...cutOff, problem: `The node has no session with the leader: ${connection.error}` });
+    }
+    return { scope: 'node', examinedNodes: 1, findings };
+  }
+
+  private async ofCluster(cluster: ClusterState, signal: AbortSignal): Promise<Report> {
+    const { clock } = this.dependencies;
+    const ready = cluster.nodes.filter(({ status }) => status.state === 'ready');
+    const findings = [...checkCluster(cluster, clock.now())];
+    const examined: Examined[] = [];
+    const lastStart = clock.monotonic() + ROUND_MS;
+    await eachOf(ready, MAX_NODES_AT_ONCE, signal, async (node) => {
+      signal.throwIfAborted();
+      const name = nameOf(node);
+      const images = imagesFor(node, cluster.services);
+      const askedAt = clock.now();
+      const answer =
+        clock.monotonic() > lastStart
+          ? unexamined(node, 'warning', 'the time for all nodes was over')
+          : await this.ask(node, images, signal);
+      if ('problem' in answer) {
+        findings.push(answer);
+        return;
+      }
+      examined.push({ name, facts: answer, askedAt, answeredAt: clock.now() });
+      const missing = images.filter((_, index) => answer.missingImages.includes(index));
+      findings.push(...checkNode(name, answer), ...checkImages(node, missing));
+    });
+    // A node that is down has its own finding. Its silent ports say nothing more.
+    const names = new Map(ready.map((node) => [node.id, nameOf(node)]));
+    findings.push(...checkClocks(examined), ...checkPorts(examined, ({ nodeId }) => names.get(nodeId)));
+    return { scope: 'cluster', examinedNodes: examined.length, findings };
+  }
+
+  private async ask(
+    other: Node,
+    images: readonly string[],
+    signal: AbortSignal,
+  ): Promise<NodeFacts | Finding> {
+    const { clock, node } = this.dependencies;
+    try {
+      const facts = await withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, (limited) =>
+        other.id === node.status().nodeId
+          ? this.facts(images)
+          : askNode(node.openChannel(other.id), images, limited),
+      );
+      return (
+        facts ?? {
+          ...unexamined(other, 'note', 'it runs an earlier release. Upgrade it.'),
+          command: 'skein version',
+        }
+      );
+    } catch (error) {
+      return unexamined(other, 'warning', errorMessage(error));
+    }
+  }
+}
+
+function unexamined(node: Node, severity: Finding['severity'], reason: string): Finding {
+  return {
+    severity,
+    check: 'nodes',
+    node: nameOf(node),
+    problem: `The node was not examined: ${reason}`,
+    command: 'skein doctor',
+  };
+}

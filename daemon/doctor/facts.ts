@@ -1,0 +1,81 @@
+// What a node reports about itself to the doctor. A node sends facts and never advice, so that a captured worker cannot put
+// a command before the operator. Readers ignore what they do not know, because releases may differ.
+import { Fields } from '../../shared/json_fields.ts';
+import { beginningOf } from '../../shared/text.ts';
+import { HOST_PARTS, type HostPart } from '../host/host_parts.ts';
+
+/** Longest list, and longest text, in the facts of one node. */
+export const MAX_FACTS = 200;
+const MAX_FACT_LENGTH = 400;
+const CERTIFICATE_KINDS = ['node', 'root', 'api'] as const;
+
+export interface CertificateLife {
+  readonly kind: (typeof CERTIFICATE_KINDS)[number];
+  readonly notBefore: number;
+  readonly notAfter: number;
+}
+
+export interface SilentPeer {
+  readonly nodeId: string;
+  /** `tcp`: a manager's port. `udp`: the tunnel. `esp`: the encrypted tunnel, which has no port. */
+  readonly protocol: 'tcp' | 'udp' | 'esp';
+  readonly port: number;
+  readonly address: string;
+}
+
+export interface NodeFacts {
+  /** By the node's clock, epoch ms. */
+  readonly beganAt: number;
+  readonly endedAt: number;
+  /** Of the file system with skeind's `--root`. */
+  readonly disk: {
+    readonly bytes: number;
+    readonly freeBytes: number;
+    readonly inodes: number;
+    readonly freeInodes: number;
+  };
+  readonly missingParts: readonly HostPart[];
+  readonly certificates: readonly CertificateLife[];
+  readonly silentPeers: readonly SilentPeer[];
+  /** Other problems, in the words of `network check`. */
+  readonly networkProblems: readonly string[];
+  /** Positions in the list of images that the node was asked about. */
+  readonly missingImages: readonly number[];
+}
+
+/** @throws SkeinError `bad-field` */
+export function readNodeFacts(json: unknown): NodeFacts {
+  const fields = new Fields(json, 'NodeFacts');
+  const disk = fields.section('disk');
+  const parts = fields.strings('missingParts');
+  const certificates = fields.objects('certificates');
+  const text = (value: string) => beginningOf(value, MAX_FACT_LENGTH);
+  return {
+    beganAt: fields.unsigned('beganAt'),
+    endedAt: fields.unsigned('endedAt'),
+    disk: {
+      bytes: disk.float('bytes'),
+      freeBytes: disk.float('freeBytes'),
+      inodes: disk.float('inodes'),
+      freeInodes: disk.float('freeInodes'),
+    },
+    missingParts: HOST_PARTS.filter((part) => parts.includes(part)),
+    certificates: CERTIFICATE_KINDS.flatMap((kind) => {
+      const life = certificates.find((one) => one.string('kind') === kind);
+      return life === undefined
+        ? []
+        : [{ kind, notBefore: life.number('notBefore'), notAfter: life.number('notAfter') }];
+    }),
+    silentPeers: fields
+      .objects('silentPeers')
+      .slice(0, MAX_FACTS)
+      .map((peer) => ({
+        nodeId: text(peer.string('nodeId')),
+        protocol: peer.word('protocol', ['tcp', 'udp', 'esp']),
+        port: peer.unsigned('port'),
+        address: text(peer.string('address')),
+      })),
+    networkProblems: fields.strings('networkProblems').slice(0, MAX_FACTS).map(text),
+    missingImages: fields.numbers('missingImages').slice(0, MAX_FACTS),
+  };
+}

@@ -1,0 +1,66 @@
+// What the doctor reports, and the words that its checks share.
+import { counted } from '../../shared/amount_text.ts';
+
+/** Worst first. `critical`: broken now. `warning`: will break. `note`: worth knowing, and no alarm. */
+export const SEVERITIES = ['critical', 'warning', 'note'] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+export type Check =
+  | 'certificates'
+  | 'clocks'
+  | 'disk'
+  | 'images'
+  | 'kernel'
+  | 'managers'
+  | 'memory'
+  | 'nodes'
+  | 'ports'
+  | 'services';
+
+export interface Finding {
+  readonly severity: Severity;
+  readonly check: Check;
+  /** Host name of the node on which to run the command. Empty: any manager. */
+  readonly node: string;
+  readonly problem: string;
+  /** For a shell. It mends the problem, or shows its cause where no one command can. */
+  readonly command: string;
+}
+
+export interface Report {
+  /** `node`: this node alone was examined, because it is no working manager. */
+  readonly scope: 'cluster' | 'node';
+  readonly examinedNodes: number;
+  readonly findings: readonly Finding[];
+}
+
+export const READ_LOG = 'journalctl -u skeind -n 50';
+export const SET_CLOCK = 'timedatectl set-ntp true';
+export const DAY_MS = 86_400_000;
+/** Names in one sentence. */
+const MAX_NAMES = 5;
+
+/** People paste commands into a root shell, and nodes choose their own names. */
+export function shellWord(text: string): string {
+  return /^[\w@:./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+export function namesText(names: readonly string[]): string {
+  const more = names.length - MAX_NAMES;
+  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+export function spanText(ms: number): string {
+  const units = [
+    ['day', DAY_MS],
+    ['hour', 3_600_000],
+    ['minute', 60_000],
+  ] as const;
+  const [unit, size] = units.find(([, size]) => Math.abs(ms) >= 2 * size) ?? ['second', 1_000];
+  return counted(Math.round(Math.abs(ms) / size), unit);
+}
+
+/** `expires in 3 days`, `expired 2 hours ago` */
+export function expiryText(leftMs: number): string {
+  return leftMs > 0 ? `expires in ${spanText(leftMs)}` : `expired ${spanText(leftMs)} ago`;
+}

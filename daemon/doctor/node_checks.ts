@@ -1,0 +1,141 @@
+// Judges the facts of one node: disk, kernel, certificates and networks. Pure.
+import { bytesText } from '../../shared/amount_text.ts';
+import type { HostPart } from '../host/host_parts.ts';
+import type { CertificateLife, NodeFacts } from './facts.ts';
+import { DAY_MS, expiryText, type Finding, READ_LOG, SET_CLOCK, type Severity, spanText } from './finding.ts';
+
+const GIB = 1024 ** 3;
+/** Pulls stop at 256 MiB. A large disk is not short of room just because its free share is small. */
+const DISK = { criticalBytes: GIB / 2, warningShare: 0.1, plentyBytes: 50 * GIB };
+const FREE_INODES = { criticalShare: 0.01, warningShare: 0.1 };
+/** A node renews its certificate by 80 % of its life. */
+const OVERDUE_PART_OF_LIFE = 0.85;
+/** Notice for certificates that people must replace, ms. */
+const NOTICE_MS = { api: 21 * DAY_MS, root: 180 * DAY_MS };
+/** `network check` shows the others. */
+const MAX_NETWORK_FINDINGS = 3;
+const RESTART = 'systemctl restart skeind';
+
+const PARTS: Readonly<Record<HostPart, readonly [Severity, problem: string, command: string]>> = {
+  vxlan: [
+    'critical',
+    'The kernel has no VXLAN. Overlay networks and published ports fail.',
+    'modprobe vxlan',
+  ],
+  nftables: [
+    'critical',
+    'nftables does not work. Containers have no virtual addresses, published ports or way out.',
+    `apt-get install nftables && modprobe nf_tables && ${RESTART}`,
+  ],
+  cgroups: [
+    'warning',
+    'A cgroup controller for cpu, memory or pids is off, so tasks with such a limit are refused. Boot with cgroup_enable=NAME.',
+    'cat /proc/cgroups /proc/cmdline',
+  ],
+  seccomp: [
+    'warning',
+    'The kernel has no seccomp, so containers run without a system call filter. Boot a standard kernel.',
+    'apt-get install linux-image-generic',
+  ],
+  esp: [
+    'note',
+    'The kernel has no ESP. Tasks on encrypted networks are refused.',
+    `modprobe -a esp4 xfrm_user && ${RESTART}`,
+  ],
+  ipvs: [
+    'note',
+    'The kernel has no IPVS. nftables balances services instead.',
+    `modprobe ip_vs && ${RESTART}`,
+  ],
+  init: [
+    'note',
+    'There is no init program. Tasks with --init are refused.',
+    `apt-get install tini && ${RESTART}`,
+  ],
+};
+
+type Local = Omit<Finding, 'node'>;
+
+export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
+  return [
+    ...checkDisk(facts),
+    ...facts.missingParts.map((part): Local => {
+      const [severity, problem, command] = PARTS[part];
+      return { severity, check: 'kernel', problem, command };
+    }),
+    ...facts.certificates.flatMap((life) => checkCertificate(life, facts.endedAt)),
+    ...facts.networkProblems.slice(0, MAX_NETWORK_FINDINGS).map(
+      (text): Local => ({
+        severity: 'critical',
+        check: 'ports',
+        problem: `The node reports of network ${text}`,
+        command: 'skein network check',
+      }),
+    ),
+  ].map((finding) => ({ ...finding, node }));
+}
+
+function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts): readonly Local[] {
+  const short = (free: number, critical: number, warning: number, text: string): readonly Local[] =>
+    free < Math.max(critical, warning)
+      ? [
+          {
+            severity: free < critical ? 'critical' : 'warning',
+            check: 'disk',
+            problem: `The disk with skein's state has ${text} free.`,
+            command: 'skein system prune',
+          },
+        ]
+      : [];
+  return [
+    ...short(
+      freeBytes,
+      DISK.criticalBytes,
+      Math.min(DISK.plentyBytes, bytes * DISK.warningShare),
+      `${bytesText(freeBytes)} of ${bytesText(bytes)}`,
+    ),
+    ...short(
+      freeInodes,
+      inodes * FREE_INODES.criticalShare,
+      inodes * FREE_INODES.warningShare,
+      `${freeInodes} of ${inodes} inodes`,
+    ),
+  ];
+}
+
+function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: number): readonly Local[] {
+  if (kind === 'node' && now < notBefore) {
+    const problem = `The clock is at least ${spanText(notBefore - now)} behind, so the node's certificate is not valid yet.`;
+    return [{ severity: 'critical', check: 'clocks', problem, command: SET_CLOCK }];
+  }
+  const left = notAfter - now;
+  if (left > (kind === 'node' ? (notAfter - notBefore) * (1 - OVERDUE_PART_OF_LIFE) : NOTICE_MS[kind])) {
+    return [];
+  }
+  const found = (subject: string, advice: string, command: string): readonly Local[] => [
+    {
+      severity: left > 0 ? 'warning' : 'critical',
+      check: 'certificates',
+      problem: `${subject} ${expiryText(left)}. ${advice}`,
+      command,
+    },
+  ];
+  switch (kind) {
+    case 'api':
+      return found('The certificate of --tlscert', 'Replace the file, then restart.', RESTART);
+    case 'root':
+      return found(
+        "The cluster's root certificate",
+        'Move the services to a new cluster.',
+        'skein swarm ca | openssl x509 -noout -dates',
+      );
+    case 'node':
+      return left > 0
+        ? found("The node's certificate", 'Its renewal is overdue, and the log says why.', READ_LOG)
+        : found(
+            "The node's certificate",
+            'If the clock is right, the node must leave and join again.',
+            'skein swarm leave',
+          );
+  }
+}

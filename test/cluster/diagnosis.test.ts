@@ -1,0 +1,91 @@
+// The commands that say what is going on, against real faults: `service ps --explain`, `top` and `doctor`.
+import { expect, onTestFinished, test } from 'vitest';
+import { useCluster } from './support/cluster.ts';
+import { addressOf, type Host, lab } from './support/lab.ts';
+import { service } from './support/services.ts';
+
+const cluster = useCluster({ managers: 1, workers: 2 });
+
+/** The output, and the exit code in a last line. */
+async function skein(line: string, host: Host = 'h1'): Promise<string> {
+  const { stdout, stderr, code } = await lab.exec(host, ['skein', ...line.split(' ')], { mayFail: true });
+  return `${stdout}${stderr}exit ${code}`;
+}
+
+/** Waits until one output has all the parts. */
+async function says(line: string, parts: readonly (string | RegExp)[], host: Host = 'h1'): Promise<void> {
+  await expect
+    .poll(() => skein(line, host), { timeout: 30_000 })
+    .toSatisfy((text: string) =>
+      parts.every((part) => (typeof part === 'string' ? text.includes(part) : part.test(text))),
+    );
+}
+
+async function drop(host: Host, match: string): Promise<void> {
+  await lab.exec(host, [
+    'nft',
+    `add table inet wall; add chain inet wall in { type filter hook input priority -10; }; add rule inet wall in ${match} drop`,
+  ]);
+  onTestFinished(async () => {
+    await lab.exec(host, ['nft', 'delete table inet wall']);
+  });
+}
+
+test('the doctor raises no alarm in a sound cluster', async () => {
+  // The disk and the kernel are those of the machine that runs the test.
+  await says('doctor', ['the cluster and 3 nodes', /^(?!.*\n(?:critical|warning): (?!disk|kernel))/s]);
+});
+
+test('explain, top and doctor say why a service waits', async () => {
+  onTestFinished(() => cluster.remove('huge'));
+  await cluster.on('h1').updateNode('h3', { Availability: 'drain' });
+  await cluster.on('h1').createService(
+    service('huge', {
+      replicas: 2,
+      container: { Image: 'localhost:1/absent:1' },
+      resources: { Reservations: { MemoryBytes: 2 ** 50 } },
+    }),
+  );
+  await says('service ps --explain huge', [
+    'huge.1, huge.2: Waits because none of the 3 nodes',
+    /h2 has .* the task reserves 1 PiB/,
+    'h3 is drained',
+  ]);
+  await says('top', [/h3 +drained/, /!huge +0\/2 .* no suitable node/]);
+  await says('doctor', [
+    'critical: memory',
+    'ps --explain huge',
+    'warning: images on h3',
+    'skein pull localhost:1/absent:1',
+    'exit 2',
+  ]);
+  await cluster.on('h1').updateNode('h3', { Availability: 'active' });
+});
+
+test('the doctor of a worker finds the closed port of its manager', async () => {
+  await drop('h1', 'tcp dport 2377 tcp flags == syn');
+  await says(
+    'doctor',
+    ['this node only', `ports on ${addressOf('h1')}\n  2377/tcp does not answer h2`],
+    'h2',
+  );
+});
+
+test('the doctor finds a wrong clock, a closed tunnel and an even number of managers', async () => {
+  await lab.stop('h3');
+  // The hosts share one kernel, so only the daemon's clock can be wrong.
+  await lab.start('h3', {
+    NODE_OPTIONS: '--import=data:text/javascript,Date.now=(now=>()=>now()+6e5)(Date.now)',
+  });
+  await cluster.on('h1').updateNode('h2', { Role: 'manager' });
+  await drop('h2', 'udp dport 4789');
+  await says(
+    'doctor',
+    [
+      'clocks on h3\n  The clock is 10 minutes ahead',
+      'ports on h2\n  4789/udp does not answer h1, h3',
+      'skein node promote h3\n',
+    ],
+    'h2',
+  );
+});
