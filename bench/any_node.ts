@@ -37,7 +37,7 @@ async function replicaOnWorker(lab: Lab, manager: Engine, worker: Engine, archiv
   await lab.initSwarm(manager, 'h1');
   const { JoinTokens } = await manager.call<{ JoinTokens: { Worker: string } }>('GET', '/swarm');
   await docker(worker, ['swarm', 'join', '--token', JoinTokens.Worker, `${lab.address('h1')}:2377`]);
-  await importWebImage(worker, archive);
+  await importWebImage(manager, archive);
   await manager.call('POST', '/services/create', {
     Name: 'box',
     TaskTemplate: { ContainerSpec: { Image: IMAGE }, Placement: { Constraints: ['node.role==worker'] } },

@@ -39,6 +39,7 @@ export async function createApiBackend(
     figures: () => node.figures(),
     metrics,
     useHistory: parts.sampler.history,
+    clusterImages: parts.clusterImages,
     imageUsage: () => images.diskUsage(),
     daemonId: await daemonId(root, random),
     version: SKEIN_VERSION,

@@ -16,6 +16,8 @@ import { Builder } from '../worker/build/builder.ts';
 import { ContainerFiles } from '../worker/container_files/container_files.ts';
 import { ContainerMeasures } from '../worker/measures/container_measures.ts';
 import { CounterThread } from '../worker/measures/counter_thread.ts';
+import { type ClusterImages, createClusterImages } from '../worker/image/cluster/cluster_images.ts';
+import { DiskKeeper } from '../worker/image/cluster/disk_keeper.ts';
 import { LocalImageStore } from '../worker/image/local_store.ts';
 import { proxySettings } from '../worker/image/registry/proxy.ts';
 import { trustOptions } from '../worker/image/registry/trust.ts';
@@ -69,6 +71,7 @@ export interface PartsDependencies {
 export interface DaemonParts {
   readonly events: EventBus;
   readonly images: LocalImageStore;
+  readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
   readonly runtime: ContainerRuntime;
   readonly measures: ContainerMeasures;
@@ -96,6 +99,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const { root, execRoot } = options;
   const events = new EventBus({ clock });
   const images = createImages(dependencies, events, options);
+  const { clusterImages, diskKeeper } = shareImages(dependencies, images, (): SwarmNode => node, options);
   const volumes = new LocalVolumes(
     { clock, log: log.child({ part: 'volume' }), emit: events.emit },
     { root },
@@ -153,7 +157,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     });
   const agentParts: AgentParts = {
     ...{ clock, random, log: log.child({ part: 'agent' }) },
-    ...{ images, volumes, runtime, sampler, claims, network, userNetworks, describe },
+    ...{ images: clusterImages, volumes, runtime, sampler, claims, network, userNetworks, describe },
     acceptChannel: dependencies.acceptChannel,
   };
   const { node, tasks, unsentStates } = createNode(agentParts, events, log, options);
@@ -171,6 +175,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   return {
     ...{ events, images, volumes, runtime, measures, network, userNetworks, containers, taskContainers },
     ...{ node, sampler, unsentStates, balancer, describe },
+    clusterImages,
     files,
     builder,
     beforeApi: [
@@ -182,7 +187,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       startOnly(() => volumes.takeUp(livingUsers(runtime))),
       ...[claims, userNetworks, network, containers, builder, node],
     ],
-    afterApi: [layerRepair(images, log), startOnly(async () => claims.settle())],
+    afterApi: [layerRepair(images, log), diskKeeper, startOnly(async () => claims.settle())],
   };
 }
 
@@ -216,6 +221,23 @@ function createImages(
       trust: trustOptions(process.env, DOCKER_CERTIFICATES),
     },
   );
+}
+
+function shareImages(
+  { clock, random, log }: PartsDependencies,
+  store: LocalImageStore,
+  node: () => SwarmNode,
+  options: DaemonOptions,
+) {
+  const dependencies = {
+    ...{ clock, random, store, log: log.child({ part: 'image' }) },
+    ownManager: () => node().imageCatalog(),
+    selfId: () => node().status().nodeId,
+    isInCluster: () => node().status().state !== 'inactive',
+  };
+  const clusterImages = createClusterImages(dependencies, options);
+  const { leader } = clusterImages;
+  return { clusterImages, diskKeeper: new DiskKeeper({ ...dependencies, leader }, options.diskPolicy) };
 }
 
 /** How containers are kept apart from the host, and what they see at Docker's own paths. */

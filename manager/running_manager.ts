@@ -25,6 +25,7 @@ import { channelAnnouncerMethods, channelMethods } from '../shared/wire/methods/
 import { controlMethods } from '../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../shared/wire/methods/dispatcher.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from '../shared/wire/methods/figures.ts';
+import { imageCatalogMethods, imageRelayMethods } from '../shared/wire/methods/images.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
 import { managerMethods } from '../shared/wire/methods/manager.ts';
 import { overviewMethods } from '../shared/wire/methods/overview.ts';
@@ -43,6 +44,8 @@ import { LeaderLoops } from './leader/leader_loops.ts';
 import type { LogBroker } from './logs/broker.ts';
 import type { MemberFile } from './raft/member_file.ts';
 import { Overview } from './overview/overview.ts';
+import { ImageCatalog } from './images/catalog.ts';
+import { ImageRelay } from './images/relay.ts';
 import { managerParts } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
 import { ConsensusNode } from './raft/node.ts';
@@ -81,6 +84,7 @@ export class RunningManager {
   private readonly dependencies: ManagerDependencies;
   private readonly config: ManagerConfig;
   private readonly createLoops: () => readonly Startable[];
+  private readonly images: ImageCatalog;
   private readonly listener: TlsListener;
 
   constructor(
@@ -161,6 +165,11 @@ export class RunningManager {
       isLeader: () => this.leads,
     });
     this.local.serve(managerMetricsMethods, this.metrics);
+    this.images = new ImageCatalog({ store, random, selfId: () => this.identity.get().nodeId });
+    const catalog = atLeader(imageCatalogMethods, this.images);
+    this.local.serve(imageCatalogMethods, catalog);
+    this.cluster.serve(imageCatalogMethods, catalog);
+    this.cluster.serve(imageRelayMethods, new ImageRelay({ catalog, channels: switchboard }));
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
     this.local.serve(
       overviewMethods,
@@ -216,6 +225,7 @@ export class RunningManager {
     this.leadership = leadership;
     this.raft.onLeadership(({ leader }) => {
       this.leads = leader;
+      this.images.clear();
       leadership.set(leader).catch(onFatal);
     });
     await this.raft.start();

@@ -56,7 +56,7 @@ export interface PinnedImage {
 
 /**
  * The image with the digest its tag has in the registry, as docker pins it, so that every node runs the same.
- * An image that this host holds and that never came from a registry stays as it is.
+ * An image that was made on a manager keeps its plain name: skeind pins it.
  */
 export async function pinImage(
   api: Client,
@@ -70,6 +70,10 @@ export async function pinImage(
   }
   const local = await findLocal(api, reference);
   if (local !== undefined && (local.RepoDigests ?? []).length === 0) {
+    return unpinned;
+  }
+  const makers = await findMakers(api, reference);
+  if (local === undefined && makers.some(({ Manager }) => Manager)) {
     return unpinned;
   }
   const auth = await registryAuthFor(reference, { env, stderr });
@@ -91,7 +95,7 @@ export async function pinImage(
     if (!(error instanceof ApiError)) {
       throw error;
     }
-    if (local === undefined) {
+    if (local === undefined && makers.length === 0) {
       stderr.write(
         `image ${withTag(reference)} could not be accessed on a registry to record\nits digest. Each node will access ${withTag(reference)} independently,\npossibly leading to different nodes running different\nversions of the image.\n\n`,
       );
@@ -106,6 +110,18 @@ async function findLocal(api: Client, reference: string): Promise<Image | undefi
   } catch (error) {
     if (error instanceof ApiError) {
       return undefined;
+    }
+    throw error;
+  }
+}
+
+/** The nodes that made an image of this name. Docker and earlier releases know of none. */
+async function findMakers(api: Client, name: string): Promise<readonly { readonly Manager: boolean }[]> {
+  try {
+    return await api.get('/skein/images/makers', { query: { name } });
+  } catch (error) {
+    if (error instanceof ApiError) {
+      return [];
     }
     throw error;
   }

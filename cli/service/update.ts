@@ -36,6 +36,7 @@ export const command = defineCommand({
       {
         query: {
           version: service.Version.Index,
+          resolveImage: flags.image === undefined ? undefined : 'true',
           rollback: flags.rollback ? 'previous' : undefined,
           registryAuthFrom: auth === undefined ? (flags.rollback ? 'previous-spec' : 'spec') : undefined,
         },

@@ -6,6 +6,7 @@ import { taskPorts } from '../format/ports.ts';
 import { familiarImage } from '../image/reference.ts';
 import { ago, capital, naturalOrder, shortId, truncateText } from '../format/units.ts';
 import { Names } from './names.ts';
+import { printable } from '../format/cells.ts';
 
 const COLUMNS = {
   headers: {
@@ -73,8 +74,13 @@ function taskRow(task: Task, name: string, node: string, noTrunc: boolean, now: 
     Image: noTrunc ? image : familiarImage(image),
     Node: node,
     DesiredState: capital(task.DesiredState),
-    CurrentState: `${capital(status.State)} ${when}`,
+    CurrentState: `${capital(status.State)} ${when}${progressOf(task)}`,
     Error: error === '' ? '' : `"${noTrunc ? error : truncateText(error, ERROR_COLUMNS)}"`,
     Ports: taskPorts(status.PortStatus?.Ports),
   };
+}
+
+/** A task that waits for its image says how far it has come. */
+function progressOf({ Status: { State, Message = '' } }: Task): string {
+  return State === 'preparing' && Message !== '' && Message !== State ? ` (${printable(Message)})` : '';
 }

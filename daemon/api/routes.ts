@@ -6,6 +6,7 @@ import { archiveRoutes } from './routes/archive.ts';
 import { attachRoutes } from './routes/attach.ts';
 import { authRoutes } from './routes/auth.ts';
 import { backupRoutes } from './routes/backup.ts';
+import { clusterImageRoutes } from './routes/cluster_images.ts';
 import { type CommitBackend, commitRoutes } from './routes/commit.ts';
 import { containerChangeRoutes } from './routes/container_changes.ts';
 import { containerListRoutes } from './routes/container_list.ts';
@@ -68,6 +69,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   secretRoutes,
   configRoutes,
   imageRoutes,
+  clusterImageRoutes,
   authRoutes,
   volumeRoutes,
   containerRoutes,

@@ -7,8 +7,9 @@ import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { GenericResource } from '../../shared/model/resources.ts';
 import type { HostPort } from '../host/addresses.ts';
 import { type RegistryFlags, readRegistryFlags } from './registry_flags.ts';
+import { IMAGE_FLAGS, IMAGE_USAGE, type ImageFlags, readImageFlags } from './image_flags.ts';
 
-export interface DaemonOptions extends RegistryFlags {
+export interface DaemonOptions extends ImageFlags, RegistryFlags {
   readonly root: string;
   readonly execRoot: string;
   /** `unix:///path` and `tcp://host:port`. */
@@ -75,6 +76,7 @@ Options:
       --default-registry HOST  Registry that takes the place of Docker Hub
       --insecure-registry ADDR HOST[:PORT] or a range such as 10.0.0.0/8: any certificate will do there, or
                                none; may be repeated
+${IMAGE_USAGE}
       --tlscacert, --tlscert, --tlskey FILE
                                Certificates of tcp:// hosts; clients must present one of this CA
   -v, --version                Print the version
@@ -125,6 +127,7 @@ export function parseOptions(argv: readonly string[]): Invocation {
       runtime: oneOf('--runtime', values.runtime ?? 'auto', ['auto', 'crun', 'runc']),
       balancer: oneOf('--balancer', values.balancer ?? 'auto', ['auto', 'ipvs', 'nft']),
       dataPathPort: checkPort(values['data-path-port'] ?? String(DEFAULT_DATA_PATH_PORT)),
+      ...readImageFlags(values, invalid),
       ...readRegistryFlags(values, invalid),
       metricsAddress: metricsAddress(values['metrics-addr'] ?? ''),
       tls: tlsFiles(values),
@@ -153,6 +156,7 @@ export const FLAGS = {
   'insecure-registry': { type: 'string', multiple: true },
   'default-registry': { type: 'string' },
   'registry-mirror': { type: 'string', multiple: true },
+  ...IMAGE_FLAGS,
   tlscacert: { type: 'string' },
   tlscert: { type: 'string' },
   tlskey: { type: 'string' },

@@ -7,6 +7,7 @@ import { backupMethods } from '../../shared/wire/methods/backup.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
 import { figureMethods, managerMetricsMethods } from '../../shared/wire/methods/figures.ts';
+import { imageCatalogMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import { managerMethods } from '../../shared/wire/methods/manager.ts';
 import { overviewMethods } from '../../shared/wire/methods/overview.ts';
@@ -22,6 +23,7 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
     figures: client(figureMethods, connection),
     metrics: client(managerMetricsMethods, connection),
     channels: client(channelMethods, connection),
+    images: client(imageCatalogMethods, connection),
     backup: client(backupMethods, connection),
     overview: client(overviewMethods, connection),
     membership: client(raftMembershipMethods, connection),

@@ -11,6 +11,7 @@ import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { FigureService, ManagerMetricsService } from '../../shared/protocol/figures.ts';
+import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
@@ -31,6 +32,7 @@ export interface LocalManager {
   readonly figures: FigureService;
   readonly metrics: ManagerMetricsService;
   readonly channels: ChannelService;
+  readonly images: ImageCatalogService;
   readonly backup: BackupService;
   readonly overview: OverviewService;
   readonly membership: RaftMembershipService;

@@ -11,6 +11,7 @@ import type { NodeDescription, NodeRole } from '../../shared/model/node.ts';
 import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { FigureService } from '../../shared/protocol/figures.ts';
+import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
@@ -235,6 +236,10 @@ export class SwarmNode implements NodeBackend, Startable {
 
   overview(): OverviewService {
     return this.localManager().overview;
+  }
+
+  imageCatalog(): ImageCatalogService {
+    return this.localManager().images;
   }
 
   backup(): BackupService {

@@ -18,7 +18,7 @@ import { LogPublisher } from '../../worker/agent/log_publisher.ts';
 import { TaskDatabase } from '../../worker/agent/task_database.ts';
 import { TaskManager } from '../../worker/agent/task_manager.ts';
 import type { AddressClaims } from '../../worker/address_claim/api.ts';
-import type { ImageStore } from '../../worker/image/api.ts';
+import type { ClusterImages } from '../../worker/image/cluster/cluster_images.ts';
 import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
@@ -36,7 +36,7 @@ export interface AgentParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly images: ImageStore;
+  readonly images: ClusterImages;
   readonly volumes: LocalVolumes;
   readonly runtime: ContainerRuntime;
   readonly sampler: Sampler;
@@ -107,6 +107,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       vtepAddress: state.dataPathAddress,
     },
   );
+  const stopSharing = shareImages(parts.images, agent, connections);
   const unsubscribe = identity.onChange((renewed) => agent.describe(parts.describe(renewed.rootPem)));
   return {
     onSession: (listener) => agent.onSession(listener),
@@ -123,6 +124,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       unsubscribe();
       await agent.stop();
       await tasks.stop();
+      await stopSharing();
       connections.close();
     },
     shutDown: async () => {
@@ -135,11 +137,25 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await agent.leave();
       await tasks.endAll();
       await tasks.stop();
+      await stopSharing();
       await parts.network.leave();
       connections.close();
       await rm(join(root, 'agent'), { recursive: true, force: true });
     },
   };
+}
+
+/** Lets the node's images follow the agent to each leader. @returns a function that ends this */
+function shareImages({ leader }: ClusterImages, agent: Agent, connections: ManagerConnections) {
+  return leader.connect({
+    session: () => {
+      const connection = agent.connection();
+      return connection.state === 'connected' ? connection : undefined;
+    },
+    onSession: (listener) => agent.onSession(listener),
+    catalog: (address) => connections.imageCatalog(address),
+    relay: (address) => connections.imageRelay(address),
+  });
 }
 
 /** What works without a cluster: the tasks of this node, and their networks. */
@@ -152,7 +168,7 @@ function localParts(
     clock,
     log,
     runtime,
-    images,
+    images: images.forAgent,
     network: new TaskNetworks({ plane, networks: userNetworks }),
     volumes,
     database: new TaskDatabase({ log }, { root }),

@@ -5,12 +5,14 @@ import type { CurrentIdentity } from '../../shared/identity/identity.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { DispatcherService } from '../../shared/protocol/dispatcher.ts';
 import type { FigureReportService } from '../../shared/protocol/figures.ts';
+import type { ImageCatalogService, ImageRelayService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
+import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
 
@@ -40,6 +42,14 @@ export class ManagerConnections implements ManagerDialer {
   /** Apart from the session's connection: what fills one does not delay the other. */
   channels(address: string): ChannelService {
     return client(channelMethods, this.get(address, 'channels'));
+  }
+
+  imageCatalog(address: string): ImageCatalogService {
+    return client(imageCatalogMethods, this.get(address));
+  }
+
+  imageRelay(address: string): ImageRelayService {
+    return client(imageRelayMethods, this.get(address, 'channels'));
   }
 
   close(): void {

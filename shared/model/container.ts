@@ -1,5 +1,6 @@
 // What runs inside a task: the container's spec as the Engine API's TaskTemplate.ContainerSpec has it.
 import type { Id, Labels } from './meta.ts';
+import type { ImagePin } from './image.ts';
 
 export interface Mount {
   readonly type: 'bind' | 'volume' | 'tmpfs';
@@ -79,6 +80,8 @@ export const DEFAULT_STOP_GRACE_MS = 10_000;
 
 export interface ContainerSpec {
   readonly image: string;
+  /** For an image that no registry has. skeind sets it, and the API never shows it. */
+  readonly imagePin?: ImagePin;
   readonly labels: Labels;
   /** Replaces the image's ENTRYPOINT when not empty. */
   readonly command: readonly string[];

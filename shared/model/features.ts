@@ -13,6 +13,8 @@ const FEATURES = [
   'jobs',
   // The labels by which a service scales itself, and the autoscaler's status.
   'autoscale',
+  // Specs with the pin of an image, and images that travel between nodes.
+  'image-sharing',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -23,6 +23,7 @@ import type { SecretReference__Output } from './generated/skein/v1/SecretReferen
 import type { Ulimit__Output } from './generated/skein/v1/Ulimit.ts';
 import { decodeMount, encodeMount } from './mount.ts';
 import type { Encoded } from './schema.ts';
+import { decodeImagePin, encodeImagePin } from './image_pin.ts';
 
 type Seccomp = NonNullable<Privileges['seccomp']>;
 type AppArmor = NonNullable<Privileges['appArmor']>;
@@ -43,6 +44,7 @@ const appArmorMode = enumCodec<AppArmorMode__Output, AppArmor['mode']>()({
 export function encodeContainerSpec(spec: ContainerSpec): Encoded<ContainerSpec__Output> {
   return {
     image: spec.image,
+    imagePin: spec.imagePin && encodeImagePin(spec.imagePin),
     labels: spec.labels,
     command: spec.command,
     args: spec.args,
@@ -95,6 +97,9 @@ export function decodeContainerSpec(wire: ContainerSpec__Output): ContainerSpec 
     capabilityDrop: wire.capabilityDrop,
     ulimits: wire.ulimits.map(decodeUlimit),
   };
+  if (wire.imagePin) {
+    spec.imagePin = decodeImagePin(wire.imagePin);
+  }
   decodeOptionalTexts(wire, spec);
   decodeOptionalParts(wire, spec);
   return spec;

@@ -6,6 +6,7 @@ import type { ProtoGrpcType as Control } from './generated/control.ts';
 import type { ProtoGrpcType as Dispatcher } from './generated/dispatcher.ts';
 import type { ProtoGrpcType as Empty } from './generated/empty.ts';
 import type { ProtoGrpcType as Figures } from './generated/figures.ts';
+import type { ProtoGrpcType as Images } from './generated/images.ts';
 import type { ProtoGrpcType as Logs } from './generated/logs.ts';
 import type { ProtoGrpcType as Objects } from './generated/objects.ts';
 import type { ProtoGrpcType as Overview } from './generated/overview.ts';
@@ -25,6 +26,7 @@ interface Types {
       Package<Dispatcher> &
       Package<Empty> &
       Package<Figures> &
+      Package<Images> &
       Package<Logs> &
       Package<Objects> &
       Package<Overview> &
@@ -42,6 +44,7 @@ export const messages = openSchema<Types>([
   'dispatcher.proto',
   'empty.proto',
   'figures.proto',
+  'images.proto',
   'logs.proto',
   'objects.proto',
   'overview.proto',

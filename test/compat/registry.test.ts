@@ -101,7 +101,7 @@ describe.each([
   });
 
   it('gives an image by its digest', async () => {
-    const image = await store.ensure(`${registry.address}/team/web@${digest}`, { signal, ...auth });
+    const image = await store.pull(`${registry.address}/team/web@${digest}`, { signal, ...auth });
     expect(image.repoTags).toEqual([]);
     expect(image.repoDigests).toEqual([`${registry.address}/team/web@${digest}`]);
   });

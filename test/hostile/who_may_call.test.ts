@@ -40,6 +40,8 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   Dispatcher: { Session: NODES },
   FigureReports: { Report: NODES },
   Figures: { Read: MANAGERS },
+  ImageCatalog: { Report: NODES, Review: NODES, Locate: NODES, Find: MANAGERS },
+  ImageRelay: { Fetch: NODES },
   Logs: { Subscribe: MANAGERS, Listen: NODES, Publish: NODES },
   Manager: { GetState: MANAGERS },
   Overview: { Watch: NOBODY },

@@ -28,6 +28,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/scheduler': ['shared', 'manager/store'],
   'manager/orchestrator': ['shared', 'manager/store'],
   'manager/dispatcher': ['shared', 'manager/store'],
+  'manager/images': ['shared', 'manager/store'],
   'manager/logs': ['shared', 'manager/store'],
   'manager/figures': ['shared', 'manager/store'],
   'manager/autoscaler': ['shared', 'manager/store'],

@@ -21,12 +21,12 @@ const JSON_NAMES: Readonly<Record<string, string>> = {
   dnsConfig: 'DNSConfig',
   stopGracePeriodMs: 'StopGracePeriod',
 };
-/** The API takes registry credentials in a header, and never shows them. */
-const CREDENTIALS = ['registryAuth'];
+/** The API never shows these. It takes registry credentials in a header, and sets the pin itself. */
+const HIDDEN = ['registryAuth', 'imagePin'];
 /** Every value of these works, or the registry and the worker find out. */
 const UNCHECKED = ['image', 'labels', 'command', 'args', 'dir', 'tty', 'openStdin', 'readOnly'].concat(
   ['hosts', 'dnsConfig', 'isolation', 'init'],
-  CREDENTIALS,
+  HIDDEN,
 );
 
 /** In the order of the page. */
@@ -51,19 +51,19 @@ const PLACES: readonly Place[] = [
     name: 'API in',
     path: 'daemon/api/json/container.ts',
     handles: (text, field) => text.includes(`('${jsonName(field)}')`),
-    except: CREDENTIALS,
+    except: HIDDEN,
   },
   {
     name: 'API out',
     path: 'daemon/api/json/container.ts',
     handles: (text, field) => halves(text, 'function writeContainerSpec')[1].includes(` ${jsonName(field)}:`),
-    except: CREDENTIALS,
+    except: HIDDEN,
   },
   {
     name: 'sample for the API',
     path: 'test/support/full_specs.ts',
     handles: (text, field) => text.includes(` ${jsonName(field)}:`),
-    except: CREDENTIALS,
+    except: HIDDEN,
   },
   { name: 'check', path: 'shared/container', handles: isRead, except: UNCHECKED },
   // Only Windows has a choice of isolation.

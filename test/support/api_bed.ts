@@ -42,6 +42,7 @@ import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import { type Harness, harness } from './control_harness.ts';
 import { idleContainers, idleRuntime } from './idle_containers.ts';
 import { cluster, node } from './objects.ts';
+import { loneImages } from './lone_images.ts';
 
 export const SELF = 'node00000000000000000self';
 
@@ -327,6 +328,7 @@ function backendOf(
     figures: () => ({ read: async function* () {} }),
     metrics: async () => Buffer.alloc(0),
     useHistory: new History(),
+    clusterImages: loneImages(images),
     imageUsage: () => images.diskUsage(),
     files,
     builder: new Builder(

@@ -120,6 +120,10 @@ export const containerSpec: Arbitrary<ContainerSpec> = record<ContainerSpec>(
     oomScoreAdj: amount,
     privileges,
     registryAuth: text,
+    imagePin: fc.record(
+      { id: text, likeness: text, architecture: text, nodeId: text, namedAt: fc.nat() },
+      { noNullPrototype: true },
+    ),
   },
   [
     'hostname',
@@ -134,6 +138,7 @@ export const containerSpec: Arbitrary<ContainerSpec> = record<ContainerSpec>(
     'oomScoreAdj',
     'privileges',
     'registryAuth',
+    'imagePin',
   ],
 );
 

@@ -5,7 +5,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { ImageStore } from '../image/api.ts';
+import type { AgentImages } from '../image/api.ts';
 import type { TaskPlane } from '../network/api.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { removeAnonymousVolumes } from '../runtime/spec_mounts.ts';
@@ -15,7 +15,7 @@ export interface EndDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   readonly runtime: ContainerRuntime;
-  readonly images: ImageStore;
+  readonly images: AgentImages;
   readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
 }

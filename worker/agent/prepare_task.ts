@@ -3,7 +3,7 @@ import type { Logger } from '../../shared/log.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import { type TemplateNode, expandSpec } from '../../shared/task_template.ts';
-import type { ImageStore } from '../image/api.ts';
+import type { AgentImages } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
 import type { TaskPlane } from '../network/api.ts';
@@ -16,7 +16,7 @@ import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './
 export interface PrepareDependencies {
   readonly log: Logger;
   readonly runtime: ContainerRuntime;
-  readonly images: ImageStore;
+  readonly images: AgentImages;
   readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
   readonly payloads: PayloadSource;
@@ -35,13 +35,19 @@ export async function prepareTask(
   dependencies: PrepareDependencies,
   task: ContainerTask,
   signal: AbortSignal,
+  onProgress: (message: string) => void,
 ): Promise<PreparedTask> {
   const { images, network, volumes, runtime, payloads } = dependencies;
   const spec = expandSpec(task, dependencies.node());
   await payloads.arrival(spec, signal);
   const files = payloadsOf(spec, payloads);
   const auth = spec.registryAuth === undefined ? undefined : parseRegistryAuth(spec.registryAuth);
-  const image = await images.ensure(spec.image, { signal, ...(auth !== undefined && { auth }) });
+  const image = await images.ensure(spec.image, {
+    signal,
+    onProgress,
+    ...(spec.imagePin !== undefined && { pin: spec.imagePin }),
+    ...(auth !== undefined && { auth }),
+  });
   const [{ lowerDirs }, sandbox] = await bothSettled(
     images.hold(image.id, task.id),
     network.attach(attachRequest(task, spec), signal),

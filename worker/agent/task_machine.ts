@@ -68,6 +68,8 @@ export type TimerEvent =
 export type TaskEvent =
   | { readonly kind: 'assigned'; readonly desired: TaskState; readonly terms?: EndTerms }
   | { readonly kind: 'unassigned' }
+  /** More of the image has arrived. */
+  | { readonly kind: 'progressed'; readonly message: string }
   | { readonly kind: 'prepared' }
   | { readonly kind: 'started'; readonly checksHealth: boolean }
   | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)

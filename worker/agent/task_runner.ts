@@ -175,7 +175,12 @@ export class TaskRunner {
   }
 
   private async prepare(): Promise<void> {
-    const { ports, health } = await prepareTask(this.dependencies, this.current, this.preparing.signal);
+    const { ports, health } = await prepareTask(
+      this.dependencies,
+      this.current,
+      this.preparing.signal,
+      (message) => this.dispatch({ kind: 'progressed', message }),
+    );
     this.ports = ports;
     this.health = health;
     this.shown.created();

@@ -44,6 +44,7 @@ const UNHEALTHY: Report = { state: 'failed', message: 'started', error: UNHEALTH
 
 /** The stages that wait for an event. In any other stage the event comes too late and is ignored. */
 const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
+  progressed: ['preparing'],
   prepared: ['preparing'],
   'prepare-failed': ['preparing'],
   started: ['starting'],
@@ -75,6 +76,8 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     }
     case 'unassigned':
       return steer({ ...machine, removed: true, desired: 'remove' });
+    case 'progressed':
+      return { machine, actions: [report('preparing', event.message)] };
     case 'prepared':
       return afterPrepare(machine);
     case 'prepare-failed':

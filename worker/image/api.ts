@@ -1,5 +1,6 @@
 // The images of this node, as the agent and the API see them.
 import type { Readable } from 'node:stream';
+import type { ImagePin } from '../../shared/model/image.ts';
 import type { Platform } from './platform.ts';
 import type { FoundRepository } from './registry/search.ts';
 
@@ -130,11 +131,6 @@ export interface ImageStore {
   /** Finds an image by id, id prefix, `name[:tag]` or `name@digest`. Undefined if it is not on this node. */
   find(reference: string): LocalImage | undefined;
   list(): readonly LocalImage[];
-  /** Returns the image. Pulls it if it is not on this node. @throws SkeinError `image-not-found`, `registry-unreachable` … */
-  ensure(
-    reference: string,
-    options: { readonly auth?: RegistryAuth; readonly signal: AbortSignal },
-  ): Promise<LocalImage>;
   pull(reference: string, options: PullOptions): Promise<PulledImage>;
   /**
    * Checks credentials at their registry.
@@ -220,4 +216,18 @@ export interface ImageStore {
   sharedSizes(): Promise<ReadonlyMap<string, number>>;
   /** Newest step first. */
   history(reference: string): Promise<readonly HistoryStep[]>;
+}
+
+export interface EnsureOptions {
+  readonly auth?: RegistryAuth;
+  readonly pin?: ImagePin;
+  readonly signal: AbortSignal;
+  /** Says now and then how far an image from another node has come. */
+  readonly onProgress?: (text: string) => void;
+}
+
+/** The images of tasks. */
+export interface AgentImages extends Pick<ImageStore, 'hold' | 'release' | 'heldBy' | 'retainHolders'> {
+  /** Returns the image. Gets it first if it is not on this node. @throws SkeinError `image-not-found`, `registry-unreachable` … */
+  ensure(reference: string, options: EnsureOptions): Promise<LocalImage>;
 }

@@ -38,7 +38,7 @@ export interface StoredLayer {
 /** Layers unpacked at a time. Two keep the processors busy while the disk writes a third one. */
 const PARALLEL_LAYERS = 3;
 /** Media types that other programs accept, by compression. */
-const LAYER_TYPES: ReadonlyMap<Compression | undefined, string> = new Map([
+export const LAYER_TYPES: ReadonlyMap<Compression | undefined, string> = new Map([
   [undefined, MEDIA.ociLayer],
   ['gzip', MEDIA.ociLayerGzip],
   ['zstd', MEDIA.ociLayerZstd],

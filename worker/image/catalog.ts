@@ -26,6 +26,9 @@ export interface FoundImage {
 
 /** Finds an image by name, digest, id or short id, in this order. @throws SkeinError `invalid-reference` */
 export function findImage(index: ImageIndex, text: string): FoundImage | undefined {
+  if (Object.hasOwn(index.images, text)) {
+    return { id: text };
+  }
   const name = text === '' ? undefined : parseUnlessId(text);
   const reference = name && withDefaultTag(name);
   const named = reference === undefined ? undefined : findNamed(index, reference);
@@ -103,12 +106,26 @@ export function findToSave(index: ImageIndex, text: string): readonly NamedImage
 }
 
 export function namesOf(index: ImageIndex, id: string): ImageNames {
-  const pick = (map: Readonly<Record<string, string>>) =>
-    Object.entries(map)
-      .filter(([, owner]) => owner === id)
-      .map(([name]) => name)
-      .sort();
-  return { tags: pick(index.tags), digests: pick(index.digests) };
+  return { tags: byImage(index.tags).get(id) ?? [], digests: byImage(index.digests).get(id) ?? [] };
+}
+
+/** Tables of names never change, so each is turned round once. A search for each image would make lists quadratic. */
+const turned = new WeakMap<object, ReadonlyMap<string, readonly string[]>>();
+
+function byImage(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
+  const known = turned.get(table);
+  if (known !== undefined) {
+    return known;
+  }
+  const names = new Map<string, string[]>();
+  for (const name of Object.keys(table).sort()) {
+    const id = table[name] ?? '';
+    const own = names.get(id) ?? [];
+    own.push(name);
+    names.set(id, own);
+  }
+  turned.set(table, names);
+  return names;
 }
 
 /** Whether the image came from a registry as it is, or went there. */

@@ -1,7 +1,7 @@
 // Stores blobs by their digest: manifests, configs and layers as they were received. A blob gets its name when its bytes have
 // been checked. Half-written ones have another name, and are deleted at the next start.
 import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -10,7 +10,7 @@ import { DiskRoom } from './disk_room.ts';
 import { damaged } from './errors.ts';
 
 /** Manifests and configs are small. A larger one is refused before it is read into memory. */
-const MAX_DOCUMENT_BYTES = 8 * 1024 * 1024;
+export const MAX_DOCUMENT_BYTES = 8 * 1024 * 1024;
 /** Large enough to keep a fast connection busy. */
 const PART_CHUNK_BYTES = 256 * 1024;
 
@@ -68,24 +68,21 @@ export class ContentStore {
   }
 
   /** The bytes from one offset to the other, which is not included. */
-  readPart(digest: string, from: number, to: number): AsyncIterable<Buffer> {
+  readPart(digest: string, from: number, to: number): Readable {
     return createReadStream(this.path(digest), { start: from, end: to - 1, highWaterMark: PART_CHUNK_BYTES });
   }
 
   /** Reads a manifest or config. Checks its digest again, because the disk may have damaged it. */
   async document(digest: string): Promise<Buffer> {
-    const size = await this.size(digest);
-    if (size === undefined || size > MAX_DOCUMENT_BYTES) {
-      throw damaged(
-        `blob ${digest}`,
-        size === undefined ? 'it is missing' : 'it is too large for a document',
-      );
-    }
-    const bytes = await readFile(this.path(digest));
-    if (digestOf(bytes) !== digest) {
-      throw damaged(`blob ${digest}`, 'its bytes do not match its digest');
-    }
-    return bytes;
+    checkDocumentSize(digest, await this.size(digest));
+    return checked(digest, await readFile(this.path(digest)));
+  }
+
+  /** The same, before skeind serves anybody. For a thousand configs, the trips through the thread pool would take longest. */
+  documentAtStart(digest: string): Buffer {
+    const path = this.path(digest);
+    checkDocumentSize(digest, statSync(path, { throwIfNoEntry: false })?.size);
+    return checked(digest, readFileSync(path));
   }
 
   async put(bytes: Buffer): Promise<Blob> {
@@ -170,4 +167,17 @@ export class ContentStore {
 
 export function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
+}
+
+function checkDocumentSize(digest: string, size: number | undefined): void {
+  if (size === undefined || size > MAX_DOCUMENT_BYTES) {
+    throw damaged(`blob ${digest}`, size === undefined ? 'it is missing' : 'it is too large for a document');
+  }
+}
+
+function checked(digest: string, bytes: Buffer): Buffer {
+  if (digestOf(bytes) !== digest) {
+    throw damaged(`blob ${digest}`, 'its bytes do not match its digest');
+  }
+  return bytes;
 }

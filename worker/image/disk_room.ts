@@ -3,10 +3,12 @@
 import { type StatsFs, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { SkeinError } from '../../shared/errors.ts';
+import { hasErrno } from '../kernel/errors.ts';
 
 const RESERVE_BYTES = 256 * 1024 * 1024;
 /** Checks the disk once in this many bytes, because each check is a system call. */
 const STEP_BYTES = 32 * 1024 * 1024;
+const ADVICE = "Free some with 'skein image prune --all' or 'skein builder prune'";
 
 export class DiskRoom {
   private readonly path: string;
@@ -45,7 +47,17 @@ function refuseWhenFull(path: string, { bavail, bsize }: Pick<StatsFs, 'bavail' 
     throw new SkeinError(
       'exhausted',
       'disk-full',
-      `the image does not fit: ${Math.floor(free / 1e6)} MB are free on the disk of ${path}, and ${Math.floor(RESERVE_BYTES / 1e6)} MB are kept for other data`,
+      `the image does not fit: ${Math.floor(free / 1e6)} MB are free on the disk of ${path}, and ${Math.floor(RESERVE_BYTES / 1e6)} MB are kept for other data. ${ADVICE}`,
     );
   }
+}
+
+export function isDiskFull(error: unknown): boolean {
+  return hasErrno(error, 'ENOSPC', 'EDQUOT');
+}
+
+/** Turns the kernel's error for a full disk into `disk-full`. Other errors stay as they are. */
+export function explainFullDisk(error: unknown): unknown {
+  const message = `the image does not fit: no space left on device. ${ADVICE}`;
+  return isDiskFull(error) ? new SkeinError('exhausted', 'disk-full', message, { cause: error }) : error;
 }

@@ -8,6 +8,7 @@ import { ContentStore, digestOf } from './content.ts';
 import { parseImageConfig } from './documents.ts';
 import { ImageRecords } from './image_records.ts';
 import { LayerStore } from './layers.ts';
+import { systemClock } from '../../shared/clock.ts';
 
 /** An image of one layer, whose blob is also the config. */
 const LAYER = digestOf(Buffer.from('layer'));
@@ -35,7 +36,10 @@ describe('the parts of an image', () => {
   let records: ImageRecords;
 
   async function openRecords(): Promise<ImageRecords> {
-    const opened = new ImageRecords({ content, layers, log: silentLogger }, { directory });
+    const opened = new ImageRecords(
+      { content, layers, clock: systemClock, log: silentLogger },
+      { directory },
+    );
     await opened.open();
     return opened;
   }

@@ -3,39 +3,34 @@
 import { join } from 'node:path';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { assert, errorMessage, SkeinError } from '../../shared/errors.ts';
-import {
-  fullName,
-  invalidReference,
-  parseReference,
-  type Reference,
-  repositoryOf,
-} from '../../shared/image_reference.ts';
+import { fullName, invalidReference, parseReference, type Reference } from '../../shared/image_reference.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { HistoryStep, LocalImage } from './api.ts';
 import type { ArchivedParts } from './assemble.ts';
-import { type FoundImage, findImage, findToSave, isIn, namesOf, usedParts, without } from './catalog.ts';
+import { type FoundImage, findImage, findToSave, namesOf, usedParts, without } from './catalog.ts';
 import type { ContentStore } from './content.ts';
 import { type ParsedConfig, parseImageConfig } from './documents.ts';
 import { describeImage, familiar } from './describe_image.ts';
 import { imageNotFound } from './errors.ts';
 import { historyOf } from './history.ts';
-import {
-  EMPTY_INDEX,
-  type ImageIndex,
-  type ImageRecord,
-  readIndex,
-  writeIndex,
-  type LayerRecord,
-} from './index_file.ts';
+import { EMPTY_INDEX, type ImageIndex, type ImageRecord, readIndex, type LayerRecord } from './index_file.ts';
 import { LayerSizes } from './layer_sizes.ts';
 import type { LayerStore } from './layers.ts';
 import { type DiskUsage, diskUsage, ownSize, type SizeSources, sharedSizes } from './sizes.ts';
-import { isCachedStep, namesToRemove, type RemovalOptions } from './removal.ts';
+import { namesToRemove, type RemovalOptions } from './removal.ts';
+import type { Clock } from '../../shared/clock.ts';
+import type { KeptImage } from '../../shared/model/image.ts';
+import { explainFullDisk } from './disk_room.ts';
+import { IndexWriter } from './index_writer.ts';
+import { keptImage, tagOrigin, withFreshNotes, withNames } from './origins.ts';
 
 export interface ImageRecordsDependencies {
   readonly content: ContentStore;
   readonly layers: LayerStore;
+  readonly clock: Clock;
   readonly log: Logger;
+  /** Called when images or names have changed. */
+  readonly onChange?: () => void;
 }
 
 export interface ImageRecordsOptions {
@@ -49,7 +44,8 @@ export class ImageRecords {
   private readonly layerSizes: LayerSizes;
   private readonly sizeSources: SizeSources;
   private readonly log: Logger;
-  private readonly options: ImageRecordsOptions;
+  private readonly dependencies: ImageRecordsDependencies;
+  private readonly file: IndexWriter;
   private readonly configs = new Map<string, ParsedConfig>();
   private index: ImageIndex = EMPTY_INDEX;
   /** Changes of the index take turns with the deletion of unneeded parts. */
@@ -63,19 +59,20 @@ export class ImageRecords {
     this.layerSizes = new LayerSizes(dependencies.layers, options);
     this.sizeSources = { content: this.content, layerSizes: this.layerSizes };
     this.log = dependencies.log;
-    this.options = options;
+    this.dependencies = dependencies;
+    this.file = new IndexWriter(join(options.directory, 'images.json'));
   }
 
   /** Reads the index, and deletes the rest of interrupted pulls. */
   async open(): Promise<void> {
-    const { index, lostNames } = await readIndex(this.indexPath());
-    this.index = index;
+    const { index, lostNames } = await readIndex(this.file.path);
+    this.index = withFreshNotes(index, index, this.dependencies.clock.now());
     if (lostNames.length > 0) {
       this.log.warn({ names: lostNames }, 'images lost these names, because other images have them too');
     }
     for (const id of Object.keys(this.index.images)) {
       try {
-        this.configs.set(id, parseImageConfig(await this.content.document(id), `image ${id}`));
+        this.configs.set(id, parseImageConfig(this.content.documentAtStart(id), `image ${id}`));
       } catch (error) {
         if (!(error instanceof SkeinError && error.code === 'image-damaged')) {
           throw error;
@@ -134,6 +131,8 @@ export class ImageRecords {
     });
     try {
       return await work();
+    } catch (error) {
+      throw explainFullDisk(error);
     } finally {
       this.adding -= 1;
       await this.changes
@@ -146,30 +145,24 @@ export class ImageRecords {
   }
 
   /** Adds an image to the index. Takes its names from other images that have them. */
-  add(parts: ArchivedParts, names: readonly Reference[]): Promise<LocalImage> {
+  add({ record, config }: ArchivedParts, names: readonly Reference[], isCopy = false): Promise<LocalImage> {
     return this.changes.run(async () => {
-      const { record, config } = parts;
-      this.configs.set(record.id, config);
-      const named = (pick: 'tag' | 'digest') =>
-        Object.fromEntries(
-          names.filter((name) => name[pick] !== '').map((name) => [fullName(name), record.id]),
-        );
-      await this.replace({
-        ...this.index,
-        images: { ...this.index.images, [record.id]: record },
-        tags: { ...this.index.tags, ...named('tag') },
-        digests: { ...this.index.digests, ...named('digest') },
-        leaving: this.index.leaving.filter((id) => id !== record.id),
-      });
+      const index = { ...this.index, images: { ...this.index.images, [record.id]: record } };
+      const note = { at: this.dependencies.clock.now(), isCopy };
+      await this.replace(withNames(index, record.id, names, note), { record, config });
       return this.describe(record.id);
     });
   }
 
   /** Whether the image with this tag was made or loaded on this node, not pulled under this name. */
   isOwnTag(tag: Reference): boolean {
-    const owner = this.index.tags[fullName(tag)];
-    const repository = fullName(repositoryOf(tag));
-    return owner !== undefined && !namesOf(this.index, owner).digests.some((name) => isIn(repository, name));
+    return tagOrigin(this.index, fullName(tag)) === 'made';
+  }
+
+  /** The image as the cluster knows it. */
+  kept(id: string): KeptImage | undefined {
+    const config = this.configs.get(id);
+    return config && keptImage(this.index, id, config);
   }
 
   async hold(imageId: string, holder: string): Promise<{ readonly lowerDirs: readonly string[] }> {
@@ -211,18 +204,16 @@ export class ImageRecords {
     });
   }
 
-  async tag(source: string, target: string): Promise<void> {
+  async tag(source: string, target: string, isCopy = false): Promise<void> {
     const reference = parseReference(target);
     if (reference.digest !== '') {
       throw invalidReference(target, 'a tag cannot be a digest');
     }
     await this.changes.run(async () => {
       const { id } = this.mustLookUp(source);
-      await this.replace({
-        ...this.index,
-        tags: { ...this.index.tags, [fullName(reference)]: id },
-        leaving: this.index.leaving.filter((other) => other !== id),
-      });
+      await this.replace(
+        withNames(this.index, id, [reference], { at: this.dependencies.clock.now(), isCopy }),
+      );
     });
   }
 
@@ -262,20 +253,6 @@ export class ImageRecords {
       await this.deleteImages(ids);
       return { untagged: names.map(familiar), deleted: [...ids], reclaimedBytes };
     });
-  }
-
-  /** Unnamed images that only the cache of builds holds, each with its holders. */
-  cachedSteps(): ReadonlyMap<string, readonly string[]> {
-    const holds = Object.entries(this.index.holds);
-    const used = new Set(holds.flatMap(([holder, id]) => (isCachedStep(holder) ? [] : [id])));
-    const named = new Set([...Object.values(this.index.tags), ...Object.values(this.index.digests)]);
-    const cached = new Map<string, string[]>();
-    for (const [holder, id] of holds) {
-      if (!used.has(id) && !named.has(id)) {
-        cached.set(id, [...(cached.get(id) ?? []), holder]);
-      }
-    }
-    return cached;
   }
 
   sharedSizes(): Promise<ReadonlyMap<string, number>> {
@@ -329,9 +306,6 @@ export class ImageRecords {
       images: Object.fromEntries(Object.entries(this.index.images).filter(([id]) => !ids.has(id))),
       leaving: this.index.leaving.filter((id) => !ids.has(id)),
     });
-    for (const id of ids) {
-      this.configs.delete(id);
-    }
     await this.sweep();
   }
 
@@ -389,12 +363,20 @@ export class ImageRecords {
     return describeImage(this.recordOf(id), this.configOf(id), namesOf(this.index, id));
   }
 
-  private async replace(index: ImageIndex): Promise<void> {
-    await writeIndex(this.indexPath(), index);
+  /** Readers see the change when it is on the disk, and all of it at once. */
+  private async replace(changed: ImageIndex, added?: ArchivedParts): Promise<void> {
+    const before = this.index;
+    const index = withFreshNotes(before, changed, this.dependencies.clock.now());
+    await this.file.write(index, added === undefined);
     this.index = index;
-  }
-
-  private indexPath(): string {
-    return join(this.options.directory, 'images.json');
+    if (added !== undefined) {
+      this.configs.set(added.record.id, added.config);
+    }
+    if (before.images !== index.images || before.tags !== index.tags || before.digests !== index.digests) {
+      for (const id of Object.keys(before.images).filter((one) => !(one in index.images))) {
+        this.configs.delete(id);
+      }
+      this.dependencies.onChange?.();
+    }
   }
 }

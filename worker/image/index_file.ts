@@ -1,6 +1,5 @@
-// Reads and writes the index of this node's images: their names, digests, layers and holders. The file is replaced atomically.
+// Reads the index of this node's images: their names, digests, layers and holders.
 import { readFile } from 'node:fs/promises';
-import { writeDurably } from '../../shared/durable_file.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { fullName, parseNameIfValid } from '../../shared/image_reference.ts';
 import { hasErrno } from '../kernel/errors.ts';
@@ -22,6 +21,13 @@ export interface ImageRecord {
   readonly sizeBytes: number;
 }
 
+interface Note {
+  /** Epoch ms. */
+  readonly at: number;
+  /** It came from another node. */
+  readonly isCopy: boolean;
+}
+
 /** Names are full ones: `docker.io/library/web:1`. */
 export interface ImageIndex {
   readonly version: 2;
@@ -34,6 +40,10 @@ export interface ImageIndex {
   readonly holds: Readonly<Record<string, string>>;
   /** Ids of removed images that a holder still needs. They are deleted with the last holder. */
   readonly leaving: readonly string[];
+  /** By `name:tag`: when the image got it. Tags of earlier releases have no note. */
+  readonly tagNotes: Readonly<Record<string, Note>>;
+  /** By image id: when it was last used. */
+  readonly imageNotes: Readonly<Record<string, Note>>;
 }
 
 export const EMPTY_INDEX: ImageIndex = {
@@ -43,6 +53,8 @@ export const EMPTY_INDEX: ImageIndex = {
   digests: {},
   holds: {},
   leaving: [],
+  tagNotes: {},
+  imageNotes: {},
 };
 
 export interface ReadIndex {
@@ -122,8 +134,4 @@ function unreadable(path: string, cause?: unknown): SkeinError {
     `${path} is damaged or of a newer version: move its directory away and load the images again`,
     { cause },
   );
-}
-
-export async function writeIndex(path: string, index: ImageIndex): Promise<void> {
-  await writeDurably(path, JSON.stringify(index));
 }

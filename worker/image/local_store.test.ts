@@ -186,7 +186,7 @@ describe('images of a node', () => {
   });
 
   it('are pulled from Docker Hub if they are missing', async () => {
-    await expect(store.ensure('nowhere:1', { signal })).rejects.toMatchObject({
+    await expect(store.pull('nowhere:1', { signal })).rejects.toMatchObject({
       code: 'registry-unreachable',
     });
   });
@@ -279,7 +279,7 @@ describe('images of a node', () => {
 
     it('pulls by tag and by digest', async () => {
       const digest = await publish();
-      const image = await store.ensure(`${address}/web:1`, { signal });
+      const image = await store.pull(`${address}/web:1`, { signal });
       expect(image.repoTags).toEqual([`${address}/web:1`]);
       expect(image.repoDigests).toEqual([`${address}/web@${digest}`]);
       expect(store.find(`${address}/web@${digest}`)?.id).toBe(image.id);
@@ -289,7 +289,7 @@ describe('images of a node', () => {
     it('a pull by tag and digest does not take the tag of an image that was made here', async () => {
       const digest = await publish();
       await store.tag((await importWeb()).id, `${address}/web:1`);
-      const pinned = await store.ensure(`${address}/web:1@${digest}`, { signal });
+      const pinned = await store.pull(`${address}/web:1@${digest}`, { signal });
       expect([pinned.repoTags, pinned.repoDigests]).toEqual([[], [`${address}/web@${digest}`]]);
       expect(store.find(`${address}/web:1`)?.repoTags).toContain('web:1');
       await expect(store.resolve(`${address}/web:1`, { signal })).rejects.toThrow('was made on this node');
@@ -307,8 +307,8 @@ describe('images of a node', () => {
     it('a pull goes on for other tasks when one stops waiting', async () => {
       await publish();
       const ending = new AbortController();
-      const first = store.ensure(`${address}/web:1`, { signal: ending.signal });
-      const second = store.ensure(`${address}/web:1`, { signal });
+      const first = store.pull(`${address}/web:1`, { signal: ending.signal });
+      const second = store.pull(`${address}/web:1`, { signal });
       ending.abort(new Error('the task was told to end'));
       await expect(first).rejects.toThrow('told to end');
       await expect(second).resolves.toMatchObject({ os: 'linux' });

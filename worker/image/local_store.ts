@@ -1,6 +1,6 @@
 // Pulls, loads, imports and saves the images of this node. Connects parts that do not know each other: content, layers,
 // registries, archives and image records.
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, rm, statfs } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
@@ -39,13 +39,15 @@ import { LayerStore } from './layers.ts';
 import { localPlatform } from './platform.ts';
 import { Puller } from './pull.ts';
 import { pushImage } from './push_image.ts';
-import type { RemovalOptions } from './removal.ts';
+import { cachedSteps, type RemovalOptions } from './removal.ts';
 import { fingerprint } from './registry/authorization.ts';
 import type { Network } from './registry/network.ts';
 import { Registries, type RegistryOptions } from './registry/registries.ts';
 import { type SavedImage, saveArchive } from './save.ts';
 import { SharedWork } from '../../shared/async/shared_work.ts';
 import type { UnpackBlob } from './unpack.ts';
+import { Copier } from './cluster/copier.ts';
+import { Inventory } from './cluster/inventory.ts';
 
 export interface LocalImageStoreDependencies {
   readonly clock: Clock;
@@ -64,6 +66,8 @@ export interface LocalImageStoreOptions extends RegistryOptions {
 }
 
 export class LocalImageStore implements ImageStore {
+  readonly inventory: Inventory;
+  readonly copier: Copier;
   private readonly emit: EmitEvent;
   readonly pullTally: Tally;
   private readonly dependencies: LocalImageStoreDependencies;
@@ -91,9 +95,17 @@ export class LocalImageStore implements ImageStore {
       options,
     );
     this.records = new ImageRecords(
-      { content: this.content, layers: this.layers, log: dependencies.log },
+      {
+        ...dependencies,
+        content: this.content,
+        layers: this.layers,
+        onChange: () => this.inventory.changed(),
+      },
       options,
     );
+    const { assembler, content, layers, records, emit } = this;
+    this.inventory = new Inventory({ content, records });
+    this.copier = new Copier({ assembler, content, layers, records, emit });
   }
 
   async start(): Promise<void> {
@@ -169,11 +181,10 @@ export class LocalImageStore implements ImageStore {
     return this.records.history(reference);
   }
 
-  async ensure(
-    reference: string,
-    options: { readonly auth?: RegistryAuth; readonly signal: AbortSignal },
-  ): Promise<LocalImage> {
-    return this.records.find(reference) ?? this.pull(reference, options);
+  /** The share of the disk that is free. */
+  async freePercent(): Promise<number> {
+    const { bavail, bfree, blocks } = await statfs(this.options.directory);
+    return (100 * bavail) / (blocks - bfree + bavail);
   }
 
   async pull(text: string, options: PullOptions): Promise<PulledImage> {
@@ -311,7 +322,7 @@ export class LocalImageStore implements ImageStore {
   }
 
   cachedSteps(): ReadonlyMap<string, readonly string[]> {
-    return this.records.cachedSteps();
+    return cachedSteps(this.records.current);
   }
 
   scratch(signal: AbortSignal): Promise<LocalImage> {

@@ -18,6 +18,20 @@ export function isCachedStep(holder: string): boolean {
   return holder.startsWith(CACHED_STEP);
 }
 
+/** Unnamed images that only the cache of builds holds, each with its holders. */
+export function cachedSteps(index: ImageIndex): ReadonlyMap<string, readonly string[]> {
+  const holds = Object.entries(index.holds);
+  const used = new Set(holds.flatMap(([holder, id]) => (isCachedStep(holder) ? [] : [id])));
+  const named = new Set([...Object.values(index.tags), ...Object.values(index.digests)]);
+  const cached = new Map<string, string[]>();
+  for (const [holder, id] of holds) {
+    if (!used.has(id) && !named.has(id)) {
+      cached.set(id, [...(cached.get(id) ?? []), holder]);
+    }
+  }
+  return cached;
+}
+
 export interface RemovalOptions {
   /** Removes the names of an image that a container uses, or that has several. */
   readonly force: boolean;

@@ -3,6 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { ImageStore, LocalImage } from '../../../worker/image/api.ts';
+import type { ClusterImages } from '../../../worker/image/cluster/cluster_images.ts';
 import { imageNotFound } from '../../../worker/image/errors.ts';
 import type { ContainerSource } from '../find_container.ts';
 import { type FilterContext, filterImages, pruneTest } from '../filters/image_filter.ts';
@@ -21,6 +22,7 @@ import { searchImages } from './image_search.ts';
 
 export interface ImageBackend extends ContainerSource {
   readonly images: ImageStore;
+  readonly clusterImages: ClusterImages;
 }
 
 export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }: RouteTools): void {
@@ -39,7 +41,7 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
   app.get('/images/search', (request, reply) => searchImages(images, request, reply));
   app.post('/images/prune', async (request) => {
     const isChosen = pruneTest(new Query(request).filters(), filterContext(images));
-    const pruned = await images.prune(isChosen);
+    const pruned = await backend.clusterImages.guard.prune(isChosen);
     return { ImagesDeleted: writeRemoved(pruned), SpaceReclaimed: pruned.reclaimedBytes };
   });
 
@@ -78,7 +80,7 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
     }
     // `noprune` keeps untagged parents. An image here has no parents.
     return writeRemoved(
-      await images.remove(name, {
+      await backend.clusterImages.guard.remove(name, {
         force: query.boolean('force'),
         isRunning: (holder) => isRunning(backend, holder),
       }),

@@ -16,13 +16,14 @@ import type { RouteTools } from '../route_group.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { taskSlices } from '../task_list.ts';
+import type { ImageBackend } from './images.ts';
 
 /** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
 const NAME_ATTEMPTS = 5;
 
 export function serviceRoutes(
   app: FastifyInstance,
-  backend: ClusterBackend,
+  backend: ClusterBackend & Pick<ImageBackend, 'clusterImages'>,
   { log, random }: RouteTools,
 ): void {
   app.get('/services', async (request, reply) => {
@@ -35,7 +36,10 @@ export function serviceRoutes(
 
   app.post('/services/create', async (request, reply) => {
     const spec = withRegistryAuth(readServiceSpec(body(request, 'ServiceSpec')), request);
-    const { service, warnings } = await create(backend, spec, random, callContext(reply));
+    const context = callContext(reply);
+    const pinned = await backend.clusterImages.pinner.pin(spec, context);
+    const { service, ...created } = await create(backend, pinned.spec, random, context);
+    const warnings = [...pinned.warnings, ...created.warnings];
     return reply.code(201).send({ ID: service.id, ...(warnings.length > 0 && { Warnings: warnings }) });
   });
 
@@ -56,14 +60,20 @@ export function serviceRoutes(
     const control = backend.node.control();
     const version = query.version();
     const sent = readServiceSpec(body(request, 'ServiceSpec'));
+    const stored = await control.getService({ ref, insertDefaults: false }, context);
     const spec =
       registryAuthHeader(request) === undefined
-        ? await keepRegistryAuth(sent, ref, query.string('registryAuthFrom'), backend, context)
+        ? keepRegistryAuth(sent, stored, query.string('registryAuthFrom'))
         : withRegistryAuth(sent, request);
-    const { warnings } = await control.updateService(
-      { ref, version, spec, rollback: rollback === 'previous' ? 'previous' : 'none' },
+    // `resolveImage` is skein's own parameter. A rollback returns to the pin of the previous spec.
+    const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
+    const pinned =
+      rollback === '' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+    const updated = await control.updateService(
+      { ref, version, spec: pinned.spec, rollback: rollback === 'previous' ? 'previous' : 'none' },
       context,
     );
+    const warnings = [...pinned.warnings, ...updated.warnings];
     return { Warnings: warnings.length > 0 ? warnings : null };
   });
 
@@ -160,14 +170,7 @@ function withAuth(spec: ServiceSpec, registryAuth: string): ServiceSpec {
 }
 
 /** An update without credentials keeps those of the present spec, or of the one before it. */
-async function keepRegistryAuth(
-  spec: ServiceSpec,
-  ref: string,
-  from: string,
-  backend: ClusterBackend,
-  context: CallContext,
-): Promise<ServiceSpec> {
-  const service = await backend.node.control().getService({ ref, insertDefaults: false }, context);
+function keepRegistryAuth(spec: ServiceSpec, service: Service, from: string): ServiceSpec {
   const source = from === 'previous-spec' ? service.previousSpec : service.spec;
   const kept = source?.task.container.registryAuth;
   return kept === undefined ? spec : withAuth(spec, kept);

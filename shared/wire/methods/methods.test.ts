@@ -12,6 +12,7 @@ import { channelAnnouncerMethods, channelMethods } from './channels.ts';
 import { controlMethods } from './control.ts';
 import { dispatcherMethods } from './dispatcher.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from './figures.ts';
+import { imageCatalogMethods, imageRelayMethods } from './images.ts';
 import { logMethods } from './logs.ts';
 import { managerMethods } from './manager.ts';
 import { overviewMethods } from './overview.ts';
@@ -26,6 +27,8 @@ const TABLES = {
   Dispatcher: dispatcherMethods,
   FigureReports: figureReportMethods,
   Figures: figureMethods,
+  ImageCatalog: imageCatalogMethods,
+  ImageRelay: imageRelayMethods,
   Logs: logMethods,
   Manager: managerMethods,
   Overview: overviewMethods,
@@ -52,6 +55,7 @@ const declared = loadSync(
     'control.proto',
     'dispatcher.proto',
     'figures.proto',
+    'images.proto',
     'logs.proto',
     'overview.proto',
     'raft_membership.proto',

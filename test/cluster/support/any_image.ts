@@ -21,6 +21,12 @@ interface Blob {
 
 export class AnyImageRegistry {
   private server: Server | undefined;
+  private readonly has: (path: string) => boolean;
+
+  /** @param has limits the images, by the path of a request */
+  constructor(has: (path: string) => boolean = () => true) {
+    this.has = has;
+  }
 
   /** After the lab is up, which has the address. */
   async start(): Promise<void> {
@@ -49,7 +55,7 @@ export class AnyImageRegistry {
     this.server = createServer((request, response) => {
       const [, kind, reference = ''] = /\/(manifests|blobs)\/([^/]+)$/.exec(request.url ?? '') ?? [];
       const bytes = kind === 'manifests' && !reference.includes(':') ? manifest.bytes : blobs.get(reference);
-      if (kind === undefined || bytes === undefined) {
+      if (kind === undefined || bytes === undefined || !this.has(request.url ?? '')) {
         response.writeHead(request.url === '/v2/' ? 200 : 404).end();
         return;
       }

@@ -2,7 +2,7 @@
 // its calls and gives the host's network.
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import type { ImageConfig, ImageStore, LocalImage } from '../../image/api.ts';
+import type { AgentImages, ImageConfig, ImageStore, LocalImage } from '../../image/api.ts';
 import type { AttachRequest, NetworkPlane } from '../../network/api.ts';
 import { EMPTY_IMAGE } from '../../runtime/test/busybox.ts';
 
@@ -15,7 +15,7 @@ export function fakeImages(
   layers: readonly string[],
   log: string[],
   config: Partial<ImageConfig> = {},
-): ImageStore {
+): ImageStore & AgentImages {
   const image: LocalImage = {
     id: 'sha256:1',
     repoTags: ['busybox:latest'],

@@ -13,6 +13,7 @@ import { repeated } from './repeated.ts';
 import { DOCUMENT_ATTEMPTS } from './retry.ts';
 import type { Source, SourceRequest } from './source.ts';
 import { type Blob, Transfer, type TransferParts } from './transfer.ts';
+import { Refusal } from './refusal.ts';
 
 /** Manifests larger than this are refused, as the specification advises. */
 const MAX_MANIFEST_BYTES = 4 * 1024 * 1024;
@@ -48,6 +49,7 @@ export class RegistryClient {
   /** The hosts that have not failed. */
   private sources: readonly Source[];
   private readonly mirrorFailures: string[] = [];
+  private silentMirror: string | undefined;
 
   constructor(dependencies: RegistryClientDependencies, options: RegistryClientOptions) {
     this.dependencies = dependencies;
@@ -140,12 +142,20 @@ export class RegistryClient {
     const reason = error instanceof NoAnswer ? reasonOf(error.cause) : errorMessage(error);
     const { name } = mirror.host;
     this.dependencies.log.warn({ mirror: name, image: this.options.image, error: reason }, 'a mirror failed');
+    if (!(error instanceof Refusal && error.status === 404)) {
+      this.silentMirror = name;
+    }
     this.mirrorFailures.push(`The mirror ${name} failed before: ${reason}`);
     this.sources = this.sources.filter((source) => source !== mirror);
   }
 
   private explain(error: unknown, { host }: Source): unknown {
-    return explain(error, { host, image: this.options.image, notes: this.mirrorFailures });
+    return explain(error, {
+      host,
+      image: this.options.image,
+      notes: this.mirrorFailures,
+      silentMirror: this.silentMirror,
+    });
   }
 }
 

@@ -11,6 +11,8 @@ export interface FailedRequest {
   readonly image: string;
   /** Earlier failures, one sentence each. */
   readonly notes: readonly string[];
+  /** A mirror that did not say whether it has the image. */
+  readonly silentMirror?: string | undefined;
   /** Absent: a pull. */
   readonly isPush?: boolean;
 }
@@ -44,7 +46,9 @@ export function explain(error: unknown, asked: FailedRequest): unknown {
     return error;
   }
   const { kind, code, message } = told;
-  return new SkeinError(kind, code, [message, ...asked.notes].join('. '), { cause: error });
+  const { notes, silentMirror } = asked;
+  const data = silentMirror === undefined ? {} : { silentMirror };
+  return new SkeinError(kind, code, [message, ...notes].join('. '), { cause: error, data });
 }
 
 interface Explanation {
@@ -118,7 +122,7 @@ function adviceFor(cause: unknown, { host, isPush }: FailedRequest): string {
     return `. If you trust that network, start skeind with --insecure-registry ${host.name}`;
   }
   return host.kind === 'hub' && isPush !== true
-    ? ". Without a way to Docker Hub, load the image on each node ('docker load') or start skeind with --registry-mirror"
+    ? ". Without a way to Docker Hub, load the image on a manager ('docker load') or start skeind with --registry-mirror"
     : '';
 }
 

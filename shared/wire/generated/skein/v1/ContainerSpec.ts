@@ -7,6 +7,7 @@ import type { SecretReference as _skein_v1_SecretReference, SecretReference__Out
 import type { ConfigReference as _skein_v1_ConfigReference, ConfigReference__Output as _skein_v1_ConfigReference__Output } from '../../skein/v1/ConfigReference.ts';
 import type { Ulimit as _skein_v1_Ulimit, Ulimit__Output as _skein_v1_Ulimit__Output } from '../../skein/v1/Ulimit.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from '../../skein/v1/Privileges.ts';
+import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from '../../skein/v1/ImagePin.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ContainerSpec {
@@ -39,6 +40,7 @@ export interface ContainerSpec {
   'oomScoreAdj'?: (number | string | Long);
   'privileges'?: (_skein_v1_Privileges | null);
   'registryAuth'?: (string);
+  'imagePin'?: (_skein_v1_ImagePin | null);
   '_hostname'?: "hostname";
   '_dir'?: "dir";
   '_user'?: "user";
@@ -51,6 +53,7 @@ export interface ContainerSpec {
   '_oomScoreAdj'?: "oomScoreAdj";
   '_privileges'?: "privileges";
   '_registryAuth'?: "registryAuth";
+  '_imagePin'?: "imagePin";
 }
 
 export interface ContainerSpec__Output {
@@ -83,6 +86,7 @@ export interface ContainerSpec__Output {
   'oomScoreAdj'?: (number);
   'privileges'?: (_skein_v1_Privileges__Output | null);
   'registryAuth'?: (string);
+  'imagePin'?: (_skein_v1_ImagePin__Output | null);
   '_hostname'?: "hostname";
   '_dir'?: "dir";
   '_user'?: "user";
@@ -95,4 +99,5 @@ export interface ContainerSpec__Output {
   '_oomScoreAdj'?: "oomScoreAdj";
   '_privileges'?: "privileges";
   '_registryAuth'?: "registryAuth";
+  '_imagePin'?: "imagePin";
 }

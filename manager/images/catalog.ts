@@ -1,0 +1,202 @@
+// The leader's memory of which node keeps which image. Nothing of it enters Raft: every node tells a new leader again. A node's
+// word is only a hint where to ask, because the node that fetches checks every byte.
+import { upgradeProblem } from '../../shared/model/features.ts';
+import { type ImagePin, type KeptImage, pinOf } from '../../shared/model/image.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import type { Node } from '../../shared/model/node.ts';
+import type {
+  ImageCatalogService,
+  ImageClaim,
+  ImageClaims,
+  ImageLocation,
+  ImageSource,
+  ImageVerdict,
+  KeptImages,
+  WantedImage,
+} from '../../shared/protocol/images.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import type { Random } from '../../shared/random.ts';
+import type { Store } from '../store/api.ts';
+import { imageNotYours } from './errors.ts';
+import { imageNeeds, isLiving, keyOf } from './needs.ts';
+
+/** Nodes that one answer offers. They are drawn by chance, so nodes that got an image help to spread it. */
+const SOURCES_MAX = 4;
+
+export interface ImageCatalogDependencies {
+  readonly store: Pick<Store, 'view'>;
+  readonly random: Random;
+  readonly selfId: () => Id;
+}
+
+export class ImageCatalog implements ImageCatalogService {
+  private readonly dependencies: ImageCatalogDependencies;
+  /** For each node that has reported, its keys in `keepers`. */
+  private readonly reported = new Map<Id, readonly string[]>();
+  /** By an image's id, and by each of its names: the nodes that keep it. */
+  private readonly keepers = new Map<string, Map<Id, KeptImage>>();
+
+  constructor(dependencies: ImageCatalogDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** For a change of the leader. */
+  clear(): void {
+    this.reported.clear();
+    this.keepers.clear();
+  }
+
+  async report({ images }: KeptImages, context: CallContext): Promise<void> {
+    const nodeId = callerOf(context);
+    const { view } = this.dependencies.store;
+    this.forget(nodeId);
+    if (this.reported.size >= view.count('node')) {
+      for (const removed of [...this.reported.keys()].filter((id) => view.get('node', id) === undefined)) {
+        this.forget(removed);
+      }
+    }
+    const keys: string[] = [];
+    for (const image of images) {
+      for (const key of [image.id, ...image.names.map(({ name }) => name)]) {
+        this.keepers.set(key, (this.keepers.get(key) ?? new Map()).set(nodeId, image));
+        keys.push(key);
+      }
+    }
+    this.reported.set(nodeId, keys);
+  }
+
+  async review({ images }: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]> {
+    const nodeId = callerOf(context);
+    const { view } = this.dependencies.store;
+    const serviceOf = imageNeeds(view);
+    const isOther = (id: Id): boolean => id !== nodeId && isUp(view.get('node', id));
+    return images.map((image) => {
+      const all = image.origin === 'pulled' ? [] : [...(this.keepers.get(image.id) ?? [])];
+      return {
+        id: image.id,
+        service: serviceOf(image),
+        isElsewhere: all.some(([id]) => isOther(id)),
+        isMadeElsewhere: all.some(([id, { origin }]) => origin === 'made' && isOther(id)),
+      };
+    });
+  }
+
+  async locate({ name, pinnedId }: WantedImage, context: CallContext): Promise<ImageLocation> {
+    const nodeId = callerOf(context);
+    const { view } = this.dependencies.store;
+    const spec = view
+      .tasksByNode(nodeId)
+      .filter(isLiving)
+      .map((task) => task.spec.container)
+      .find(({ image, imagePin }) => image === name && (imagePin?.id ?? '') === pinnedId);
+    if (spec === undefined) {
+      throw imageNotYours();
+    }
+    const id = this.idOf(keyOf(name), spec.imagePin);
+    const nodes = [...view.all('node')].filter((node) => isUp(node) && sharesImages(node));
+    const keepers = nodes.filter((node) => node.id !== nodeId && this.keepers.get(id)?.has(node.id) === true);
+    const managers = nodes.filter((node) => node.managerStatus !== undefined);
+    return {
+      id,
+      sources: this.shuffled(keepers)
+        .slice(0, SOURCES_MAX)
+        .map((node) => this.source(node, nodeId, managers)),
+      isComplete: nodes.every((node) => this.reported.has(node.id)),
+    };
+  }
+
+  async find({ name }: { readonly name: string }): Promise<ImageClaims> {
+    // A node that has just joined has not described itself yet.
+    const nodes = [...this.dependencies.store.view.all('node')].filter(
+      (node) => node.description !== undefined,
+    );
+    const silent = nodes.find((node) => isManager(node) && !this.reported.has(node.id));
+    return {
+      claims: this.claims(name),
+      silentManager: silent === undefined ? '' : hostnameOf(silent),
+      upgradeProblem: upgradeProblem(nodes, 'image-sharing', 'running one version of it everywhere') ?? '',
+    };
+  }
+
+  /** Only a manager's word counts here, because no user sees this choice. */
+  private idOf(key: string, pin: ImagePin | undefined): string {
+    const isNodeUp = (id: Id): boolean => isUp(this.dependencies.store.view.get('node', id));
+    const made = this.claims(key)
+      .filter((claim) => claim.isManager && !claim.isPulled)
+      .map((claim) => claim.pin);
+    if (pin === undefined) {
+      return key.startsWith('sha256:')
+        ? key
+        : (made.sort((one, other) => other.namedAt - one.namedAt)[0]?.id ?? '');
+    }
+    const isKept = [...(this.keepers.get(pin.id)?.keys() ?? [])].some(isNodeUp);
+    return isKept
+      ? pin.id
+      : (made.find(({ likeness, nodeId }) => likeness === pin.likeness && isNodeUp(nodeId)) ?? pin).id;
+  }
+
+  private claims(name: string): ImageClaim[] {
+    return [...(this.keepers.get(name) ?? [])].flatMap(([nodeId, image]) => {
+      const node = this.dependencies.store.view.get('node', nodeId);
+      const named = image.names.find((one) => one.name === name);
+      if (node === undefined || named === undefined || named.origin === 'copied') {
+        return [];
+      }
+      const pin = pinOf(image, nodeId, isManager(node) ? named.namedAt : 0);
+      return [
+        { pin, hostname: hostnameOf(node), isManager: isManager(node), isPulled: named.origin === 'pulled' },
+      ];
+    });
+  }
+
+  /** A manager at either end relays itself, so the bytes cross the network once. Otherwise the leader is spared. */
+  private source(keeper: Node, callerId: Id, managers: readonly Node[]): ImageSource {
+    const selfId = this.dependencies.selfId();
+    const relay =
+      managers.find(({ id }) => id === keeper.id || id === callerId) ??
+      this.shuffled(managers).find(({ id }) => id !== selfId);
+    const address = relay?.id === selfId ? undefined : relay?.managerStatus?.address;
+    return { nodeId: keeper.id, hostname: hostnameOf(keeper), relay: address ?? '' };
+  }
+
+  private shuffled(nodes: readonly Node[]): Node[] {
+    return nodes
+      .map((node) => ({ node, lot: this.dependencies.random.next() }))
+      .sort((one, other) => one.lot - other.lot)
+      .map(({ node }) => node);
+  }
+
+  private forget(nodeId: Id): void {
+    for (const key of this.reported.get(nodeId) ?? []) {
+      const nodes = this.keepers.get(key);
+      if (nodes?.delete(nodeId) === true && nodes.size === 0) {
+        this.keepers.delete(key);
+      }
+    }
+    this.reported.delete(nodeId);
+  }
+}
+
+export function callerOf({ peer }: CallContext): Id {
+  if (peer.kind !== 'node') {
+    throw imageNotYours();
+  }
+  return peer.nodeId;
+}
+
+/** After an election a node's state is unknown until it has found the leader. */
+function isUp(node: Node | undefined): boolean {
+  return node !== undefined && node.status.state !== 'down';
+}
+
+function isManager(node: Node): boolean {
+  return node.role === 'manager' && node.spec.desiredRole === 'manager';
+}
+
+function sharesImages(node: Node): boolean {
+  return upgradeProblem([node], 'image-sharing', '') === undefined;
+}
+
+function hostnameOf({ id, description }: Node): string {
+  return description?.hostname ?? id;
+}

@@ -1,0 +1,88 @@
+// Images that no registry has. The leader knows which node keeps which image, and any manager relays their parts. A node gets
+// only the images of its own tasks.
+import type { ImagePin, KeptImage } from '../model/image.ts';
+import type { Id } from '../model/meta.ts';
+import type { ChannelMessage } from './channels.ts';
+import type { CallContext } from './peer.ts';
+
+/** Images and names together in one message. With names of the greatest length, it stays below MAX_MESSAGE_BYTES. */
+export const MAX_KEPT_ENTRIES = 6_000;
+/** Characters of a name that the cluster knows. A path and a tag have 383 at most. */
+export const MAX_KEPT_NAME = 600;
+/** The part of an image that lists its blobs. Every other part is named by its digest. */
+export const CONTENTS = 'contents';
+
+export interface KeptImages {
+  readonly images: readonly KeptImage[];
+}
+
+export interface ImageVerdict {
+  readonly id: string;
+  /** A service that runs the image or could roll back to it. Empty: none. */
+  readonly service: string;
+  /** Another node that is up has it. */
+  readonly isElsewhere: boolean;
+  /** Such a node made it, so its disk policy keeps it. */
+  readonly isMadeElsewhere: boolean;
+}
+
+export interface WantedImage {
+  /** As in the spec of the task. */
+  readonly name: string;
+  /** Empty for a task without a pin. */
+  readonly pinnedId: string;
+}
+
+export interface ImageSource {
+  readonly nodeId: Id;
+  readonly hostname: string;
+  /** Address of the manager to fetch at. Empty: the leader. */
+  readonly relay: string;
+}
+
+export interface ImageLocation {
+  /** Empty if the name means no image in the cluster. */
+  readonly id: string;
+  readonly sources: readonly ImageSource[];
+  /** False while nodes that are up have not told this leader of their images. */
+  readonly isComplete: boolean;
+}
+
+/** A node's word that one of its images has a name. */
+export interface ImageClaim {
+  readonly pin: ImagePin;
+  readonly hostname: string;
+  readonly isManager: boolean;
+  /** The name came from a registry. */
+  readonly isPulled: boolean;
+}
+
+export interface ImageClaims {
+  readonly claims: readonly ImageClaim[];
+  /** Host name of a manager whose images are unknown. Empty: none. */
+  readonly silentManager: string;
+  /** Why services cannot have pins yet. Empty: they can. */
+  readonly upgradeProblem: string;
+}
+
+/** Served by the leader, from memory. */
+export interface ImageCatalogService {
+  report(request: KeptImages, context: CallContext): Promise<void>;
+  review(request: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]>;
+  /** @throws SkeinError `image-not-yours` */
+  locate(request: WantedImage, context: CallContext): Promise<ImageLocation>;
+  /** @param request a full name with a tag */
+  find(request: { readonly name: string }, context: CallContext): Promise<ImageClaims>;
+}
+
+export interface FetchImageRequest {
+  readonly wanted: WantedImage;
+  readonly nodeId: Id;
+  readonly part: string;
+}
+
+/** Served by every manager. */
+export interface ImageRelayService {
+  /** Yields `data` only. @throws SkeinError `image-not-yours`, `image-source-busy`, `image-source-failed` */
+  fetch(request: FetchImageRequest, context: CallContext): AsyncIterable<ChannelMessage>;
+}

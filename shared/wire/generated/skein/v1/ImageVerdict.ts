@@ -1,0 +1,16 @@
+// Original file: proto/images.proto
+
+
+export interface ImageVerdict {
+  'id'?: (string);
+  'service'?: (string);
+  'isElsewhere'?: (boolean);
+  'isMadeElsewhere'?: (boolean);
+}
+
+export interface ImageVerdict__Output {
+  'id': (string);
+  'service': (string);
+  'isElsewhere': (boolean);
+  'isMadeElsewhere': (boolean);
+}

@@ -1,0 +1,135 @@
+// Decides where the image of a task comes from: this node, a registry, or another node. A registry is never asked for an image
+// with a pin, because it may have a stranger's image of the same name.
+import { bytesText } from '../../../shared/amount_text.ts';
+import { SharedWork } from '../../../shared/async/shared_work.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import { parseNameIfValid } from '../../../shared/image_reference.ts';
+import type { ImagePin } from '../../../shared/model/image.ts';
+import type { WantedImage } from '../../../shared/protocol/images.ts';
+import type { EnsureOptions, LocalImage } from '../api.ts';
+import type { LocalImageStore } from '../local_store.ts';
+import { localPlatform } from '../platform.ts';
+import { Fetcher, type FetcherDependencies, type FetchProgress } from './fetcher.ts';
+import { tagOf } from './inventory.ts';
+
+/** Each report of progress is a write of the managers. Small images arrive before the first one. */
+const FIRST_PROGRESS_MS = 300;
+const PROGRESS_GAP_MS = 1_500;
+
+export interface TaskImagesDependencies extends Omit<FetcherDependencies, 'copier'> {
+  readonly store: Pick<LocalImageStore, 'find' | 'pull' | 'inventory' | 'copier'>;
+}
+
+export class TaskImages {
+  private readonly dependencies: TaskImagesDependencies;
+  /** Tasks that need the same image share one fetch, and all show its progress. */
+  private readonly fetches = new SharedWork<LocalImage | undefined>();
+  private readonly waiting = new Map<EnsureOptions, string>();
+
+  constructor(dependencies: TaskImagesDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** @throws SkeinError `image-not-found`, `image-not-copied`, `disk-full`, and those of registries */
+  ensure(name: string, options: EnsureOptions): Promise<LocalImage> {
+    return options.pin === undefined ? this.byName(name, options) : this.byPin(name, options.pin, options);
+  }
+
+  private async byPin(name: string, pin: ImagePin, options: EnsureOptions): Promise<LocalImage> {
+    const { store, log } = this.dependencies;
+    const tagged = store.inventory.tagged(name);
+    const own = tagged?.origin === 'made' ? tagged.image : undefined;
+    // In a cluster with several kinds of processors, people build the same name on each kind.
+    const fitsBetter =
+      own?.architecture === localPlatform().architecture && own.architecture !== pin.architecture;
+    const isAsGood = tagged !== undefined && (tagged.image.likeness === pin.likeness || fitsBetter);
+    const image =
+      store.find(isAsGood ? tagged.image.id : pin.id) ??
+      (await this.fetch({ name, pinnedId: pin.id }, options));
+    if (image !== undefined) {
+      return image;
+    }
+    const substitute = own && store.find(own.id);
+    if (substitute === undefined) {
+      const message = `No such image: ${name}: no node that is up has it. Start the node that made it, or make it again and update the service`;
+      throw new SkeinError('not-found', 'image-not-found', message);
+    }
+    log.warn(
+      { image: name, wanted: pin.id, used: substitute.id },
+      "no node has the service's image: using this node's own",
+    );
+    return substitute;
+  }
+
+  private async byName(name: string, options: EnsureOptions): Promise<LocalImage> {
+    const { store } = this.dependencies;
+    // The tag of a copy was chosen for another service, perhaps on a worker's word.
+    const named = store.inventory.tagged(name)?.origin === 'copied' ? undefined : store.find(name);
+    const here = named ?? store.find(parseNameIfValid(name)?.digest ?? '');
+    if (here !== undefined) {
+      return here;
+    }
+    const { signal, auth } = options;
+    try {
+      return await store.pull(name, { signal, ...(auth !== undefined && { auth }) });
+    } catch (error) {
+      signal.throwIfAborted();
+      const image = await this.fetch({ name, pinnedId: '' }, options);
+      if (image === undefined) {
+        throw error;
+      }
+      return image;
+    }
+  }
+
+  private async fetch(wanted: WantedImage, options: EnsureOptions): Promise<LocalImage | undefined> {
+    const key = `${wanted.name} ${wanted.pinnedId}`;
+    this.waiting.set(options, key);
+    try {
+      return await this.fetches.run(key, (signal) => this.fetchNow(wanted, key, signal), options.signal);
+    } finally {
+      this.waiting.delete(options);
+    }
+  }
+
+  private async fetchNow(
+    wanted: WantedImage,
+    key: string,
+    signal: AbortSignal,
+  ): Promise<LocalImage | undefined> {
+    const { clock, log, store } = this.dependencies;
+    let dueAt = clock.monotonic() + FIRST_PROGRESS_MS;
+    let last: FetchProgress | undefined;
+    const onProgress = (progress: FetchProgress): void => {
+      last = progress;
+      if (clock.monotonic() >= dueAt) {
+        dueAt = clock.monotonic() + PROGRESS_GAP_MS;
+        this.tell(key, progress);
+      }
+    };
+    const image = await new Fetcher({ ...this.dependencies, copier: store.copier }, wanted, {
+      signal,
+      onProgress,
+    }).run();
+    const tag = tagOf(wanted.name);
+    if (image !== undefined && last !== undefined) {
+      log.info(
+        { image: wanted.name, from: last.hostname, bytes: last.totalBytes },
+        'copied an image from another node',
+      );
+    }
+    if (image !== undefined && tag !== undefined) {
+      await store.copier.tag(image.id, tag);
+    }
+    return image;
+  }
+
+  private tell(key: string, { hostname, currentBytes, totalBytes }: FetchProgress): void {
+    const percent = Math.floor((100 * currentBytes) / Math.max(1, totalBytes));
+    for (const [{ onProgress }, awaited] of this.waiting) {
+      if (awaited === key) {
+        onProgress?.(`image from ${hostname}: ${percent}% of ${bytesText(totalBytes)}`);
+      }
+    }
+  }
+}
