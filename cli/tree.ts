@@ -65,6 +65,7 @@ const NODE: Group = {
   summary: 'Manage Swarm nodes',
   entries: {
     demote: leaf('Demote one or more nodes from manager in the swarm', () => import('./node/demote.ts')),
+    drain: leaf('Move the tasks off a node, few at a time', () => import('./node/drain.ts')),
     inspect: leaf('Display detailed information on one or more nodes', () => import('./node/inspect.ts')),
     ls: leaf('List nodes in the swarm', () => import('./node/ls.ts'), 'list'),
     promote: leaf('Promote one or more nodes to manager in the swarm', () => import('./node/promote.ts')),
@@ -88,6 +89,7 @@ const SERVICE: Group = {
     logs: leaf('Fetch the logs of a service or task', () => import('./service/logs.ts')),
     ls: leaf('List services', () => import('./service/ls.ts'), 'list'),
     ps: leaf('List the tasks of one or more services', () => import('./service/ps.ts')),
+    rebalance: leaf('Spread the replicas of a service evenly', () => import('./service/rebalance.ts')),
     rm: leaf('Remove one or more services', () => import('./service/rm.ts'), 'remove'),
     rollback: leaf("Revert changes to a service's configuration", () => import('./service/rollback.ts')),
     run: leaf('Run a job now', () => import('./service/run.ts')),

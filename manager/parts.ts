@@ -24,6 +24,8 @@ import { Advisor } from './scheduler/advisor.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { ReplicatedStore } from './store/store.ts';
 import { VolumePlaces } from './store/volume_places.ts';
+import { AutoRebalance } from './scheduler/auto_rebalance.ts';
+import { DueLoop } from './store/due_loop.ts';
 
 export interface PartsDependencies {
   readonly clock: Clock;
@@ -97,6 +99,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     logs,
     new Orchestrator(loop('orchestrator')),
     new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
+    new DueLoop(loop('rebalance'), new AutoRebalance({ store, advisor })),
     new KeyManager(loop('network-keys')),
     new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
   ];

@@ -40,6 +40,7 @@ export interface TlsInfo {
 
 export interface SwarmNode extends ObjectMeta {
   readonly Spec: NodeSpec;
+  readonly DrainDeadline?: string;
   readonly Description?: {
     readonly Hostname?: string;
     readonly Platform?: { readonly Architecture?: string; readonly OS?: string };
@@ -238,6 +239,7 @@ export interface Task extends ObjectMeta {
     readonly PortStatus?: { readonly Ports?: readonly Port[] };
   };
   readonly DesiredState: string;
+  readonly Replaces?: string;
 }
 
 export interface Network {

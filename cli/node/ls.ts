@@ -61,7 +61,7 @@ function nodeRow(node: SwarmNode, info: Info | undefined, now: number): RowField
     Self: node.ID === info?.Swarm?.NodeID,
     Hostname: description?.Hostname ?? '',
     Status: capital(node.Status.State ?? ''),
-    Availability: capital(node.Spec.Availability),
+    Availability: node.DrainDeadline === undefined ? capital(node.Spec.Availability) : 'Draining',
     ManagerStatus: managerStatus(node, now),
     EngineVersion: description?.Engine?.EngineVersion ?? '',
     TLSStatus:

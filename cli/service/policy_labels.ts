@@ -3,6 +3,7 @@
 import { text } from '../flags/flag.ts';
 
 export const POLICY_FLAGS = {
+  rebalance: text('Even out the replicas when a node joins or returns ("auto", "manual") (default "manual")'),
   schedule: text('Run as a job at these times ("0 3 * * *", "@daily", "@every 5m")'),
   'schedule-catch-up': text('Runs for times that an outage missed ("none", "once") (default "none")'),
   'schedule-overlap': text('If the last run has not ended ("skip", "replace", "allow") (default "skip")'),
@@ -10,6 +11,7 @@ export const POLICY_FLAGS = {
 };
 
 const LABELS: Readonly<Record<keyof typeof POLICY_FLAGS, string>> = {
+  rebalance: 'skein.rebalance',
   schedule: 'skein.schedule',
   'schedule-catch-up': 'skein.schedule.catch-up',
   'schedule-overlap': 'skein.schedule.overlap',

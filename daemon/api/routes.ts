@@ -24,6 +24,7 @@ import { logRoutes } from './routes/logs.ts';
 import { networkCheckRoutes } from './routes/network_check.ts';
 import { networkPruneRoutes } from './routes/network_prune.ts';
 import { type NetworkBackend, networkRoutes } from './routes/networks.ts';
+import { moveRoutes } from './routes/moves.ts';
 import { nodeRoutes } from './routes/nodes.ts';
 import { overviewRoutes } from './routes/overview.ts';
 import { configRoutes, secretRoutes } from './routes/secrets.ts';
@@ -58,6 +59,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   absentPartRoutes,
   swarmRoutes,
   backupRoutes,
+  moveRoutes,
   nodeRoutes,
   overviewRoutes,
   serviceRoutes,

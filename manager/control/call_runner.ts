@@ -11,6 +11,8 @@ import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../st
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { deadlineExceeded, notFound } from './errors.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Move } from '../../shared/model/move.ts';
 
 /** The part of raft that the control API needs. */
 export interface Membership {
@@ -25,6 +27,8 @@ export interface Membership {
 
 /** The part of the scheduler that answers questions. */
 export interface PlacementAdvisor {
+  /** The moves that even out the replicas, or why there can be none now. */
+  rebalance(service: Service, view: ReadView): readonly Move[] | string;
   explain(task: Task, view: ReadView): TaskExplanation;
 }
 

@@ -6,6 +6,7 @@ import { ClusterCalls } from './cluster_calls.ts';
 import { CallRunner, type ControlDependencies } from './call_runner.ts';
 import { CONFIGS, DataCalls, SECRETS } from './data_objects.ts';
 import { watchEvents } from './events.ts';
+import { MoveCalls } from './moves.ts';
 import { NetworkCalls } from './networks.ts';
 import { NodeCalls } from './nodes.ts';
 import { resolve } from './reference.ts';
@@ -26,6 +27,9 @@ export class ControlApi implements ControlService {
   readonly getService: Call<'getService'>;
   readonly createService: Call<'createService'>;
   readonly updateService: Call<'updateService'>;
+  readonly drainNode: Call<'drainNode'>;
+  readonly rebalanceService: Call<'rebalanceService'>;
+  readonly cancelRebalance: Call<'cancelRebalance'>;
   readonly removeService: Call<'removeService'>;
   readonly streamTasks: Call<'streamTasks'>;
   readonly listTasks: Call<'listTasks'>;
@@ -71,6 +75,11 @@ export class ControlApi implements ControlService {
     this.createService = (request, context) => services.create(request, context);
     this.updateService = (request, context) => services.update(request, context);
     this.removeService = (request, context) => services.remove(request, context);
+
+    const moves = new MoveCalls(runner, dependencies.advisor);
+    this.drainNode = (request, context) => moves.drain(request, context);
+    this.rebalanceService = (request, context) => moves.rebalance(request, context);
+    this.cancelRebalance = (request, context) => moves.cancelRebalance(request, context);
 
     const tasks = new TaskCalls(runner, dependencies.volumes);
     this.streamTasks = (request, context) => tasks.stream(request, context);

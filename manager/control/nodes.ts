@@ -47,7 +47,11 @@ export class NodeCalls {
       if (node.spec.desiredRole === 'manager' && request.spec.desiredRole === 'worker') {
         checkDemotion(node, tx.all('node'), this.calls.membership.status());
       }
-      tx.update('node', { ...node, spec: request.spec });
+      const { drainDeadline: _, ...undrained } = node;
+      tx.update('node', {
+        ...(request.spec.availability === 'pause' ? node : undrained),
+        spec: request.spec,
+      });
       return node.id;
     });
   }

@@ -17,6 +17,7 @@ import { autoscaleChecks } from './autoscale_checks.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 import { notSupported } from './errors.ts';
 import { jobChecks } from './jobs.ts';
+import { rebalanceCheck } from './moves.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -28,6 +29,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
   return [
     ...CHECKS,
     ...jobChecks(view),
+    rebalanceCheck(view),
     cpuLimit(view),
     ...autoscaleChecks(view),
     mountDepth(view),

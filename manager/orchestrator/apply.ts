@@ -2,7 +2,7 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Service, UpdateStatus } from '../../shared/model/service.ts';
+import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task, type TaskState, taskStateRank } from '../../shared/model/task.ts';
 import { MAX_TRANSACTION_WEIGHT, taskWeight } from '../../shared/model/task_weight.ts';
 import { newId } from '../../shared/ids.ts';
@@ -82,7 +82,10 @@ function applyChange(
       orphan(tx, change.taskId);
       return;
     case 'update-status':
-      writeStatus(tx, service, change.status);
+      writeStatus(tx, service, { updateStatus: change.status });
+      return;
+    case 'rebalance':
+      writeStatus(tx, service, { rebalance: change.rebalance });
       return;
     case 'run':
       writeRun(tx, service, change.run);
@@ -115,10 +118,14 @@ function withState(task: Task, state: TaskState, message: string, now: number): 
   return { ...task, status: { ...task.status, state, message, error: '', timestamp: now } };
 }
 
-function writeStatus(tx: WriteTransaction, service: Service | undefined, status: UpdateStatus): void {
+function writeStatus(
+  tx: WriteTransaction,
+  service: Service | undefined,
+  status: Pick<Service, 'updateStatus' | 'rebalance'>,
+): void {
   const stored = service === undefined ? undefined : tx.get('service', service.id);
   if (stored !== undefined) {
-    tx.update('service', { ...stored, updateStatus: status });
+    tx.update('service', { ...stored, ...status });
   }
 }
 

@@ -16,7 +16,7 @@ const FULL_PROOF_MS = 5_000;
  * is short, or as long as `--update-delay`, which passes anyway. A task with a health check is healthy once it runs, so it
  * needs no time.
  */
-function proofMs(task: Task, config: UpdateConfig, moreToReplace: boolean): number {
+export function proofMs(task: Task, config: UpdateConfig, moreToReplace: boolean): number {
   const [check = 'NONE'] = containerSpecOf(task).healthcheck?.test ?? [];
   if (check !== 'NONE') {
     return 0;

@@ -234,6 +234,6 @@ function isRunning({ status }: Task): boolean {
   return status.state === 'running';
 }
 
-function isServing(task: Task): boolean {
+export function isServing(task: Task): boolean {
   return isRunning(task) && !isUnhealthy(task.status);
 }

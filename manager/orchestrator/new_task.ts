@@ -10,10 +10,11 @@ export interface NewTask {
   readonly id: Id;
   /** 0 for global services. */
   readonly slot: number;
-  /** Set for global services only. */
+  /** Set for global services and rebalances. */
   readonly nodeId: Id;
   readonly desiredState: TaskState;
   readonly jobIteration?: number;
+  readonly replaces?: Id;
   /** Epoch ms. */
   readonly now: number;
 }
@@ -38,6 +39,7 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
     desiredState: made.desiredState,
     status: { state: 'new', timestamp: made.now, message: 'created', error: '', ports: [] },
     networks: [],
+    ...(made.replaces !== undefined && { replaces: made.replaces }),
     ...(made.jobIteration !== undefined && { jobIteration: made.jobIteration }),
   };
   return logDriver === undefined ? task : { ...task, logDriver };

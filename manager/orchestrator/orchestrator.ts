@@ -1,8 +1,9 @@
 // Starts and stops the loops of the orchestrator on the leader: the service loop (replicas, restarts, updates), the
-// constraint enforcer, the task reaper and schedules. They communicate only through the store.
+// constraint enforcer, the task reaper, drains and schedules. They communicate only through the store.
 import type { Startable } from '../../shared/lifecycle.ts';
 import { DueLoop } from '../store/due_loop.ts';
 import { ConstraintEnforcer } from './constraint_enforcer.ts';
+import { Drains } from './drains.ts';
 import { Schedules } from './schedules.ts';
 import { type LoopDependencies, ServiceLoop } from './service_loop.ts';
 import { TaskReaper } from './task_reaper.ts';
@@ -19,6 +20,7 @@ export class Orchestrator implements Startable {
       new ServiceLoop(of('services')),
       new ConstraintEnforcer(of('constraint-enforcer')),
       new TaskReaper(of('task-reaper')),
+      new DueLoop(of('drains'), new Drains(of('drains'))),
       new DueLoop(of('schedules'), new Schedules(of('schedules'))),
     ];
   }

@@ -2,17 +2,19 @@
 // a plan is cut off after a step, the next plan has the rest.
 import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Rebalance } from '../../shared/model/move.ts';
 import type { UpdateStatus } from '../../shared/model/service.ts';
 import { isTerminal, type Task, type TaskState } from '../../shared/model/task.ts';
 
 export type Change =
-  /** A new task of the service's current spec; `nodeId` is set for global services only. */
+  /** A new task of the service's current spec; `nodeId` is set for global services and rebalances. */
   | {
       readonly kind: 'create';
       readonly slot: number;
       readonly nodeId: Id;
       readonly desiredState: 'ready' | 'running';
       readonly jobIteration?: number;
+      readonly replaces?: Id;
     }
   /** Raises the desired state, and never lowers it. */
   | { readonly kind: 'desire'; readonly taskId: Id; readonly state: TaskState }
@@ -21,6 +23,7 @@ export type Change =
   | { readonly kind: 'update-status'; readonly status: UpdateStatus }
   /** Writes the state of one run of a job. */
   | { readonly kind: 'run'; readonly run: JobRun }
+  | { readonly kind: 'rebalance'; readonly rebalance: Rebalance }
   /** Puts the previous spec back and starts the rollback towards it. */
   | { readonly kind: 'roll-back'; readonly message: string };
 
@@ -85,6 +88,8 @@ function printChange(change: Change): string {
       return `status ${change.status.state} "${change.status.message}"`;
     case 'run':
       return `run ${change.run.iteration} ${change.run.state}`;
+    case 'rebalance':
+      return `rebalance "${change.rebalance.error}"`;
     case 'roll-back':
       return `roll back "${change.message}"`;
   }

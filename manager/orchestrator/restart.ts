@@ -70,7 +70,10 @@ export type Promotion =
 /** When a task created with desired state `ready` may run. */
 export function promotion(task: Task, instance: Instance, nodes: NodeLookup, now: number): Promotion {
   const older = instance.tasks.filter(
-    (other) => other.id !== task.id && !isWanted(other) && other.meta.createdAt <= task.meta.createdAt,
+    (other) =>
+      other.id !== task.id &&
+      (!isWanted(other) || other.id === task.replaces) &&
+      other.meta.createdAt <= task.meta.createdAt,
   );
   const predecessor = older[0];
   const delayMs = predecessor === undefined ? 0 : restartDelayMs(predecessor, taskSpecOf(task), nodes);
@@ -79,6 +82,14 @@ export function promotion(task: Task, instance: Instance, nodes: NodeLookup, now
     return { kind: 'wait', untilMs: dueMs };
   }
   const stopping = [...older, ...instance.leaving].filter((other) => !isStopped(other, nodes));
-  const limitMs = task.meta.createdAt + Math.max(0, ...stopping.map(stopLimitMs));
+  const limitMs = Math.max(0, ...stopping.map((other) => stopBeganMs(other, task, now) + stopLimitMs(other)));
   return now < limitMs ? { kind: 'wait', untilMs: limitMs } : { kind: 'now' };
+}
+
+/** A task is told to stop when its successor is made. In a move that happens later, when the successor is prepared. */
+function stopBeganMs(task: Task, successor: Task, now: number): number {
+  if (successor.replaces !== task.id) {
+    return successor.meta.createdAt;
+  }
+  return isWanted(task) ? now : task.meta.updatedAt;
 }

@@ -88,7 +88,7 @@ export class ServiceLoop implements Startable {
       if (
         change.action !== 'update' ||
         decides(change.previous, task) ||
-        (isExplained(change.previous, task) && this.isUpdating(task.serviceId))
+        (isExplained(change.previous, task) && this.awaitsReason(task))
       ) {
         if (!this.rests.defers(change)) {
           this.dirty.add(task.serviceId);
@@ -101,9 +101,9 @@ export class ServiceLoop implements Startable {
     }
   }
 
-  private isUpdating(serviceId: Id): boolean {
+  private awaitsReason({ serviceId, replaces }: Task): boolean {
     const state = this.dependencies.store.view.get('service', serviceId)?.updateStatus?.state;
-    return state === 'updating' || state === 'rollback_started';
+    return replaces !== undefined || state === 'updating' || state === 'rollback_started';
   }
 
   private noteNode(nodeId: Id): void {
@@ -193,13 +193,14 @@ export class ServiceLoop implements Startable {
   }
 }
 
-/** True when a change of the task can change the plan. The states on the way to `running` cannot. */
+/** True when a change of the task can change the plan. Of the states on the way to `running`, only a move awaits one. */
 function decides(before: Task, after: Task): boolean {
   const { state } = after.status;
   const arrived = state !== before.status.state && (state === 'running' || isTerminal(state));
   const blocked = before.status.blockedBy !== after.status.blockedBy;
   const sickened = isUnhealthy(after.status) && !isUnhealthy(before.status);
   return (
+    (after.replaces !== undefined && state === 'ready') ||
     arrived ||
     sickened ||
     blocked ||

@@ -1,4 +1,4 @@
-// Plans everything that one service needs, from one consistent view of the store: scale, heal, update.
+// Plans everything that one service needs, from one consistent view of the store: scale, heal, move, update.
 import { isJob } from '../../shared/model/job.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -9,6 +9,7 @@ import { decideHandovers } from './handover.ts';
 import { type HealContext, healInstance, orphanChanges, replacement } from './heal.ts';
 import { emptyInstance, groupInstances, type Instance, isWanted, type NodeLookup } from './instance.ts';
 import { planJob } from './job_plan.ts';
+import { decideMoves, withoutMove } from './moves.ts';
 import { type Change, type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots } from './replicated.ts';
@@ -65,14 +66,17 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const places = global
     ? globalPlaces(service, instances, snapshot, contextOf)
     : replicatedPlaces(service, instances, contextOf);
-  const healed = places.keep.map(({ instance, context }) => healInstance(instance, context));
+  const healed = places.keep.map(({ instance, context }) =>
+    healInstance(withoutMove(instance, snapshot.node), context),
+  );
+  const moves = decideMoves(service, healed, contextOf(true));
   const handovers = decideHandovers(healed, updateConfig(service), snapshot.now);
   const update = decideUpdate(service, healed, contextOf(true), snapshot.memory.run);
   const isRollBack = update.steps.some(({ changes }) => changes.some(({ kind }) => kind === 'roll-back'));
   // On a rollback, plan nothing else: other steps would still use the spec that failed.
-  const others = isRollBack ? [] : [...healed, handovers, places];
+  const others = isRollBack ? [] : [...healed, handovers, places, moves];
   const steps = [...others, update].flatMap((one) => one.steps);
-  const wakeAtMs = [...healed, handovers, update].reduce<number | undefined>(
+  const wakeAtMs = [moves, ...healed, handovers, update].reduce<number | undefined>(
     (earliest, one: Decision) => earlier(earliest, one.wakeAtMs),
     undefined,
   );

@@ -9,6 +9,9 @@ import type { VolumePlaces } from '../store/volume_places.ts';
 import type { DataSources } from './data_placement.ts';
 import { explainTask } from './explanation.ts';
 import { NodeResources } from './node_resources.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Move } from '../../shared/model/move.ts';
+import { planRebalance } from './rebalance.ts';
 
 export interface AdvisorDependencies {
   readonly clock: Clock;
@@ -31,6 +34,15 @@ export class Advisor {
 
   explain(task: Task, view: ReadView): TaskExplanation {
     return explainTask(task, this.sources(view), this.dependencies.clock.now());
+  }
+
+  rebalance(service: Service, view: ReadView): readonly Move[] | string {
+    return planRebalance(
+      service,
+      view.tasksByService(service.id),
+      this.sources(view).resources,
+      this.dependencies.clock.now(),
+    );
   }
 
   private sources(view: ReadView): DataSources {

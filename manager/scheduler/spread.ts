@@ -138,10 +138,10 @@ class Branch {
   }
 }
 
-type LabelOf = (node: Node) => string;
+export type LabelOf = (node: Node) => string;
 
 /** Nodes without the label form their own branch. A preference for a property that no node has is ignored, as in Swarm. */
-function preferenceLabels(demand: Demand): readonly LabelOf[] {
+export function preferenceLabels(demand: Demand): readonly LabelOf[] {
   return (demand.spec.placement?.preferences ?? []).flatMap(
     ({ spreadDescriptor }) => nodeProperty(spreadDescriptor) ?? [],
   );

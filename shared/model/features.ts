@@ -15,6 +15,8 @@ const FEATURES = [
   'autoscale',
   // Specs with the pin of an image, and images that travel between nodes.
   'image-sharing',
+  // Drains in order, and rebalances.
+  'moves',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];
@@ -25,11 +27,16 @@ const PLUGIN_TYPE = 'Feature';
 export const FEATURE_PLUGINS: readonly EnginePlugin[] = FEATURES.map((name) => ({ type: PLUGIN_TYPE, name }));
 
 /** Why a part of a spec cannot be taken yet, and what to do; undefined when every node knows it. */
-export function upgradeProblem(nodes: Iterable<Node>, feature: Feature, part: string): string | undefined {
+export function upgradeProblem(
+  nodes: Iterable<Node>,
+  feature: Feature,
+  part: string,
+  who = 'node',
+): string | undefined {
   for (const { id, description } of nodes) {
     const plugins = description?.engine.plugins ?? [];
     if (!plugins.some(({ type, name }) => type === PLUGIN_TYPE && name === feature)) {
-      return `${part} needs this release on every node: upgrade ${description?.hostname ?? id} first`;
+      return `${part} needs this release on every ${who}: upgrade ${description?.hostname ?? id} first`;
     }
   }
   return undefined;

@@ -85,6 +85,8 @@ export interface Node {
   readonly certificate: NodeCertificate;
   /** Absent until the node reports that its kernel can encrypt. */
   readonly encryption?: NodeEncryption;
+  /** Present during a drain in order: when the tasks that are left are stopped at once, epoch ms. */
+  readonly drainDeadline?: number;
 }
 
 /** The addresses at which other nodes reach this one: for the cluster's own traffic, and for tunnels. */

@@ -6,6 +6,7 @@ import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from './endpoi
 import type { Platform } from './node.ts';
 import type { ResourceRequirements } from './resources.ts';
 import type { JobRun, ScheduleStatus } from './job.ts';
+import type { Rebalance } from './move.ts';
 
 /** Tasks that one cluster is built for. A greater number is a typing error. */
 export const MAX_REPLICAS = 100_000;
@@ -131,4 +132,6 @@ export interface Service {
   readonly runs?: readonly JobRun[];
   /** Present while the managers follow a schedule for the service. */
   readonly schedule?: ScheduleStatus;
+  /** The last rebalance. */
+  readonly rebalance?: Rebalance;
 }

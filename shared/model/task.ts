@@ -93,6 +93,8 @@ interface TaskFields {
   readonly logDriver?: LogDriver;
   /** The run of its job that the task belongs to. */
   readonly jobIteration?: number;
+  /** The task of the same slot that this one was made to move to another node. */
+  readonly replaces?: Id;
 }
 
 /** Runs a container on its node. */

@@ -8,6 +8,7 @@ import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Task } from '../model/task.ts';
 import type { TaskExplanation } from './advice.ts';
 import type { CallContext } from './peer.ts';
+import type { Rebalance } from '../model/move.ts';
 
 /**
  * Docker's filters, for example `{ label: ['a=b'], 'desired-state': ['running'] }`. Names are joined by AND, values
@@ -70,6 +71,8 @@ export interface ControlService {
 
   listNodes(request: ListRequest, context: CallContext): Promise<readonly Node[]>;
   getNode(request: Reference, context: CallContext): Promise<Node>;
+  /** Begins a drain in order, or gives it a new deadline. A change of the node's availability ends it. */
+  drainNode(request: Reference & { readonly withinMs: number }, context: CallContext): Promise<Node>;
   updateNode(
     request: Reference & { readonly version: number; readonly spec: NodeSpec },
     context: CallContext,
@@ -98,6 +101,12 @@ export interface ControlService {
     context: CallContext,
   ): Promise<{ readonly service: Service; readonly warnings: readonly string[] }>;
   removeService(request: Reference, context: CallContext): Promise<void>;
+  /** Plans the moves that even out the replicas, and begins them. While a rebalance runs, that one is returned. */
+  rebalanceService(
+    request: Reference & { readonly dryRun: boolean },
+    context: CallContext,
+  ): Promise<Rebalance>;
+  cancelRebalance(request: Reference, context: CallContext): Promise<void>;
 
   /** @throws SkeinError `list-too-long` for more than `most` tasks */
   listTasks(

@@ -1,7 +1,7 @@
 // Codecs of what operators ask of the managers.
 import type { ControlService, Filters, ListRequest, Reference } from '../protocol/control.ts';
 import { decodeClusterSpec, encodeClusterSpec } from './cluster.ts';
-import { enumCodec, integer, required } from './fields.ts';
+import { enumCodec, integer, required, decodeDuration, encodeDuration } from './fields.ts';
 import type { ListRequest__Output } from './generated/skein/v1/ListRequest.ts';
 import type { ServiceRollback__Output } from './generated/skein/v1/ServiceRollback.ts';
 import { messages } from './messages.ts';
@@ -91,6 +91,18 @@ export const removeNodeRequest = bytesCodec(
   messages.message('RemoveNodeRequest'),
   ({ ref, force }: RequestOf<'removeNode'>) => ({ ref, force }),
   ({ ref, force }): RequestOf<'removeNode'> => ({ ref, force }),
+);
+
+export const drainNodeRequest = bytesCodec(
+  messages.message('DrainNodeRequest'),
+  ({ ref, withinMs }: RequestOf<'drainNode'>) => ({ ref, withinNs: encodeDuration(withinMs) }),
+  ({ ref, withinNs }): RequestOf<'drainNode'> => ({ ref, withinMs: decodeDuration(withinNs) }),
+);
+
+export const rebalanceServiceRequest = bytesCodec(
+  messages.message('RebalanceServiceRequest'),
+  ({ ref, dryRun }: RequestOf<'rebalanceService'>) => ({ ref, dryRun }),
+  ({ ref, dryRun }): RequestOf<'rebalanceService'> => ({ ref, dryRun }),
 );
 
 export const getServiceRequest = bytesCodec(

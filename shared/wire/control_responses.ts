@@ -17,6 +17,7 @@ import { bytesCodec } from './schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from './secret.ts';
 import { decodeService, encodeService } from './service.ts';
 import { decodeTask, encodeTask } from './task.ts';
+import { decodeRebalance, encodeRebalance } from './move.ts';
 
 export const nodeList = bytesCodec(
   messages.message('ListNodesResponse'),
@@ -160,3 +161,5 @@ export const managerState = bytesCodec(
     hasQuorum: wire.hasQuorum,
   }),
 );
+
+export const rebalanceResponse = bytesCodec(messages.message('Rebalance'), encodeRebalance, decodeRebalance);

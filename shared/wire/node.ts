@@ -186,6 +186,7 @@ export function encodeNode(node: Node): Encoded<Node__Output> {
     description: node.description && encodeNodeDescription(node.description),
     status: encodeNodeStatus(node.status),
     managerStatus: node.managerStatus && encodeManagerStatus(node.managerStatus),
+    drainDeadlineUs: node.drainDeadline === undefined ? undefined : encodeTime(node.drainDeadline),
     overlayIndex: node.overlayIndex,
     vtepAddress: node.vtepAddress,
     certificate: encodeCertificate(node.certificate),
@@ -213,6 +214,9 @@ export function decodeNode(wire: Node__Output): Node {
   }
   if (wire.vtepAddress !== undefined) {
     node.vtepAddress = wire.vtepAddress;
+  }
+  if (wire.drainDeadlineUs !== undefined) {
+    node.drainDeadline = decodeTime(wire.drainDeadlineUs, 'Node.drain_deadline');
   }
   if (wire.encryption) {
     node.encryption = decodeNodeEncryption(wire.encryption);

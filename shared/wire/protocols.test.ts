@@ -10,6 +10,7 @@ import { dispatcherMethods } from './methods/dispatcher.ts';
 import { logMethods } from './methods/logs.ts';
 import { managerMethods } from './methods/manager.ts';
 import { raftMembershipMethods } from './methods/raft_membership.ts';
+import { rebalance } from '../../test/support/job_arbitraries.ts';
 
 const plain = { noNullPrototype: true } as const;
 const some = values.text.filter((value) => value !== '');
@@ -80,6 +81,9 @@ const control: Cases<typeof controlMethods> = {
     record({ ...update, spec: model.serviceSpec, rollback: fc.constantFrom('none', 'previous') }),
     serviceAnswer,
   ],
+  drainNode: [record({ ref: values.text, withinMs: values.duration }), model.node],
+  rebalanceService: [record({ ref: values.text, dryRun: fc.boolean() }), rebalance],
+  cancelRebalance: [reference, done],
   removeService: [reference, done],
   listTasks: [record({ filters: protocol.filters, most: fc.integer({ min: 1 }) }), list(model.task)],
   streamTasks: [listRequest, list(model.task)],

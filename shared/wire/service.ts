@@ -36,6 +36,7 @@ import { decodeJobRun, decodeScheduleStatus, encodeJobRun, encodeScheduleStatus 
 import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
 import type { Encoded } from './schema.ts';
 import { decodeTaskSpec, encodeTaskSpec } from './task_spec.ts';
+import { decodeRebalance, encodeRebalance } from './move.ts';
 
 const failureAction = enumCodec<UpdateFailureAction__Output, UpdateConfig['failureAction']>()({
   UPDATE_FAILURE_ACTION_UNSPECIFIED: undefined,
@@ -196,6 +197,7 @@ export function encodeService(service: Service): Encoded<Service__Output> {
     autoscale: service.autoscale && encodeAutoscale(service.autoscale),
     endpoint: service.endpoint && encodeEndpoint(service.endpoint),
     updateStatus: service.updateStatus && encodeUpdateStatus(service.updateStatus),
+    rebalance: service.rebalance && encodeRebalance(service.rebalance),
     runs: (service.runs ?? []).map(encodeJobRun),
     schedule: service.schedule && encodeScheduleStatus(service.schedule),
   };
@@ -225,6 +227,9 @@ export function decodeService(wire: Service__Output): Service {
   }
   if (wire.runs.length > 0) {
     service.runs = wire.runs.map(decodeJobRun);
+  }
+  if (wire.rebalance) {
+    service.rebalance = decodeRebalance(wire.rebalance);
   }
   if (wire.schedule) {
     service.schedule = decodeScheduleStatus(wire.schedule);

@@ -110,6 +110,7 @@ export function encodeTask(task: Task): Encoded<Task__Output> {
     networks: task.networks.map(encodeAttachment),
     endpoint: task.endpoint && encodeEndpoint(task.endpoint),
     logDriver: task.logDriver && encodeLogDriver(task.logDriver),
+    replaces: task.replaces,
     jobIteration: task.jobIteration,
     attachment: task.work === 'address-claim' ? encodeClaim(task.claim) : undefined,
   };
@@ -140,6 +141,9 @@ export function decodeTask(wire: Task__Output): Task {
   }
   if (wire.jobIteration !== undefined) {
     task.jobIteration = integer(wire.jobIteration, 'Task.job_iteration');
+  }
+  if (wire.replaces !== undefined) {
+    task.replaces = wire.replaces;
   }
   if (wire.attachment) {
     const { networks } = task.spec;

@@ -60,6 +60,8 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'port-forward': ['web', '18080:80'],
   'secret create': ['s2', '-'],
   'service create': ['--no-resolve-image', 'web:1'],
+  'node drain': ['nowhere'],
+  'service rebalance': ['web'],
   'service run': ['web'],
   'service runs': ['web'],
   'service scale': ['web=2'],

@@ -30,6 +30,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
     [
       ...['GetCluster', 'UpdateCluster', 'GetUnlockKey', 'WatchEvents'],
       ...['ListNodes', 'GetNode', 'UpdateNode', 'RemoveNode'],
+      ...['DrainNode', 'RebalanceService', 'CancelRebalance'],
       ...['ListServices', 'GetService', 'CreateService', 'UpdateService', 'RemoveService'],
       ...['ListTasks', 'StreamTasks', 'GetTask', 'ExplainTask'],
       ...['ListNetworks', 'GetNetwork', 'CreateNetwork', 'RemoveNetwork', 'RotateNetworkKeys'],

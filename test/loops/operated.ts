@@ -15,10 +15,11 @@ export const CONTEXT: CallContext = { peer: { kind: 'local' }, signal: new Abort
 /** Services are given by name. */
 export class OperatedLoops extends Loops {
   private readonly common = { clock: this.clock, random: seededRandom(3), volumes: new VolumePlaces() };
+  readonly advisor = new Advisor(this.common);
   readonly api = new ControlApi({
     ...this.common,
     store: this.store,
-    advisor: new Advisor(this.common),
+    advisor: this.advisor,
     membership: { readBarrier: async () => undefined, status: () => ({ members: [], active: [] }) },
     makeToken: () => '',
   });

@@ -48,7 +48,7 @@ import {
   time,
 } from './value_arbitraries.ts';
 import type { Arbitrary } from './value_arbitraries.ts';
-import { runs, schedule, serviceMode } from './job_arbitraries.ts';
+import { rebalance, runs, schedule, serviceMode } from './job_arbitraries.ts';
 
 export const meta: Arbitrary<Meta> = record<Meta>({ version: count, createdAt: time, updatedAt: time });
 
@@ -173,9 +173,19 @@ export const service: Arbitrary<Service> = record<Service>(
     endpoint,
     updateStatus,
     runs,
+    rebalance,
     schedule,
   },
-  ['previousSpec', 'previousSpecVersion', 'autoscale', 'endpoint', 'updateStatus', 'runs', 'schedule'],
+  [
+    'previousSpec',
+    'previousSpecVersion',
+    'autoscale',
+    'endpoint',
+    'updateStatus',
+    'runs',
+    'rebalance',
+    'schedule',
+  ],
 );
 
 const taskState = fc.constantFrom(...TASK_STATES);
@@ -227,8 +237,9 @@ const containerTask: Arbitrary<ContainerTask> = record<ContainerTask>(
     endpoint,
     logDriver,
     jobIteration: count,
+    replaces: id,
   },
-  ['endpoint', 'logDriver', 'jobIteration'],
+  ['endpoint', 'logDriver', 'jobIteration', 'replaces'],
 );
 
 const addressClaimTask: Arbitrary<AddressClaimTask> = fc
@@ -313,6 +324,7 @@ export const node: Arbitrary<Node> = record<Node>(
     id,
     meta,
     spec: nodeSpec,
+    drainDeadline: time,
     role: nodeRole,
     description: nodeDescription,
     status: record<Node['status']>({
@@ -340,7 +352,7 @@ export const node: Arbitrary<Node> = record<Node>(
     }),
     encryption: nodeEncryption,
   },
-  ['description', 'managerStatus', 'overlayIndex', 'vtepAddress', 'encryption'],
+  ['description', 'managerStatus', 'drainDeadline', 'overlayIndex', 'vtepAddress', 'encryption'],
 );
 
 export const subnet: Arbitrary<Subnet> = record<Subnet>({ subnet: text, gateway: text, range: text }, [

@@ -1,8 +1,9 @@
-// fast-check arbitraries for the modes of services, and for what the store keeps of jobs.
+// fast-check arbitraries for the modes of services, and for what the store keeps of jobs and moves.
 import fc from 'fast-check';
 import type { JobRun, ScheduleStatus } from '../../shared/model/job.ts';
+import type { Move, Rebalance } from '../../shared/model/move.ts';
 import type { ServiceMode } from '../../shared/model/service.ts';
-import { type Arbitrary, amount, count, record, text, time } from './value_arbitraries.ts';
+import { type Arbitrary, amount, count, id, list, record, text, time } from './value_arbitraries.ts';
 
 export const serviceMode: Arbitrary<ServiceMode> = fc.oneof(
   amount.map((replicas): ServiceMode => ({ kind: 'replicated', replicas })),
@@ -35,4 +36,11 @@ export const runs: Arbitrary<readonly JobRun[]> = fc.array(
 export const schedule: Arbitrary<ScheduleStatus> = record<ScheduleStatus>(
   { nextAt: time, skippedAt: time, missedAt: time },
   ['skippedAt', 'missedAt'],
+);
+
+const move = record<Move>({ taskId: id, slot: count, fromNodeId: id, toNodeId: id });
+
+export const rebalance: Arbitrary<Rebalance> = record<Rebalance>(
+  { moves: list(move), endedAt: time, error: text },
+  ['endedAt'],
 );

@@ -48,6 +48,8 @@ export function writeNode(node: Node): Record<string, unknown> {
       Message: textOrNothing(node.status.message),
       Addr: textOrNothing(node.status.address),
     }),
+    // Not in Docker.
+    DrainDeadline: node.drainDeadline === undefined ? undefined : timestamp(node.drainDeadline),
     ManagerStatus:
       managerStatus &&
       compact({

@@ -26,6 +26,7 @@ import {
 } from './fields.ts';
 import { writeAutoscale } from './figures.ts';
 import { readMode, writeJobStatus, writeMode, writeScheduleStatus } from './service_mode.ts';
+import { writeRebalance } from './rebalance.ts';
 
 const DEFAULT_MONITOR_MS = 5_000;
 const DEFAULT_RESTART_DELAY_MS = 5_000;
@@ -298,6 +299,7 @@ export function writeService(service: Service, status?: ListedService['status'])
         CompletedAt: updateStatus.completedAt === undefined ? undefined : timestamp(updateStatus.completedAt),
         Message: updateStatus.message,
       }),
+    Rebalance: service.rebalance && writeRebalance(service.rebalance),
     JobStatus: writeJobStatus(service),
     ScheduleStatus: service.schedule && writeScheduleStatus(service.schedule),
     ServiceStatus: status && {

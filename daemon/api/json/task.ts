@@ -35,6 +35,8 @@ export function writeTask(task: Task, networks: ReadonlyMap<Id, Network>): Recor
     }),
     DesiredState: isJobDone(task) ? 'complete' : task.desiredState,
     JobIteration: task.jobIteration === undefined ? undefined : { Index: task.jobIteration },
+    // Not in Docker: the task that this one moves to another node.
+    Replaces: task.replaces,
     NetworksAttachments: listOrNothing(
       task.networks.flatMap((attachment) => {
         const network = networks.get(attachment.networkId);

@@ -30,7 +30,7 @@ function writeVerdict({ nodeId, hostname, verdict, reasons }: NodeVerdict): obje
 }
 
 /** A leader of an earlier release does not serve these calls. */
-function nameOldLeader(what: string, control: ControlService, context: CallContext) {
+export function nameOldLeader(what: string, control: ControlService, context: CallContext) {
   return async (error: unknown): Promise<never> => {
     if (!(error instanceof SkeinError) || error.code !== 'method-not-served') {
       throw error;

@@ -55,6 +55,7 @@ import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skei
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
+import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from './skein/v1/Network.ts';
 import type { NetworkAttachment as _skein_v1_NetworkAttachment, NetworkAttachment__Output as _skein_v1_NetworkAttachment__Output } from './skein/v1/NetworkAttachment.ts';
 import type { NetworkAttachmentConfig as _skein_v1_NetworkAttachmentConfig, NetworkAttachmentConfig__Output as _skein_v1_NetworkAttachmentConfig__Output } from './skein/v1/NetworkAttachmentConfig.ts';
@@ -78,6 +79,7 @@ import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Plat
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
+import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
 import type { Register as _skein_v1_Register, Register__Output as _skein_v1_Register__Output } from './skein/v1/Register.ts';
 import type { Registered as _skein_v1_Registered, Registered__Output as _skein_v1_Registered__Output } from './skein/v1/Registered.ts';
 import type { RemovedAssignment as _skein_v1_RemovedAssignment, RemovedAssignment__Output as _skein_v1_RemovedAssignment__Output } from './skein/v1/RemovedAssignment.ts';
@@ -192,6 +194,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
       MountType: EnumTypeDefinition
+      Move: MessageTypeDefinition<_skein_v1_Move, _skein_v1_Move__Output>
       Network: MessageTypeDefinition<_skein_v1_Network, _skein_v1_Network__Output>
       NetworkAttachment: MessageTypeDefinition<_skein_v1_NetworkAttachment, _skein_v1_NetworkAttachment__Output>
       NetworkAttachmentConfig: MessageTypeDefinition<_skein_v1_NetworkAttachmentConfig, _skein_v1_NetworkAttachmentConfig__Output>
@@ -222,6 +225,7 @@ export interface ProtoGrpcType {
       PublishMode: EnumTypeDefinition
       RaftConfig: MessageTypeDefinition<_skein_v1_RaftConfig, _skein_v1_RaftConfig__Output>
       RaftReachability: EnumTypeDefinition
+      Rebalance: MessageTypeDefinition<_skein_v1_Rebalance, _skein_v1_Rebalance__Output>
       Register: MessageTypeDefinition<_skein_v1_Register, _skein_v1_Register__Output>
       Registered: MessageTypeDefinition<_skein_v1_Registered, _skein_v1_Registered__Output>
       RemovedAssignment: MessageTypeDefinition<_skein_v1_RemovedAssignment, _skein_v1_RemovedAssignment__Output>

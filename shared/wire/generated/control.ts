@@ -23,6 +23,7 @@ import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecret
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from './skein/v1/CreateServiceRequest.ts';
 import type { DispatcherConfig as _skein_v1_DispatcherConfig, DispatcherConfig__Output as _skein_v1_DispatcherConfig__Output } from './skein/v1/DispatcherConfig.ts';
 import type { DnsConfig as _skein_v1_DnsConfig, DnsConfig__Output as _skein_v1_DnsConfig__Output } from './skein/v1/DnsConfig.ts';
+import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from './skein/v1/DrainNodeRequest.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from './skein/v1/Empty.ts';
 import type { EncryptionConfig as _skein_v1_EncryptionConfig, EncryptionConfig__Output as _skein_v1_EncryptionConfig__Output } from './skein/v1/EncryptionConfig.ts';
 import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endpoint__Output } from './skein/v1/Endpoint.ts';
@@ -58,6 +59,7 @@ import type { ManagerState as _skein_v1_ManagerState, ManagerState__Output as _s
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
+import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from './skein/v1/Network.ts';
 import type { NetworkAttachment as _skein_v1_NetworkAttachment, NetworkAttachment__Output as _skein_v1_NetworkAttachment__Output } from './skein/v1/NetworkAttachment.ts';
 import type { NetworkAttachmentConfig as _skein_v1_NetworkAttachmentConfig, NetworkAttachmentConfig__Output as _skein_v1_NetworkAttachmentConfig__Output } from './skein/v1/NetworkAttachmentConfig.ts';
@@ -79,6 +81,8 @@ import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Plat
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
+import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
+import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from './skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from './skein/v1/Reference.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from './skein/v1/RemoveNodeRequest.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
@@ -157,6 +161,7 @@ export interface ProtoGrpcType {
       CreateServiceRequest: MessageTypeDefinition<_skein_v1_CreateServiceRequest, _skein_v1_CreateServiceRequest__Output>
       DispatcherConfig: MessageTypeDefinition<_skein_v1_DispatcherConfig, _skein_v1_DispatcherConfig__Output>
       DnsConfig: MessageTypeDefinition<_skein_v1_DnsConfig, _skein_v1_DnsConfig__Output>
+      DrainNodeRequest: MessageTypeDefinition<_skein_v1_DrainNodeRequest, _skein_v1_DrainNodeRequest__Output>
       Empty: MessageTypeDefinition<_skein_v1_Empty, _skein_v1_Empty__Output>
       EncryptionConfig: MessageTypeDefinition<_skein_v1_EncryptionConfig, _skein_v1_EncryptionConfig__Output>
       Endpoint: MessageTypeDefinition<_skein_v1_Endpoint, _skein_v1_Endpoint__Output>
@@ -199,6 +204,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
       MountType: EnumTypeDefinition
+      Move: MessageTypeDefinition<_skein_v1_Move, _skein_v1_Move__Output>
       Network: MessageTypeDefinition<_skein_v1_Network, _skein_v1_Network__Output>
       NetworkAttachment: MessageTypeDefinition<_skein_v1_NetworkAttachment, _skein_v1_NetworkAttachment__Output>
       NetworkAttachmentConfig: MessageTypeDefinition<_skein_v1_NetworkAttachmentConfig, _skein_v1_NetworkAttachmentConfig__Output>
@@ -227,6 +233,8 @@ export interface ProtoGrpcType {
       PublishMode: EnumTypeDefinition
       RaftConfig: MessageTypeDefinition<_skein_v1_RaftConfig, _skein_v1_RaftConfig__Output>
       RaftReachability: EnumTypeDefinition
+      Rebalance: MessageTypeDefinition<_skein_v1_Rebalance, _skein_v1_Rebalance__Output>
+      RebalanceServiceRequest: MessageTypeDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_RebalanceServiceRequest__Output>
       Reference: MessageTypeDefinition<_skein_v1_Reference, _skein_v1_Reference__Output>
       RemoveNodeRequest: MessageTypeDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_RemoveNodeRequest__Output>
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>

@@ -35,6 +35,7 @@ import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_L
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
+import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from './skein/v1/Network.ts';
 import type { NetworkAttachment as _skein_v1_NetworkAttachment, NetworkAttachment__Output as _skein_v1_NetworkAttachment__Output } from './skein/v1/NetworkAttachment.ts';
 import type { NetworkAttachmentConfig as _skein_v1_NetworkAttachmentConfig, NetworkAttachmentConfig__Output as _skein_v1_NetworkAttachmentConfig__Output } from './skein/v1/NetworkAttachmentConfig.ts';
@@ -55,6 +56,7 @@ import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Plat
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
+import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
 import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output as _skein_v1_ResourceLimits__Output } from './skein/v1/ResourceLimits.ts';
@@ -136,6 +138,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
       MountType: EnumTypeDefinition
+      Move: MessageTypeDefinition<_skein_v1_Move, _skein_v1_Move__Output>
       Network: MessageTypeDefinition<_skein_v1_Network, _skein_v1_Network__Output>
       NetworkAttachment: MessageTypeDefinition<_skein_v1_NetworkAttachment, _skein_v1_NetworkAttachment__Output>
       NetworkAttachmentConfig: MessageTypeDefinition<_skein_v1_NetworkAttachmentConfig, _skein_v1_NetworkAttachmentConfig__Output>
@@ -163,6 +166,7 @@ export interface ProtoGrpcType {
       PublishMode: EnumTypeDefinition
       RaftConfig: MessageTypeDefinition<_skein_v1_RaftConfig, _skein_v1_RaftConfig__Output>
       RaftReachability: EnumTypeDefinition
+      Rebalance: MessageTypeDefinition<_skein_v1_Rebalance, _skein_v1_Rebalance__Output>
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>
       ResourceLimits: MessageTypeDefinition<_skein_v1_ResourceLimits, _skein_v1_ResourceLimits__Output>

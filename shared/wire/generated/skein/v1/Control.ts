@@ -9,6 +9,7 @@ import type { CreateConfigRequest as _skein_v1_CreateConfigRequest, CreateConfig
 import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetworkRequest__Output as _skein_v1_CreateNetworkRequest__Output } from '../../skein/v1/CreateNetworkRequest.ts';
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from '../../skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from '../../skein/v1/CreateServiceRequest.ts';
+import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from '../../skein/v1/DrainNodeRequest.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from '../../skein/v1/GetServiceRequest.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from '../../skein/v1/ListConfigsResponse.ts';
@@ -22,6 +23,8 @@ import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from '../../skein/v1/ListTasksResponse.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
+import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
+import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from '../../skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from '../../skein/v1/Reference.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from '../../skein/v1/RemoveNodeRequest.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from '../../skein/v1/Secret.ts';
@@ -37,6 +40,15 @@ import type { UpdateSecretRequest as _skein_v1_UpdateSecretRequest, UpdateSecret
 import type { UpdateServiceRequest as _skein_v1_UpdateServiceRequest, UpdateServiceRequest__Output as _skein_v1_UpdateServiceRequest__Output } from '../../skein/v1/UpdateServiceRequest.ts';
 
 export interface ControlClient extends grpc.Client {
+  CancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelRebalance(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelRebalance(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelRebalance(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelRebalance(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
   CreateConfig(argument: _skein_v1_CreateConfigRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
   CreateConfig(argument: _skein_v1_CreateConfigRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
   CreateConfig(argument: _skein_v1_CreateConfigRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
@@ -72,6 +84,15 @@ export interface ControlClient extends grpc.Client {
   createService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
   createService(argument: _skein_v1_CreateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
   createService(argument: _skein_v1_CreateServiceRequest, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
+  
+  DrainNode(argument: _skein_v1_DrainNodeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  DrainNode(argument: _skein_v1_DrainNodeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  DrainNode(argument: _skein_v1_DrainNodeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  DrainNode(argument: _skein_v1_DrainNodeRequest, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  drainNode(argument: _skein_v1_DrainNodeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  drainNode(argument: _skein_v1_DrainNodeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  drainNode(argument: _skein_v1_DrainNodeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
+  drainNode(argument: _skein_v1_DrainNodeRequest, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
   
   ExplainTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
   ExplainTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_TaskExplanation__Output>): grpc.ClientUnaryCall;
@@ -208,6 +229,15 @@ export interface ControlClient extends grpc.Client {
   listTasks(argument: _skein_v1_ListTasksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   listTasks(argument: _skein_v1_ListTasksRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   
+  RebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  RebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  RebalanceService(argument: _skein_v1_RebalanceServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  RebalanceService(argument: _skein_v1_RebalanceServiceRequest, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  rebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  rebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  rebalanceService(argument: _skein_v1_RebalanceServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  rebalanceService(argument: _skein_v1_RebalanceServiceRequest, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  
   RemoveConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RemoveConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RemoveConfig(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -320,6 +350,8 @@ export interface ControlClient extends grpc.Client {
 }
 
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
+  CancelRebalance: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
+  
   CreateConfig: grpc.handleUnaryCall<_skein_v1_CreateConfigRequest__Output, _skein_v1_Config>;
   
   CreateNetwork: grpc.handleUnaryCall<_skein_v1_CreateNetworkRequest__Output, _skein_v1_Network>;
@@ -327,6 +359,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   CreateSecret: grpc.handleUnaryCall<_skein_v1_CreateSecretRequest__Output, _skein_v1_Secret>;
   
   CreateService: grpc.handleUnaryCall<_skein_v1_CreateServiceRequest__Output, _skein_v1_ServiceResponse>;
+  
+  DrainNode: grpc.handleUnaryCall<_skein_v1_DrainNodeRequest__Output, _skein_v1_Node>;
   
   ExplainTask: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_TaskExplanation>;
   
@@ -358,6 +392,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListTasks: grpc.handleUnaryCall<_skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse>;
   
+  RebalanceService: grpc.handleUnaryCall<_skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance>;
+  
   RemoveConfig: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
   RemoveNetwork: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
@@ -387,10 +423,12 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
+  CancelRebalance: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   CreateConfig: MethodDefinition<_skein_v1_CreateConfigRequest, _skein_v1_Config, _skein_v1_CreateConfigRequest__Output, _skein_v1_Config__Output>
   CreateNetwork: MethodDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_Network, _skein_v1_CreateNetworkRequest__Output, _skein_v1_Network__Output>
   CreateSecret: MethodDefinition<_skein_v1_CreateSecretRequest, _skein_v1_Secret, _skein_v1_CreateSecretRequest__Output, _skein_v1_Secret__Output>
   CreateService: MethodDefinition<_skein_v1_CreateServiceRequest, _skein_v1_ServiceResponse, _skein_v1_CreateServiceRequest__Output, _skein_v1_ServiceResponse__Output>
+  DrainNode: MethodDefinition<_skein_v1_DrainNodeRequest, _skein_v1_Node, _skein_v1_DrainNodeRequest__Output, _skein_v1_Node__Output>
   ExplainTask: MethodDefinition<_skein_v1_Reference, _skein_v1_TaskExplanation, _skein_v1_Reference__Output, _skein_v1_TaskExplanation__Output>
   GetCluster: MethodDefinition<_skein_v1_Empty, _skein_v1_Cluster, _skein_v1_Empty__Output, _skein_v1_Cluster__Output>
   GetConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Config, _skein_v1_Reference__Output, _skein_v1_Config__Output>
@@ -406,6 +444,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
   ListServices: MethodDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesResponse, _skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse__Output>
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
+  RebalanceService: MethodDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_Rebalance, _skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance__Output>
   RemoveConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNode: MethodDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_Empty, _skein_v1_RemoveNodeRequest__Output, _skein_v1_Empty__Output>

@@ -8,6 +8,7 @@ import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from '../../skein/v1/ManagerStatus.ts';
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from '../../skein/v1/NodeCertificate.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from '../../skein/v1/NodeEncryption.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface Node {
   'id'?: (string);
@@ -21,11 +22,13 @@ export interface Node {
   'vtepAddress'?: (string);
   'certificate'?: (_skein_v1_NodeCertificate | null);
   'encryption'?: (_skein_v1_NodeEncryption | null);
+  'drainDeadlineUs'?: (number | string | Long);
   '_description'?: "description";
   '_managerStatus'?: "managerStatus";
   '_overlayIndex'?: "overlayIndex";
   '_vtepAddress'?: "vtepAddress";
   '_encryption'?: "encryption";
+  '_drainDeadlineUs'?: "drainDeadlineUs";
 }
 
 export interface Node__Output {
@@ -40,9 +43,11 @@ export interface Node__Output {
   'vtepAddress'?: (string);
   'certificate': (_skein_v1_NodeCertificate__Output | null);
   'encryption'?: (_skein_v1_NodeEncryption__Output | null);
+  'drainDeadlineUs'?: (number);
   '_description'?: "description";
   '_managerStatus'?: "managerStatus";
   '_overlayIndex'?: "overlayIndex";
   '_vtepAddress'?: "vtepAddress";
   '_encryption'?: "encryption";
+  '_drainDeadlineUs'?: "drainDeadlineUs";
 }

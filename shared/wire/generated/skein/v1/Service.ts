@@ -7,6 +7,7 @@ import type { UpdateStatus as _skein_v1_UpdateStatus, UpdateStatus__Output as _s
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from '../../skein/v1/JobRun.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from '../../skein/v1/ScheduleStatus.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from '../../skein/v1/AutoscaleStatus.ts';
+import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Service {
@@ -21,12 +22,14 @@ export interface Service {
   'runs'?: (_skein_v1_JobRun)[];
   'schedule'?: (_skein_v1_ScheduleStatus | null);
   'autoscale'?: (_skein_v1_AutoscaleStatus | null);
+  'rebalance'?: (_skein_v1_Rebalance | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
   '_updateStatus'?: "updateStatus";
   '_schedule'?: "schedule";
   '_autoscale'?: "autoscale";
+  '_rebalance'?: "rebalance";
 }
 
 export interface Service__Output {
@@ -41,10 +44,12 @@ export interface Service__Output {
   'runs': (_skein_v1_JobRun__Output)[];
   'schedule'?: (_skein_v1_ScheduleStatus__Output | null);
   'autoscale'?: (_skein_v1_AutoscaleStatus__Output | null);
+  'rebalance'?: (_skein_v1_Rebalance__Output | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
   '_updateStatus'?: "updateStatus";
   '_schedule'?: "schedule";
   '_autoscale'?: "autoscale";
+  '_rebalance'?: "rebalance";
 }

@@ -28,10 +28,12 @@ export interface Task {
   'logDriver'?: (_skein_v1_LogDriver | null);
   'attachment'?: (_skein_v1_AttachmentClaim | null);
   'jobIteration'?: (number | string | Long);
+  'replaces'?: (string);
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
   '_jobIteration'?: "jobIteration";
+  '_replaces'?: "replaces";
 }
 
 export interface Task__Output {
@@ -52,8 +54,10 @@ export interface Task__Output {
   'logDriver'?: (_skein_v1_LogDriver__Output | null);
   'attachment'?: (_skein_v1_AttachmentClaim__Output | null);
   'jobIteration'?: (number);
+  'replaces'?: (string);
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
   '_jobIteration'?: "jobIteration";
+  '_replaces'?: "replaces";
 }

@@ -1,0 +1,122 @@
+// skein node drain: asks the managers to empty a node in order, and follows its tasks until none runs there.
+import type { Service, SwarmNode, Task } from '../client/types.ts';
+import { defineCommand } from '../command.ts';
+import type { Context } from '../context.ts';
+import { CliError } from '../errors.ts';
+import { duration, toggle } from '../flags/flag.ts';
+import { localTime, naturalOrder } from '../format/units.ts';
+import { followMoves, hasEnded, hostNames, moveStates } from '../progress/moves.ts';
+import { getNode } from './self.ts';
+
+export const command = defineCommand({
+  usage: 'node drain [OPTIONS] NODE',
+  summary: 'Move the tasks off a node, few at a time',
+  examples: [
+    ['node drain --deadline 5m h3', 'empty h3 without a gap in any service'],
+    ['node drain --cancel h3', 'make it active again'],
+  ],
+  flags: {
+    cancel: toggle('End the drain and make the node active'),
+    deadline: duration('Stop the tasks that are left after this time (s|m|h) (default 10m)'),
+    detach: toggle('Exit immediately instead of waiting until the node is empty', 'd'),
+    quiet: toggle('Suppress progress output', 'q'),
+  },
+  args: { min: 1, max: 1 },
+  async run(context, { flags, args: [ref = ''] }) {
+    const { api, stdout } = context;
+    const { ID: id, Spec: spec, Version: version } = await getNode(api, ref);
+    if (flags.cancel) {
+      await api.post(`/nodes/${id}/update`, {
+        query: { version: version.Index },
+        body: { ...spec, Availability: 'active' },
+      });
+      stdout.write(`${ref} is active\n`);
+      return 0;
+    }
+    const node = await api.post<SwarmNode>(`/skein/nodes/${id}/drain`, {
+      body: { Deadline: flags.deadline },
+    });
+    if (node.DrainDeadline !== undefined && !flags.quiet) {
+      stdout.write(`draining ${ref}, until ${localTime(node.DrainDeadline)} at the latest\n`);
+    }
+    if (!flags.detach) {
+      await wait(context, ref, node, flags.quiet);
+    }
+    return 0;
+  },
+});
+
+async function wait(context: Context, ref: string, begun: SwarmNode, quiet: boolean): Promise<void> {
+  const { api } = context;
+  const [hostOf, services, tasksThere] = await Promise.all([
+    hostNames(context),
+    api.get<readonly Service[]>('/services'),
+    api.get<readonly Task[]>('/tasks', { filters: { node: [begun.ID] } }),
+  ]);
+  const leaving = leavers(tasksThere, services);
+  const last = await followMoves(context, quiet, async () => {
+    const node = await api.get<SwarmNode>(`/nodes/${begun.ID}`);
+    const tasks = await tasksOf(context, leaving);
+    const stateOf = moveStates(tasks, hostOf);
+    const isEmpty =
+      node.Status.State === 'down' || tasks.every((task) => task.NodeID !== node.ID || hasEnded(task));
+    return {
+      node,
+      states: leaving.map(({ name, task, note }) => [name, stateOf(task.ID) || note] as const),
+      isOver: node.DrainDeadline === undefined && (isEmpty || node.Spec.Availability !== 'drain'),
+    };
+  });
+  if (last === undefined) {
+    return;
+  }
+  if (last.node.Spec.Availability !== 'drain') {
+    throw new CliError(`the drain of ${ref} was cancelled`);
+  }
+  if (leaving.length > 0 && Date.parse(last.node.UpdatedAt ?? '') >= Date.parse(begun.DrainDeadline ?? '')) {
+    throw new CliError(
+      `${ref} is drained, but the deadline passed: the tasks that were left were stopped at once`,
+    );
+  }
+  context.stdout.write(`${ref} is drained\n`);
+}
+
+interface Leaver {
+  readonly name: string;
+  readonly task: Task;
+  /** Why it does not move. */
+  readonly note: string;
+}
+
+function leavers(tasks: readonly Task[], services: readonly Service[]): readonly Leaver[] {
+  const byId = new Map(services.map((service) => [service.ID, service]));
+  return tasks
+    .filter((task) => !hasEnded(task))
+    .map((task) => {
+      const service = byId.get(task.ServiceID);
+      const name = `${service?.Spec.Name ?? task.ServiceID}${task.Slot === undefined ? '' : `.${task.Slot}`}`;
+      return { name, task, note: service === undefined ? '' : whyItStays(service) };
+    })
+    .sort((a, b) => naturalOrder(a.name, b.name));
+}
+
+function whyItStays({ Spec: spec, JobStatus: job, UpdateStatus: update }: Service): string {
+  if (spec.Mode?.Global !== undefined) {
+    return 'global, stops last';
+  }
+  if (job !== undefined || spec.TaskTemplate.RestartPolicy?.Condition === 'none') {
+    return 'may run to its end';
+  }
+  return update?.State?.endsWith('paused') === true
+    ? 'waits, because the update of its service is paused'
+    : '';
+}
+
+/** The filter refuses a service that was removed meanwhile. */
+async function tasksOf({ api }: Context, leaving: readonly Leaver[]): Promise<readonly Task[]> {
+  const service = [...new Set(leaving.map(({ task }) => task.ServiceID))];
+  return service.length === 0
+    ? []
+    : api
+        .get<readonly Task[]>('/tasks', { filters: { service } })
+        .catch(() => api.get<readonly Task[]>('/tasks'));
+}

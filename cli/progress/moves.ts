@@ -1,0 +1,79 @@
+// Follows replicas that move, and prints a line whenever one has come a step further. The managers do the work, so the wait
+// outlasts an election, and Ctrl-C ends only the wait.
+import { ApiError } from '../client/client.ts';
+import type { SwarmNode, Task } from '../client/types.ts';
+import type { Context } from '../context.ts';
+
+const POLL_MS = 300;
+/** How long the managers may fail to answer, ms. */
+const PATIENCE_MS = 30_000;
+const ENDED = ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'];
+
+export interface Look {
+  /** What to say of each replica, by its name. */
+  readonly states: readonly (readonly [name: string, state: string])[];
+  readonly isOver: boolean;
+}
+
+export type HostOf = (nodeId: string | undefined) => string;
+
+export async function hostNames({ api }: Context): Promise<HostOf> {
+  const nodes = await api.get<readonly SwarmNode[]>('/nodes');
+  const names = new Map(nodes.map((node) => [node.ID, node.Description?.Hostname]));
+  return (id = '') => names.get(id) ?? id;
+}
+
+export function hasEnded(task: Task): boolean {
+  return ENDED.includes(task.Status.State);
+}
+
+/** How far the task has come on its way off its node; empty while it waits for its turn. */
+export function moveStates(tasks: readonly Task[], hostOf: HostOf): (taskId: string) => string {
+  const byId = new Map(tasks.map((task) => [task.ID, task]));
+  const successors = new Map(
+    tasks.filter((task) => task.DesiredState !== 'remove').map((task) => [task.Replaces, task]),
+  );
+  return (taskId) => {
+    const [old, next] = [byId.get(taskId), successors.get(taskId)];
+    if (next === undefined) {
+      return old === undefined || hasEnded(old) ? 'stopped' : '';
+    }
+    if (next.Status.Err) {
+      return `the new task ${hasEnded(next) ? 'failed' : 'waits'}: ${next.Status.Err}`;
+    }
+    const isDone = old?.DesiredState !== 'running' && next.Status.State === 'running';
+    return next.NodeID === undefined ? '' : `${isDone ? 'moved' : 'moving'} to ${hostOf(next.NodeID)}`;
+  };
+}
+
+/** @returns the last look; undefined after Ctrl-C */
+export async function followMoves<L extends Look>(
+  context: Context,
+  quiet: boolean,
+  look: () => Promise<L>,
+): Promise<L | undefined> {
+  const signal = context.interrupt.signal();
+  const said = new Map<string, string>();
+  let answeredAt = context.now();
+  while (!signal.aborted) {
+    const seen = await look().catch((error: unknown) => {
+      if (!(error instanceof ApiError && error.status >= 500) || context.now() - answeredAt > PATIENCE_MS) {
+        throw error;
+      }
+      return undefined;
+    });
+    answeredAt = seen === undefined ? answeredAt : context.now();
+    for (const [name, state] of seen?.states ?? []) {
+      if (!quiet && state !== '' && said.get(name) !== state) {
+        said.set(name, state);
+        context.stdout.write(`${`${name}: ${state}`.replace(/\p{Cc}+/gu, ' ')}\n`);
+      }
+    }
+    if (seen?.isOver === true) {
+      return seen;
+    }
+    await context.sleep(POLL_MS, signal);
+  }
+  context.stderr.write('Operation continuing in background. Use --cancel to end it.\n');
+  return undefined;
+}

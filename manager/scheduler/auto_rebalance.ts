@@ -1,0 +1,74 @@
+// Rebalances the services that ask for it, once the nodes have been steady for a while. A new leader looks at each of them once.
+// A rebalance that fails is not repeated before the next change of a node.
+import type { Id } from '../../shared/model/meta.ts';
+import { movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
+import type { Service } from '../../shared/model/service.ts';
+import { absence } from '../../shared/task_volumes.ts';
+import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
+import type { DueWork } from '../store/due_loop.ts';
+import type { Advisor } from './advisor.ts';
+import { MAX_MOVES } from './rebalance.ts';
+
+/** No node may have joined or returned for this long, ms, so that a node that comes and goes gets no replicas. */
+export const STEADY_MS = 30_000;
+
+export interface AutoRebalanceDependencies {
+  readonly store: Store;
+  readonly advisor: Advisor;
+}
+
+export class AutoRebalance implements DueWork {
+  private readonly dependencies: AutoRebalanceDependencies;
+  private steadyAt = 0;
+
+  constructor(dependencies: AutoRebalanceDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  all(): readonly Id[] {
+    const { store } = this.dependencies;
+    const ids = [...store.view.all('service')].filter(isAuto).map(({ id }) => id);
+    this.steadyAt = ids.length === 0 ? 0 : store.now() + STEADY_MS;
+    return ids;
+  }
+
+  affectedBy(change: StoreChange): readonly Id[] {
+    if (change.table === 'node' && change.action !== 'remove') {
+      const wasAway = change.action !== 'update' || absence(change.previous) !== undefined;
+      return wasAway && absence(change.object) === undefined ? this.all() : [];
+    }
+    if (change.table !== 'service' || change.action !== 'update' || !isAuto(change.object)) {
+      return [];
+    }
+    const { previous, object } = change;
+    const wasFull = runningRebalance(previous)?.moves.length === MAX_MOVES;
+    const hasMore = wasFull && object.rebalance?.endedAt !== undefined && object.rebalance.error === '';
+    return hasMore || !isAuto(previous) ? [object.id] : [];
+  }
+
+  async handle(id: Id): Promise<number | undefined> {
+    const { store } = this.dependencies;
+    return store.now() < this.steadyAt ? this.steadyAt : store.update((tx) => this.begin(tx, id));
+  }
+
+  /** @returns when to try again */
+  private begin(tx: WriteTransaction, id: Id): number | undefined {
+    const service = tx.get('service', id);
+    if (service === undefined || !isAuto(service)) {
+      return undefined;
+    }
+    const moves =
+      movesProblem(tx.all('node'), 'a rebalance') ?? this.dependencies.advisor.rebalance(service, tx);
+    if (typeof moves === 'string' || runningRebalance(service) !== undefined) {
+      return tx.now + STEADY_MS;
+    }
+    if (moves.length > 0) {
+      tx.update('service', { ...service, rebalance: { moves, error: '' } });
+    }
+    return undefined;
+  }
+}
+
+function isAuto({ spec }: Service): boolean {
+  return spec.labels[REBALANCE_LABEL] === 'auto';
+}

@@ -1,0 +1,53 @@
+// A move gives a healthy replica another node. A drain asks for the moves off a node, and a rebalance lists moves one by one.
+// This file has what the store keeps of both, and the rules that say how a service's replicas may move.
+import { upgradeProblem } from './features.ts';
+import type { Id } from './meta.ts';
+import type { Node } from './node.ts';
+import type { Service, ServiceSpec, UpdateOrder } from './service.ts';
+
+/** `auto` rebalances the service when a node has joined or returned. */
+export const REBALANCE_LABEL = 'skein.rebalance';
+
+export interface Move {
+  readonly taskId: Id;
+  readonly slot: number;
+  readonly fromNodeId: Id;
+  readonly toNodeId: Id;
+}
+
+export interface Rebalance {
+  /** A move is done when its task is told to stop. */
+  readonly moves: readonly Move[];
+  readonly endedAt?: number;
+  /** Why it ended before all moves were done. Empty otherwise. */
+  readonly error: string;
+}
+
+/** A node is paused while it is drained in order, so that it gets no tasks and loses none unasked. */
+export function isDraining(node: Node | undefined): boolean {
+  return node?.drainDeadline !== undefined && node.spec.availability === 'pause';
+}
+
+export function runningRebalance({ rebalance }: Service): Rebalance | undefined {
+  return rebalance?.endedAt === undefined ? rebalance : undefined;
+}
+
+/** The order of the service's updates. Without one, a replica starts first unless two of it could write the same files. */
+export function moveOrder({ update, task }: ServiceSpec): UpdateOrder {
+  const writes = task.container.mounts.some(({ type, readOnly }) => type !== 'tmpfs' && !readOnly);
+  return update?.order ?? (writes ? 'stop-first' : 'start-first');
+}
+
+/** Why the service's tasks never move; undefined when they may. */
+export function immobility({ mode, task }: ServiceSpec): string | undefined {
+  if (mode.kind !== 'replicated') {
+    return `its mode is ${mode.kind}`;
+  }
+  return task.restart?.condition === 'none' ? 'its restart condition is none' : undefined;
+}
+
+/** Only managers must know moves, so that a worker can be drained for its upgrade. */
+export function movesProblem(nodes: Iterable<Node>, what: string): string | undefined {
+  const managers = [...nodes].filter(({ role }) => role === 'manager');
+  return upgradeProblem(managers, 'moves', what, 'manager');
+}

@@ -1,0 +1,12 @@
+// Original file: proto/control.proto
+
+
+export interface RebalanceServiceRequest {
+  'ref'?: (string);
+  'dryRun'?: (boolean);
+}
+
+export interface RebalanceServiceRequest__Output {
+  'ref': (string);
+  'dryRun': (boolean);
+}
