@@ -48,7 +48,7 @@ async function loseMajority(simulation: Simulation): Promise<void> {
 
 it('a new cluster that is forced after the loss of the majority continues the old one', async () => {
   for (let seed = 1; seed <= HISTORIES; seed += 1) {
-    const simulation = new Simulation({ seed, faults: [], size: { managers: 3, workers: 1 } });
+    const simulation = new Simulation({ seed, life: false, faults: [], size: { managers: 3, workers: 1 } });
     const violation = await simulation.run(() => loseMajority(simulation));
     expect(violation, `seed ${seed}`).toBeUndefined();
   }

@@ -15,7 +15,7 @@ type Victim = 'the leader' | 'another manager' | 'a worker';
 
 /** Virtual ms until no other node has an endpoint on the lost machine in its views. */
 async function lossOf(victim: Victim, seed: number): Promise<number> {
-  const simulation = new Simulation({ seed, faults: [], size: { managers: 3, workers: 1 } });
+  const simulation = new Simulation({ seed, life: false, faults: [], size: { managers: 3, workers: 1 } });
   const { fleet, network: wires, world } = simulation;
   await simulation.comeUp();
   const leader = fleet.leader();

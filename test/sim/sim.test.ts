@@ -26,6 +26,9 @@ describe('no rule is broken', () => {
       broken: 0,
       attached: 0,
       unattached: 0,
+      completedRuns: 0,
+      scheduledRuns: 0,
+      moves: 0,
     };
     for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
       const { violation, stats } = await simulate({ seed });
@@ -40,6 +43,7 @@ describe('no rule is broken', () => {
     expect(total.acknowledged).toBeGreaterThan(SEEDS * 20);
     expect(total.unknown).toBeGreaterThan(0);
     expect(total.snapshots).toBeGreaterThan(SEEDS / 4);
+    expect(Math.min(total.completedRuns, total.scheduledRuns, total.moves)).toBeGreaterThan(SEEDS / 4);
     expect(total.broken).toBeGreaterThan(0);
     expect(total.attached).toBeGreaterThan(SEEDS * 5);
     expect(total.unattached).toBeGreaterThan(SEEDS / 4);

@@ -18,6 +18,8 @@ import { restlessness } from './checks/at_rest.ts';
 import { Rpc } from './network/rpc.ts';
 import { StoreChecks } from './checks/store_checks.ts';
 import { Scope, Violation, World } from './world.ts';
+import type { Stats } from './stats.ts';
+import { LifeUser } from './users/life.ts';
 
 /** Virtual time, ms. */
 const SETUP_MS = 30_000;
@@ -38,6 +40,8 @@ export interface SimulationOptions {
   readonly size?: FleetSize;
   /** The share of histories in which machines are added and lost for good; 0.4. */
   readonly machinesShare?: number;
+  /** Whether jobs, schedules, drains and rebalances are part of the work. By default they are for even seeds. */
+  readonly life?: boolean;
   readonly onLine?: (line: string) => void;
 }
 
@@ -47,27 +51,6 @@ export interface Outcome {
   readonly faults: readonly Fault[];
   readonly violation: Violation | undefined;
   readonly stats: Stats;
-}
-
-export interface Stats {
-  readonly events: number;
-  readonly virtualMs: number;
-  readonly restMs: number;
-  readonly elections: number;
-  readonly commits: number;
-  readonly acknowledged: number;
-  readonly unknown: number;
-  readonly torn: number;
-  /** Snapshots that arrived at another manager, and those that broke off. */
-  readonly snapshots: number;
-  readonly broken: number;
-  readonly managers: number;
-  readonly workers: number;
-  /** Plain containers that got addresses on a network of the cluster, and those that did not. */
-  readonly attached: number;
-  readonly unattached: number;
-  /** Machines that were lost for good and replaced. */
-  readonly replaced: number;
 }
 
 /** Runs one history to its end or its first violation. Any other error is a defect of the simulator. */
@@ -98,6 +81,7 @@ export class Simulation implements FaultHost {
   private readonly managers: number;
   private readonly workers: number;
   private readonly faultMs: number;
+  private readonly life: LifeUser | undefined;
   private restMs = 0;
 
   constructor(options: SimulationOptions) {
@@ -114,6 +98,10 @@ export class Simulation implements FaultHost {
     this.faults = options.faults ?? this.drawFaults(options);
     this.fleet = this.makeFleet();
     this.operator = new Operator({ world: this.world, scope: this.harness, fleet: this.fleet });
+    this.world.hasFeatures = options.life ?? options.seed % 2 === 0;
+    this.life = this.world.hasFeatures
+      ? new LifeUser({ world: this.world, scope: this.harness, fleet: this.fleet })
+      : undefined;
     this.world.afterEvent = (scope) => this.check(scope);
   }
 
@@ -157,6 +145,7 @@ export class Simulation implements FaultHost {
       managers: this.managers,
       workers: this.workers,
       replaced: this.operator.replaced,
+      ...this.storeChecks.life.counts,
     };
   }
 
@@ -259,6 +248,7 @@ export class Simulation implements FaultHost {
       this.clients.push(client);
       client.start();
     }
+    this.life?.start();
     for (const fault of this.faults) {
       this.world.schedule(this.harness, fault.at, () => {
         this.world.log('fault', faultLine(fault));
@@ -273,6 +263,7 @@ export class Simulation implements FaultHost {
     this.world.log('harness', 'faults are over');
     this.network.healAll();
     this.fleet.transfers.brokenShare = 0;
+    this.life?.stop();
     for (const client of this.clients) {
       client.stopped = true;
     }
@@ -302,7 +293,7 @@ export class Simulation implements FaultHost {
     return this.until(
       REST_WITHIN_MS,
       'everything comes to rest',
-      () => this.operator.todo ?? restlessness(this.fleet.hosts),
+      () => this.operator.todo ?? this.life?.todo ?? restlessness(this.fleet.hosts),
     );
   }
 

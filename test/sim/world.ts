@@ -50,6 +50,10 @@ export type Rule =
   | 'tasks-forward'
   | 'given-once'
   | 'secrets-where-used'
+  // Checked by `life_checks.ts`.
+  | 'job-once'
+  | 'one-run-a-time'
+  | 'few-at-a-time'
   // Seen by clients and operators.
   | 'linearizable'
   | 'no-internal-error'
@@ -76,6 +80,8 @@ export class World {
   nanoCpusOfTask: (() => number) | undefined;
   readonly seed: number;
   now = 0;
+  /** Whether nodes list the features of this release. */
+  hasFeatures = false;
   events = 0;
   /** Called after each event, when all promises have settled. */
   afterEvent: (scope: Scope) => void = () => undefined;

@@ -3,6 +3,7 @@
 import type { ReadView } from '../../../manager/store/api.ts';
 import { isAddressClaimTask, isContainerTask, isTerminal } from '../../../shared/model/task.ts';
 import type { Host } from '../machine/host.ts';
+import { isJob } from '../../../shared/model/job.ts';
 
 /** The first thing that is wrong; undefined when the cluster is at rest. */
 export function restlessness(hosts: readonly Host[]): string | undefined {
@@ -64,7 +65,7 @@ function services(view: ReadView): string | undefined {
       (task) => task.desiredState === 'running' && task.status.state === 'running',
     );
     const { mode } = service.spec;
-    const wanted = mode.kind === 'replicated' ? mode.replicas : view.count('node');
+    const wanted = mode.kind === 'replicated' ? mode.replicas : isJob(mode) ? 0 : view.count('node');
     const places = new Set(running.map((task) => (mode.kind === 'global' ? task.nodeId : task.slot)));
     if (running.length !== wanted || places.size !== wanted) {
       const states = tasks.map(

@@ -7,6 +7,9 @@ import type { ReadView, StoreEvent } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isUnhealthy, type Task } from '../../../shared/model/task.ts';
 import { Violation, type World } from '../world.ts';
+import { moveOrder } from '../../../shared/model/move.ts';
+import { isJob } from '../../../shared/model/job.ts';
+import type { Service } from '../../../shared/model/service.ts';
 
 export class SlotChecks {
   private readonly world: World;
@@ -46,10 +49,10 @@ export class SlotChecks {
   private checkSuccessor(view: ReadView, task: Task, now: number): void {
     const service = view.get('service', task.serviceId);
     const place = view.tasksBySlot(task.serviceId, task.slot).filter((other) => isSamePlace(task, other));
-    if (service?.spec.update?.order !== 'start-first' || mustLeave(view.get('node', task.nodeId))) {
+    if (service === undefined || !startsFirst(service) || mustLeave(view.get('node', task.nodeId))) {
       return;
     }
-    const { monitorMs } = service.spec.update;
+    const { monitorMs = 0 } = service.spec.update ?? {};
     const follows = place.some(
       (other) =>
         serves(other) && (other.specVersion === task.specVersion || now >= other.meta.updatedAt + monitorMs),
@@ -68,7 +71,7 @@ export class SlotChecks {
       return;
     }
     const together = running.filter((other) => isSamePlace(task, other) && this.isAwaited(other));
-    const most = service.spec.update?.order === 'start-first' ? 2 : 1;
+    const most = startsFirst(service) ? 2 : 1;
     if (together.length > most) {
       const who = together.map(({ id, nodeId }) => `${id.slice(0, 6)} on ${nodeId}`).join(', ');
       const what = `slot ${task.slot} of ${task.serviceName} has ${together.length} containers: ${who}`;
@@ -80,6 +83,11 @@ export class SlotChecks {
   private isAwaited({ id, nodeId }: Task): boolean {
     return !this.givenUp.has(id) && !isNodeGone(this.view?.get('node', nodeId));
   }
+}
+
+/** The services without an update config are only moved here, never updated. */
+export function startsFirst({ spec }: Service): boolean {
+  return !isJob(spec.mode) && moveOrder(spec) === 'start-first';
 }
 
 /** True for a serving task that is now told to end. */

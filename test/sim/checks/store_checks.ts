@@ -6,14 +6,16 @@ import type { ReadView, StoreEvent } from '../../../manager/store/api.ts';
 import type { ReplicatedStore } from '../../../manager/store/store.ts';
 import { isTerminal, taskStateRank } from '../../../shared/model/task.ts';
 import type { AssignmentSet } from '../../../worker/agent/assignment_set.ts';
-import { SlotChecks } from './slot_checks.ts';
+import { SlotChecks, startsFirst } from './slot_checks.ts';
 import { sortedJson } from '../sorted_json.ts';
 import { type Rule, Violation, type World } from '../world.ts';
+import { LifeChecks } from './life_checks.ts';
 
 const TABLES = ['cluster', 'node', 'service', 'task', 'network', 'secret', 'config', 'volume'] as const;
 
 export class StoreChecks {
   commits = 0;
+  readonly life: LifeChecks;
   readonly slots: SlotChecks;
   private readonly world: World;
   private newest = 0;
@@ -21,6 +23,7 @@ export class StoreChecks {
 
   constructor(world: World) {
     this.world = world;
+    this.life = new LifeChecks(world);
     this.slots = new SlotChecks(world);
   }
 
@@ -45,6 +48,7 @@ export class StoreChecks {
         this.newest = version;
         this.commits += 1;
         this.checkInvariants(store.view, event);
+        this.life.follow(event.commit.changes);
         this.slots.follow(store.view, event);
       }
     });
@@ -114,7 +118,7 @@ export class StoreChecks {
         .filter((task) => task.desiredState === 'running' && !isTerminal(task.status.state));
       const service = view.get('service', serviceId);
       // The tasks of a removed service are ending, in any order.
-      const most = service === undefined || service.spec.update?.order === 'start-first' ? 2 : 1;
+      const most = service === undefined || startsFirst(service) ? 2 : 1;
       if (live.length > most) {
         const who = live.map((task) => `${task.id.slice(0, 6)} ${task.status.state} on ${task.nodeId}`);
         this.violate('one-task-a-slot', `slot ${slot} of ${change.object.serviceName}: ${who.join(', ')}`);

@@ -26,6 +26,7 @@ import type { Place } from '../network/network.ts';
 import { ContainerUsers, type PlainContainers } from './plain_containers.ts';
 import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Scope, World } from '../world.ts';
+import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 
 export interface AgentDependencies {
   readonly scope: Scope;
@@ -141,7 +142,7 @@ export class AgentProcess {
       {
         nodeId,
         managers: managers.list,
-        description: node({ id: hostname }).description ?? raise('no description'),
+        description: describe(hostname, this.dependencies.world.hasFeatures),
         address: hostOf(place),
         vtepAddress: hostOf(place),
       },
@@ -238,4 +239,9 @@ export function localContext(signal = new AbortController().signal) {
 
 function raise(text: string): never {
   throw new Error(text);
+}
+
+function describe(hostname: string, hasFeatures: boolean) {
+  const plain = node({ id: hostname }).description ?? raise('no description');
+  return { ...plain, engine: { ...plain.engine, plugins: hasFeatures ? FEATURE_PLUGINS : [] } };
 }

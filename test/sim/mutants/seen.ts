@@ -18,7 +18,10 @@ export function everyOneIsSeen(mutants: readonly Mutant[]): void {
   it.each(mutants)('$name', { timeout: TIMEOUT_MS }, async (mutant) => {
     const { seed, violation } = await firstSeen(mutant);
     expect(violation?.rule, `${violation?.message} (seed ${seed})`).toBeOneOf([...mutant.rules]);
-    expect((await simulate({ ...mutant.histories, seed })).violation, `seed ${seed}, mended`).toBeUndefined();
+    expect(
+      (await simulate({ life: false, ...mutant.histories, seed })).violation,
+      `seed ${seed}, mended`,
+    ).toBeUndefined();
     if (seed !== mutant.seed) {
       process.stderr.write(`"${mutant.name}" shows at seed ${seed} now, no more at ${mutant.seed}\n`);
     }
@@ -33,7 +36,7 @@ async function firstSeen(
   try {
     const last = mutant.seed + MOST_HISTORIES - 1;
     for (let seed = mutant.seed; ; seed += 1) {
-      const { violation } = await simulate({ ...mutant.histories, seed });
+      const { violation } = await simulate({ life: false, ...mutant.histories, seed });
       if (violation !== undefined || seed === last) {
         return { seed, violation };
       }

@@ -1,6 +1,6 @@
 // Runs many seeds on several threads. After a violation the search continues. Any other error ends its thread, and
 // the same seed runs again to get the stack.
-import type { Stats } from '../simulation.ts';
+import type { Stats } from '../stats.ts';
 import type { Rule } from '../world.ts';
 
 /** The part of one thread: every `step`-th seed from `from` to before `end`. */
