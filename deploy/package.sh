@@ -59,6 +59,7 @@ mv "$root/usr/share/man/man1/skeind.8" "$root/usr/share/man/man8"
 find "$root/usr/share/man" -type f -exec gzip -9n {} +
 "$home/node" "$home/bin/skein" completion bash >"$root/usr/share/bash-completion/completions/skein"
 "$home/node" "$home/bin/skein" completion zsh >"$root/usr/share/zsh/vendor-completions/_skein"
+install -D -m 644 deploy/grafana/skein.json "$root/usr/share/skein/grafana.json"
 cp LICENSE "$root/usr/share/doc/skein/copyright"
 
 say "packages"

@@ -8,6 +8,7 @@ import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { decode, encode } from 'dns-packet';
 import { readState } from '../../../daemon/node/state_file.ts';
+import { metricValue } from '../../../worker/measures/metric_text.ts';
 import { task } from '../../support/objects.ts';
 import { readArchive } from '../../../worker/image/archive.ts';
 import { layOut } from '../../../worker/image/archive_members.ts';
@@ -265,6 +266,15 @@ function runtime(): readonly FuzzTarget[] {
         ),
       ],
       run: (input) => readState(input.toString(), 'node.json'),
+    },
+    {
+      name: 'metrics of a service',
+      form: 'text',
+      seeds: () => [Buffer.from('# TYPE jobs gauge\njobs{q="a\\"",r="b"} 1e3 17\njobs 2\n')],
+      run: (input) => {
+        const value = metricValue(input.toString(), { kind: 'sum', name: 'jobs', labels: [] }) ?? 0;
+        check(Number.isFinite(value) && value >= 0, 'the leader would refuse this value');
+      },
     },
     {
       name: 'task database',
