@@ -7,6 +7,7 @@ import { Semaphore } from '../shared/async/semaphore.ts';
 import { systemClock as clock } from '../shared/clock.ts';
 import { enroll } from '../shared/enrolment/enroll.ts';
 import { errorMessage } from '../shared/errors.ts';
+import { FIGURES_PERIOD_MS } from '../shared/model/figures.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
 import { IMAGE, run, say } from './contender.ts';
 import { filters, until } from './engine.ts';
@@ -19,6 +20,7 @@ const STEP_LIMIT_MS = 180_000;
 const JOINS_AT_ONCE = 8;
 /** One process plays all nodes, and cannot do more handshakes at once in time. */
 const CONNECTS_AT_ONCE = 64;
+const FIGURE_ROUNDS = 3;
 const LOOK_MS = 500;
 const TICKS_PER_SECOND = 100;
 
@@ -86,6 +88,20 @@ async function processorSeconds(pid: number): Promise<number> {
   return (Number(user) + Number(system)) / TICKS_PER_SECOND;
 }
 
+async function readFigures(nodes: readonly PlayedNode[]): Promise<void> {
+  for (const node of nodes) {
+    void node.reportFigures(ending.signal);
+  }
+  for (let round = 0; round < FIGURE_ROUNDS; round += 1) {
+    await clock.sleep(FIGURES_PERIOD_MS);
+    const { Nodes, Tasks } = await host.engine.call<{ Nodes: unknown[]; Tasks: unknown[] }>(
+      'GET',
+      '/skein/figures',
+    );
+    say(`figures of ${Nodes.length} nodes and ${Tasks.length} tasks`);
+  }
+}
+
 async function measure(
   what: string,
   nodes: readonly PlayedNode[],
@@ -114,6 +130,7 @@ try {
   for (const [number, replicas] of values.replicas.split(',').entries()) {
     await measure(`a service of ${replicas} runs`, nodes, () => runService(`s${number}`, Number(replicas)));
   }
+  await measure(`figures are read ${FIGURE_ROUNDS} times`, nodes, () => readFigures(nodes));
   // In a process of its own, so that the played nodes go on.
   const curl = [
     '-fsS',

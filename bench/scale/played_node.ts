@@ -2,12 +2,16 @@
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import { systemClock as clock, type Timer } from '../../shared/clock.ts';
 import { CurrentIdentity, type Identity } from '../../shared/identity/identity.ts';
+import { silentLogger } from '../../shared/log.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import { NOT_PROBED } from '../../shared/model/figures.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
+import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
+import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
@@ -19,6 +23,7 @@ export class PlayedNode {
   lostSessions = 0;
   private readonly number: number;
   private readonly connection: RpcConnection;
+  private readonly taskIds = new Set<string>();
   private sequence = 0;
 
   constructor(number: number, identity: Identity, address: string) {
@@ -35,6 +40,21 @@ export class PlayedNode {
       await clock.sleep(RETRY_MS, signal).catch(() => undefined);
     }
     this.connection.close();
+  }
+
+  reportFigures(signal: AbortSignal): Promise<void> {
+    const use = { nanoCpus: 123_456_789, memoryBytes: 2 ** 32 };
+    const totals = { totalNanoCpus: 16e9, totalMemoryBytes: 2 ** 36, totalDiskBytes: 2 ** 40 };
+    return new FigureReporter({
+      clock,
+      log: silentLogger,
+      dial: () => client(figureReportMethods, this.connection),
+      measure: async () => ({
+        nodeId: '',
+        machine: { at: clock.now(), diskBytes: 2 ** 38, load: 1.5, ...use, ...totals },
+        tasks: [...this.taskIds].map((taskId) => ({ taskId, serviceId: taskId, ...use, ...NOT_PROBED })),
+      }),
+    }).serve('', signal);
   }
 
   private async session(signal: AbortSignal): Promise<void> {
@@ -60,6 +80,9 @@ export class PlayedNode {
   private answer(changes: readonly AssignmentChange[], said: AsyncQueue<AgentMessage>): void {
     const items = changes.flatMap((change) => (change.action === 'update' ? [change.item] : []));
     const updates = items.flatMap((item) => (item.kind === 'task' ? reportsOf(item.task) : []));
+    for (const { taskId } of updates) {
+      this.taskIds.add(taskId);
+    }
     for (let from = 0; from < updates.length; from += REPORTS_PER_MESSAGE) {
       this.sequence += 1;
       said.push({
