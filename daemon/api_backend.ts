@@ -54,7 +54,7 @@ export async function createApiBackend(
       root,
       balancer,
       logDriver: options.logDriver,
-      warnings: () => [...summary.warnings(), ...parts.runtime.forwarding.warnings()],
+      warnings: () => [...summary.warnings(), ...parts.runtime.outlets.warnings()],
       debug: options.logLevel === 'debug',
     }),
     doctor: async () => {

@@ -29,6 +29,11 @@ export function taskContainerId(taskId: Id): string {
   return createHash('sha256').update(taskId).digest('hex');
 }
 
+/** @param id by which the runtime knows a container: a task's, or that of a plain container */
+export function shownContainerId(id: string): string {
+  return isId(id) ? taskContainerId(id) : id;
+}
+
 export function isId(text: string): boolean {
   return /^[0-9a-z]{25}$/.test(text);
 }

@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ProcessIdentity } from './host/process_identity.ts';
+import { poll } from '../../shared/async/poll.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { DesiredContainer } from './api.ts';
 import type { OciRuntime } from './conmon/oci_runtime.ts';
@@ -26,6 +27,9 @@ export interface LivingContainersDependencies {
 
 /** Controllers that count what a container uses. */
 const COUNTING = ['cpu', 'cpuacct', 'memory', 'pids', 'blkio', 'io'] as const;
+
+/** A prepared task waits for its restart delay, or until the task before it has stopped: 10 s by default. */
+const START_WAIT = { everyMs: 100, limitMs: 15_000 } as const;
 
 /** See `CounterPlaces` of worker/measures. */
 export interface CountedContainer {
@@ -60,6 +64,15 @@ export class LivingContainers {
       await thaw(host, states.require(id).cgroupsPath);
       states.notePaused(id, false);
     }
+  }
+
+  /** Waits, up to a limit, while the container is being started and its owner does not say that it runs. */
+  async whileStarting(id: string, isRunning: () => boolean): Promise<void> {
+    const { clock, states } = this.dependencies;
+    await poll(
+      { clock, ...START_WAIT },
+      () => (states.get(id)?.phase ?? 'exited') === 'exited' || isRunning() || undefined,
+    );
   }
 
   isKnown(id: string): boolean {

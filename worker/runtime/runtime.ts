@@ -4,6 +4,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
+import { shownContainerId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
@@ -21,7 +22,7 @@ import { ExitWatcher } from './conmon/exit_watcher.ts';
 import type { HealthReport } from './health/health_check.ts';
 import { type HostFacts, entriesOf } from './host/host_facts.ts';
 import { type LogFiles, LogRotation } from './logs/log_rotation.ts';
-import { LogForwarding } from './logs/forward/log_forwarding.ts';
+import { Outlets } from './outlets.ts';
 import { ExecSessions } from './exec/exec_sessions.ts';
 import { LivingContainers } from './living_containers.ts';
 import { OciRuntime } from './conmon/oci_runtime.ts';
@@ -53,7 +54,7 @@ export class ContainerRuntime implements Startable {
   readonly execs: ExecSessions;
   /** What can be done with containers that run. */
   readonly living: LivingContainers;
-  readonly forwarding: LogForwarding;
+  readonly outlets: Outlets;
   readonly defaultLogDriver: RuntimeOptions['logDriver'];
   private readonly slots: Semaphore;
   private readonly states: ContainerStates;
@@ -87,7 +88,8 @@ export class ContainerRuntime implements Startable {
       run: (id) => this.bundles.run(id),
     });
     this.logs = new LogRotation(dependencies, (id) => this.bundles.bundle(id));
-    this.forwarding = new LogForwarding({ ...dependencies, filesOf: (state) => this.logs.files(state) });
+    const filesOf = (state: ContainerState): LogFiles => this.logs.files(state);
+    this.outlets = new Outlets({ ...dependencies, filesOf, containers: () => this.states.all() }, options);
     this.defaultLogDriver = options.logDriver;
     this.slots = new Semaphore(options.concurrency ?? DEFAULT_CONCURRENCY);
     this.exits = new ExitWatcher(
@@ -116,9 +118,7 @@ export class ContainerRuntime implements Startable {
         await this.bundles.removeTraces(id, this.cgroupPath(id));
       }
     }
-    for (const state of this.states.all()) {
-      this.forwarding.follow(state);
-    }
+    await this.outlets.start();
     this.scheduleSweep();
   }
 
@@ -129,7 +129,7 @@ export class ContainerRuntime implements Startable {
     this.exits.stop();
     this.execs.stop();
     await this.pending.settled();
-    await this.forwarding.stop();
+    await this.outlets.stop();
     await this.logs.stop();
     if (this.states.all().every((state) => state.phase === 'exited')) {
       await removeCgroup(this.host, `/${this.cgroupParent}`);
@@ -175,7 +175,7 @@ export class ContainerRuntime implements Startable {
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
       await this.states.update(made.state);
       await this.logs.watch(state);
-      this.forwarding.follow(this.states.get(state.id) ?? state);
+      await this.outlets.created(this.states.get(state.id) ?? state);
       return made.warnings;
     } catch (error) {
       await this.oci.delete(desired.id);
@@ -238,7 +238,7 @@ export class ContainerRuntime implements Startable {
   /** Like `clean`, but removes the log too and forgets the container. */
   async remove(id: string): Promise<void> {
     await this.clean(id);
-    await this.forwarding.remove(id);
+    await this.outlets.remove(id);
     this.states.forget(id);
     this.logs.forget(id);
     await rm(this.bundles.bundle(id), { recursive: true, force: true });
@@ -317,7 +317,7 @@ export class ContainerRuntime implements Startable {
     await this.states.update({ ...state, phase: 'exited', exit }).catch((error: unknown) => {
       this.log.error({ container: id, error: errorMessage(error) }, 'cannot save the exit of a container');
     });
-    this.forwarding.follow({ ...state, phase: 'exited' });
+    this.outlets.ended(state);
     this.execs.containerEnded(id);
     this.states.notePaused(id, false);
     this.exitListeners.call(id, exit);
@@ -357,9 +357,9 @@ export class ContainerRuntime implements Startable {
     }
   }
 
-  /** @param parent an absolute path that the user chose */
+  /** cAdvisor knows a container by the name of its cgroup. @param parent an absolute path that the user chose */
   private cgroupPath(id: string, parent = `/${this.cgroupParent}`): string {
-    return join(parent, id);
+    return join(parent, shownContainerId(id));
   }
 
   private scheduleSweep(): void {

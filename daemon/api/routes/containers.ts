@@ -17,17 +17,21 @@ import { readContainerConfig } from '../json/container_config.ts';
 import { withNetworkNames } from '../json/container_network.ts';
 import { writeContainer } from '../json/container_view.ts';
 import { randomName } from '../random_name.ts';
+import type { LivingContainers } from '../../../worker/runtime/living_containers.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { containerLog } from './container_log.ts';
 
 const NAME_ATTEMPTS = 20;
+/** Programs that use Docker's Go library without naming themselves. */
+const GO_LIBRARY = /^(Go-http-client|moby-client)\//;
 const CONDITIONS: readonly WaitCondition[] = ['not-running', 'next-exit', 'removed'];
 
 export interface ContainerBackend extends ContainerSource, ImageUsageSource {
   readonly userNetworks: UserNetworks;
   readonly images: ImageStore;
+  readonly living: LivingContainers;
   host(): HostFacts;
 }
 
@@ -57,6 +61,7 @@ export function containerRoutes(
   });
 
   app.get('/containers/:id/json', async (request) => {
+    await awaitStart(backend, request);
     const view = shown(request).view();
     const { securityOptions, cgroupVersion } = backend.host();
     const image = images.find(view.record.imageId);
@@ -188,4 +193,21 @@ function stopWish(query: Query): StopWish {
 
 function isCharacters(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= 0xffff;
+}
+
+/**
+ * cAdvisor inspects a container by its full id as soon as its cgroup exists. If it does not run then, cAdvisor never shows its
+ * name and labels. dockerd answers only after a start. Other clients get their answer at once, because a task may wait long.
+ */
+async function awaitStart(backend: ContainerBackend, request: FastifyRequest): Promise<void> {
+  if (GO_LIBRARY.test(request.headers['user-agent'] ?? '')) {
+    const id = parameter(request, 'id');
+    const container = findContainer(backend, id);
+    const { record, taskId } = container.view();
+    const isRunning = (): boolean =>
+      taskId === undefined ? container.view().pid > 0 : backend.taskContainers.isRunning(taskId);
+    if (record.id === id) {
+      await backend.living.whileStarting(taskId ?? id, isRunning);
+    }
+  }
 }

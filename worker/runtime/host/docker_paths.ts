@@ -47,6 +47,12 @@ export class DockerPaths {
     return [mount];
   }
 
+  /** Whether a container with these mounts sees the logs of this skeind's containers. */
+  async showsLogs(mounts: readonly HostMount[]): Promise<boolean> {
+    const paths = [DOCKER_FOLDER, `${DOCKER_FOLDER}/containers`];
+    return mounts.some(({ source }) => paths.includes(resolved(source))) && !(await hasEntries(this.folder));
+  }
+
   /**
    * The host's /run, if its docker.sock belongs to this skeind. Otherwise a folder with skeind's socket, and with everything
    * else that is in /run now.

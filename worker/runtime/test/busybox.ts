@@ -26,6 +26,7 @@ import { RUN_MARK } from '../logs/cri_log.ts';
 import { type OciRuntimeName, findPrograms, readHostFacts } from '../host/host_facts.ts';
 import { ContainerRuntime } from '../runtime.ts';
 import { unmountIfMounted } from '../bundle/rootfs.ts';
+import type { RuntimeDependencies } from '../options.ts';
 
 export const EMPTY_SPEC: ContainerSpec = containerSpec({ image: 'busybox:latest' });
 
@@ -86,7 +87,10 @@ export class BusyboxHost {
     writeFileSync(join(this.layer, 'etc/group'), 'root:x:0:\nweb:x:34:\nlog:x:40:web\n');
   }
 
-  async runtime(name: OciRuntimeName | 'auto' = 'auto'): Promise<ContainerRuntime> {
+  async runtime(
+    name: OciRuntimeName | 'auto' = 'auto',
+    more: Partial<RuntimeDependencies> = {},
+  ): Promise<ContainerRuntime> {
     const host = await readHostFacts();
     const programs = await findPrograms(host, name);
     const appArmor = new AppArmor({ clock: systemClock });
@@ -94,6 +98,7 @@ export class BusyboxHost {
     const runtime = new ContainerRuntime(
       {
         ...{ clock: systemClock, random: systemRandom, log: silentLogger, host, programs, appArmor },
+        ...more,
         emit: (_id, action, attributes = {}) => {
           const event = [action, ...Object.values(attributes)].join(' ');
           this.events.push(event);

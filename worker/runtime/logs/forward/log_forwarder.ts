@@ -6,6 +6,7 @@ import { PassLoop } from '../../../../shared/async/pass_loop.ts';
 import { endsWithin } from '../../../../shared/async/time_limit.ts';
 import { errorMessage } from '../../../../shared/errors.ts';
 import type { LogLine } from '../cri_log.ts';
+import type { LogSink } from '../drivers/api.ts';
 import type { LogFiles } from '../log_rotation.ts';
 import { LOG_FILE } from '../log_segments.ts';
 import { Delivery, type DeliveryDependencies } from './delivery.ts';
@@ -19,11 +20,21 @@ const SAVING = { gapMs: 1_000, retryMs: 60_000 } as const;
 /** At a stop, the lines that are on their way get this long, so that they are not sent twice. */
 const STOP_GRACE_MS = 1_000;
 
-export interface ForwarderDependencies extends DeliveryDependencies {
+export interface ForwarderDependencies extends Omit<DeliveryDependencies, 'openSink'> {
   readonly files: LogFiles;
 }
 
+/** Where the lines of one container go. */
+export interface LogRoute {
+  /** Its name in the log's directory. */
+  readonly positionFile: string;
+  readonly openSink: () => Promise<LogSink>;
+  /** Called after the last line of a removed container. Must not reject. */
+  readonly discard?: () => Promise<void>;
+}
+
 export class LogForwarder {
+  readonly route: LogRoute;
   private readonly dependencies: ForwarderDependencies;
   private readonly positionPath: string;
   private readonly backlog: LogBacklog;
@@ -39,16 +50,16 @@ export class LogForwarder {
   /** Set once the container is removed. */
   private onDrained: (() => void) | undefined;
 
-  /** @param options.positionFile its name in the log's directory */
-  constructor(dependencies: ForwarderDependencies, options: { readonly positionFile: string }) {
+  constructor(dependencies: ForwarderDependencies, route: LogRoute) {
     const { clock, log, files } = dependencies;
     this.dependencies = dependencies;
-    this.positionPath = join(files.directory, options.positionFile);
+    this.positionPath = join(files.directory, route.positionFile);
+    this.route = route;
     this.backlog = new LogBacklog({
       files,
       onGap: () => log.warn({}, 'log lines are lost: the log was rotated before they were sent'),
     });
-    this.delivery = new Delivery(dependencies);
+    this.delivery = new Delivery({ ...dependencies, openSink: route.openSink });
     this.sending = new PassLoop({ clock, log, pass: () => this.pass() }, SENDING);
     this.saving = new PassLoop({ clock, log, pass: () => this.save() }, SAVING);
   }

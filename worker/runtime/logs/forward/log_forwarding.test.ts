@@ -49,10 +49,8 @@ describe.runIf(canRunContainers)('a container with a log server', () => {
     const runtime = await host.runtime();
     const { exit, text } = await host.run(runtime, container('busybox seq 3000'));
     expect(exit.code).toBe(0);
-    await expect
-      .poll(() => runtime.forwarding.warnings().join(), SOON)
-      .toContain(`cannot send logs to ${path}`);
+    await expect.poll(() => runtime.outlets.warnings().join(), SOON).toContain(`cannot send logs to ${path}`);
     await expect.poll(await listen(), SOON).toBe(text);
-    expect(runtime.forwarding.warnings()).toEqual([]);
+    expect(runtime.outlets.warnings()).toEqual([]);
   });
 });

@@ -1,21 +1,13 @@
-// The forwarders of all containers whose driver sends to a server. A driver's code is loaded when its first line is there.
+// The forwarders of all containers, for one kind of target. A forwarder outlives its container until its lines are sent.
 import { PendingWork } from '../../../../shared/async/pending_work.ts';
 import type { Timer } from '../../../../shared/clock.ts';
 import { errorMessage } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../../shared/log.ts';
-import { isServerDriver } from '../../../../shared/log_driver.ts';
 import type { ContainerState } from '../../state/state_file.ts';
 import type { SinkDependencies } from '../drivers/api.ts';
 import type { LogFiles } from '../log_rotation.ts';
-import { LogForwarder } from './log_forwarder.ts';
+import { LogForwarder, type LogRoute } from './log_forwarder.ts';
 
-const DRIVERS = {
-  fluentd: () => import('../drivers/fluentd.ts'),
-  gelf: () => import('../drivers/gelf.ts'),
-  journald: () => import('../drivers/journald.ts'),
-  syslog: () => import('../drivers/syslog.ts'),
-} as const;
-const POSITION_FILE = 'sent';
 /** How long the lines of a removed container wait for their server. */
 const LINGER_MS = 5 * 60_000;
 /** Removed containers whose lines wait. Each keeps its deleted files on the disk. */
@@ -27,14 +19,18 @@ export interface ForwardingDependencies extends SinkDependencies {
   readonly filesOf: (container: ContainerState) => LogFiles;
 }
 
+type RouteOf = (container: ContainerState) => LogRoute | undefined;
+
 export class LogForwarding {
   private readonly dependencies: ForwardingDependencies;
+  private readonly routeOf: RouteOf;
   private readonly forwarders = new Map<string, LogForwarder>();
   /** Of removed containers, oldest first. */
   private readonly lingering = new Map<LogForwarder, { readonly id: string; readonly timer: Timer }>();
   private readonly pending = new PendingWork();
 
-  constructor(dependencies: ForwardingDependencies) {
+  constructor(dependencies: ForwardingDependencies, routeOf: RouteOf) {
+    this.routeOf = routeOf;
     this.dependencies = dependencies;
   }
 
@@ -81,17 +77,14 @@ export class LogForwarding {
 
   private add(container: ContainerState): LogForwarder | undefined {
     const { clock, random, log, filesOf } = this.dependencies;
-    const { id, logOrigin } = container;
-    const name = logOrigin?.driver.name ?? '';
-    if (logOrigin === undefined || !isServerDriver(name)) {
+    const { id } = container;
+    const route = this.routeOf(container);
+    if (route === undefined) {
       return undefined;
     }
     const forwarder = new LogForwarder(
-      {
-        ...{ clock, random, log: log.child({ container: id }), files: filesOf(container) },
-        openSink: async () => (await DRIVERS[name]()).openSink({ clock, random }, logOrigin),
-      },
-      { positionFile: POSITION_FILE },
+      { clock, random, log: log.child({ container: id }), files: filesOf(container) },
+      route,
     );
     this.forwarders.set(id, forwarder);
     return forwarder;
@@ -103,7 +96,7 @@ export class LogForwarding {
     if (found !== undefined) {
       found.timer.cancel();
       this.lingering.delete(forwarder);
-      void this.pending.add(forwarder.stop());
+      void this.pending.add(forwarder.stop().then(forwarder.route.discard));
       if (reason !== undefined) {
         this.dependencies.log.warn(
           { container: found.id, reason },

@@ -1,0 +1,156 @@
+// Keeps the files by which monitoring tools know Docker's containers, in `<root>/docker`. Containers see that folder as
+// /var/lib/docker. skein never reads these files, and a failure here never fails a container.
+import { access, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { errorMessage } from '../../../shared/errors.ts';
+import { shownContainerId } from '../../../shared/ids.ts';
+import { DEFAULT_LOG_DRIVER } from '../../../shared/log_driver.ts';
+import { hasErrno } from '../../kernel/errors.ts';
+import type { DockerPaths } from '../host/docker_paths.ts';
+import { entriesOf } from '../host/host_facts.ts';
+import { type ForwardingDependencies, LogForwarding } from '../logs/forward/log_forwarding.ts';
+import type { LogRoute } from '../logs/forward/log_forwarder.ts';
+import type { ContainerState } from '../state/state_file.ts';
+import { JsonLogFile } from './json_log_file.ts';
+
+const LOGS = 'containers';
+const LAYERS = 'overlay2';
+const LAYER_RECORDS = 'image/overlay2';
+const MOUNTS = `${LAYER_RECORDS}/layerdb/mounts`;
+const POSITION_FILE = 'copied';
+/** Only dockerd writes these. */
+const DOCKERD_FILES = ['engine-id', 'network/files/local-kv.db', `${LAYER_RECORDS}/repositories.json`];
+
+export interface DockerFolderDependencies extends ForwardingDependencies {
+  /** Absent: no files are kept. */
+  readonly dockerPaths?: Pick<DockerPaths, 'showsLogs'>;
+  readonly containers: () => readonly ContainerState[];
+}
+
+export class DockerFolder {
+  readonly copies: LogForwarding;
+  private readonly dependencies: DockerFolderDependencies;
+  private readonly root: string;
+  private readonly folder: string;
+  private isOurs = false;
+  /** Logs are copied only once a container mounts them, because each line is then written twice. */
+  private hasReader = false;
+
+  constructor(dependencies: DockerFolderDependencies, { root }: { readonly root: string }) {
+    this.dependencies = dependencies;
+    this.root = root;
+    this.folder = join(root, 'docker');
+    this.copies = new LogForwarding(dependencies, (container) => this.routeOf(container));
+  }
+
+  /** Brings the folder in line with the adopted containers. */
+  async start(): Promise<void> {
+    const { dockerPaths, containers, filesOf } = this.dependencies;
+    this.isOurs =
+      dockerPaths !== undefined && !(await isOfDockerd(this.folder)) && !(await isOfDockerd(this.root));
+    await this.try(async () => {
+      const known = new Map(containers().map((container) => [shownContainerId(container.id), container]));
+      const [marked, copied] = [
+        new Set(await entriesOf(join(this.folder, MOUNTS))),
+        await entriesOf(join(this.folder, LOGS)),
+      ];
+      for (const [id, container] of known) {
+        await this.noteReader(container);
+        await (marked.delete(id) ? undefined : this.mark(id));
+      }
+      for (const id of marked) {
+        await this.unmark(id);
+      }
+      for (const id of copied.filter((one) => !this.hasReader || !known.has(one))) {
+        const container = known.get(id);
+        await (container && rm(join(filesOf(container).directory, POSITION_FILE), { force: true }));
+        await this.delete(LOGS, id);
+      }
+      await Promise.all([this.linkFromRoot(LAYERS), this.linkFromRoot(LAYER_RECORDS)]);
+    });
+  }
+
+  /** Must be called before the container runs. */
+  async add(container: ContainerState): Promise<void> {
+    await this.try(() =>
+      Promise.all([this.mark(shownContainerId(container.id)), this.noteReader(container)]),
+    );
+  }
+
+  async remove(id: string): Promise<void> {
+    await this.try(() => Promise.all([this.copies.remove(id), this.unmark(shownContainerId(id))]));
+  }
+
+  /** cAdvisor reads the name of the writable layer from `mount-id`, and finds the container's disk by the folder `diff`. */
+  private async mark(id: string): Promise<void> {
+    await mkdir(join(this.folder, MOUNTS, id), { recursive: true, mode: 0o710 });
+    await Promise.all([
+      writeFile(join(this.folder, MOUNTS, id, 'mount-id'), id),
+      mkdir(join(this.folder, LAYERS, id, 'diff'), { recursive: true, mode: 0o710 }),
+    ]);
+  }
+
+  private async unmark(id: string): Promise<void> {
+    await this.delete(LAYERS, id);
+    await this.delete(MOUNTS, id);
+  }
+
+  /** cAdvisor looks below `DockerRootDir` of the API's info, which is skeind's root. */
+  private async linkFromRoot(path: string): Promise<void> {
+    const [link, target] = [join(this.root, path), join(this.folder, path)];
+    await Promise.all([dirname(link), target].map((one) => mkdir(one, { recursive: true, mode: 0o710 })));
+    await symlink(relative(dirname(link), target), link).catch((error: unknown) =>
+      hasErrno(error, 'EEXIST') ? undefined : Promise.reject(error),
+    );
+  }
+
+  private async noteReader({ mounts }: ContainerState): Promise<void> {
+    const { dockerPaths, containers } = this.dependencies;
+    if (!this.hasReader && (await dockerPaths?.showsLogs(mounts))) {
+      this.hasReader = true;
+      for (const container of containers().filter(({ phase }) => phase !== 'creating')) {
+        this.copies.follow(container);
+      }
+    }
+  }
+
+  private routeOf({ id: runtimeId, log, logDriver, logDetails = '' }: ContainerState): LogRoute | undefined {
+    if (
+      !this.hasReader ||
+      log.maxFiles === 0 ||
+      (logDriver?.name || DEFAULT_LOG_DRIVER) !== DEFAULT_LOG_DRIVER
+    ) {
+      return undefined;
+    }
+    const id = shownContainerId(runtimeId);
+    const path = join(this.folder, LOGS, id, `${id}-json.log`);
+    return {
+      positionFile: POSITION_FILE,
+      openSink: async () => new JsonLogFile({ path, maxBytes: log.fileBytes, details: logDetails }),
+      discard: () => this.try(() => this.delete(LOGS, id)),
+    };
+  }
+
+  /** Leaves all that is not named like a container, because shippers keep their own files beside the logs. */
+  private async delete(parent: string, id: string): Promise<void> {
+    if (/^[\da-f]{64}$/.test(id)) {
+      await rm(join(this.folder, parent, id), { recursive: true, force: true });
+    }
+  }
+
+  private async try(work: () => Promise<unknown>): Promise<void> {
+    if (this.isOurs) {
+      await work().catch((error: unknown) =>
+        this.dependencies.log.warn(
+          { error: errorMessage(error) },
+          "cannot keep the files for Docker's monitoring tools",
+        ),
+      );
+    }
+  }
+}
+
+async function isOfDockerd(directory: string): Promise<boolean> {
+  const found = await Promise.allSettled(DOCKERD_FILES.map((name) => access(join(directory, name))));
+  return found.some(({ status }) => status === 'fulfilled');
+}
