@@ -27,6 +27,8 @@ const FUNCTIONS: Functions = {
   join: (texts, separator) => [texts].flat().map(textOf).join(textOf(separator)),
   truncate: (text, length) => textOf(text).slice(0, numberOf(length)),
 };
+/** Characters that filling a tag may handle. */
+const MAX_FILLED_LENGTH = 1024 * 1024;
 
 export type LogTagData = Readonly<Record<(typeof BASIC_FIELDS)[number], string>>;
 
@@ -44,7 +46,7 @@ export function fillLogTag(
     ContainerImageName: data.ImageName,
     ContainerLabels: labels,
   };
-  return evaluate(parseTemplate(template), all, FUNCTIONS);
+  return evaluate(parseTemplate(template), all, FUNCTIONS, undefined, MAX_FILLED_LENGTH);
 }
 
 export function logTagMistake(template: string): string | undefined {

@@ -71,12 +71,16 @@ function expandMount(mount: Mount, expand: Expand): Mount {
 }
 
 /** Says what is wrong with a text's placeholders, and which fields exist; undefined when the text is valid. */
-export function specTemplateMistake(text: string): string | undefined {
+export function specTemplateMistake(text: string, moreFunctions: readonly string[] = []): string | undefined {
   if (!text.includes('{{')) {
     return undefined;
   }
   try {
-    const mistake = templateMistake(parseTemplate(text), SPEC_DATA, FUNCTION_NAMES);
+    const mistake = templateMistake(
+      parseTemplate(text),
+      SPEC_DATA,
+      new Set([...FUNCTION_NAMES, ...moreFunctions]),
+    );
     return mistake === undefined ? undefined : `${mistake}. Known are ${KNOWN}`;
   } catch (error) {
     if (error instanceof TemplateError) {

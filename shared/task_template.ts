@@ -63,7 +63,8 @@ function badTemplate(place: string, mistake: string): SkeinError {
   return new SkeinError('invalid', 'bad-template', `invalid template in ${place}: ${mistake}`);
 }
 
-function templateData(task: Task, node: TemplateNode): unknown {
+/** The fields that placeholders may name. */
+export function templateData(task: Task, node: TemplateNode): unknown {
   return {
     Service: { ID: task.serviceId, Name: task.serviceName, Labels: task.labels },
     Node: {

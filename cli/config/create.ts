@@ -1,7 +1,7 @@
 // skein config create
 import { defineCommand } from '../command.ts';
 import { createDataObject } from '../data/create.ts';
-import { list, text, unserved } from '../flags/flag.ts';
+import { list, text } from '../flags/flag.ts';
 import { toMap } from '../opts/pairs.ts';
 
 export const command = defineCommand({
@@ -13,7 +13,7 @@ export const command = defineCommand({
   ],
   flags: {
     label: list('Config labels', 'l'),
-    'template-driver': unserved(text('Template driver')),
+    'template-driver': text('Fill in placeholders for each task ("golang")'),
   },
   args: { min: 2, max: 2 },
   run(context, { flags, args: [name = '', path] }) {

@@ -18,7 +18,7 @@ export const command = defineCommand({
   flags: {
     driver: unserved(text('Secret driver', 'd')),
     label: list('Secret labels', 'l'),
-    'template-driver': unserved(text('Template driver')),
+    'template-driver': text('Fill in placeholders for each task ("golang")'),
   },
   args: { min: 1, max: 2 },
   run(context, { flags, args: [name = '', path] }) {

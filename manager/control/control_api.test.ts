@@ -169,10 +169,10 @@ describe('secrets and configs', () => {
   });
 
   test.each([
-    ['golang', 'not-implemented', /^not implemented: .*'golang'.*write the values into the (secret|config)/],
+    ['golang', 'not-implemented', /^a template in a (secret|config) needs this release on every node/],
     ['jinja', 'invalid', /^unsupported template driver 'jinja'/],
   ])('template driver %s: %s', async (name, kind, message) => {
-    const { api, context } = await harness();
+    const { api, context } = await harness((tx) => tx.create('node', node({ id: 'old' })));
     const templated = { spec: { ...spec, templating: { name } } };
     const refusal = { kind, message: expect.stringMatching(message) };
     await expect(api.createSecret(templated, context)).rejects.toMatchObject(refusal);

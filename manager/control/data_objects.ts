@@ -1,7 +1,8 @@
 // The calls on secrets and configs. They differ in name and size, and a secret's data is never returned. Only labels can be
 // changed.
 import { newId } from '../../shared/ids.ts';
-import type { SkeinError } from '../../shared/errors.ts';
+import { dataTemplateMistake, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
+import { type Feature, upgradeProblem } from '../../shared/model/features.ts';
 import type { Annotations, Id } from '../../shared/model/meta.ts';
 import type { ConfigSpec } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -83,6 +84,9 @@ export class DataCalls<T extends DataTable> {
           throw nameTaken(`${table} ${other.spec.name} already exists`);
         }
       }
+      if (request.spec.templating !== undefined) {
+        requireFeature(tx, 'data-templates', `a template in a ${table}`);
+      }
       tx.create(table, { id, meta: { version: 0, createdAt: 0, updatedAt: 0 }, spec: request.spec });
       return id;
     });
@@ -130,18 +134,26 @@ export class DataCalls<T extends DataTable> {
       throw invalid(`${table} data must be larger than 0 and less than ${maxBytes} bytes`);
     }
     if (spec.templating !== undefined) {
-      throw templatingRefused(table, spec.templating.name);
+      checkTemplate(table, spec);
     }
   }
 }
 
-/** Swarm has one driver, `golang`. skein would give tasks the data with unfilled placeholders, so it refuses it. */
-function templatingRefused(table: DataTable, driver: string): SkeinError {
-  return driver === 'golang'
-    ? notSupported(
-        `not implemented: template driver 'golang': write the values into the ${table}; placeholders work in --env, --hostname and --mount alone`,
-      )
-    : invalid(`unsupported template driver '${driver}': create the ${table} without one`);
+function checkTemplate(table: DataTable, { name, data, templating }: ConfigSpec): void {
+  if (templating?.name !== TEMPLATE_DRIVER) {
+    throw invalid(`unsupported template driver '${templating?.name}': use ${TEMPLATE_DRIVER}`);
+  }
+  const mistake = dataTemplateMistake(table, data);
+  if (mistake !== undefined) {
+    throw invalid(`invalid template in ${table} ${name}: ${mistake}`);
+  }
+}
+
+function requireFeature(view: ReadView, feature: Feature, part: string): void {
+  const problem = upgradeProblem(view.all('node'), feature, part);
+  if (problem !== undefined) {
+    throw notSupported(problem);
+  }
 }
 
 /** Clients send the spec with or without its data. If there is data, it must be unchanged. */

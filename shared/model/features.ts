@@ -9,6 +9,8 @@ const FEATURES = [
   'log-drivers',
   // Services on bridge, macvlan and ipvlan networks.
   'local-networks',
+  // Secrets and configs that are templates.
+  'data-templates',
   // The modes of jobs, their runs and schedules.
   'jobs',
   // The labels by which a service scales itself, and the autoscaler's status.

@@ -22,7 +22,11 @@ export class Row {
   }
 }
 
-type Scope = ReadonlyMap<string, unknown>;
+interface Variable {
+  value: unknown;
+}
+
+type Scope = ReadonlyMap<string, Variable>;
 const NOTHING = Symbol('no final argument');
 
 /** A table of a whole cluster needs fewer. Without a limit, nested ranges could run for hours. */
@@ -30,6 +34,7 @@ const MAX_STEPS = 1_000_000;
 
 /**
  * @param missing printed for an action without a value
+ * @param maxLength of the output and of all texts that functions take and return, together
  * @throws TemplateError when a field, function or argument does not fit
  */
 export function evaluate(
@@ -37,18 +42,22 @@ export function evaluate(
   data: unknown,
   functions: Functions,
   missing = '<no value>',
+  maxLength = Number.POSITIVE_INFINITY,
 ): string {
-  return new Evaluation(functions, missing).run(parts, data, new Map([['$', data]]));
+  return new Evaluation(functions, missing, maxLength).run(parts, data, new Map([['$', { value: data }]]));
 }
 
 class Evaluation {
   private readonly functions: Functions;
   private readonly missing: string;
+  private readonly maxLength: number;
   private steps = 0;
+  private length = 0;
 
-  constructor(functions: Functions, missing: string) {
+  constructor(functions: Functions, missing: string, maxLength: number) {
     this.functions = functions;
     this.missing = missing;
+    this.maxLength = maxLength;
   }
 
   run(parts: readonly Part[], dot: unknown, outer: Scope): string {
@@ -64,24 +73,24 @@ class Evaluation {
     return text;
   }
 
-  private part(part: Part, dot: unknown, scope: Map<string, unknown>): string {
+  private part(part: Part, dot: unknown, scope: Map<string, Variable>): string {
     if (part.kind === 'text') {
-      return part.text;
+      return this.counted(part.text);
     }
     if (part.kind === 'action') {
       const value = this.pipe(part.pipe, dot, scope);
       if (part.pipe.variables.length > 0) {
-        declare(scope, part.pipe.variables, [value]);
+        declare(scope, part.pipe, [value]);
         return '';
       }
-      return value === undefined || value === null ? this.missing : printValue(value);
+      return value === undefined || value === null ? this.missing : this.counted(printValue(value));
     }
     const value = this.pipe(part.pipe, dot, scope);
     if (part.kind === 'range') {
       return this.range(part, value, dot, scope);
     }
     const inner = new Map(scope);
-    declare(inner, part.pipe.variables, [value]);
+    declare(inner, part.pipe, [value]);
     if (!isTrue(value)) {
       return this.run(part.otherwise, dot, inner);
     }
@@ -101,7 +110,7 @@ class Evaluation {
     return entries
       .map(([key, item]) => {
         const inner = new Map(scope);
-        declare(inner, part.pipe.variables, part.pipe.variables.length === 1 ? [item] : [key, item]);
+        declare(inner, part.pipe, part.pipe.variables.length === 1 ? [item] : [key, item]);
         return this.run(part.body, item, inner);
       })
       .join('');
@@ -157,7 +166,15 @@ class Evaluation {
     if (found === undefined) {
       throw parsingError(`function "${name}" not defined`);
     }
-    return found(...args());
+    return this.counted(found(...args().map((value) => this.counted(value))));
+  }
+
+  private counted<T>(value: T): T {
+    this.length += typeof value === 'string' ? value.length : 0;
+    if (this.length > this.maxLength) {
+      throw new TemplateError(`template: stopped after ${this.maxLength} characters`);
+    }
+    return value;
   }
 
   private operand(operand: Operand, dot: unknown, scope: Scope, asHead = false): unknown {
@@ -176,7 +193,7 @@ class Evaluation {
         if (!scope.has(operand.name)) {
           throw parsingError(`undefined variable "${operand.name}"`);
         }
-        return scope.get(operand.name);
+        return scope.get(operand.name)?.value;
       case 'pipe':
         return this.pipe(operand.pipe, dot, scope);
       case 'function':
@@ -217,8 +234,10 @@ function entriesOf(value: unknown): (readonly [unknown, unknown])[] {
   throw new TemplateError(`template: range can't iterate over ${printValue(value)}`);
 }
 
-function declare(scope: Map<string, unknown>, names: readonly string[], values: readonly unknown[]): void {
-  names.forEach((name, index) => {
-    scope.set(name, values[index]);
+function declare(scope: Map<string, Variable>, pipe: Pipe, values: readonly unknown[]): void {
+  pipe.variables.forEach((name, index) => {
+    const variable = (pipe.isAssignment ? scope.get(name) : undefined) ?? { value: undefined };
+    variable.value = values[index];
+    scope.set(name, variable);
   });
 }

@@ -6,20 +6,21 @@ export type Token =
   /** `glued`: nothing stands before the dot, so the field belongs to the operand on its left. */
   | { readonly kind: 'field'; readonly text: string; readonly glued: boolean }
   | { readonly kind: 'number'; readonly value: number }
-  | { readonly kind: 'open' | 'close' | 'left' | 'right' | 'pipe' | 'dot' | 'assign' | 'comma' };
+  | { readonly kind: 'open' | 'close' | 'left' | 'right' | 'pipe' | 'dot' | 'declare' | 'assign' | 'comma' };
 
 const TOKEN =
   /\s+|(?<string>"(?:[^"\\\n]|\\.)*"|`[^`]*`)|(?<number>[+-]?(?:0x[0-9a-fA-F]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?))|(?<field>\.[\p{L}_][\p{L}\p{N}_]*)|(?<variable>\$[\p{L}\p{N}_]*)|(?<word>[\p{L}_][\p{L}\p{N}_]*)|(?<symbol>:?=|[().|,])/uy;
 
-const SYMBOLS: Readonly<Record<string, 'left' | 'right' | 'pipe' | 'dot' | 'assign' | 'comma'>> = {
-  '(': 'left',
-  ')': 'right',
-  '|': 'pipe',
-  '.': 'dot',
-  ':=': 'assign',
-  '=': 'assign',
-  ',': 'comma',
-};
+const SYMBOLS: Readonly<Record<string, 'left' | 'right' | 'pipe' | 'dot' | 'declare' | 'assign' | 'comma'>> =
+  {
+    '(': 'left',
+    ')': 'right',
+    '|': 'pipe',
+    '.': 'dot',
+    ':=': 'declare',
+    '=': 'assign',
+    ',': 'comma',
+  };
 
 /** Characters in which the end of an action is searched. Longer runs of blanks are read as blanks first. */
 const CLOSE_WINDOW = 64;

@@ -15,6 +15,8 @@ export type Part =
 /** `$a, $b := first | second`: commands, each given the value of the one before as its last argument. */
 export interface Pipe {
   readonly variables: readonly string[];
+  /** `=` changes variables that exist, also those of outer blocks. `:=` makes new ones. */
+  readonly isAssignment: boolean;
   readonly commands: readonly (readonly Operand[])[];
 }
 
@@ -110,6 +112,7 @@ class Parser {
       throw parsingError('too deeply nested');
     }
     const variables = this.declared();
+    const isAssignment = variables.length > 0 && this.tokens[this.at - 1]?.kind === 'assign';
     const commands: Operand[][] = [[]];
     for (let token = this.next(); token?.kind !== until; token = this.next()) {
       if (token === undefined || token.kind === 'close') {
@@ -124,7 +127,7 @@ class Parser {
     if (commands.some((words) => words.length === 0)) {
       throw parsingError('missing value for command');
     }
-    return { variables, commands };
+    return { variables, isAssignment, commands };
   }
 
   private declared(): string[] {
@@ -132,11 +135,14 @@ class Parser {
     for (let ahead = 0; ; ahead += 2) {
       const name = this.tokens[this.at + ahead];
       const after = this.tokens[this.at + ahead + 1];
-      if (name?.kind !== 'variable' || (after?.kind !== 'comma' && after?.kind !== 'assign')) {
+      if (
+        name?.kind !== 'variable' ||
+        (after?.kind !== 'comma' && after?.kind !== 'assign' && after?.kind !== 'declare')
+      ) {
         return [];
       }
       names.push(name.text);
-      if (after.kind === 'assign') {
+      if (after.kind !== 'comma') {
         this.at += ahead + 2;
         return names;
       }

@@ -10,12 +10,16 @@ import { SECOND, service } from './support/services.ts';
 import { inside } from './support/traffic.ts';
 
 const SECRET = 'the-password-is-Tr0ub4dor-and-3';
-const CONFIG = 'colour=blue\nhost=here\n';
+const CONFIG = 'colour=blue\nhost={{.Node.Hostname}}\npassword={{secret "db-password"}}\n';
 
 const cluster = useCluster({ managers: 2, workers: 1 });
 
 async function create(kind: 'secrets' | 'configs', name: string, data: string): Promise<string> {
-  const body = { Name: name, Data: Buffer.from(data).toString('base64') };
+  const body = {
+    Name: name,
+    Data: Buffer.from(data).toString('base64'),
+    ...(data.includes('{{') && { Templating: { Name: 'golang' } }),
+  };
   return ((await cluster.on('h2').call('POST', `/${kind}/create`, body)) as { readonly ID: string }).ID;
 }
 
@@ -54,7 +58,9 @@ describe('secrets and configs', () => {
       '400 1000 1001',
     );
     expect((await inside(pid, 'stat -f -c %T /run/secrets/db-password')).stdout.trim()).toBe('tmpfs');
-    expect((await inside(pid, 'cat /etc/app/settings.conf')).stdout).toBe(CONFIG);
+    expect((await inside(pid, 'cat /etc/app/settings.conf')).stdout).toBe(
+      `colour=blue\nhost=h3\npassword=${SECRET}\n`,
+    );
     expect((await inside(pid, 'stat -c "%a" /etc/app/settings.conf')).stdout.trim()).toBe('444');
     expect((await inside(pid, 'echo x > /run/secrets/db-password')).code).not.toBe(0);
   });

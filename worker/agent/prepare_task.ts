@@ -2,7 +2,7 @@
 import type { Logger } from '../../shared/log.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
-import { type TemplateNode, expandSpec } from '../../shared/task_template.ts';
+import { type TemplateNode, expandSpec, templateData } from '../../shared/task_template.ts';
 import type { AgentImages } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
@@ -40,7 +40,7 @@ export async function prepareTask(
   const { images, network, volumes, runtime, payloads } = dependencies;
   const spec = expandSpec(task, dependencies.node());
   await payloads.arrival(spec, signal);
-  const files = payloadsOf(spec, payloads);
+  const files = payloadsOf(spec, payloads, templateData(task, dependencies.node()));
   const auth = spec.registryAuth === undefined ? undefined : parseRegistryAuth(spec.registryAuth);
   const image = await images.ensure(spec.image, {
     signal,

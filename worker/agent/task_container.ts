@@ -1,4 +1,5 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
+import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import { withNodeDefault } from '../../shared/log_driver.ts';
@@ -49,21 +50,34 @@ export function attachRequest(task: ContainerTask, spec: ContainerSpec): AttachR
   };
 }
 
-/** @throws SkeinError `payload-missing` when a secret or config was not sent along */
+/**
+ * The task's secrets and configs, with templates filled in.
+ * @param fields see `templateData`
+ * @throws SkeinError `payload-missing` when a secret or config was not sent along, `bad-template`
+ */
 export function payloadsOf(
   spec: ContainerSpec,
   source: Pick<PayloadSource, 'secret' | 'config'>,
+  fields: unknown,
 ): { readonly secrets: readonly FilePayload[]; readonly configs: readonly FilePayload[] } {
-  return {
-    secrets: spec.secrets.map((reference) => {
-      const secret = source.secret(reference.secretId) ?? missing('secret', reference.secretName);
-      return { target: reference.file, data: secret.spec.data };
-    }),
-    configs: spec.configs.map((reference) => {
-      const config = source.config(reference.configId) ?? missing('config', reference.configName);
-      return { target: reference.file, data: config.spec.data };
-    }),
-  };
+  const secrets = spec.secrets.map(({ secretId, secretName, file }) => ({
+    ...(source.secret(secretId) ?? missing('secret', secretName)).spec,
+    name: secretName,
+    target: file,
+  }));
+  const configs = spec.configs.map(({ configId, configName, file }) => ({
+    ...(source.config(configId) ?? missing('config', configName)).spec,
+    name: configName,
+    target: file,
+  }));
+  const byTarget = (files: typeof secrets) => new Map(files.map(({ target, data }) => [target.name, data]));
+  const sources = { fields, env: spec.env, secret: byTarget(secrets), config: byTarget(configs) };
+  const filled = (kind: 'secret' | 'config', files: typeof secrets): readonly FilePayload[] =>
+    files.map((file) => ({
+      target: file.target,
+      data: file.templating?.name === TEMPLATE_DRIVER ? fillDataTemplate(kind, file, sources) : file.data,
+    }));
+  return { secrets: filled('secret', secrets), configs: filled('config', configs) };
 }
 
 export function taskContainer(parts: {
