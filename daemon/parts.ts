@@ -171,7 +171,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     }),
   });
   const files = new ContainerFiles({ clock, runtime, images, volumes });
-  const builder = new Builder({ clock, random, images, containers, files }, { root, execRoot });
+  const builder = new Builder({ clock, random, log, images, containers }, { root, execRoot });
   return {
     ...{ events, images, volumes, runtime, measures, network, userNetworks, containers, taskContainers },
     ...{ node, sampler, unsentStates, balancer, describe },

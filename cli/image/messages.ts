@@ -4,7 +4,7 @@ import type { Output } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { humanSize } from '../format/units.ts';
 
-interface Message {
+export interface Message {
   readonly id?: string;
   readonly status?: string;
   readonly stream?: string;
@@ -27,14 +27,16 @@ export async function showMessages(body: AsyncIterable<unknown>, out: Output, qu
       throw new CliError(message.errorDetail?.message ?? message.error ?? 'the daemon reports an error');
     }
     if (!quiet) {
-      show(message, out, drawn);
+      showMessage(message, out, drawn);
     }
   }
 }
 
-function show(message: Message, out: Output, drawn: string[]): void {
+/** @param drawn ids of the lines that can still be drawn again */
+export function showMessage(message: Message, out: Output, drawn: string[]): void {
   if (message.stream !== undefined) {
     out.write(message.stream);
+    drawn.length = 0;
     return;
   }
   if (message.aux !== undefined) {

@@ -16,6 +16,7 @@ export const command = defineCommand({
       'three replicas behind port 8080 of every node',
     ],
     ["service create --name backup --schedule '0 3 * * *' backup:1", 'a job that runs every night'],
+    ['service create --build . --publish 8080:80 web', 'build this folder, and run it as the service web'],
     ['service create --mode global --constraint node.role==worker agent:1', 'one task on each worker'],
     [
       'service create --name db --secret source=pw,target=db_pw --mount type=volume,source=data,target=/data db:1',
@@ -34,10 +35,15 @@ export const command = defineCommand({
       resolveFiles(api, 'secret', flags.secret),
       resolveFiles(api, 'config', flags.config),
     ]);
-    const pinned = flags['no-resolve-image']
-      ? { image, platforms: undefined }
-      : await pinImage(api, image, env, stderr);
-    const spec = buildSpec(flags, changed, {
+    const built =
+      flags.build === undefined
+        ? undefined
+        : await (await import('../build/for_service.ts')).buildForService(context, flags.build, image, flags);
+    const pinned =
+      flags['no-resolve-image'] || built !== undefined
+        ? { image, platforms: undefined }
+        : await pinImage(api, image, env, stderr);
+    const spec = buildSpec({ ...flags, ...built }, changed, {
       ...pinned,
       command,
       fileLines: fileLines.flat(),

@@ -9,6 +9,7 @@ import { SHARED_FLAGS } from './flags.ts';
 
 export const CREATE_FLAGS = {
   ...SHARED_FLAGS,
+  build: text('Build IMAGE from this folder or git repository first', undefined, 'path'),
   'cap-add': list('Add Linux capabilities'),
   'cap-drop': list('Drop Linux capabilities'),
   config: listOf(

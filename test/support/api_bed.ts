@@ -332,7 +332,7 @@ function backendOf(
     imageUsage: () => images.diskUsage(),
     files,
     builder: new Builder(
-      { clock: systemClock, random: seededRandom(5), images, containers, files },
+      { clock: systemClock, random: seededRandom(5), log: silentLogger, images, containers },
       { root, execRoot: root },
     ),
     taskContainers: new TaskContainers({

@@ -1,70 +1,103 @@
-// COPY and ADD as a Dockerfile writes them: sources, destination, owner and mode. Pure.
-import type { CopyTask } from '../container_files/file_request.ts';
-import { badDockerfile, type Instruction } from './dockerfile/parse.ts';
-import { expandWord, expandWords, jsonWords, type Variables } from './dockerfile/words.ts';
+// COPY, ADD and WORKDIR: the steps that write files without a container.
+import { SkeinError } from '../../shared/errors.ts';
+import { isGitAddress, withoutPasswords } from '../file_tree/git_checkout.ts';
+import { hasWildcard } from '../file_tree/glob.ts';
+import { type Copy, isUrl } from './dockerfile/copy.ts';
+import { download, fetchRepository } from './download.ts';
+import type { CopyJob, CopySource } from './files/job.ts';
+import type { Performed, Step, StepTools } from './step.ts';
 
-export interface CopyStep extends Pick<CopyTask, 'patterns' | 'texts' | 'to' | 'owner' | 'mode'> {
-  /** A stage or image; undefined: the context. */
-  readonly from: string | undefined;
+interface FoundSource {
+  /** Undefined for a pattern that names nothing. */
+  readonly digest: string | undefined;
+  /** Absent: the context, or the image of `--from`. */
+  readonly root?: string;
+  readonly pattern: string;
+  readonly unpacks: boolean;
 }
 
-const FLAGS = /^(?:from|chown|chmod|link|checksum|keep-git-dir)$/;
-
-/** Paths travel to the helper with one character for each byte. */
-export function bytePath(text: string): string {
-  return Buffer.from(text).toString('latin1');
+export function directoryStep(path: string, tools: StepTools): Step {
+  return { key: path, perform: () => write({ sources: [], to: `${path}/` }, tools) };
 }
 
-/** @param inWorkingDir makes the destination absolute @throws SkeinError `bad-dockerfile` */
-export function readCopy(
-  instruction: Instruction,
-  { escapeSign, variables }: { readonly escapeSign: string; readonly variables: Variables },
-  inWorkingDir: (path: string) => string,
-): CopyStep {
-  const { keyword, text, flags, heredocs, line } = instruction;
-  const unknown = flags.find(({ name }) => !FLAGS.test(name));
-  if (unknown !== undefined) {
-    throw badDockerfile(line, `unknown flag: --${unknown.name} of ${keyword} is not supported`);
-  }
-  const flag = (name: string): string | undefined => {
-    const found = flags.find((one) => one.name === name);
-    return found && expandWord(found.value, { escapeSign, variables });
-  };
-  const words = jsonWords(text) ?? expandWords(text, { escapeSign, variables });
-  const paths = words.filter((word) => !word.startsWith('<<'));
-  const to = paths.at(-1);
-  const sources = paths.slice(0, -1);
-  if (to === undefined || sources.length + heredocs.length === 0) {
-    throw badDockerfile(line, `${keyword} requires at least two arguments`);
-  }
-  const mode = flag('chmod');
-  if (mode !== undefined && !/^[0-7]{3,4}$/.test(mode)) {
-    throw badDockerfile(
-      line,
-      `invalid chmod parameter: '${mode}'. it should be octal string and between 0 and 07777`,
+/** @throws SkeinError `copy-source-missing`, `download-failed`, `git-failed`, `bad-checksum` */
+export async function copyStep(copy: Copy, tools: StepTools): Promise<Step> {
+  const { to, owner, mode, texts } = copy;
+  const image = copy.from === undefined ? undefined : await tools.imageFrom(copy.from);
+  const found: FoundSource[] = [];
+  for (const pattern of copy.sources) {
+    found.push(
+      image === undefined
+        ? await findSource(pattern, copy, tools)
+        : { digest: image.id, pattern, unpacks: false },
     );
   }
-  const from = flag('from');
-  const chown = flag('chown');
-  const target = inWorkingDir(to);
-  const isDirectory = /(?:^|\/)\.?$/.test(to);
+  if (texts.length === 0 && found.every(({ digest }) => digest === undefined)) {
+    tools.say(` ---> [Warning] No file of the context matches ${copy.sources.join(' ')}\n`);
+  }
   return {
-    from,
-    patterns: sources.map(bytePath),
-    texts: heredocs.map(({ name, text: body, isExpanded }) => ({
-      name,
-      text: isExpanded ? expandHeredoc(body, escapeSign, variables) : body,
-    })),
-    to: bytePath(isDirectory && !target.endsWith('/') ? `${target}/` : target),
-    // Files of the context belong to root. Those of another stage keep their owners.
-    ...(chown !== undefined ? { owner: chown } : from === undefined && { owner: '0:0' }),
-    ...(mode !== undefined && { mode: Number.parseInt(mode, 8) }),
+    key: [copy, found.map(({ digest }) => digest)],
+    async perform() {
+      const root = image === undefined ? await tools.context.files() : await tools.space.filesOf(image.id);
+      const sources: CopySource[] = [
+        ...found.map((source) => ({ kind: 'files', root, ...source }) as const),
+        ...texts.map((text) => ({ kind: 'text', ...text }) as const),
+      ];
+      const { layer, digest } = await write({ sources, to, owner, mode }, tools);
+      // A stage that was built again often has the same files. Then the steps after this one need not run.
+      return { layer, ...(image !== undefined && { key: [copy, digest] }) };
+    },
   };
 }
 
-/** Quotes are text in a here-document. */
-function expandHeredoc(text: string, escapeSign: string, variables: Variables): string {
-  return text.replace(/\\?\$(?:\{[^}]*\}|[A-Za-z_]\w*)/g, (found) =>
-    found.startsWith('\\') ? found.slice(1) : expandWord(`"${found}"`, { escapeSign, variables }),
-  );
+async function write(
+  job: Omit<CopyJob, 'kind' | 'root'>,
+  { space, workers, imageId, signal }: StepTools,
+): Promise<Performed & { readonly digest: string }> {
+  const lowerDirs = await space.layersOf(imageId);
+  const { root, upper } = await space.mount(lowerDirs);
+  const digest = await workers.run({ kind: 'copy', root, ...job }, signal);
+  return { digest, layer: { kind: 'layer', upper, lowerDirs, mountPoints: [] } };
+}
+
+async function findSource(
+  source: string,
+  copy: Copy,
+  { clock, context, space, signal }: StepTools,
+): Promise<FoundSource> {
+  const { keyword, checksum, keepsGitFolder, unpacks } = copy;
+  if (keyword === 'ADD' && isGitAddress(source)) {
+    const { folder, commit } = await fetchRepository(source, await space.directory(), {
+      keepsGitFolder,
+      signal,
+    });
+    if (checksum !== undefined && !commit.startsWith(checksum)) {
+      throw badChecksum(`${source} is at the commit ${commit}, not ${checksum}`);
+    }
+    return { digest: commit, root: folder, pattern: '/', unpacks: false };
+  }
+  if (isUrl(source)) {
+    const root = await space.directory();
+    const { digest } = await download(clock, source, root, signal);
+    if (checksum !== undefined && digest !== checksum) {
+      throw badChecksum(`${source} has the digest ${digest}, not ${checksum}`);
+    }
+    return { digest, root, pattern: '*', unpacks: unpacks ?? false };
+  }
+  if (checksum !== undefined) {
+    throw badChecksum(`--checksum is for addresses, and ${source} is none`);
+  }
+  const digest = context.digestOf(source);
+  if (digest === undefined && !hasWildcard(source)) {
+    throw new SkeinError(
+      'invalid',
+      'copy-source-missing',
+      `${keyword} failed: file not found in build context or excluded by .dockerignore: stat ${source}: file does not exist`,
+    );
+  }
+  return { digest, pattern: source, unpacks: unpacks ?? true };
+}
+
+function badChecksum(problem: string): SkeinError {
+  return new SkeinError('invalid', 'bad-checksum', withoutPasswords(`ADD failed: ${problem}`));
 }

@@ -1,208 +1,126 @@
-// RUN with its flags and here-documents: the command, its network, and what is mounted for this one step. None of it gets into
-// the layer.
-import { createHash } from 'node:crypto';
-import { chmod, chown, mkdir, writeFile } from 'node:fs/promises';
+// Prepares what `RUN --mount` asks for on this node. None of it gets into the layer.
+import { chmod, chown, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { resolveInRoot } from '../runtime/bundle/rootfs.ts';
-import type { BuildRequest } from './builder.ts';
-import type { BuildContext } from './context.ts';
-import { badDockerfile, type Instruction } from './dockerfile/parse.ts';
-import { jsonWords } from './dockerfile/words.ts';
-import { bindMount, type RunStep, SCRIPT_PATH, writeScript } from './run_step.ts';
-import { inWorkingDir, shellOf, type StageState } from './stage_state.ts';
+import type { BuildRequest } from './api.ts';
+import type { Access, BindMount, CacheMount, ClientMount, RunMount } from './dockerfile/run.ts';
+import type { StepTools } from './step.ts';
 
-export interface RunOptions {
-  readonly request: BuildRequest;
-  /** For the files of this step. */
-  readonly directory: string;
-  /** On a tmpfs. */
-  readonly secrets: string;
-  /** Of `--mount=type=cache`, kept between builds. */
-  readonly cache: string;
-  readonly context: Pick<BuildContext, 'directory' | 'digestOf'>;
-}
-
-export interface ReadRun {
-  readonly step: Pick<RunStep, 'command' | 'env' | 'network' | 'mounts'>;
-  /** What the cache knows the step by. Secrets and the files of caches do not count. */
-  readonly key: unknown;
-}
-
-/** What each type of mount takes besides its target. Another field is refused, because the step would run otherwise than asked. */
-const FIELDS: Readonly<Record<string, readonly string[]>> = {
-  bind: ['from', 'source', 'src', 'ro', 'readonly'],
-  cache: ['id', 'sharing', 'ro', 'readonly', 'rw', 'readwrite', 'uid', 'gid', 'mode'],
-  secret: ['id', 'required', 'uid', 'gid', 'mode'],
-  tmpfs: [],
-};
-const COMMON_FIELDS: readonly string[] = ['type', 'target', 'dst', 'destination'];
-
-interface ReadMount {
-  /** Absent for a secret that was not given. */
-  readonly mount?: Mount;
-  /** Digest of the files of the context that the step can read. */
-  readonly files?: string;
-}
-
-/** @throws SkeinError `bad-dockerfile`, `not-implemented` */
-export async function readRun(
-  instruction: Instruction,
-  state: StageState,
-  options: RunOptions,
-): Promise<ReadRun> {
-  const { text, flags, heredocs, line } = instruction;
-  const mounts: Mount[] = [];
-  const files: string[] = [];
-  let { network } = options.request;
-  for (const { name, value } of flags) {
-    if (name === 'network') {
-      network = value;
-    } else if (name === 'mount') {
-      const read = await readMount(value, line, state, options);
-      mounts.push(...(read.mount === undefined ? [] : [read.mount]));
-      files.push(...(read.files === undefined ? [] : [read.files]));
-    } else if (name !== 'security' || value !== 'sandbox') {
-      throw badDockerfile(line, `unknown flag: --${name}=${value} of RUN is not supported`);
-    }
+/** What the cache knows of the files in a mount. Secrets and what steps wrote to caches do not count. */
+export async function mountKey(
+  mount: RunMount,
+  { imageFrom, context }: StepTools,
+): Promise<string | undefined> {
+  if ('from' in mount && mount.from !== undefined) {
+    return (await imageFrom(mount.from)).id;
   }
-  const [first] = heredocs;
-  const isScript = first !== undefined && /^<<-?["']?[\w.-]+["']?$/.test(text) && first.text.startsWith('#!');
-  if (isScript) {
-    mounts.push(await writeScript(options.directory, first.text));
-  }
-  const command = isScript ? [SCRIPT_PATH] : commandOf(instruction, state);
-  const args = [...state.args].filter(
-    ([name]) => !state.config.env.some((one) => one.startsWith(`${name}=`)),
-  );
-  const env = [...args.map(([name, value]) => `${name}=${value}`), ...state.config.env, ...proxies(options)];
-  return {
-    step: { command, env, network, mounts },
-    key: { command, script: isScript ? first.text : '', args, network, flags, files },
-  };
+  return mount.type === 'bind' ? context.digestOf(mount.source.replace(/[*?[]/g, '\\$&')) : undefined;
 }
 
-/** A here-document alone is a script for the shell. Behind a command, the shell reads it itself. */
-function commandOf({ text, heredocs }: Instruction, state: StageState): readonly string[] {
-  const json = heredocs.length === 0 ? jsonWords(text) : undefined;
-  if (json !== undefined) {
-    return json;
+/** False for a secret or agent that the client has not given. @throws SkeinError `no-secret` if the step requires it */
+export function isGiven(mount: RunMount, { secrets, agents }: BuildRequest): boolean {
+  if (mount.type !== 'secret' && mount.type !== 'ssh') {
+    return true;
   }
-  const [first] = heredocs;
-  if (first !== undefined && /^<<-?["']?[\w.-]+["']?$/.test(text)) {
-    return [...shellOf(state), first.text];
-  }
-  const bodies = heredocs.map(({ name, text: body }) => `${body}${name}\n`).join('');
-  return [...shellOf(state), heredocs.length === 0 ? text : `${text}\n${bodies}`];
-}
-
-/** These reach a step without an ARG, and change no image. */
-function proxies({ request }: RunOptions): readonly string[] {
-  return [...request.buildArgs]
-    .filter(([name]) => /^(?:https?|ftp|no|all)_proxy$/i.test(name))
-    .map(([name, value]) => `${name}=${value}`);
-}
-
-async function readMount(
-  text: string,
-  line: number,
-  state: StageState,
-  options: RunOptions,
-): Promise<ReadMount> {
-  const fields = new Map(
-    text.split(',').map((field) => {
-      const [name = '', ...value] = field.split('=');
-      return [name.toLowerCase(), value.length === 0 ? 'true' : value.join('=')] as const;
-    }),
-  );
-  const type = fields.get('type') ?? 'bind';
-  const known = FIELDS[type];
-  const unknown = [...fields.keys()].find((name) => !COMMON_FIELDS.includes(name) && !known?.includes(name));
-  if (known === undefined || unknown !== undefined) {
-    throw notImplemented(
-      `RUN --mount=type=${type}${unknown === undefined ? '' : ` with ${unknown}`} (line ${line})`,
+  const { type, id, isRequired } = mount;
+  const isThere = type === 'ssh' ? agents.includes(id) : secrets.has(id);
+  if (!isThere && isRequired) {
+    const flag = type === 'ssh' ? `--ssh ${id}` : `--secret id=${id}`;
+    throw new SkeinError(
+      'invalid',
+      'no-secret',
+      `${type} ${id}: not found: give it with skein build ${flag}`,
     );
   }
-  const id = fields.get('id');
-  const target = fields.get('target') ?? fields.get('dst') ?? fields.get('destination');
-  const absolute = (path: string): string => inWorkingDir({ config: state.config }, path);
-  switch (type) {
-    case 'cache': {
-      const path = requireTarget(target, type, line);
-      const name = createHash('sha256')
-        .update(id ?? absolute(path))
-        .digest('hex')
-        .slice(0, 32);
-      const source = join(options.cache, name);
-      await mkdir(source, { recursive: true });
-      await setOwner(source, fields, 0o755, line);
-      return { mount: bindMount(source, absolute(path), fields.has('ro') || fields.has('readonly')) };
-    }
-    case 'tmpfs': {
-      const path = absolute(requireTarget(target, type, line));
-      return { mount: { type: 'tmpfs', source: '', target: path, readOnly: false } };
-    }
-    case 'bind': {
-      if (fields.has('from')) {
-        throw notImplemented(`RUN --mount with from= (line ${line}): copy the files with COPY --from`);
-      }
-      const path = fields.get('source') ?? fields.get('src') ?? '/';
-      const source = await resolveInRoot(options.context.directory, path);
-      return {
-        mount: bindMount(source, absolute(requireTarget(target, type, line)), true),
-        files: options.context.digestOf([path]),
-      };
-    }
-    case 'secret': {
-      const name = id ?? target?.split('/').at(-1) ?? '';
-      const secret = options.request.secrets.get(name);
-      if (secret === undefined) {
-        if (fields.get('required') === 'true') {
-          throw new SkeinError(
-            'invalid',
-            'no-secret',
-            `secret ${name}: not found: give it with --secret id=${name}`,
-          );
-        }
-        return {};
-      }
-      const source = join(options.secrets, createHash('sha256').update(name).digest('hex'));
-      await mkdir(options.secrets, { recursive: true, mode: 0o700 });
-      await writeFile(source, secret, { mode: 0o600 });
-      await setOwner(source, fields, 0o400, line);
-      return { mount: bindMount(source, absolute(target ?? `/run/secrets/${name}`), true) };
-    }
-    default:
-      throw notImplemented(`RUN --mount=type=${type} (line ${line})`);
-  }
+  return isThere;
 }
 
-/** As `uid`, `gid` and `mode` say. */
-async function setOwner(
-  path: string,
-  fields: ReadonlyMap<string, string>,
-  defaultMode: number,
-  line: number,
-): Promise<void> {
-  const read = (name: string, base: 8 | 10, otherwise: number): number => {
-    const text = fields.get(name);
-    if (text !== undefined && !(base === 8 ? /^0?[0-7]{1,4}$/ : /^\d{1,9}$/).test(text)) {
-      throw badDockerfile(line, `RUN --mount has a bad ${name}: ${text}`);
+export async function openMounts(asked: readonly RunMount[], tools: StepTools): Promise<readonly Mount[]> {
+  const mounts: Mount[] = [];
+  const caches = new Map<string, string>();
+  // All steps lock caches in the same order, so no two wait for each other.
+  for (const mount of asked.filter((one) => one.type === 'cache').sort((a, b) => (a.id < b.id ? -1 : 1))) {
+    const path = caches.get(mount.id) ?? (await openCache(mount, tools));
+    caches.set(mount.id, path);
+    mounts.push(bound(path, mount.target, mount.readOnly));
+  }
+  for (const mount of asked) {
+    const { target } = mount;
+    if (mount.type === 'tmpfs') {
+      mounts.push({
+        type: 'tmpfs',
+        source: '',
+        target,
+        readOnly: false,
+        tmpfs: { sizeBytes: mount.sizeBytes, mode: 0o1777 },
+      });
+    } else if (mount.type === 'bind') {
+      mounts.push(bound(await openFiles(mount, tools), target, mount.readOnly));
+    } else if (mount.type !== 'cache') {
+      mounts.push(bound(await openClientMount(mount, tools), target, true));
     }
-    return text === undefined ? otherwise : Number.parseInt(text, base);
+  }
+  return mounts;
+}
+
+export function bound(source: string, target: string, readOnly: boolean): Mount {
+  return { type: 'bind', source, target, readOnly };
+}
+
+/** What the step writes there is thrown away. */
+async function openFiles(
+  { from, source, readOnly }: BindMount,
+  { context, space, imageFrom }: StepTools,
+): Promise<string> {
+  let root = from === undefined ? await context.files() : await space.filesOf((await imageFrom(from)).id);
+  if (from === undefined && !readOnly) {
+    ({ root } = await space.mount([root]));
+  }
+  const path = await resolveInRoot(root, source);
+  if ((await stat(path).catch(() => undefined)) === undefined) {
+    throw new SkeinError(
+      'invalid',
+      'mount-source-missing',
+      `RUN --mount failed: ${from ?? 'the context'} has no ${source}`,
+    );
+  }
+  return path;
+}
+
+async function openCache(
+  mount: CacheMount,
+  { caches, space, workers, imageFrom, signal }: StepTools,
+): Promise<string> {
+  const fill = async (directory: string): Promise<void> => {
+    if (mount.from !== undefined) {
+      const root = await space.filesOf((await imageFrom(mount.from)).id);
+      const sources = [{ kind: 'files', root, pattern: mount.source, unpacks: false }] as const;
+      await workers.run({ kind: 'copy', root: directory, sources, to: '/' }, signal);
+    }
   };
-  await chmod(path, read('mode', 8, defaultMode));
-  await chown(path, read('uid', 10, 0), read('gid', 10, 0));
+  const { path, close } = await caches.open(mount, fill, signal);
+  space.defer(close);
+  await setAccess(path, mount);
+  return path;
 }
 
-function requireTarget(target: string | undefined, type: string, line: number): string {
-  if (target === undefined) {
-    throw badDockerfile(line, `RUN --mount=type=${type} needs a target`);
+async function openClientMount(
+  mount: ClientMount,
+  { space, request, agents, tell }: StepTools,
+): Promise<string> {
+  const path = join(await space.directory('runDirectory'), mount.type);
+  if (mount.type === 'ssh') {
+    space.defer(await agents.listen(path, (ticket) => tell({ kind: 'agent', agent: mount.id, ticket })));
+  } else {
+    await writeFile(path, request.secrets.get(mount.id) ?? '', { mode: 0o600 });
   }
-  return target;
+  await setAccess(path, mount);
+  return path;
 }
 
-function notImplemented(what: string): SkeinError {
-  return new SkeinError('not-implemented', 'not-implemented', `not implemented: ${what}`);
+async function setAccess(path: string, { uid, gid, mode }: Access): Promise<void> {
+  await chown(path, uid, gid);
+  await chmod(path, mode);
 }

@@ -1,127 +1,108 @@
 // RUN: a command in a container of the stage's image. What it changes becomes the next layer.
-import { mkdir, writeFile } from 'node:fs/promises';
+import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import { newId } from '../../shared/ids.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import type { ContainerConfig } from '../plain_container/api.ts';
-import type { Containers } from '../plain_container/containers.ts';
 import type { PlainContainer } from '../plain_container/plain_container.ts';
+import { isProxyArgument } from './dockerfile/checks.ts';
+import { type Run, SCRIPT_PATH } from './dockerfile/run.ts';
+import { bound, isGiven, mountKey, openMounts } from './run_mounts.ts';
+import { type Performed, shortId, type Step, type StepTools } from './step.ts';
 
-export interface RunStep {
-  readonly imageId: string;
-  readonly command: readonly string[];
-  readonly env: readonly string[];
-  readonly user: string;
-  readonly workingDir: string;
-  readonly network: string;
-  readonly mounts: readonly Mount[];
-  readonly memoryBytes: number;
-  readonly nanoCpus: number;
+export async function runStep(run: Run, tools: StepTools): Promise<Step> {
+  const files = await Promise.all(run.mounts.map((mount) => mountKey(mount, tools)));
+  return {
+    key: [run, files],
+    perform: () =>
+      perform({ ...run, mounts: run.mounts.filter((mount) => isGiven(mount, tools.request)) }, tools),
+  };
 }
 
-const NO_RESERVATION = { nanoCpus: 0, memoryBytes: 0, generic: [] };
+async function perform(run: Run, tools: StepTools): Promise<Performed> {
+  const { containers, images, random, space, imageId, say, signal } = tools;
+  const mounts = [...(await openMounts(run.mounts, tools))];
+  if (run.script !== undefined) {
+    const path = join(await space.directory(), 'script');
+    await writeFile(path, run.script);
+    await chmod(path, 0o755);
+    mounts.push(bound(path, SCRIPT_PATH, true));
+  }
+  signal.throwIfAborted();
+  const container = await containers.create(configOf(run, mounts, tools), `build-${shortId(newId(random))}`);
+  space.defer(() => container.remove({ force: true, volumes: true }));
+  say(` ---> Running in ${shortId(container.id)}\n`);
+  await runToEnd(container, run, tools);
+  say(`Removing intermediate container ${shortId(container.id)}\n`);
+  const { lowerDirs } = await images.hold(imageId, container.id);
+  const mountPoints = mounts.map(({ target }) => target);
+  return { layer: { kind: 'layer', upper: join(container.writable, 'upper'), lowerDirs, mountPoints } };
+}
 
-/** The script of `RUN <<EOF` with a first line `#!`. /dev is the container's own, so nothing of it gets into the layer. */
-export const SCRIPT_PATH = '/dev/build-step';
-
-/**
- * Runs the command to its end.
- * @returns the container, which the caller removes
- * @throws SkeinError `step-failed` with the exit code
- */
-export async function runStep(
-  containers: Containers,
-  step: RunStep,
-  name: string,
-  output: (text: Buffer) => void,
-  signal: AbortSignal,
-): Promise<PlainContainer> {
-  const container = await containers.create(configOf(step), name);
-  try {
-    const opening = container.openConsole(signal);
-    opening.catch(() => undefined);
-    await container.start();
-    const console = await opening;
-    const ended = new Promise<void>((resolve) => {
-      console.listen({
-        output: (_stream, data) => {
-          output(data);
-          return true;
-        },
-        end: resolve,
-      });
+/** @throws SkeinError `step-failed` with the exit code */
+async function runToEnd(
+  container: PlainContainer,
+  { command }: Run,
+  { say, signal }: StepTools,
+): Promise<void> {
+  const opening = container.openConsole(signal);
+  opening.catch(() => undefined);
+  await container.start();
+  const console = await opening;
+  const decoder = new TextDecoder();
+  let isInLine = false;
+  const ended = new Promise<void>((end) => {
+    console.listen({
+      output(_stream, data) {
+        const text = decoder.decode(data, { stream: true });
+        isInLine = !text.endsWith('\n');
+        say(text);
+        return true;
+      },
+      end,
     });
-    const { exitCode, error } = await container.wait('not-running', signal);
-    await ended;
-    if (exitCode !== 0) {
-      throw new SkeinError(
-        'invalid',
-        'step-failed',
-        `The command '${step.command.join(' ')}' returned a non-zero code: ${exitCode}${error === '' ? '' : ` (${error})`}`,
-        { data: { exitCode: String(exitCode) } },
-      );
-    }
-    return container;
-  } catch (error) {
-    await container.remove({ force: true, volumes: true });
-    throw error;
+  });
+  const { exitCode, error } = await container.wait('not-running', signal);
+  await untilAborted(ended, signal);
+  if (isInLine) {
+    say('\n');
+  }
+  if (exitCode !== 0) {
+    const reason = container.record.oomKilled ? 'it ran out of memory' : error;
+    throw new SkeinError(
+      'invalid',
+      'step-failed',
+      `The command '${command.join(' ')}' returned a non-zero code: ${exitCode}${reason === '' ? '' : ` (${reason})`}`,
+      { data: { exitCode: String(exitCode) } },
+    );
   }
 }
 
-/** Writes a script for a bind mount. */
-export async function writeScript(directory: string, text: string): Promise<Mount> {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
-  const path = join(directory, 'script');
-  await writeFile(path, text, { mode: 0o755 });
-  return bindMount(path, SCRIPT_PATH, true);
-}
-
-export function bindMount(source: string, target: string, readOnly: boolean): Mount {
-  return { type: 'bind', source, target, readOnly };
-}
-
-function configOf(step: RunStep): ContainerConfig {
-  const { memoryBytes, nanoCpus, network } = step;
-  const limits = memoryBytes > 0 || nanoCpus > 0;
+/** The user and the working directory come with the image. */
+function configOf(run: Run, mounts: readonly Mount[], { request, imageId }: StepTools): ContainerConfig {
+  const { container, buildArgs } = request;
+  const agent = run.mounts.find(({ type }) => type === 'ssh');
+  const more = [
+    ...[...buildArgs].filter(([name]) => isProxyArgument(name)),
+    ...(agent === undefined ? [] : [['SSH_AUTH_SOCK', agent.target]]),
+  ].filter(([name]) => !run.env.some((line) => line.startsWith(`${name}=`)));
+  const env = [...run.env, ...more.map((pair) => pair.join('='))];
   return {
-    spec: {
-      image: step.imageId,
-      labels: {},
-      command: step.command,
-      args: [],
-      env: step.env,
-      ...(step.workingDir !== '' && { dir: step.workingDir }),
-      ...(step.user !== '' && { user: step.user }),
-      ...{ groups: [], tty: false, openStdin: false, readOnly: false, mounts: step.mounts },
-      healthcheck: {
-        test: ['NONE'],
-        intervalMs: 0,
-        timeoutMs: 0,
-        startPeriodMs: 0,
-        startIntervalMs: 0,
-        retries: 0,
-      },
-      ...{
-        hosts: [],
-        secrets: [],
-        configs: [],
-        sysctls: {},
-        capabilityAdd: [],
-        capabilityDrop: [],
-        ulimits: [],
-      },
-    },
-    resources: limits
-      ? { limits: { nanoCpus, memoryBytes, pids: 0 }, reservations: NO_RESERVATION }
-      : undefined,
-    ...{
-      stdinOnce: false,
-      attach: { stdin: false, stdout: true, stderr: true },
-      ports: [],
-      publishAll: false,
-    },
-    networking: { kind: network === 'none' || network === 'host' ? network : 'bridge' },
-    restart: { name: 'no', maximumRetryCount: 0 },
-    ...{ autoRemove: false, logDriver: { name: 'none', options: {} }, binds: [] },
+    ...container,
+    isBuildStep: true,
+    spec: { ...container.spec, image: imageId, command: withSecretVariables(run), env, mounts },
+    ...(run.network !== 'default' && { networking: { kind: run.network } }),
   };
+}
+
+/** A shell in the container reads them, because the environment of a container lies on the disk and `inspect` shows it. */
+function withSecretVariables({ command, mounts }: Run): readonly string[] {
+  const readers = mounts.flatMap((mount) =>
+    mount.type === 'secret' && mount.variable !== undefined
+      ? ['/bin/sh', '-ec', `${mount.variable}=$(cat "$0"); export ${mount.variable}; exec "$@"`, mount.target]
+      : [],
+  );
+  return [...readers, ...command];
 }

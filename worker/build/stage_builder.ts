@@ -1,357 +1,166 @@
-// Builds one stage: its instructions one after the other. Those that make files become layers, or are found in the cache.
-import { createHash } from 'node:crypto';
-import { mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
-import { SkeinError } from '../../shared/errors.ts';
-import type { FileHelper } from '../container_files/file_helper.ts';
-import type { FilePlace } from '../container_files/file_request.ts';
+// Builds one stage: its instructions one after the other. Each becomes an image, or is found in the cache.
+import type { Semaphore } from '../../shared/async/semaphore.ts';
+import { withoutPasswords } from '../file_tree/git_checkout.ts';
 import type { LocalImage } from '../image/api.ts';
-import type { PlainContainer } from '../plain_container/plain_container.ts';
-import { download, isUrl, openArchive } from './add_sources.ts';
-import type { BuilderDependencies, BuildRequest } from './builder.ts';
-import { shortId, stepKey } from './builder_words.ts';
-import type { BuildContext } from './context.ts';
-import { bytePath, type CopyStep, readCopy } from './copy_step.ts';
-import { parseDockerfile, type Instruction } from './dockerfile/parse.ts';
-import type { Stage, StagePlan } from './dockerfile/stages.ts';
-import { readRun } from './run_mounts.ts';
+import type { BaseImages } from './base_images.ts';
+import { copyStep, directoryStep } from './copy_step.ts';
+import { checkInstruction } from './dockerfile/checks.ts';
+import { readCopy } from './dockerfile/copy.ts';
+import { badDockerfile, type Instruction, parseDockerfile } from './dockerfile/parse.ts';
+import { readRun } from './dockerfile/run.ts';
+import { changeState, configSection, firstState, type StageState } from './dockerfile/stage_state.ts';
+import { findStage, type Stage, type StagePlan } from './dockerfile/stages.ts';
 import { runStep } from './run_step.ts';
-import {
-  changeState,
-  configSection,
-  firstState,
-  inWorkingDir,
-  type StageState,
-  variablesOf,
-} from './stage_state.ts';
+import { type Performed, shortId, type Step, type StepTools } from './step.ts';
+import { type StepCache, stepKey } from './step_cache.ts';
+import type { StepOutput } from './step_output.ts';
+import type { StepSpace } from './step_space.ts';
 
-export interface StageDependencies extends BuilderDependencies {
-  readonly helper: FileHelper;
-  readonly context: BuildContext;
-  /** Of `RUN --mount=type=cache`. */
-  readonly cacheDirectory: string;
+export interface StageDependencies extends Omit<StepTools, 'space' | 'imageId' | 'say' | 'imageFrom'> {
+  readonly plan: StagePlan;
+  readonly output: StepOutput;
+  readonly cache: StepCache;
+  readonly bases: BaseImages;
+  /** For the steps that make files. */
+  readonly slots: Semaphore;
+  /** The images of the stages that the target needs. */
+  readonly results: ReadonlyMap<number, Promise<LocalImage>>;
+  readonly withSpace: <T>(work: (space: StepSpace) => Promise<T>) => Promise<T>;
 }
 
 export interface StageOptions {
-  readonly request: BuildRequest;
-  readonly plan: StagePlan;
   readonly stage: Stage;
   /** Number of the `FROM` line in the output, and how many steps there are. */
   readonly firstStep: number;
   readonly steps: number;
-  /** For files of this stage's steps. */
-  readonly directory: string;
-  /** On a tmpfs. */
-  readonly secrets: string;
-  /** Keeps images for the build. */
-  readonly holder: string;
-  readonly stageImage: (index: number) => Promise<LocalImage> | undefined;
-  readonly say: (text: string) => void;
 }
-
-/** Makes a layer of a step, as an uncompressed tar. */
-type MakeLayer = (layerOf: (layer: AsyncIterable<Buffer>) => Promise<LocalImage>) => Promise<LocalImage>;
 
 export class StageBuilder {
   private readonly dependencies: StageDependencies;
   private readonly options: StageOptions;
-  private holds = 0;
 
   constructor(dependencies: StageDependencies, options: StageOptions) {
     this.dependencies = dependencies;
     this.options = options;
   }
 
-  async build(signal: AbortSignal): Promise<LocalImage> {
-    const { stage, plan, request, firstStep, say } = this.options;
-    this.announce(firstStep, stage.original);
-    const base = await this.baseImage(signal);
-    say(` ---> ${shortId(base.id)}\n`);
-    let state = firstState(base);
-    const triggers = base.config.onBuild ?? [];
-    const inherited = triggers.length === 0 ? [] : parseDockerfile(triggers.join('\n')).instructions;
-    for (const instruction of inherited) {
-      say(`# Executing build trigger\n${instruction.original}\n`);
-      state = await this.step(state, instruction, signal);
+  async build(): Promise<LocalImage> {
+    const { base, platform, original, line, instructions } = this.options.stage;
+    const first = this.announce(0, original);
+    const image = await (typeof base === 'number'
+      ? this.imageFrom(String(base), line)
+      : this.baseImage(base, platform));
+    let state = firstState(image);
+    const triggers = (image.config.onBuild ?? []).flatMap((text) => parseDockerfile(text).instructions);
+    if (triggers.length > 0) {
+      this.say(`# Executing ${triggers.length} build trigger${triggers.length === 1 ? '' : 's'}\n`);
     }
-    for (const [at, instruction] of stage.instructions.entries()) {
-      this.announce(firstStep + at + 1, instruction.original);
-      state = await this.step(state, instruction, signal);
-      say(` ---> ${shortId(state.imageId)}\n`);
+    for (const trigger of triggers.map((one) => ({ ...one, line }))) {
+      checkInstruction(trigger);
+      state = await this.step(state, trigger, first);
     }
-    if (stage === plan.target && Object.keys(request.labels).length > 0) {
-      const labels = { ...state.config.labels, ...request.labels };
-      state = { ...state, config: { ...state.config, labels }, pending: [...state.pending, 'LABEL'] };
+    this.say(` ---> ${shortId(state.image.id)}\n`);
+    for (const [at, instruction] of instructions.entries()) {
+      state = await this.step(state, instruction, this.announce(at + 1, instruction.original));
+      this.say(` ---> ${shortId(state.image.id)}\n`);
     }
-    if (state.pending.length > 0) {
-      state = await this.copy(state, NOTHING, 'end of the stage', signal);
-    }
-    return this.imageOf(state);
+    return state.image;
   }
 
-  private announce(step: number, original: string): void {
-    this.options.say(`Step ${step}/${this.options.steps} : ${original}\n`);
+  private say(text: string): void {
+    this.dependencies.output.say(this.options.stage.index, text);
   }
 
-  private imageOf({ imageId }: StageState): LocalImage {
-    const image = this.dependencies.images.find(imageId);
+  /** @returns the title of the step */
+  private announce(at: number, original: string): string {
+    const number = `${this.options.firstStep + at}/${this.options.steps}`;
+    this.say(`Step ${number} : ${original}\n`);
+    return `${number} ${original}`;
+  }
+
+  private baseImage(name: string, platform: string): Promise<LocalImage> {
+    const { bases, output } = this.dependencies;
+    return bases.get(name, platform, (progress) => output.pulled(this.options.stage.index, progress));
+  }
+
+  private async imageFrom(name: string, line: number): Promise<LocalImage> {
+    const { plan, results } = this.dependencies;
+    const earlier = findStage(plan.stages.slice(0, this.options.stage.index), name);
+    const image = earlier === undefined ? this.baseImage(name, '') : results.get(earlier.index);
     if (image === undefined) {
-      throw new SkeinError('conflict', 'image-removed', 'an image of this build was removed meanwhile');
-    }
-    return image;
-  }
-
-  private async baseImage(signal: AbortSignal): Promise<LocalImage> {
-    const { base, platform } = this.options.stage;
-    if (typeof base === 'number') {
-      return await this.stageResult(base);
-    }
-    return base === 'scratch'
-      ? await this.dependencies.images.scratch(signal)
-      : await this.image(base, platform, signal);
-  }
-
-  private async stageResult(index: number): Promise<LocalImage> {
-    const image = await this.options.stageImage(index);
-    if (image === undefined) {
-      throw new SkeinError('internal', 'no-stage', `stage ${index} is not built`);
-    }
-    return image;
-  }
-
-  private async image(name: string, platform: string, signal: AbortSignal): Promise<LocalImage> {
-    const { request } = this.options;
-    const found = request.pulls ? undefined : this.dependencies.images.find(name);
-    if (found !== undefined) {
-      return found;
-    }
-    const auth = request.authFor(name);
-    const options = { signal, ...(auth !== undefined && { auth }), ...(platform !== '' && { platform }) };
-    this.options.say(`Pulling ${name}\n`);
-    return await this.dependencies.images.pull(name, options);
-  }
-
-  private async step(state: StageState, instruction: Instruction, signal: AbortSignal): Promise<StageState> {
-    const { plan, request } = this.options;
-    const changed = changeState(state, instruction, { ...request, ...plan });
-    if (changed !== undefined) {
-      return changed;
-    }
-    if (instruction.keyword === 'RUN') {
-      return await this.run(state, instruction, signal);
-    }
-    const words = { escapeSign: plan.escapeSign, variables: variablesOf(state) };
-    const copy = readCopy(instruction, words, (path) => inWorkingDir(state, path));
-    return instruction.keyword === 'ADD' && copy.from === undefined
-      ? await this.add(state, copy, instruction, signal)
-      : await this.copy(state, copy, instruction.original, signal);
-  }
-
-  /** Files from the web and archives go through directories of their own. */
-  private async add(
-    before: StageState,
-    copy: CopyStep,
-    { original, flags }: Instruction,
-    signal: AbortSignal,
-  ): Promise<StageState> {
-    const { context, helper } = this.dependencies;
-    const patterns: string[] = [];
-    let state = before;
-    for (const pattern of copy.patterns) {
-      const path = join(this.options.directory, `add${this.holds}-${patterns.length}`);
-      const archive = isUrl(pattern) ? undefined : await openArchive(context.directory, pattern);
-      if (isUrl(pattern)) {
-        await mkdir(path, { recursive: true, mode: 0o700 });
-        const { name, digest } = await download(this.dependencies.clock, pattern, path, signal);
-        const step = { ...copy, patterns: [name], texts: [] };
-        state = await this.copy(state, step, original, signal, { path, digest });
-      } else if (archive !== undefined) {
-        await mkdir(path, { recursive: true, mode: 0o755 });
-        await unpackInto(helper, archive, path, signal);
-        const digest = `unpacked ${context.digestOf([pattern])}`;
-        const { owner, ...kept } = copy;
-        const isGiven = flags.some(({ name }) => name === 'chown');
-        const to = copy.to.endsWith('/') ? copy.to : `${copy.to}/`;
-        const step = {
-          ...kept,
-          ...(isGiven && owner !== undefined && { owner }),
-          to,
-          patterns: ['.'],
-          texts: [],
-        };
-        state = await this.copy(state, step, original, signal, { path, digest });
-      } else {
-        patterns.push(pattern);
-      }
-    }
-    return patterns.length + copy.texts.length === 0
-      ? state
-      : await this.copy(state, { ...copy, patterns }, original, signal);
-  }
-
-  private async run(state: StageState, instruction: Instruction, signal: AbortSignal): Promise<StageState> {
-    const { files, containers } = this.dependencies;
-    const { request, say, directory } = this.options;
-    const run = await readRun(instruction, state, {
-      ...{
-        request,
-        directory: join(directory, `run${this.holds}`),
-        cache: this.dependencies.cacheDirectory,
-        secrets: this.options.secrets,
-      },
-      context: this.dependencies.context,
-    });
-    const key = [state.imageId, configSection(state.config), run.key, state.directories];
-    return await this.layer(state, key, instruction.original, signal, async (layerOf) => {
-      const name = `build-${createHash('sha256').update(`${this.options.holder} ${this.holds}`).digest('hex').slice(0, 12)}`;
-      say(` ---> Running in ${name}\n`);
-      const step = {
-        ...{
-          ...run.step,
-          imageId: state.imageId,
-          user: state.config.user,
-          workingDir: state.config.workingDir,
-        },
-        ...{ memoryBytes: request.memoryBytes, nanoCpus: request.nanoCpus },
-      };
-      const decoder = new TextDecoder();
-      const output = (data: Buffer): void => say(decoder.decode(data, { stream: true }));
-      let container: PlainContainer | undefined;
-      try {
-        container = await runStep(containers, step, name, output, signal);
-        const owner = { reference: name, view: container.view(), plain: container };
-        return await layerOf(await files.layer(owner, signal));
-      } finally {
-        await container?.remove({ force: true, volumes: true });
-      }
-    });
-  }
-
-  /** Files of the context, a stage or an image; without sources, only the directories that WORKDIR names. */
-  private async copy(
-    state: StageState,
-    copy: CopyStep,
-    original: string,
-    signal: AbortSignal,
-    given?: { readonly path: string; readonly digest: string },
-  ): Promise<StageState> {
-    const { context, helper } = this.dependencies;
-    const { from, ...task } = copy;
-    const source = from === undefined ? undefined : await this.sourceImage(from, signal);
-    const files = source?.id ?? given?.digest ?? context.digestOf(copy.patterns);
-    const key = [state.imageId, configSection(state.config), task, files, state.directories];
-    return await this.layer(state, key, original, signal, async (layerOf) => {
-      const scratch = join(this.options.directory, `copy${this.holds}`);
-      await mkdir(join(scratch, 'from'), { recursive: true, mode: 0o700 });
-      try {
-        const place = await this.placeOf(state.imageId, join(scratch, 'to'));
-        const other: FilePlace =
-          source === undefined
-            ? { kind: 'directory', path: given?.path ?? context.directory }
-            : await this.placeOf(source.id, join(scratch, 'from'));
-        const directories = state.directories.map(bytePath);
-        const request = {
-          container: 'the image',
-          place,
-          task: { kind: 'copy', ...task, from: other, directories },
-        };
-        await helper.run(request as Parameters<FileHelper['run']>[0], signal, ({ input }) => input.end());
-        return await this.pack(place, layerOf, signal);
-      } finally {
-        await rm(scratch, { recursive: true, force: true });
-      }
-    });
-  }
-
-  private async sourceImage(from: string, signal: AbortSignal): Promise<LocalImage> {
-    const { stages } = this.options.plan;
-    const named = stages.findLast(({ name, index }) => name === from.toLowerCase() || String(index) === from);
-    return named !== undefined && named.index < this.options.stage.index
-      ? await this.stageResult(named.index)
-      : await this.image(from, '', signal);
-  }
-
-  private async placeOf(imageId: string, staging: string): Promise<FilePlace & { readonly kind: 'stopped' }> {
-    const lowerDirs = await this.hold(imageId);
-    return {
-      ...{ kind: 'stopped', staging: join(staging, 'mount'), lowerDirs, writable: join(staging, 'files') },
-      ...{ mounts: [], readOnly: false },
-    };
-  }
-
-  private async hold(imageId: string): Promise<readonly string[]> {
-    this.holds += 1;
-    return (await this.dependencies.images.hold(imageId, `${this.options.holder}:${this.holds}`)).lowerDirs;
-  }
-
-  private pack(
-    { writable, lowerDirs }: FilePlace & { readonly kind: 'stopped' },
-    layerOf: Parameters<MakeLayer>[0],
-    signal: AbortSignal,
-  ): Promise<LocalImage> {
-    return new Promise((resolve, reject) => {
-      const place = { kind: 'directory', path: join(writable, 'upper') } as const;
-      let ended: Promise<void> = Promise.resolve();
-      const layer = async function* (output: Readable): AsyncGenerator<Buffer> {
-        yield* output;
-        await ended;
-      };
-      ended = this.dependencies.helper.run(
-        { container: 'the image', place, task: { kind: 'layer', lowerDirs } },
-        signal,
-        ({ input, output }) => {
-          input.end();
-          layerOf(layer(output)).then(resolve, reject);
-        },
+      throw badDockerfile(
+        line,
+        `the stage ${name} was left out: name it plainly, or by an ARG before the first FROM`,
       );
-      ended.catch(reject);
+    }
+    return image;
+  }
+
+  private step(before: StageState, instruction: Instruction, title: string): Promise<StageState> {
+    const { plan, request, withSpace } = this.dependencies;
+    const state = changeState(before, instruction, { ...request, ...plan });
+    return withSpace(async (space) => {
+      const step = await stepOf(state, instruction, plan.escapeSign, {
+        ...{ ...this.dependencies, space, imageId: state.image.id },
+        say: (text) => this.say(text),
+        imageFrom: (name) => this.imageFrom(name, instruction.line),
+      });
+      return { ...state, image: await this.imageOf(step, state, instruction.original, title) };
     });
   }
 
   /** Finds the step's image in the cache, or makes it. */
-  private async layer(
+  private async imageOf(
+    { key, perform }: Step,
     state: StageState,
-    key: readonly unknown[],
     original: string,
-    signal: AbortSignal,
-    make: MakeLayer,
-  ): Promise<StageState> {
-    const { images } = this.dependencies;
-    const { request, say } = this.options;
-    const holder = stepKey(key);
-    const cached = request.isCached ? images.heldBy(holder) : undefined;
-    if (cached !== undefined) {
-      say(' ---> Using cache\n');
+    title: string,
+  ): Promise<LocalImage> {
+    const { cache, images, workers, slots, output, signal } = this.dependencies;
+    const config = configSection(state.config);
+    const once = (own: unknown, make: () => Promise<LocalImage>) =>
+      cache.once(stepKey([state.image.id, config, original, own]), make, signal);
+    let isNew = false;
+    const commit = (performed?: Performed): Promise<LocalImage> => {
+      isNew = true;
+      return images.commit(state.image.id, performed && workers.read(performed.layer, signal), {
+        ...{ reference: '', author: state.author, comment: '', changes: [], config, signal },
+        createdBy: withoutPasswords(original),
+      });
+    };
+    const work = async (): Promise<LocalImage> => {
+      signal.throwIfAborted();
+      workers.warm();
+      const performed = await perform?.();
+      return performed?.key === undefined ? commit(performed) : once(performed.key, () => commit(performed));
+    };
+    const image = await once(key, () =>
+      perform === undefined
+        ? commit()
+        : slots.run(() => output.during(this.options.stage.index, title, work)),
+    );
+    if (!isNew) {
+      this.say(' ---> Using cache\n');
     }
-    const image =
-      cached ??
-      (await make((layer) =>
-        images.commit(state.imageId, layer, {
-          ...{ reference: '', author: '', comment: '', createdBy: original, changes: [], signal },
-          ...{ config: configSection(state.config), stepsBefore: state.pending },
-        }),
-      ));
-    await images.hold(image.id, holder);
-    return { ...state, imageId: image.id, pending: [], directories: [] };
+    return image;
   }
 }
 
-/** A helper that fails breaks the pipe. Its own error says why. */
-async function unpackInto(
-  helper: FileHelper,
-  archive: AsyncIterable<Buffer>,
-  path: string,
-  signal: AbortSignal,
-): Promise<void> {
-  let sent: Promise<unknown> = Promise.resolve();
-  const place = { kind: 'directory', path } as const;
-  const task = { kind: 'write', path: '/', keepsKinds: false } as const;
-  await helper.run({ container: 'the archive', place, task }, signal, ({ input }) => {
-    sent = pipeline(archive, input).catch(() => undefined);
-  });
-  await sent;
+async function stepOf(
+  state: StageState,
+  instruction: Instruction,
+  escapeSign: string,
+  tools: StepTools,
+): Promise<Step> {
+  switch (instruction.keyword) {
+    case 'RUN':
+      return runStep(readRun(instruction, state, escapeSign), tools);
+    case 'COPY':
+    case 'ADD':
+      return copyStep(readCopy(instruction, state, escapeSign), tools);
+    case 'WORKDIR':
+      return directoryStep(state.config.workingDir, tools);
+    default:
+      return { key: '' };
+  }
 }
-
-const NOTHING: CopyStep = { from: undefined, patterns: [], texts: [], to: '/' };

@@ -4,10 +4,9 @@ import { readFileSync, writeSync } from 'node:fs';
 import { growPipe } from '../kernel/files.ts';
 import { dieWithParent } from '../kernel/parent_death.ts';
 import { writeError } from '../image/unpack_messages.ts';
-import { copyFiles } from './copy_files.ts';
-import { ANSWER_FD, type CopyTask, type FileAnswer, type FileRequest, REQUEST_FD } from './file_request.ts';
+import { ANSWER_FD, type FileAnswer, type FileRequest, REQUEST_FD } from './file_request.ts';
 import { perform } from './file_tasks.ts';
-import { type OpenPlace, openPlace } from './open_place.ts';
+import { openPlace } from './open_place.ts';
 
 /** The kernel's limit for a pipe, unless somebody changed it. */
 const PIPE_BYTES = 1024 * 1024;
@@ -20,25 +19,10 @@ async function serve(request: FileRequest): Promise<void> {
   dieWithParent(request.parent);
   const place = await openPlace(request.place, request.container);
   try {
-    if (request.task.kind === 'copy') {
-      await copyFrom(request.task, place);
-    } else {
-      perform(request, place, answer);
-    }
+    perform(request, place, answer);
   } finally {
     // Before the last answer, because the container may start after that.
     place.close();
-  }
-}
-
-/** The other place is open at the same time. */
-async function copyFrom(task: CopyTask, place: OpenPlace): Promise<void> {
-  const source = await openPlace(task.from, 'the source of COPY');
-  try {
-    answer({ kind: 'ready' });
-    copyFiles(source.root, place.root, task);
-  } finally {
-    source.close();
   }
 }
 

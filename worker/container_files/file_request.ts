@@ -45,35 +45,8 @@ export type FileTask =
   | { readonly kind: 'changes'; readonly lowerDirs: readonly string[] }
   /** Packs what the container changed as a layer of an image. */
   | { readonly kind: 'layer'; readonly lowerDirs: readonly string[] }
-  /** Unpacks the context of a build, and tells the digest of each file as lines of JSON (`ContextFile`). */
-  | { readonly kind: 'context' }
-  /** Copies files of other places here, for a step of a build. */
-  | CopyTask
   /** Keeps the root mounted until standard input ends. */
   | { readonly kind: 'hold' };
-
-export interface CopyTask {
-  readonly kind: 'copy';
-  readonly from: FilePlace;
-  /** Paths in the other place, with `*`, `?` and `[a-z]`. */
-  readonly patterns: readonly string[];
-  /** Files with a given text, by their names. */
-  readonly texts: readonly { readonly name: string; readonly text: string }[];
-  /** With a slash at the end: a directory. */
-  readonly to: string;
-  /** `user:group` by the accounts here. Absent: the owners stay. */
-  readonly owner?: string;
-  readonly mode?: number;
-  /** Made first, if they are missing. */
-  readonly directories: readonly string[];
-}
-
-export interface ContextFile {
-  readonly path: string;
-  /** Of its kind, mode and data. */
-  readonly digest: string;
-  readonly isLink: boolean;
-}
 
 export interface FileRequest {
   readonly parent: number;

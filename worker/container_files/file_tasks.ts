@@ -14,7 +14,6 @@ import { TarError } from '../tar/entry.ts';
 import { TarReader } from '../tar/reader.ts';
 import { changesIn, layerOf } from './changes.ts';
 import { notADirectory, readOnly } from './errors.ts';
-import { unpackContext } from './context_files.ts';
 import type { FileAnswer, FileRequest, FileTask } from './file_request.ts';
 import { findFile, readAccounts, statFile } from './find_file.ts';
 import type { OpenPlace } from './open_place.ts';
@@ -53,10 +52,6 @@ export function perform(
     case 'layer':
       answer({ kind: 'ready' });
       send(layerOf(root, task.lowerDirs));
-      return;
-    case 'context':
-      answer({ kind: 'ready' });
-      sendLines(unpackContext(root, input()));
       return;
     default:
       answer({ kind: 'ready', ...(place.path !== undefined && { root: place.path }) });

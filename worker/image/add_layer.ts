@@ -13,14 +13,14 @@ export async function addLayer(
   assembler: Assembler,
   content: ContentStore,
   base: ImageRecord,
-  archive: AsyncIterable<Buffer>,
+  archive: AsyncIterable<Buffer> | undefined,
   options: CommitOptions & { readonly createdAt: number },
 ): Promise<ArchivedParts> {
   const { author, comment, createdBy, signal } = options;
   const document = parseJson(await content.document(base.id), `image ${base.id}`);
   const config = applyChanges(options.changes, { ...section(document['config']), ...options.config });
-  const added = await assembler.newLayer(archive, 'the layer of the container', signal);
-  const isEmpty = added.diffId === EMPTY_LAYER;
+  const added = archive && (await assembler.newLayer(archive, 'the layer of the container', signal));
+  const isEmpty = added === undefined || added.diffId === EMPTY_LAYER;
   const stored: StoredLayer[] = [];
   for (const { blob, mediaType } of base.layers) {
     stored.push({ blob, mediaType, sizeBytes: (await content.size(blob)) ?? 0 });
@@ -33,18 +33,13 @@ export async function addLayer(
     ...(comment !== '' && { comment }),
     ...(isEmpty && { empty_layer: true }),
   };
-  const before = (options.stepsBefore ?? []).map((text) => ({
-    created,
-    created_by: text,
-    empty_layer: true,
-  }));
   const diffIds = [...base.layers.map(({ diffId }) => diffId), ...(isEmpty ? [] : [added.diffId])];
   const history = Array.isArray(document['history']) ? document['history'] : [];
   const changed = {
     ...document,
     ...{ created, author, comment, config },
     rootfs: { type: 'layers', diff_ids: diffIds },
-    history: [...history, ...before, step],
+    history: [...history, step],
   };
   return await assembler.fromConfig(changed, isEmpty ? stored : [...stored, added.layer], signal);
 }

@@ -121,8 +121,6 @@ export interface CommitOptions {
   readonly config: Readonly<Record<string, unknown>>;
   /** Dockerfile instructions that change the config. */
   readonly changes: readonly string[];
-  /** Steps without a layer that come before this one in `docker history`. */
-  readonly stepsBefore?: readonly string[];
   readonly signal: AbortSignal;
 }
 
@@ -187,8 +185,12 @@ export interface ImageStore {
       readonly signal: AbortSignal;
     },
   ): Promise<LocalImage>;
-  /** Makes an image of another one, with a layer on top. @param layer an uncompressed tar */
-  commit(imageId: string, layer: AsyncIterable<Buffer>, options: CommitOptions): Promise<LocalImage>;
+  /** Makes an image of another one, with a layer on top. @param layer an uncompressed tar. Undefined: only the config changes */
+  commit(
+    imageId: string,
+    layer: AsyncIterable<Buffer> | undefined,
+    options: CommitOptions,
+  ): Promise<LocalImage>;
   /** Ids of the images without a name that only the cache of builds holds, and their holders. */
   cachedSteps(): ReadonlyMap<string, readonly string[]>;
   /** An image without layers and config, to build on (`FROM scratch`). */

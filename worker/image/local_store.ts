@@ -311,7 +311,11 @@ export class LocalImageStore implements ImageStore {
     });
   }
 
-  async commit(imageId: string, layer: AsyncIterable<Buffer>, options: CommitOptions): Promise<LocalImage> {
+  async commit(
+    imageId: string,
+    layer: AsyncIterable<Buffer> | undefined,
+    options: CommitOptions,
+  ): Promise<LocalImage> {
     const names = options.reference === '' ? [] : [parseReference(options.reference)];
     return this.records.addition(async () => {
       const base = this.records.recordFor(imageId);

@@ -71,6 +71,8 @@ export interface ContainerConfig {
   readonly volumesFrom?: readonly string[];
   /** Targets of those mounts in `spec.mounts`. */
   readonly inheritedTargets?: readonly string[];
+  /** It runs a step of a build. It gets none of the image's volumes, because what it writes there belongs into the layer. */
+  readonly isBuildStep?: boolean;
 }
 
 /** What is kept of a container on disk besides what it wrote; no secret but those in its environment. */

@@ -163,7 +163,7 @@ export class Containers implements Startable {
     await this.on.check(planToCheck(record, image.config));
     try {
       await this.on.images.hold(image.id, record.id);
-      const { volumes } = image.config;
+      const volumes = config.isBuildStep === true ? [] : image.config.volumes;
       const mounts = await foreseeMounts(this.on.volumes, record.id, record.config.spec, volumes);
       if (rootLimit !== undefined && record.project !== undefined) {
         await limitRoot(this.records.writable(record.id), record.project, rootLimit.bytes);

@@ -55,7 +55,8 @@ export async function prepareRun(
   const sandbox =
     joined.sandbox ??
     (await (await on.network()).attach(attachRequest(record, attachments, image.config), options.signal));
-  const mounts = await resolveMounts(on.volumes, id, spec, image.config.volumes, options.signal);
+  const volumes = record.config.isBuildStep === true ? [] : image.config.volumes;
+  const mounts = await resolveMounts(on.volumes, id, spec, volumes, options.signal);
   options.signal.throwIfAborted();
   const parts = { image: image.config, lowerDirs, sandbox, mounts, joined, writable: options.writable };
   const linked = { ...record, config: { ...config, spec: withLinks(on, record) } };

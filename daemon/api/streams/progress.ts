@@ -1,7 +1,7 @@
 // Docker's progress answers: one JSON object a line while the work goes on. A failure before the first line
 // has a status of its own; a later one is the last line, since the status has long been sent.
 import type { FastifyReply } from 'fastify';
-import { readableMessage } from '../../../shared/errors.ts';
+import { readableMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { AsyncQueue } from '../../../shared/async/queue.ts';
 import { sendStream } from './streaming.ts';
@@ -43,5 +43,7 @@ export async function answerWithProgress(
 /** How Docker tells a failure once the status is sent. */
 export function failureLine(error: unknown): Readonly<Record<string, unknown>> {
   const message = readableMessage(error);
-  return { errorDetail: { message }, error: message };
+  // `docker build` ends with the code of the step that failed.
+  const code = error instanceof SkeinError ? error.data['exitCode'] : undefined;
+  return { errorDetail: { ...(code !== undefined && { code: Number(code) }), message }, error: message };
 }

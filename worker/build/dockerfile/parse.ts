@@ -1,6 +1,7 @@
 // Splits a Dockerfile into its instructions: directives, comments, continued lines, flags and here-documents. Pure. What an
 // instruction means is not known here.
 import { SkeinError } from '../../../shared/errors.ts';
+import { splitWords } from './words.ts';
 
 export interface Heredoc {
   readonly name: string;
@@ -31,11 +32,33 @@ export interface ParsedFile {
 
 /** Docker reads no longer ones. */
 const FILE_MAX_BYTES = 1024 * 1024;
-const DIRECTIVE = /^#\s*([a-zA-Z][a-zA-Z0-9]*)\s*=\s*(.+?)\s*$/;
+const DIRECTIVE = /^#\s*([a-zA-Z][a-zA-Z0-9]*)\s*=\s*(\S.*)$/;
 const COMMENT = /^\s*#/;
 /** Only these take here-documents. */
-const WITH_HEREDOCS = /^(?:ADD|COPY|RUN)$/;
-const HEREDOC = /(?<![<\w])<<(-?)(?:"([^"\s]+)"|'([^'\s]+)'|([A-Za-z_][\w.-]*))/g;
+const WITH_HEREDOCS = /^\s*(?:ONBUILD\s+)?(?:ADD|COPY|RUN)\s/i;
+const HEREDOC = /^\d*<<(-?)(?:"([^"]+)"|'([^']+)'|\\(\w+)|([A-Za-z_][\w.-]*))(?=$|[>|;&])/;
+
+/** Whether the text is `<<NAME` and nothing else. */
+export function isHeredoc(text: string): boolean {
+  return HEREDOC.exec(text)?.[0] === text;
+}
+
+/** The text with its here-documents, for another reader. */
+export function withHeredocs({ text, heredocs }: Pick<Instruction, 'text' | 'heredocs'>): string {
+  return [text, ...heredocs.map(({ name, text: body }) => `${body}${name}`)].join('\n');
+}
+
+/** `--link`, `--link=false`. Undefined if it is not given. */
+export function readSwitch(name: string, value: string | undefined, line: number): boolean | undefined {
+  if (value !== undefined && !/^(?:|true|false|0|1)$/i.test(value)) {
+    throw badDockerfile(line, `invalid value '${value}' of ${name}: it is true or false`);
+  }
+  return value === undefined ? undefined : !/^[f0]/i.test(value);
+}
+
+export function unsupported(line: number, what: string): SkeinError {
+  return new SkeinError('not-implemented', 'not-implemented', `not implemented: ${what} (line ${line})`);
+}
 
 export function badDockerfile(line: number, problem: string): SkeinError {
   return new SkeinError('invalid', 'bad-dockerfile', `dockerfile parse error on line ${line}: ${problem}`);
@@ -61,9 +84,9 @@ export function parseDockerfile(text: string): ParsedFile {
     const [, keyword = '', rest = ''] = /^\s*(\S+)\s*([\s\S]*)$/.exec(joined.text) ?? [];
     const name = keyword.toUpperCase();
     const heredocs: Heredoc[] = [];
-    if (WITH_HEREDOCS.test(name)) {
-      for (const [, dash, double, single, plain] of rest.matchAll(HEREDOC)) {
-        const end = double ?? single ?? plain ?? '';
+    if (WITH_HEREDOCS.test(joined.text)) {
+      for (const [, dash, double, single, escaped, plain] of heredocsIn(rest)) {
+        const end = double ?? single ?? escaped ?? plain ?? '';
         const body = readHeredoc(lines, at, end, dash === '-');
         if (body === undefined) {
           throw badDockerfile(first + 1, `the here-document ${end} does not end`);
@@ -84,10 +107,19 @@ export function parseDockerfile(text: string): ParsedFile {
   return { escapeSign, instructions };
 }
 
+/** `<<` in quotes and in `$((1 << n))` begins no here-document. */
+function heredocsIn(text: string): readonly RegExpExecArray[] {
+  const words = splitWords(
+    text.replace(/\(\([^()]*\)\)/g, '').replace(/(\s<<-?)[ \t]+(?=["']?[A-Z])/g, '$1'),
+    '\\',
+  );
+  return words.map((word) => HEREDOC.exec(word)).filter((found) => found !== null);
+}
+
 /** Directives stand before all else. */
 function readEscape(lines: readonly string[]): string {
   for (const [at, line] of lines.entries()) {
-    const [, name, value = ''] = DIRECTIVE.exec(line) ?? [];
+    const [, name, value = ''] = DIRECTIVE.exec(line.trim()) ?? [];
     if (name === undefined) {
       return '\\';
     }

@@ -1,7 +1,11 @@
 // Takes a Dockerfile apart into stages, and finds those that a target needs. Pure.
 import { SkeinError } from '../../../shared/errors.ts';
+import { checkInstruction } from './checks.ts';
 import { badDockerfile, type Instruction, type ParsedFile } from './parse.ts';
-import { expandWord, splitWords, type Variables } from './words.ts';
+import { expandWord, splitWords, type Variables, type WordOptions } from './words.ts';
+
+/** Each becomes an image. */
+const INSTRUCTIONS_MAX = 2000;
 
 export interface Stage {
   readonly index: number;
@@ -13,6 +17,7 @@ export interface Stage {
   readonly instructions: readonly Instruction[];
   /** `FROM …` as written. */
   readonly original: string;
+  readonly line: number;
   /** Stages whose files or image it uses. */
   readonly uses: readonly number[];
 }
@@ -22,11 +27,15 @@ export interface StagePlan {
   readonly target: Stage;
   /** What `ARG` before the first `FROM` says. A stage sees it when it names it. */
   readonly globals: Variables;
+  /** Those `ARG` lines as written. */
+  readonly preamble: readonly string[];
   readonly escapeSign: string;
 }
 
 export interface PlanOptions {
   readonly buildArgs: Variables;
+  /** They become the last steps of the target. */
+  readonly labels: Readonly<Record<string, string>>;
   /** A stage's name or number; empty: the last one. */
   readonly target: string;
   /** TARGETPLATFORM and its like. */
@@ -35,65 +44,36 @@ export interface PlanOptions {
 
 /** @throws SkeinError `bad-dockerfile`, `no-such-stage` */
 export function planStages({ escapeSign, instructions }: ParsedFile, options: PlanOptions): StagePlan {
-  const globals = new Map(options.platform);
+  const tooMany = instructions[INSTRUCTIONS_MAX];
+  if (tooMany !== undefined) {
+    throw badDockerfile(tooMany.line, `a Dockerfile has ${INSTRUCTIONS_MAX} instructions at most`);
+  }
+  instructions.forEach(checkInstruction);
+  const starts = [...instructions.entries()].filter(([, { keyword }]) => keyword === 'FROM');
+  const preamble = instructions.slice(0, starts[0]?.[0]);
+  const globals = readGlobals(preamble, escapeSign, options);
   const stages: Stage[] = [];
-  const find = (name: string): number => {
-    const named = stages.findLast((stage) => stage.name !== '' && stage.name === name.toLowerCase());
-    return named?.index ?? (/^\d+$/.test(name) && Number(name) < stages.length ? Number(name) : -1);
+  for (const [index, [at, from]] of starts.entries()) {
+    const own = instructions.slice(at + 1, starts[index + 1]?.[0]);
+    stages.push(readStage(from, own, stages, { escapeSign, variables: globals }));
+  }
+  refuseLaterStages(stages);
+  const found = findTarget(stages, options.target);
+  const target = {
+    ...found,
+    instructions: [...found.instructions, ...labelSteps(options.labels, found.line)],
   };
-  let own: Instruction[] = [];
-  for (const instruction of instructions) {
-    const { keyword, text, line, flags } = instruction;
-    if (keyword !== 'FROM') {
-      if (stages.length > 0) {
-        own.push(instruction);
-      } else if (keyword === 'ARG') {
-        for (const [name, value] of argumentsOf(text, escapeSign, globals)) {
-          globals.set(name, options.buildArgs.get(name) ?? value ?? '');
-        }
-      } else {
-        throw badDockerfile(line, `no build stage in current context: ${keyword} stands before FROM`);
-      }
-      continue;
-    }
-    const words = splitWords(text, escapeSign);
-    const isNamed = words.length === 3 && words[1]?.toUpperCase() === 'AS';
-    if (words.length !== 1 && !isNamed) {
-      throw badDockerfile(line, 'FROM requires either one or three arguments');
-    }
-    const expand = (word: string) => expandWord(word, { escapeSign, variables: globals });
-    const base = expand(words[0] ?? '');
-    if (base === '') {
-      throw badDockerfile(line, `base name (${words[0]}) should not be blank: set its ARG`);
-    }
-    const earlier = find(base);
-    const platform = flags.find(({ name }) => name === 'platform')?.value ?? '';
-    own = [];
-    stages.push({
-      index: stages.length,
-      name: (isNamed ? (words[2] ?? '') : '').toLowerCase(),
-      base: earlier < 0 || /^\d+$/.test(base) ? base : earlier,
-      platform: expand(platform),
-      instructions: own,
-      original: instruction.original,
-      uses: [],
-    });
-  }
-  const complete = stages.map((stage) => ({ ...stage, uses: usedBy(stage, find) }));
-  const last = complete.at(-1);
-  if (last === undefined) {
-    throw new SkeinError('invalid', 'bad-dockerfile', 'the Dockerfile has no FROM');
-  }
-  const target = options.target === '' ? last : complete[find(options.target)];
-  if (target === undefined) {
-    const names = complete.map(({ name, index }) => name || String(index)).join(', ');
-    throw new SkeinError(
-      'invalid',
-      'no-such-stage',
-      `failed to reach build target ${options.target} in Dockerfile: its stages are ${names}`,
-    );
-  }
-  return { stages: complete, target, globals, escapeSign };
+  return {
+    ...{ stages: stages.with(target.index, target), target, globals, escapeSign },
+    preamble: preamble.map(({ original }) => original),
+  };
+}
+
+/** By its name or number. */
+export function findStage(stages: readonly Stage[], text: string): Stage | undefined {
+  return stages.findLast(
+    ({ name, index }) => (name !== '' && name === text.toLowerCase()) || String(index) === text,
+  );
 }
 
 /** The target and all that it needs, in order. */
@@ -124,12 +104,103 @@ export function argumentsOf(
   });
 }
 
-function usedBy(stage: Stage, find: (name: string) => number): readonly number[] {
-  const named = stage.instructions.flatMap(({ flags }) =>
-    flags.flatMap(({ name, value }) =>
-      name === 'from' ? [value] : name === 'mount' ? (/(?:^|,)from=([^,]+)/.exec(value)?.slice(1) ?? []) : [],
-    ),
+function readGlobals(
+  preamble: readonly Instruction[],
+  escapeSign: string,
+  { platform, buildArgs }: PlanOptions,
+): Variables {
+  const globals = new Map(platform);
+  for (const { keyword, text, line } of preamble) {
+    if (keyword !== 'ARG') {
+      throw badDockerfile(line, `no build stage in current context: ${keyword} stands before FROM`);
+    }
+    for (const [name, value] of argumentsOf(text, escapeSign, globals)) {
+      const given = buildArgs.get(name) ?? value;
+      if (given !== undefined) {
+        globals.set(name, given);
+      }
+    }
+  }
+  return globals;
+}
+
+function readStage(
+  { text, flags, line, original }: Instruction,
+  instructions: readonly Instruction[],
+  earlier: readonly Stage[],
+  options: WordOptions,
+): Stage {
+  const [image = '', as, name = '', ...more] = splitWords(text, options.escapeSign);
+  if (as !== undefined && (as.toUpperCase() !== 'AS' || name === '' || more.length > 0)) {
+    throw badDockerfile(line, 'FROM requires either one or three arguments');
+  }
+  const asked = expandWord(image, options);
+  if (asked === '') {
+    throw badDockerfile(line, `base name (${image}) should not be blank: set its ARG`);
+  }
+  const parent = earlier.findLast((stage) => stage.name === asked.toLowerCase());
+  const sources = instructions
+    .flatMap(sourcesOf)
+    .map((source) => findStage(earlier, expandWord(source, options)));
+  return {
+    ...{
+      index: earlier.length,
+      name: name.toLowerCase(),
+      base: parent?.index ?? asked,
+      instructions,
+      original,
+      line,
+    },
+    platform: expandWord(flags[0]?.value ?? '', options),
+    uses: [...new Set([parent, ...sources].flatMap((stage) => stage?.index ?? []))],
+  };
+}
+
+/** The stages and images whose files an instruction reads. */
+function sourcesOf({ flags }: Instruction): readonly string[] {
+  return flags.flatMap(({ name, value }) =>
+    name === 'from' ? [value] : name === 'mount' ? (/(?:^|,)from=([^,]+)/i.exec(value)?.slice(1) ?? []) : [],
   );
-  const used = named.map(find).filter((index) => index >= 0 && index < stage.index);
-  return [...new Set(typeof stage.base === 'number' ? [stage.base, ...used] : used)];
+}
+
+/** Otherwise a registry would be asked for an image of that name. */
+function refuseLaterStages(stages: readonly Stage[]): void {
+  for (const { index, instructions } of stages) {
+    for (const instruction of instructions) {
+      const later = sourcesOf(instruction).find(
+        (name) =>
+          findStage(stages.slice(index + 1), name) !== undefined &&
+          findStage(stages.slice(0, index), name) === undefined,
+      );
+      if (later !== undefined) {
+        throw badDockerfile(instruction.line, `the stage ${later} comes later: move it above this one`);
+      }
+    }
+  }
+}
+
+function findTarget(stages: readonly Stage[], asked: string): Stage {
+  if (stages.length === 0) {
+    throw new SkeinError('invalid', 'bad-dockerfile', 'the Dockerfile has no FROM');
+  }
+  const target = asked === '' ? stages.at(-1) : findStage(stages, asked);
+  if (target === undefined) {
+    const names = stages.map(({ name, index }) => name || String(index)).join(', ');
+    throw new SkeinError(
+      'invalid',
+      'no-such-stage',
+      `failed to reach build target ${asked} in Dockerfile: its stages are ${names}`,
+    );
+  }
+  return target;
+}
+
+function labelSteps(labels: PlanOptions['labels'], line: number): readonly Instruction[] {
+  const quoted = (text: string): string => `'${text.replaceAll("'", `'"'"'`)}'`;
+  return Object.entries(labels)
+    .sort()
+    .map((pair) => ({
+      ...{ keyword: 'LABEL', flags: [], heredocs: [], line },
+      ...{ text: pair.map(quoted).join('='), original: `LABEL ${pair.join('=')}` },
+    }));
 }

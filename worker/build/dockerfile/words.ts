@@ -216,7 +216,8 @@ function textOf(pieces: readonly Piece[]): string {
 /** The brace that closes the first one. */
 function closing(text: string): number {
   let depth = 0;
-  for (const [at, character] of [...text].entries()) {
+  for (let at = 0; at < text.length; at += 1) {
+    const character = text[at];
     depth += character === '{' ? 1 : character === '}' ? -1 : 0;
     if (depth === 0) {
       return at;

@@ -1,20 +1,18 @@
 // What a stage of a build has come to: its image so far, and what instructions without files change in its config. Pure.
-import type { ImageConfig, LocalImage } from '../image/api.ts';
-import { badDockerfile, type Instruction } from './dockerfile/parse.ts';
-import { argumentsOf } from './dockerfile/stages.ts';
-import { expandWord, expandWords, jsonWords, splitWords, type Variables } from './dockerfile/words.ts';
+import { posix } from 'node:path';
+import type { ImageConfig, LocalImage } from '../../image/api.ts';
+import { badDockerfile, type Instruction, withHeredocs } from './parse.ts';
+import { argumentsOf } from './stages.ts';
+import { expandWord, expandWords, jsonWords, splitWords, type Variables } from './words.ts';
 
 export interface StageState {
-  readonly imageId: string;
+  readonly image: LocalImage;
+  readonly author: string;
   readonly config: ImageConfig;
   /** `CMD` was given in this Dockerfile. An `ENTRYPOINT` drops one of the base image. */
   readonly hasOwnCmd: boolean;
   /** `ARG`s that the stage has named. */
   readonly args: Variables;
-  /** Instructions since the last layer, as written. */
-  readonly pending: readonly string[];
-  /** Directories that `WORKDIR` names and no layer has yet. */
-  readonly directories: readonly string[];
 }
 
 export interface StageInput {
@@ -24,13 +22,16 @@ export interface StageInput {
 }
 
 const DEFAULT_SHELL = ['/bin/sh', '-c'];
+const DEFAULT_PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const PORT_MAX = 65_535;
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
-export function firstState(image: Pick<LocalImage, 'id' | 'config'>): StageState {
-  return {
-    ...{ imageId: image.id, config: { ...image.config, onBuild: [] }, hasOwnCmd: false },
-    ...{ args: new Map(), pending: [], directories: [] },
-  };
+export function firstState(image: LocalImage): StageState {
+  const { config } = image;
+  const env = config.env.some((line) => line.startsWith('PATH='))
+    ? config.env
+    : [...config.env, DEFAULT_PATH];
+  return { image, author: '', config: { ...config, env, onBuild: [] }, hasOwnCmd: false, args: new Map() };
 }
 
 /** What `$NAME` means in the stage: `ENV` goes before `ARG`. */
@@ -44,32 +45,29 @@ export function shellOf({ config }: Pick<StageState, 'config'>): readonly string
 
 /** A path as the stage sees it. */
 export function inWorkingDir({ config }: Pick<StageState, 'config'>, path: string): string {
-  return path.startsWith('/') ? path : `${config.workingDir === '' ? '' : config.workingDir}/${path}`;
+  return posix.resolve('/', config.workingDir, path);
 }
 
 /**
- * The state after an instruction that makes no files.
- * @returns undefined for one that does: RUN, COPY and ADD
+ * What an instruction changes besides files.
  * @throws SkeinError `bad-dockerfile`
  */
-export function changeState(
-  state: StageState,
-  instruction: Instruction,
-  input: StageInput,
-): StageState | undefined {
-  const { keyword, text, line, original } = instruction;
+export function changeState(state: StageState, instruction: Instruction, input: StageInput): StageState {
+  const { keyword, text, line, heredocs } = instruction;
   const { escapeSign } = input;
   const variables = variablesOf(state);
   const word = (one: string): string => expandWord(one, { escapeSign, variables });
-  const words = (): readonly string[] => jsonWords(text) ?? expandWords(text, { escapeSign, variables });
+  const words = (): readonly string[] =>
+    jsonWords(text)?.map(word) ?? expandWords(text, { escapeSign, variables });
   const { config } = state;
   const next = (change: Partial<ImageConfig>, more: Partial<StageState> = {}): StageState => ({
-    ...{ ...state, config: { ...config, ...change }, pending: [...state.pending, original] },
+    ...state,
+    config: { ...config, ...change },
     ...more,
   });
   switch (keyword) {
     case 'ARG':
-      return { ...state, args: readArgs(state, text, input), pending: [...state.pending, original] };
+      return { ...state, args: readArgs(state, text, input) };
     case 'ENV': {
       const env = new Map(config.env.map(pairOf));
       for (const [name, value] of pairsOf(text, escapeSign, word, line)) {
@@ -81,14 +79,14 @@ export function changeState(
       return next({
         labels: { ...config.labels, ...Object.fromEntries(pairsOf(text, escapeSign, word, line)) },
       });
-    case 'WORKDIR': {
-      const workingDir = normal(inWorkingDir(state, word(text)));
-      return next({ workingDir }, { directories: [...state.directories, workingDir] });
-    }
+    case 'WORKDIR':
+      return next({ workingDir: inWorkingDir(state, word(text)) });
     case 'USER':
       return next({ user: word(text) });
     case 'EXPOSE':
-      return next({ exposedPorts: [...new Set([...config.exposedPorts, ...words().flatMap(portsOf)])] });
+      return next({
+        exposedPorts: [...new Set([...config.exposedPorts, ...words().flatMap((one) => portsOf(one, line))])],
+      });
     case 'VOLUME':
       return next({ volumes: [...new Set([...config.volumes, ...words()])] });
     case 'STOPSIGNAL':
@@ -110,15 +108,11 @@ export function changeState(
       if (/^(?:ONBUILD|FROM|MAINTAINER)\b/i.test(text)) {
         throw badDockerfile(line, `${text.split(' ')[0]} is not allowed as an ONBUILD trigger`);
       }
-      return next({ onBuild: [...(config.onBuild ?? []), text] });
+      return next({ onBuild: [...(config.onBuild ?? []), withHeredocs({ text, heredocs })] });
     case 'MAINTAINER':
-      return next({ labels: { ...config.labels, maintainer: text } });
-    case 'RUN':
-    case 'COPY':
-    case 'ADD':
-      return undefined;
+      return { ...state, author: text };
     default:
-      throw badDockerfile(line, `unknown instruction: ${keyword}`);
+      return state;
   }
 }
 
@@ -132,7 +126,7 @@ export function configSection(config: ImageConfig): Readonly<Record<string, unkn
     Entrypoint: config.entrypoint.length === 0 ? null : config.entrypoint,
     Cmd: config.cmd.length === 0 ? null : config.cmd,
     WorkingDir: config.workingDir,
-    Labels: config.labels,
+    Labels: Object.keys(config.labels).length === 0 ? null : config.labels,
     ...(config.exposedPorts.length > 0 && { ExposedPorts: named(config.exposedPorts) }),
     ...(config.volumes.length > 0 && { Volumes: named(config.volumes) }),
     ...(config.stopSignal !== '' && { StopSignal: config.stopSignal }),
@@ -203,6 +197,12 @@ function readHealthcheck({ text, flags, line }: Instruction): ImageConfig['healt
   if (kind.toUpperCase() !== 'NONE' && kind.toUpperCase() !== 'CMD') {
     throw badDockerfile(line, `unknown type "${kind}" in HEALTHCHECK: it is CMD or NONE`);
   }
+  if ((kind.toUpperCase() === 'NONE') !== (rest === '')) {
+    throw badDockerfile(line, 'HEALTHCHECK takes NONE alone, or CMD and a command');
+  }
+  if (!/^\d{1,9}$/.test(flag('retries') ?? '0')) {
+    throw badDockerfile(line, `invalid --retries '${flag('retries')}': write a number`);
+  }
   const command = jsonWords(rest);
   const test =
     kind.toUpperCase() === 'NONE'
@@ -236,26 +236,17 @@ function durationMs(text: string | undefined, name: string, line: number): numbe
 }
 
 /** `80`, `80/udp`, `8000-8002`. */
-function portsOf(text: string): readonly string[] {
-  const [range = '', protocol = 'tcp'] = text.split('/');
-  const [first = 0, last = first] = range.split('-').map(Number);
-  const count = Math.min(65_536, last - first + 1);
-  return Array.from({ length: count }, (_, at) => `${first + at}/${protocol.toLowerCase()}`);
+function portsOf(text: string, line: number): readonly string[] {
+  const [, from, to = from, protocol = 'tcp'] =
+    /(?:^|:)(\d+)(?:-(\d+))?(?:\/(tcp|udp|sctp))?$/i.exec(text) ?? [];
+  const [first, last] = [Number(from), Number(to)];
+  if (!(first <= last && last <= PORT_MAX)) {
+    throw badDockerfile(line, `invalid port '${text}': write for example 80, 53/udp or 8000-8010`);
+  }
+  return Array.from({ length: last - first + 1 }, (_, at) => `${first + at}/${protocol.toLowerCase()}`);
 }
 
 function pairOf(line: string): [name: string, value: string] {
   const at = line.indexOf('=');
   return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)];
-}
-
-function normal(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split('/')) {
-    if (part === '..') {
-      parts.pop();
-    } else if (part !== '' && part !== '.') {
-      parts.push(part);
-    }
-  }
-  return `/${parts.join('/')}`;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { IgnoreRules } from './ignore_file.ts';
+import { IgnoreRules } from './ignore_rules.ts';
 
 describe('.dockerignore', () => {
   it.each([

@@ -1,0 +1,50 @@
+// The images that one build names in FROM and `--from`. Each is looked up once, so all stages get the same one.
+import type { ImageStore, LocalImage, PullProgress } from '../image/api.ts';
+import { CACHED_STEP } from '../image/removal.ts';
+import type { BuildRequest } from './api.ts';
+
+/** The empty image counts as a step, so `docker images` hides it. */
+const SCRATCH = `${CACHED_STEP}scratch`;
+
+export class BaseImages {
+  private readonly images: ImageStore;
+  private readonly options: { readonly request: BuildRequest; readonly signal: AbortSignal };
+  private readonly known = new Map<string, Promise<LocalImage>>();
+
+  constructor({ images }: { readonly images: ImageStore }, options: BaseImages['options']) {
+    this.images = images;
+    this.options = options;
+  }
+
+  /** @param platform empty: this node's */
+  get(name: string, platform: string, onProgress: (progress: PullProgress) => void): Promise<LocalImage> {
+    const key = `${name} ${platform}`;
+    const image = this.known.get(key) ?? this.find(name, platform, onProgress);
+    this.known.set(key, image);
+    return image;
+  }
+
+  private async find(
+    name: string,
+    platform: string,
+    onProgress: (progress: PullProgress) => void,
+  ): Promise<LocalImage> {
+    const { request, signal } = this.options;
+    if (name === 'scratch') {
+      const empty = this.images.heldBy(SCRATCH) ?? (await this.images.scratch(signal));
+      await this.images.hold(empty.id, SCRATCH);
+      return empty;
+    }
+    const found = request.pulls ? undefined : this.images.find(name);
+    if (found !== undefined) {
+      return found;
+    }
+    const auth = request.authFor(name);
+    return this.images.pull(name, {
+      signal,
+      onProgress,
+      ...(auth !== undefined && { auth }),
+      ...(platform !== '' && { platform }),
+    });
+  }
+}
