@@ -2,13 +2,16 @@
 // from the machine; state in a directory of its own; and a resolver that refuses at once, since dockerd
 // asks a registry for every task's image and would wait 20 s for one that does not answer.
 import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { access, mkdir, open, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { Engine, until } from './engine.ts';
 import { type Contender, run, say } from './contender.ts';
 import { listProcesses } from './processes.ts';
 
-/** A folder into which Debian's packages docker.io and containerd were unpacked (dpkg -x); empty: they are installed. */
-const UNPACKED = process.env['SKEIN_BENCH_DOCKER'] ?? '';
+/** A folder with the files of Debian's packages docker.io and containerd. Empty: they are installed. */
+const UNPACKED =
+  process.env['SKEIN_BENCH_DOCKER'] ??
+  (existsSync('/usr/sbin/dockerd') ? '' : '/var/cache/skein-test/dockerd');
 const DOCKERD = `${UNPACKED}/usr/sbin/dockerd`;
 const PROGRAMS = `${UNPACKED}/usr/sbin:${UNPACKED}/usr/bin:${process.env['PATH'] ?? ''}`;
 const READY_LIMIT_MS = 60_000;

@@ -9,6 +9,7 @@ shift
 ./deploy/prepare.sh >&2
 tools=
 case $name in
+  build) tools=mmdebstrap && ./deploy/dockerd.sh ;;
   net) tools='iperf3 wrk sockperf' ;;
   pull) tools=docker-registry ;;
 esac

@@ -105,7 +105,7 @@ function filterValues(name: string, values: unknown): readonly string[] {
   throw new SkeinError('invalid', 'bad-filter', `invalid filter '${name}': it takes a map of values to true`);
 }
 
-export function body(request: Pick<FastifyRequest, 'body'>, type: string): Fields {
+export function body(request: FastifyRequest, type: string): Fields {
   if (request.body === undefined || request.body === null || request.headers['content-length'] === '0') {
     throw new SkeinError('invalid', 'no-body', `the request needs a JSON body (${type})`);
   }

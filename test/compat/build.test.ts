@@ -1,216 +1,259 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of Dockerfiles look like this.
-// Dockerfiles as people write them, built by the docker command and by skein on a real daemon. Each says what its image prints.
-import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+// Builds on a real daemon, by skein, the docker command and compose. The example Dockerfiles are in build/.
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run } from '../cluster/support/command.ts';
-import { lab, labName, machineAddress, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
+import { join } from 'node:path';
+import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { type CommandOptions, run } from '../cluster/support/command.ts';
+import {
+  addressOf,
+  daemonPid,
+  lab,
+  machineAddress,
+  projectRoot,
+  runDirectoryOf,
+  socketOf,
+  stateOf,
+} from '../cluster/support/lab.ts';
+import { Docker, dockerClients, dockerWithPlugins } from '../support/docker_client.ts';
+import { CLASSIC_EXAMPLES } from './build/classic_examples.ts';
+import { MODERN_EXAMPLES, PAGE } from './build/modern_examples.ts';
+import {
+  expectImage,
+  importBase,
+  makeProject,
+  scratchFolder,
+  type Tree,
+  writeFiles,
+} from './build/project.ts';
 
-const ARCHIVE = `/tmp/${labName}-build-box.tar`;
-const FILES = {
-  'src/a.txt': 'a\n',
-  'src/deep/b.txt': 'b\n',
-  'src/run.sh': '#!/bin/sh\necho ran\n',
-  'other.md': 'ignored\n',
-  '.dockerignore': '*.md\n',
-};
+const SKEIN = `${projectRoot}bin/skein`;
+const HOST = `unix://${socketOf('h1')}`;
+const ENV = { SKEIN_HOST: HOST, DOCKER_HOST: HOST, DOCKER_BUILDKIT: '0', BUILD_KEY: 'secret', no_proxy: '*' };
+const WAIT = { timeout: 30_000 };
+const SHOP = 'FROM box:1\nCOPY src/a.txt /shop\n';
 
-interface Example {
-  readonly name: string;
-  readonly text: string;
-  readonly args?: readonly string[];
-  readonly prints: string;
-}
+const folder = scratchFolder();
+const dockers = dockerClients().map((client) => new Docker(client, socketOf('h1')));
+const [docker] = dockers;
+assert(docker !== undefined, 'deploy/prepare.sh --test fetches a docker command');
+const server = createServer(({ url = '' }, response) => {
+  readFile(join(folder, new URL(url, 'http://web').pathname)).then(
+    (data) => response.end(data),
+    () => response.writeHead(404).end(),
+  );
+});
+let web: string;
+let base: Tree;
 
-const EXAMPLES: readonly Example[] = [
-  {
-    name: 'variables, ARG and ENV, SHELL, quotes, a command in JSON',
-    text: `ARG TAG=1
-FROM box:$TAG
-ARG WHO=world
-ENV GREETING="hello \${WHO:-nobody}" B=2
-SHELL ["/bin/sh", "-ec"]
-RUN echo "$GREETING $B $WHO" > /out
-CMD ["cat", "/out"]`,
-    args: ['--build-arg', 'WHO=you'],
-    prints: 'hello you 2 you',
-  },
-  {
-    name: 'files: a folder, a pattern, links, owners, modes, the working directory',
-    text: `FROM box:1
-WORKDIR /app
-WORKDIR sub
-COPY src/ ./
-COPY --chown=5:6 --chmod=600 src/*.txt src/deep /picked/
-COPY link /from-link
-CMD stat -c '%n %u:%g %a' /app/sub/deep/b.txt /picked/a.txt /picked/b.txt /from-link; pwd; ls /app/sub; ls /picked`,
-    prints: [
-      '/app/sub/deep/b.txt 0:0 644',
-      ...['/picked/a.txt 5:6 600', '/picked/b.txt 5:6 600', '/from-link 0:0 644'],
-      ...['/app/sub', 'a.txt', 'deep', 'run.sh', 'a.txt', 'b.txt'],
-    ].join('\n'),
-  },
-  {
-    name: 'stages by name and number, and a stage that nobody needs',
-    text: `FROM box:1 AS one
-RUN echo one > /one
-FROM box:1
-RUN exit 3
-FROM box:1 AS three
-COPY --from=one /one /
-COPY --from=0 /one /again
-FROM three
-CMD cat /one /again`,
-    prints: 'one\none',
-  },
-  {
-    name: 'here-documents as files and as scripts',
-    text: `FROM box:1
-ARG V=x
-COPY <<ONE <<"TWO" /docs/
-v is $V
-ONE
-v is $V
-TWO
-RUN <<EOF
-echo a > /script
-echo b >> /script
-EOF
-RUN cat <<LAST >> /script
-c
-LAST
-CMD cat /docs/ONE /docs/TWO /script`,
-    prints: 'v is x\nv is $V\na\nb\nc',
-  },
-  {
-    name: 'ADD unpacks archives and loads files from the web',
-    text: `FROM box:1
-ADD packed.tar.gz /unpacked
-ADD WEB/page.html /web/
-CMD cat /unpacked/src/a.txt /web/page.html; stat -c %a /web/page.html`,
-    prints: 'a\nfrom the web\n600',
-  },
-  {
-    name: 'an image from nothing, and mounts that stay out of the image',
-    text: `FROM box:1 AS tools
-RUN --mount=type=cache,target=/cache --mount=type=tmpfs,target=/t --mount=type=bind,source=src,target=/src \\
-  # a comment
-  cat /src/a.txt > /cache/kept && cp /cache/kept /result && ls -d /t >> /result
-RUN --network=none ls /src /cache 2>/dev/null | grep -c kept >> /result || true
-FROM scratch
-COPY --from=tools /bin /bin
-COPY --from=tools /result /
-ENV PATH=/bin
-CMD ["cat", "/result"]`,
-    prints: 'a\n/t\n0',
-  },
-];
-
-let folder: string;
-let web: ReturnType<typeof createServer>;
-
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), text);
-}
+const project = (Dockerfile: string, files = {}): string => makeProject(folder, { Dockerfile, ...files });
+const skein = (args: readonly string[], options: CommandOptions = {}) =>
+  run(SKEIN, args, { env: ENV, ...options });
+/** The steps that did not come from the cache. */
+const madeSteps = (output: string) =>
+  [...output.matchAll(/^Step \S+ : (?!FROM)(.*)\n(?! ---> Using cache)/gm)].map(([, step]) => step);
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'skt-build-'));
-  for (const [path, text] of Object.entries(FILES)) {
-    write(path, text);
-  }
-  chmodSync(join(folder, 'src/run.sh'), 0o755);
-  symlinkSync('src/a.txt', join(folder, 'link'));
-  execFileSync('tar', ['-czf', 'packed.tar.gz', 'src'], { cwd: folder });
+  const publish = `git init -qb main && git add . && git -c user.name=a -c user.email=a@b commit -qm one &&
+    git clone -q --bare . ../shop.git && git -C ../shop.git update-server-info`;
+  execFileSync('sh', ['-c', publish], { cwd: project(SHOP), env: { PATH: process.env['PATH'] } });
+  writeFiles(folder, { 'page.html': PAGE });
   await lab.down();
   await lab.up(1);
-  web = createServer((_request, response) => response.end('from the web\n'));
-  await new Promise<void>((resolve) => web.listen(0, machineAddress, resolve));
-  await run(`${projectRoot}deploy/web-image.sh`, [ARCHIVE]);
+  await once(server.listen(0, machineAddress), 'listening');
+  web = `http://${machineAddress}:${(server.address() as AddressInfo).port}`;
+  base = await importBase(docker, folder);
 });
 
 afterAll(async () => {
-  web.close();
+  server.close();
   await lab.down();
+  for (const one of dockers) {
+    one.close();
+  }
   rmSync(folder, { recursive: true, force: true });
-  rmSync(ARCHIVE, { force: true });
 });
 
-describe.each(dockerClients())('docker $version builds', (client) => {
-  let docker: Docker;
-  beforeAll(async () => {
-    process.env['DOCKER_BUILDKIT'] = '0';
-    docker = new Docker(client, socketOf('h1'));
-    await docker.ok(['import', '--change', 'CMD ["sh"]', '--change', 'ENV PATH=/bin', ARCHIVE, 'box:1']);
-  });
-  afterAll(() => docker.close());
-
-  it.each(EXAMPLES)('$name', async ({ text, args = [], prints }) => {
-    const { port } = web.address() as AddressInfo;
-    write('Dockerfile', text.replace('WEB', `http://${machineAddress}:${port}`));
-    await docker.ok(['build', ...args, '-t', 'made:1', folder]);
-    expect(await docker.ok(['run', '--rm', 'made:1'])).toBe(prints);
-  });
-
-  it('runs no step again for the same files, and only what depends on a changed one', async () => {
-    const times = ['RUN date +%s%N > /first', 'COPY src /src', 'RUN date +%s%N > /second'];
-    write('Dockerfile', ['FROM box:1', ...times, 'CMD cat /first /second'].join('\n'));
-    const before = await docker.ok(['build', '-q', folder]);
-    expect(await docker.ok(['build', '-q', folder])).toBe(before);
-    write('src/a.txt', `changed for ${client.version}\n`);
-    const { stdout } = await docker.run(['build', folder]);
-    write('src/a.txt', 'a\n');
-    expect(stdout.match(/Using cache/g)).toHaveLength(1);
-    expect(stdout.match(/Running in/g)).toHaveLength(1);
-    await docker.ok(['system', 'prune', '-f', '--filter', 'until=24h']);
-    expect(await docker.ok(['build', '-q', folder])).toBe(before);
-    await docker.ok(['system', 'prune', '-f']);
-    expect(await docker.ok(['build', '-q', folder])).not.toBe(before);
-  });
-
-  it('runs a step again when a file that it mounts has changed, and gives caches to their user', async () => {
-    const mounts = '--mount=type=bind,source=src,target=/src --mount=type=cache,target=/c,uid=7,mode=0700';
-    write(
-      'Dockerfile',
-      `FROM box:1\nRUN ${mounts} cat /src/a.txt > /got; stat -c %u:%a /c >> /got\nCMD cat /got`,
-    );
-    for (const text of ['a', `changed for ${client.version}`, 'a']) {
-      write('src/a.txt', `${text}\n`);
-      await docker.ok(['build', '-t', 'mounts:1', folder]);
-      expect(await docker.ok(['run', '--rm', 'mounts:1'])).toBe(`${text}\n7:700`);
+describe.concurrent('the files and config of', () => {
+  it.each(CLASSIC_EXAMPLES)('$name', async (example) => {
+    const args = ['build', '-q', ...(example.args ?? []), project(example.text, example.files)];
+    const id = await (dockers[CLASSIC_EXAMPLES.indexOf(example) % dockers.length] ?? docker).ok(args);
+    await expectImage(docker, id, base, example);
+    if (example.files !== undefined) {
+      // skein packs the same context.
+      expect((await skein(args)).stdout.trim()).toBe(id);
     }
-    write('Dockerfile', 'FROM box:1\nRUN --mount=type=bind,target=/src,rw true\n');
-    const { stdout, stderr } = await docker.run(['build', folder]);
-    expect(stdout + stderr).toContain('not implemented: RUN --mount=type=bind with rw (line 2)');
-    expect(await docker.fails(['build', '--shm-size', '1g', folder])).toContain('not implemented: shmsize');
   });
 
-  it('a failed step says its command and code, and leaves no container', async () => {
-    write('Dockerfile', 'FROM box:1\nRUN echo begun; exit 7\n');
-    const { code, stdout, stderr } = await docker.run(['build', folder]);
-    expect(code).not.toBe(0);
-    expect(stdout + stderr).toContain('begun');
-    expect(stdout + stderr).toContain('returned a non-zero code: 7');
-    expect(await docker.ok(['ps', '-aq'])).toBe('');
+  it.each(MODERN_EXAMPLES)('$name', async (example) => {
+    const args = ['build', '-q', '--build-arg', `WEB=${web}`, ...(example.args ?? []), project(example.text)];
+    await expectImage(docker, (await skein(args)).stdout.trim(), base, example);
   });
 });
 
-it('skein build leaves out what .dockerignore names, and gives a secret to one step', async () => {
-  const secret = 'RUN --mount=type=secret,id=key cat /run/secrets/key | wc -c > /all/size';
-  write('Dockerfile', `FROM box:1\nCOPY . /all\n${secret}\nCMD ls -A /all; cat /all/size`);
-  write('key.md', 'secret');
-  const env = { ...process.env, SKEIN_HOST: `unix://${socketOf('h1')}` };
-  const skein = (...args: readonly string[]) =>
-    execFileSync(`${projectRoot}bin/skein`, [...args], { env, cwd: folder, encoding: 'utf8' });
-  expect(skein('build', '-t', 'own:1', '--secret', 'id=key,src=key.md', '.')).toContain(
-    'Successfully tagged own:1',
-  );
-  expect(skein('run', '--rm', 'own:1').split('\n')).toEqual([
-    ...['.dockerignore', 'Dockerfile', 'link', 'packed.tar.gz', 'size', 'src', '6', ''],
+describe('the cache', () => {
+  it('runs only what depends on a changed file', async () => {
+    const steps = [
+      'COPY *.md /',
+      'RUN --mount=source=src/deep,target=/m cp /ä.md /kept',
+      'COPY --from=0 /kept /',
+      'ENV A=1',
+    ];
+    const text = ['FROM box:1', ...steps.slice(0, 2), 'FROM box:1', ...steps.slice(2)].join('\n');
+    const path = project(text, { 'ä.md': folder });
+    const madeAfter = async (files: Readonly<Record<string, string>>, ...args: readonly string[]) => {
+      writeFiles(path, files);
+      return madeSteps(await docker.ok(['build', ...args, path]));
+    };
+    await madeAfter({});
+    expect(await madeAfter({ 'other.txt': 'new', 'ä.md': folder })).toEqual([]);
+    expect(await madeAfter({ 'src/deep/b.txt': path })).toEqual([steps[1]]);
+    expect(await madeAfter({ 'ä.md': path })).toEqual(steps);
+    expect(await madeAfter({}, '--no-cache')).toEqual(steps);
+  });
+
+  it('goes with a prune, unless it is too young', async () => {
+    const args = ['build', '-q', project(SHOP)];
+    const before = await docker.ok(args);
+    await docker.ok(['system', 'prune', '-f', '--filter', 'until=24h']);
+    expect(await docker.ok(args)).toBe(before);
+    await docker.ok(['system', 'prune', '-f']);
+    expect(await docker.ok(args)).not.toBe(before);
+  });
+});
+
+it('a folder, an archive, standard input and a git repository give the same image', async () => {
+  const idOf = async (args: readonly string[], input = '') =>
+    (await skein(['build', '-q', ...args], { input })).stdout.trim();
+  const archive = join(folder, 'shop.tar');
+  execFileSync('tar', ['-cf', archive, '-C', project(SHOP), '.']);
+  const ids = await Promise.all([
+    idOf(['-f', '-', project('FROM nothing:')], SHOP),
+    idOf([archive]),
+    idOf([`${web}/shop.tar`]),
+    idOf([`${web}/shop.git#main`]),
+    run('sh', ['-c', `gzip < ${archive} | ${SKEIN} build -q -`], { env: ENV }).then(({ stdout }) =>
+      stdout.trim(),
+    ),
   ]);
+  expect(new Set(ids)).toEqual(new Set([await docker.ok(['build', '-q', project(SHOP)])]));
+});
+
+it("a step signs with the client's SSH agent", async () => {
+  const path = project(`FROM box:1
+ADD tools.tar /
+RUN --mount=type=ssh,required /usr/bin/ssh-add -L > /key.pub && /usr/bin/ssh-add -T /key.pub && echo signed by $(cut -d' ' -f3 /key.pub)`);
+  const socket = join(path, 'agent');
+  const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
+  onTestFinished(() => void agent.kill());
+  await expect.poll(() => existsSync(socket), WAIT).toBe(true);
+  const env = { ...ENV, SSH_AUTH_SOCK: socket };
+  const prepare = `cd ${path} && ssh-keygen -qt ed25519 -N '' -C ada -f key && ssh-add key && rm key &&
+    tar -chf tools.tar /usr/bin/ssh-add $(ldd /usr/bin/ssh-add | grep -o '/[^ ]*')`;
+  await run('sh', ['-c', prepare], { env });
+  expect((await skein(['build', '--no-cache', '--ssh', 'default', path], { env })).stdout).toContain(
+    'signed by ada',
+  );
+});
+
+describe.concurrent('a build says what is wrong with', () => {
+  it.each([
+    ['RUN --mount=type=ssh,required true', 'give it with skein build --ssh default'],
+    ['RUN --mount=source=none,target=/m true', 'the context has no /none'],
+    ['COPY ../box.tar /', 'file not found in build context or excluded by .dockerignore'],
+    ['COPY src/* /file', 'the destination must be a directory'],
+    ['ADD --checksum=sha256:0 WEB/page.html /', 'has the digest sha256:'],
+    ['ADD WEB/none /', 'the server answered 404'],
+    ['ADD file://FOLDER/shop.git /', "transport 'file' not allowed"],
+  ])('%s', async (line, problem) => {
+    const text = `FROM box:1\n${line.replace('WEB', web).replace('FOLDER', folder)}`;
+    expect(await docker.fails(['build', project(text)])).toContain(problem);
+  });
+
+  it('--squash', async () => {
+    const { stderr } = await skein(['build', '--squash', '-'], { input: 'FROM box:1', mayFail: true });
+    expect(stderr).toContain('not implemented: squash');
+  });
+});
+
+describe('nothing is left', () => {
+  const ENDLESS =
+    'FROM box:1\nRUN --mount=from=box:1,target=/m --mount=type=secret,id=BUILD_KEY echo begun; sleep 600\n';
+  const left = async () => [
+    ...[`${stateOf('h1')}/build/steps`, `${runDirectoryOf('h1')}/build`].flatMap((path) =>
+      existsSync(path) ? readdirSync(path) : [],
+    ),
+    ...(readFileSync(`/proc/${await daemonPid('h1')}/mounts`, 'utf8').match(`${stateOf('h1')}/build`) ?? []),
+    ...((await docker.ok(['ps', '-aq'])).match(/\w+/g) ?? []),
+  ];
+
+  async function begin() {
+    const child = spawn(SKEIN, ['build', '--secret', 'id=BUILD_KEY', project(ENDLESS)], {
+      env: { ...process.env, ...ENV },
+    });
+    onTestFinished(() => void child.kill());
+    let output = '';
+    child.stdout.on('data', (chunk) => {
+      output += chunk;
+    });
+    await expect.poll(() => output, WAIT).toMatch(/^begun$/m);
+    expect(await left()).toHaveLength(4);
+    return child;
+  }
+
+  it('by a step that fails, which ends the other stages', async () => {
+    const text = `${ENDLESS}FROM box:1\nRUN echo why; exit 7\nCOPY --from=0 /etc /`;
+    const { code, stdout, stderr } = await docker.run(['build', project(text)]);
+    expect([code, stdout.trim().split('\n').at(-1)]).toEqual([7, 'why']);
+    expect(stderr).toContain("The command '/bin/sh -c echo why; exit 7' returned a non-zero code: 7");
+    expect(await left()).toEqual([]);
+  });
+
+  it('by Ctrl-C', async () => {
+    const child = await begin();
+    child.kill('SIGINT');
+    expect((await once(child, 'exit'))[0]).toBe(130);
+    await expect.poll(left, WAIT).toEqual([]);
+  });
+
+  it('by a daemon that is killed', async () => {
+    await begin();
+    await lab.stop('h1', { hard: true });
+    await lab.start('h1');
+    await expect.poll(left, WAIT).toEqual([]);
+  });
+});
+
+it.for([
+  ['1', '/usr/bin/docker-compose'],
+  ['2', `${dockerWithPlugins()?.plugins}/docker-compose`],
+] as const)('compose %s builds a folder and a git repository', async ([version, program], { skip }) => {
+  skip(!existsSync(program));
+  const services = {
+    near: { image: `near:${version}`, build: { context: '.', args: { WHO: 'compose' }, shm_size: '8m' } },
+    far: { image: `far:${version}`, build: `${web}/shop.git#main` },
+  };
+  const path = project('FROM box:1\nARG WHO\nLABEL by=$WHO', {
+    'compose.yml': JSON.stringify({ version: '3.8', services }),
+  });
+  await run(program, ['-p', 'shop', '-f', join(path, 'compose.yml'), 'build'], {
+    env: { ...ENV, HOME: path, COMPOSE_DOCKER_CLI_BUILD: '0' },
+  });
+  expect(await docker.ok(['image', 'inspect', '-f', '{{.Config.Labels.by}}', `near:${version}`])).toBe(
+    'compose',
+  );
+  expect(await docker.ok(['history', `far:${version}`])).toContain('COPY src/a.txt /shop');
+});
+
+it('service create --build makes a running service of a folder', async () => {
+  await docker.ok(['swarm', 'init', '--advertise-addr', addressOf('h1')]);
+  onTestFinished(async () => void (await docker.run(['swarm', 'leave', '--force'])));
+  const path = project('FROM box:1\nCOPY src /site\nSTOPSIGNAL KILL\nCMD ["httpd", "-f", "-h", "/site"]');
+  const { stdout } = await skein(['service', 'create', '-d', '--publish', '8080:80', '--build', path, 'web']);
+  expect(await docker.ok(['service', 'inspect', '-f', '{{.ID}}', 'web'])).toBe(stdout.trim());
+  const page = () => fetch(`http://${addressOf('h1')}:8080/a.txt`, { signal: AbortSignal.timeout(1000) });
+  await expect.poll(async () => (await page()).text(), WAIT).toBe('a\n');
 });

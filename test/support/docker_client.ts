@@ -71,6 +71,8 @@ export class Docker {
       PATH: process.env['PATH'],
       HOME: this.home,
       DOCKER_HOST: `unix://${socket}`,
+      // A buildx of this machine would take over `docker build`.
+      ...(client.plugins === undefined && { DOCKER_BUILDKIT: '0' }),
     };
   }
 

@@ -46,7 +46,7 @@ export function planOfRun(
     ...plan,
     hostsLines: plan.hostsLines.map((line) => withDomain(line, hostname, host?.domainname)),
     writable,
-    isThrowaway: config.autoRemove,
+    isThrowaway: config.autoRemove || config.isBuildStep === true,
     joined: namespaces,
     leaveStdinOpen: !stdinOnce,
     ...(appArmorProfile !== undefined && { appArmorProfile }),

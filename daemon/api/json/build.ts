@@ -7,8 +7,9 @@ import type { RegistryAuth } from '../../../worker/image/api.ts';
 import { localPlatform } from '../../../worker/image/platform.ts';
 import type { ContainerConfig } from '../../../worker/plain_container/api.ts';
 import { notImplemented } from '../errors.ts';
-import { body, type Query } from '../request.ts';
+import type { Query } from '../request.ts';
 import { readContainerConfig } from './container_config.ts';
+import { Fields } from './fields.ts';
 import { writeProgress } from './image_progress.ts';
 
 const BUILDKIT = '2';
@@ -86,7 +87,7 @@ function stepContainer(query: Query): ContainerConfig {
     Healthcheck: { Test: ['NONE'] },
     HostConfig,
   };
-  return readContainerConfig(body({ body: config }, 'build'));
+  return readContainerConfig(new Fields(config, 'build'));
 }
 
 function jsonOf(query: Query, name: string): unknown {
