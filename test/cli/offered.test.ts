@@ -204,6 +204,9 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
 
 /** Lines that fit no rule. */
 const LINES: Readonly<Record<string, readonly string[]>> = {
+  'build --platform': ['--platform=linux', '-'],
+  'builder build --platform': ['--platform=linux', '-'],
+  'image build --platform': ['--platform=linux', '-'],
   'build --pull': ['--pull', '-'],
   'builder build --pull': ['--pull', '-'],
   'image build --pull': ['--pull', '-'],

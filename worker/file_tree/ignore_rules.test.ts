@@ -1,4 +1,6 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { Glob } from './glob.ts';
 import { IgnoreRules } from './ignore_rules.ts';
 
 describe('.dockerignore', () => {
@@ -11,10 +13,47 @@ describe('.dockerignore', () => {
     ['*\n!src\n!src/**', ['a', '.git/config'], ['src', 'src/a/b']],
     ['# a comment\n\n./a?c\n', ['abc'], ['# a comment', 'ac']],
     ['**', ['a', 'a/b'], []],
+    ['**.log', ['a.log', 'x/a.log'], ['a.logs']],
+    ['a/**', ['a/b'], ['a']],
+    ['[^a-c]\r\n\\*x\r\n?z', ['d', '*x', '😀z'], ['b', 'ax']],
+    ['../a\n.\n/\n #b', ['#b'], ['a']],
     ['a.b', ['a.b'], ['axb']],
   ])('%j', (text, ignored, kept) => {
     const rules = new IgnoreRules(text);
     expect(ignored.filter((path) => !rules.ignores(path))).toEqual([]);
     expect(kept.filter((path) => rules.ignores(path))).toEqual([]);
+  });
+
+  it.each(['a\n!', 'a\nb[', 'a\nbin\\'])('%j is refused with its line', (text) => {
+    expect(() => new IgnoreRules(text)).toThrow('.dockerignore, line 2');
+  });
+
+  it('looks into an ignored folder only if an exception may lie there', () => {
+    const rules = new IgnoreRules('*\n!src/deep/a\n!doc*/b');
+    const folders = ['src', 'src/deep', 'src/other', 'docs', 'node_modules'];
+    expect(folders.filter((folder) => rules.mayWantBelow(folder))).toEqual(['src', 'src/deep', 'docs']);
+  });
+
+  it('answers at once for many stars', () => {
+    expect(new IgnoreRules(`${'*a'.repeat(40)}b`).ignores('a'.repeat(250))).toBe(false);
+  });
+
+  it('names the paths that a regular expression names', () => {
+    const meanings = Object.entries({
+      a: 'a',
+      '/': '/',
+      '?': '[^/]',
+      '*b': '[^/]*b',
+      '**/': '(.*/)?',
+      '[ab]': '[ab]',
+    });
+    const paths = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 7 });
+    fc.assert(
+      fc.property(fc.array(fc.constantFrom(...meanings), { maxLength: 4 }), paths, (parts, path) => {
+        const expected = new RegExp(`^${parts.map(([, source]) => source).join('')}(/|$)`).test(path);
+        return new Glob(parts.map(([text]) => text).join('')).covers(path) === expected;
+      }),
+      { seed: 16, numRuns: 3000 },
+    );
   });
 });

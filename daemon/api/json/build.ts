@@ -102,7 +102,7 @@ function jsonOf(query: Query, name: string): unknown {
 function requireOwnPlatform(platform: string): void {
   const { os, architecture } = localPlatform();
   const own = `${os}/${architecture}`;
-  if (platform !== '' && !`${platform}/`.startsWith(`${own}/`)) {
+  if (!['', os, architecture].includes(platform) && !`${platform}/`.startsWith(`${own}/`)) {
     throw notImplemented(`--platform ${platform}: this node builds images for ${own}`);
   }
 }

@@ -36,7 +36,7 @@ const DIRECTIVE = /^#\s*([a-zA-Z][a-zA-Z0-9]*)\s*=\s*(\S.*)$/;
 const COMMENT = /^\s*#/;
 /** Only these take here-documents. */
 const WITH_HEREDOCS = /^\s*(?:ONBUILD\s+)?(?:ADD|COPY|RUN)\s/i;
-const HEREDOC = /^\d*<<(-?)(?:"([^"]+)"|'([^']+)'|\\(\w+)|([A-Za-z_][\w.-]*))(?=$|[>|;&])/;
+const HEREDOC = /^\d*<<(-?)[ \t]*(?:"([^"]+)"|'([^']+)'|\\(\w+)|([A-Za-z_][\w.-]*))(?=$|[>|;&])/;
 
 /** Whether the text is `<<NAME` and nothing else. */
 export function isHeredoc(text: string): boolean {
@@ -85,7 +85,7 @@ export function parseDockerfile(text: string): ParsedFile {
     const name = keyword.toUpperCase();
     const heredocs: Heredoc[] = [];
     if (WITH_HEREDOCS.test(joined.text)) {
-      for (const [, dash, double, single, escaped, plain] of heredocsIn(rest)) {
+      for (const [, dash, double, single, escaped, plain] of heredocsIn(joined.text)) {
         const end = double ?? single ?? escaped ?? plain ?? '';
         const body = readHeredoc(lines, at, end, dash === '-');
         if (body === undefined) {

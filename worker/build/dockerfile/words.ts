@@ -5,6 +5,10 @@ export type Variables = ReadonlyMap<string, string>;
 
 /** `${a:-${b:-…}}` */
 const DEPTH_MAX = 20;
+/** What the variables in one text may hold together. The kernel passes no longer argument to a program. */
+const EXPANDED_MAX_LENGTH = 128 * 1024;
+/** Each `*` in `${a%pattern}` multiplies the comparisons by the length of the value. */
+const COMPARISONS_MAX = 1e8;
 
 export interface WordOptions {
   readonly escapeSign: string;
@@ -84,6 +88,7 @@ class Reader {
   private readonly options: WordOptions;
   private readonly depth: number;
   private at = 0;
+  private expanded = 0;
 
   constructor(text: string, options: WordOptions, depth = 0) {
     if (depth > DEPTH_MAX) {
@@ -153,6 +158,15 @@ class Reader {
   }
 
   private variable(): string {
+    const value = this.nextValue();
+    this.expanded += value.length;
+    if (this.expanded > EXPANDED_MAX_LENGTH) {
+      throw badSubstitution(this.text, `its variables hold more than ${EXPANDED_MAX_LENGTH} characters`);
+    }
+    return value;
+  }
+
+  private nextValue(): string {
     const rest = this.text.slice(this.at + 1);
     const plain = /^(?:[A-Za-z_]\w*|\d|[@*#?!$-])/.exec(rest)?.[0];
     if (plain !== undefined) {
@@ -228,6 +242,9 @@ function closing(text: string): number {
 
 /** `#` and `%` cut the beginning and the end, doubled the longest; `/` replaces. Patterns have `*` and `?`. */
 function cut(value: string, operator: string, word: string): string {
+  if (value.length ** word.split('*').length > COMPARISONS_MAX) {
+    throw badSubstitution(word, 'the pattern has too many * for so long a value');
+  }
   if (operator.startsWith('/')) {
     const [pattern = '', by = ''] = word.split(/(?<!\\)\/(.*)/s);
     return value.replace(new RegExp(patternText(pattern, true), operator === '//' ? 'gs' : 's'), () => by);
