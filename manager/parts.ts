@@ -14,6 +14,7 @@ import { CaServer } from './ca/server.ts';
 import { ControlApi } from './control/control_api.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
 import { FigureCollector } from './figures/collector.ts';
+import { forecast } from './forecast/forecast.ts';
 import { LogBroker } from './logs/broker.ts';
 import { MembershipKeeper } from './membership/keeper.ts';
 import { MembershipService } from './membership/service.ts';
@@ -74,6 +75,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     store,
     membership: raft,
     advisor,
+    forecast: (service, view) => forecast(service, advisor.sources(view), clock.now()),
     clock,
     random,
     makeToken: (digest) => makeJoinToken(digest, random),

@@ -5,6 +5,7 @@ import { readEnvironmentFile } from '../opts/pairs.ts';
 import { waitForService } from '../progress/wait.ts';
 import { CREATE_FLAGS } from './create_flags.ts';
 import { buildSpec } from './create_spec.ts';
+import { dryRun } from './dry_run_flag.ts';
 import { pinImage, resolveFiles, resolveNetworks } from './resolve.ts';
 
 export const command = defineCommand({
@@ -53,12 +54,16 @@ export const command = defineCommand({
       env,
     });
     const auth = flags['with-registry-auth'] ? await registryAuthFor(image, { env, stderr }) : undefined;
+    const call = {
+      body: spec,
+      ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }),
+    };
+    if (flags['dry-run']) {
+      return dryRun(context, undefined, call);
+    }
     const created = await api.post<{ readonly ID: string; readonly Warnings?: readonly string[] | null }>(
       '/services/create',
-      {
-        body: spec,
-        ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }),
-      },
+      call,
     );
     for (const warning of created.Warnings ?? []) {
       stderr.write(`${warning}\n`);

@@ -1,5 +1,6 @@
 // The flags that service create and service update share: each is one value of the spec, set when given.
 import { bytes, cpus, duration, float, integer, text, toggle, unserved, unsigned } from '../flags/flag.ts';
+import { DRY_RUN } from './dry_run_flag.ts';
 import { POLICY_FLAGS } from './policy_labels.ts';
 import { AUTOSCALE_FLAGS } from './autoscale.ts';
 
@@ -29,6 +30,7 @@ export const SHARED_FLAGS = {
     text('Credential spec for managed service account (Windows only)', undefined, 'credential-spec'),
   ),
   detach: toggle('Exit immediately instead of waiting for the service to converge', 'd'),
+  'dry-run': DRY_RUN,
   'endpoint-mode': text('Endpoint mode (vip or dnsrr) (default "vip")'),
   entrypoint: text('Overwrite the default ENTRYPOINT of the image', undefined, 'command'),
   'health-cmd': text('Command to run to check health'),

@@ -3,6 +3,7 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { toggle } from '../flags/flag.ts';
 import { waitForService } from '../progress/wait.ts';
+import { DRY_RUN, dryRun } from './dry_run_flag.ts';
 
 export const command = defineCommand({
   usage: 'service rollback [OPTIONS] SERVICE',
@@ -10,15 +11,20 @@ export const command = defineCommand({
   examples: [['service rollback web', 'go back to what ran before the last update']],
   flags: {
     detach: toggle('Exit immediately instead of waiting for the service to converge', 'd'),
+    'dry-run': DRY_RUN,
     quiet: toggle('Suppress progress output', 'q'),
   },
   args: { min: 1, max: 1 },
   async run(context, { flags, args: [ref = ''] }) {
     const { api, stdout, stderr } = context;
     const service = await api.get<Service>(`/services/${encodeURIComponent(ref)}`);
+    const call = { query: { version: service.Version.Index, rollback: 'previous' }, body: service.Spec };
+    if (flags['dry-run']) {
+      return dryRun(context, service, call);
+    }
     const answer = await api.post<{ readonly Warnings?: readonly string[] | null } | undefined>(
       `/services/${service.ID}/update`,
-      { query: { version: service.Version.Index, rollback: 'previous' }, body: service.Spec },
+      call,
     );
     for (const warning of answer?.Warnings ?? []) {
       stderr.write(`${warning}\n`);

@@ -6,6 +6,7 @@ import { forEach } from '../each.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { waitForService } from '../progress/wait.ts';
+import { DRY_RUN, dryRun } from './dry_run_flag.ts';
 
 export const command = defineCommand({
   usage: 'service scale SERVICE=REPLICAS [SERVICE=REPLICAS...]',
@@ -14,10 +15,16 @@ export const command = defineCommand({
     ['service scale web=5', 'five replicas'],
     ['service scale web=5 db=2', 'two services at once'],
   ],
-  flags: { detach: toggle('Exit immediately instead of waiting for the service to converge', 'd') },
+  flags: {
+    detach: toggle('Exit immediately instead of waiting for the service to converge', 'd'),
+    'dry-run': DRY_RUN,
+  },
   args: { min: 1 },
   async run(context, { flags, args }) {
     const wanted = args.map(parseScale);
+    if (flags['dry-run']) {
+      return tryEach(context, args);
+    }
     const scaled: Service[] = [];
     let failure: unknown;
     await forEach(args, async (arg) => {
@@ -54,25 +61,42 @@ function parseScale(arg: string): { readonly ref: string; readonly replicas: num
   return { ref: arg.slice(0, cut), replicas };
 }
 
-/** @returns the service as it was */
-async function scale({ api, stdout, stderr }: Context, ref: string, replicas: number): Promise<Service> {
+async function scaleRequest(api: Context['api'], ref: string, replicas: number) {
   const service = await api.get<Service>(`/services/${encodeURIComponent(ref)}`);
   const { Mode: mode = {} } = service.Spec;
   if (mode.Replicated === undefined && mode.ReplicatedJob === undefined) {
     throw new CliError(`${ref}: scale can only be used with replicated or replicated-job mode`);
   }
+  const call = {
+    query: { version: service.Version.Index },
+    body: {
+      ...service.Spec,
+      Mode:
+        mode.ReplicatedJob === undefined
+          ? { Replicated: { Replicas: replicas } }
+          : { ReplicatedJob: { ...mode.ReplicatedJob, TotalCompletions: replicas } },
+    },
+  };
+  return { service, call };
+}
+
+/** Each service is tried alone, against the cluster as it is. */
+async function tryEach(context: Context, args: readonly string[]): Promise<number> {
+  let code = 0;
+  await forEach(args, async (arg) => {
+    const { ref, replicas } = parseScale(arg);
+    const { service, call } = await scaleRequest(context.api, ref, replicas);
+    code = Math.max(code, await dryRun(context, service, call));
+  });
+  return code;
+}
+
+/** @returns the service as it was */
+async function scale({ api, stdout, stderr }: Context, ref: string, replicas: number): Promise<Service> {
+  const { service, call } = await scaleRequest(api, ref, replicas);
   const answer = await api.post<{ readonly Warnings?: readonly string[] | null } | undefined>(
     `/services/${service.ID}/update`,
-    {
-      query: { version: service.Version.Index },
-      body: {
-        ...service.Spec,
-        Mode:
-          mode.ReplicatedJob === undefined
-            ? { Replicated: { Replicas: replicas } }
-            : { ReplicatedJob: { ...mode.ReplicatedJob, TotalCompletions: replicas } },
-      },
-    },
+    call,
   );
   for (const warning of answer?.Warnings ?? []) {
     stderr.write(`${warning}\n`);

@@ -4,12 +4,19 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { waitForService } from '../progress/wait.ts';
+import { dryRun } from './dry_run_flag.ts';
 import { pinImage, resolveFiles, resolveNetworks } from './resolve.ts';
 import { UPDATE_FLAGS } from './update_flags.ts';
 import { updateSpec } from './update_spec.ts';
 
 /** Flags that say how to update, not what. */
-const MANNER_FLAGS: readonly string[] = ['detach', 'quiet', 'with-registry-auth', 'no-resolve-image'];
+const MANNER_FLAGS: readonly string[] = [
+  'detach',
+  'dry-run',
+  'quiet',
+  'with-registry-auth',
+  'no-resolve-image',
+];
 
 export const command = defineCommand({
   usage: 'service update [OPTIONS] SERVICE',
@@ -17,6 +24,7 @@ export const command = defineCommand({
   examples: [
     ['service update --image web:2 web', 'roll out a new image, one task at a time'],
     ['service update --env-add V=2 --limit-memory 256m web', 'change what its tasks get'],
+    ['service update --dry-run --reserve-memory 2g web', 'see first whether it would fit'],
     ['service update --force web', 'replace every task, though nothing changes'],
     ['service update --rollback web', 'go back to what ran before the last update'],
   ],
@@ -31,18 +39,22 @@ export const command = defineCommand({
     const body = flags.rollback ? service.Spec : await newSpec();
     const image = flags.image ?? service.Spec.TaskTemplate.ContainerSpec.Image;
     const auth = flags['with-registry-auth'] ? await registryAuthFor(image, { env, stderr }) : undefined;
+    const call = {
+      query: {
+        version: service.Version.Index,
+        resolveImage: flags.image === undefined ? undefined : 'true',
+        rollback: flags.rollback ? 'previous' : undefined,
+        registryAuthFrom: auth === undefined ? (flags.rollback ? 'previous-spec' : 'spec') : undefined,
+      },
+      body,
+      ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }),
+    };
+    if (flags['dry-run']) {
+      return dryRun(context, service, call);
+    }
     const answer = await api.post<{ readonly Warnings?: readonly string[] | null } | undefined>(
       `/services/${service.ID}/update`,
-      {
-        query: {
-          version: service.Version.Index,
-          resolveImage: flags.image === undefined ? undefined : 'true',
-          rollback: flags.rollback ? 'previous' : undefined,
-          registryAuthFrom: auth === undefined ? (flags.rollback ? 'previous-spec' : 'spec') : undefined,
-        },
-        body,
-        ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }),
-      },
+      call,
     );
     for (const warning of answer?.Warnings ?? []) {
       stderr.write(`${warning}\n`);

@@ -16,6 +16,7 @@ import { type BuildBackend, buildRoutes } from './routes/build.ts';
 import { containerRoutes, type ContainerBackend } from './routes/containers.ts';
 import { type DiskUsageBackend, diskUsageRoutes } from './routes/disk_usage.ts';
 import { type DoctorBackend, doctorRoutes } from './routes/doctor.ts';
+import { dryRunRoutes } from './routes/dry_run.ts';
 import { type EventBackend, eventRoutes } from './routes/events.ts';
 import { type ExecBackend, execRoutes } from './routes/exec.ts';
 import { type FigureBackend, figureRoutes } from './routes/figures.ts';
@@ -56,6 +57,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   eventRoutes,
   diskUsageRoutes,
   doctorRoutes,
+  dryRunRoutes,
   absentPartRoutes,
   swarmRoutes,
   backupRoutes,

@@ -2,8 +2,9 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { TaskExplanation } from '../../shared/protocol/advice.ts';
+import type { Forecast, TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { CallEnd, whenEnded } from '../../shared/rpc/call_end.ts';
@@ -11,7 +12,6 @@ import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../st
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { deadlineExceeded, notFound } from './errors.ts';
-import type { Service } from '../../shared/model/service.ts';
 import type { Move } from '../../shared/model/move.ts';
 
 /** The part of raft that the control API needs. */
@@ -36,6 +36,8 @@ export interface ControlDependencies {
   readonly store: Store;
   readonly membership: Membership;
   readonly advisor: PlacementAdvisor;
+  /** What would happen to the tasks if this service were stored. */
+  readonly forecast: (service: Service, view: ReadView) => Forecast;
   readonly clock: Clock;
   readonly random: Random;
   /** A new join token that carries the digest of the root certificate. */

@@ -32,6 +32,8 @@ export class ControlApi implements ControlService {
   readonly cancelRebalance: Call<'cancelRebalance'>;
   readonly removeService: Call<'removeService'>;
   readonly streamTasks: Call<'streamTasks'>;
+  readonly tryCreateService: Call<'tryCreateService'>;
+  readonly tryUpdateService: Call<'tryUpdateService'>;
   readonly listTasks: Call<'listTasks'>;
   readonly getTask: Call<'getTask'>;
   readonly explainTask: Call<'explainTask'>;
@@ -69,11 +71,13 @@ export class ControlApi implements ControlService {
     this.updateNode = (request, context) => nodes.update(request, context);
     this.removeNode = (request, context) => nodes.remove(request, context);
 
-    const services = new ServiceCalls(runner);
+    const services = new ServiceCalls(runner, dependencies.forecast);
     this.listServices = async (request, context) => services.list(request, context);
     this.getService = (request, context) => services.get(request, context);
     this.createService = (request, context) => services.create(request, context);
     this.updateService = (request, context) => services.update(request, context);
+    this.tryCreateService = (request, context) => services.tryCreate(request, context);
+    this.tryUpdateService = (request, context) => services.tryUpdate(request, context);
     this.removeService = (request, context) => services.remove(request, context);
 
     const moves = new MoveCalls(runner, dependencies.advisor);

@@ -3,6 +3,7 @@ import { newId } from '../../shared/ids.ts';
 import { isJob, isOfNewestRun } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import type { DryRun } from '../../shared/protocol/advice.ts';
 import type {
   ControlService,
   ListedService,
@@ -12,7 +13,7 @@ import type {
 } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
-import type { CallRunner } from './call_runner.ts';
+import type { CallRunner, ControlDependencies } from './call_runner.ts';
 import { withDefaults } from './defaults.ts';
 import { outOfSequence } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
@@ -45,13 +46,16 @@ const FILTERS: FilterRules<Service> = {
   runtime: { test: (_service, value) => value === 'container', values: ['container', 'plugin'] },
 };
 
+type UpdateRequest = Parameters<ControlService['updateService']>[0];
 type ServiceResult = Awaited<ReturnType<ControlService['createService']>>;
 
 export class ServiceCalls {
   private readonly calls: CallRunner;
+  private readonly forecast: ControlDependencies['forecast'];
 
-  constructor(calls: CallRunner) {
+  constructor(calls: CallRunner, forecast: ControlDependencies['forecast']) {
     this.calls = calls;
+    this.forecast = forecast;
   }
 
   list(
@@ -79,45 +83,81 @@ export class ServiceCalls {
     const id = newId(this.calls.random);
     let warnings: readonly string[] = [];
     const service = await this.calls.writeObject(context, 'service', (tx) => {
-      checkServiceName(tx, request.spec.name);
-      warnings = judgeChange(serviceChecks(tx), [], request.spec);
-      const spec = checkAgainstCluster(tx, request.spec, id);
-      tx.create('service', afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, tx.now));
+      const decided = decideCreation(tx, request, id, tx.now);
+      warnings = decided.warnings;
+      tx.create('service', decided.service);
       return id;
     });
     return { service, warnings };
   }
 
-  async update(
-    request: Parameters<ControlService['updateService']>[0],
-    context: CallContext,
-  ): Promise<ServiceResult> {
+  async update(request: UpdateRequest, context: CallContext): Promise<ServiceResult> {
     if (request.rollback === 'none') {
       validateServiceSpec(request.spec);
     }
     let warnings: readonly string[] = [];
     const updated = await this.calls.writeObject(context, 'service', (tx) => {
-      const service = resolve(tx, 'service', request.ref);
-      if (service.meta.version !== request.version) {
-        throw outOfSequence('service', service.id);
-      }
-      const changed =
-        request.rollback === 'previous'
-          ? rolledBack(tx, service, tx.now)
-          : respecified(tx, service, request.spec);
-      // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
-      const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
-      warnings = judgeChange(serviceChecks(tx), stored, changed.spec);
+      const decided = decideUpdate(tx, request, tx.now);
+      warnings = decided.warnings;
       // Written even if nothing differs, because clients wait for the next version.
-      tx.update('service', afterRequest(service, changed, tx.now));
-      return service.id;
+      tx.update('service', decided.service);
+      return decided.service.id;
     });
     return { service: updated, warnings };
+  }
+
+  async tryCreate(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun> {
+    validateServiceSpec(request.spec);
+    return this.play(context, (view, now) => decideCreation(view, request, newId(this.calls.random), now));
+  }
+
+  async tryUpdate(request: UpdateRequest, context: CallContext): Promise<DryRun> {
+    if (request.rollback === 'none') {
+      validateServiceSpec(request.spec);
+    }
+    return this.play(context, (view, now) => decideUpdate(view, request, now));
+  }
+
+  private play(
+    context: CallContext,
+    decide: (view: ReadView, now: number) => ServiceResult,
+  ): Promise<DryRun> {
+    return this.calls.read(context, (view) => {
+      const { service, warnings } = decide(view, this.calls.clock.now());
+      return { spec: service.spec, warnings, ...this.forecast(service, view) };
+    });
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {
     await this.calls.write(context, (tx) => tx.remove('service', resolve(tx, 'service', request.ref).id));
   }
+}
+
+function decideCreation(
+  view: ReadView,
+  request: { readonly spec: ServiceSpec },
+  id: string,
+  now: number,
+): ServiceResult {
+  checkServiceName(view, request.spec.name);
+  const warnings = judgeChange(serviceChecks(view), [], request.spec);
+  const spec = checkAgainstCluster(view, request.spec, id);
+  return { service: afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, now), warnings };
+}
+
+function decideUpdate(view: ReadView, request: UpdateRequest, now: number): ServiceResult {
+  const service = resolve(view, 'service', request.ref);
+  if (service.meta.version !== request.version) {
+    throw outOfSequence('service', service.id);
+  }
+  const changed =
+    request.rollback === 'previous'
+      ? rolledBack(view, service, now)
+      : respecified(view, service, request.spec);
+  // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
+  const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
+  const warnings = judgeChange(serviceChecks(view), stored, changed.spec);
+  return { service: afterRequest(service, changed, now), warnings };
 }
 
 function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {

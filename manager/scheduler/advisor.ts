@@ -45,7 +45,8 @@ export class Advisor {
     );
   }
 
-  private sources(view: ReadView): DataSources {
+  /** The bookings may be the scheduler's own: change only a copy. */
+  sources(view: ReadView): DataSources {
     const { clock, random, volumes } = this.dependencies;
     const resources = this.live ?? new NodeResources(random);
     if (this.live === undefined) {

@@ -44,6 +44,18 @@ export class NodeEntry {
     this.tieBreak = tieBreak;
   }
 
+  copy(): NodeEntry {
+    const copy = new NodeEntry(this.node, this.tieBreak);
+    for (const [taskId, booking] of this.bookings) {
+      copy.bookings.set(taskId, booking);
+      copy.count(booking, 1);
+    }
+    for (const [key, known] of this.failures) {
+      copy.failures.set(key, new Map(known));
+    }
+    return copy;
+  }
+
   /** Tasks wanted here. */
   get load(): number {
     return this.wantedCount;

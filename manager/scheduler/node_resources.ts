@@ -31,6 +31,14 @@ export class NodeResources {
     return this.entries.get(nodeId);
   }
 
+  copy(): NodeResources {
+    const copy = new NodeResources(this.random);
+    for (const [id, entry] of this.entries) {
+      copy.entries.set(id, entry.copy());
+    }
+    return copy;
+  }
+
   /** Reads everything from the store again. */
   rebuild(view: ReadView, now: number): void {
     this.entries.clear();

@@ -1,5 +1,6 @@
 // What the scheduler says when an operator asks it. The leader writes the sentences, so all clients show the same words.
 import type { Id } from '../model/meta.ts';
+import type { ServiceSpec } from '../model/service.ts';
 
 export interface TaskExplanation {
   readonly taskId: Id;
@@ -17,4 +18,31 @@ export interface NodeVerdict {
   readonly verdict: 'chosen' | 'possible' | 'refused';
   /** Each continues the node's name, for example `is drained`. */
   readonly reasons: readonly string[];
+}
+
+/** What a change of a service would do to its tasks. */
+export interface Forecast {
+  /** The nodes that have tasks of the service, before or after. */
+  readonly nodes: readonly NodeForecast[];
+  /** Tasks that would find no node. */
+  readonly waiting: number;
+  /** The error that they would have in `service ps`. */
+  readonly obstacle: string;
+  readonly refusals: readonly NodeVerdict[];
+  readonly omittedRefusals: number;
+  readonly notes: readonly string[];
+}
+
+export interface NodeForecast {
+  readonly nodeId: Id;
+  readonly hostname: string;
+  readonly before: number;
+  readonly stopped: number;
+  readonly started: number;
+}
+
+export interface DryRun extends Forecast {
+  /** As it would be stored. */
+  readonly spec: ServiceSpec;
+  readonly warnings: readonly string[];
 }

@@ -6,7 +6,7 @@ import type { Node, NodeSpec } from '../model/node.ts';
 import type { Config, ConfigSpec, Secret, SecretSpec } from '../model/secret.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Task } from '../model/task.ts';
-import type { TaskExplanation } from './advice.ts';
+import type { DryRun, TaskExplanation } from './advice.ts';
 import type { CallContext } from './peer.ts';
 import type { Rebalance } from '../model/move.ts';
 
@@ -109,6 +109,13 @@ export interface ControlService {
   cancelRebalance(request: Reference, context: CallContext): Promise<void>;
 
   /** @throws SkeinError `list-too-long` for more than `most` tasks */
+  /** These two refuse what the real calls would, and store nothing. */
+  tryCreateService(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun>;
+  tryUpdateService(
+    request: Parameters<ControlService['updateService']>[0],
+    context: CallContext,
+  ): Promise<DryRun>;
+
   listTasks(
     request: ListRequest & { readonly most?: number },
     context: CallContext,

@@ -1,11 +1,12 @@
 // Codecs of the scheduler's answers to operators.
-import type { NodeVerdict, TaskExplanation } from '../protocol/advice.ts';
-import { enumCodec } from './fields.ts';
+import type { DryRun, NodeVerdict, TaskExplanation } from '../protocol/advice.ts';
+import { enumCodec, required } from './fields.ts';
 import type { ExplainedState__Output } from './generated/skein/v1/ExplainedState.ts';
 import type { NodeVerdict__Output } from './generated/skein/v1/NodeVerdict.ts';
 import type { Verdict__Output } from './generated/skein/v1/Verdict.ts';
 import { messages } from './messages.ts';
 import { bytesCodec, type Encoded } from './schema.ts';
+import { decodeServiceSpec, encodeServiceSpec } from './service.ts';
 
 const states = enumCodec<ExplainedState__Output, TaskExplanation['state']>()({
   EXPLAINED_STATE_UNSPECIFIED: undefined,
@@ -42,5 +43,33 @@ export const taskExplanation = bytesCodec(
     summary: wire.summary,
     nodes: wire.nodes.map(decodeVerdict),
     omittedNodes: wire.omittedNodes,
+  }),
+);
+
+export const dryRun = bytesCodec(
+  messages.message('DryRun'),
+  (run: DryRun) => ({
+    ...run,
+    spec: encodeServiceSpec(run.spec),
+    warnings: [...run.warnings],
+    nodes: [...run.nodes],
+    refusals: run.refusals.map(encodeVerdict),
+    notes: [...run.notes],
+  }),
+  (wire): DryRun => ({
+    spec: decodeServiceSpec(required(wire.spec, 'DryRun.spec')),
+    warnings: wire.warnings,
+    nodes: wire.nodes.map(({ nodeId, hostname, before, stopped, started }) => ({
+      nodeId,
+      hostname,
+      before,
+      stopped,
+      started,
+    })),
+    waiting: wire.waiting,
+    obstacle: wire.obstacle,
+    refusals: wire.refusals.map(decodeVerdict),
+    omittedRefusals: wire.omittedRefusals,
+    notes: wire.notes,
   }),
 );

@@ -28,6 +28,24 @@ const verdict = record({
   verdict: fc.constantFrom('chosen', 'possible', 'refused'),
   reasons: values.texts,
 });
+const dryRun = record({
+  spec: model.serviceSpec,
+  warnings: values.texts,
+  nodes: list(
+    record({
+      nodeId: values.id,
+      hostname: values.text,
+      before: fc.nat(),
+      stopped: fc.nat(),
+      started: fc.nat(),
+    }),
+  ),
+  waiting: fc.nat(),
+  obstacle: values.text,
+  refusals: list(verdict),
+  omittedRefusals: fc.nat(),
+  notes: values.texts,
+});
 const role = fc.constantFrom('worker', 'manager');
 
 interface Method {
@@ -87,6 +105,8 @@ const control: Cases<typeof controlMethods> = {
   removeService: [reference, done],
   listTasks: [record({ filters: protocol.filters, most: fc.integer({ min: 1 }) }), list(model.task)],
   streamTasks: [listRequest, list(model.task)],
+  tryCreateService: [record({ spec: model.serviceSpec }), dryRun],
+  tryUpdateService: [record({ ...update, spec: model.serviceSpec, rollback: fc.constant('none') }), dryRun],
   getTask: [reference, model.task],
   explainTask: [
     reference,

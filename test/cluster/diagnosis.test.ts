@@ -1,4 +1,4 @@
-// The commands that say what is going on, against real faults: `service ps --explain`, `top` and `doctor`.
+// The commands that say what is going on, against real faults: `service ps --explain`, `--dry-run`, `top` and `doctor`.
 import { expect, onTestFinished, test } from 'vitest';
 import { useCluster } from './support/cluster.ts';
 import { addressOf, type Host, lab } from './support/lab.ts';
@@ -60,6 +60,37 @@ test('explain, top and doctor say why a service waits', async () => {
     'exit 2',
   ]);
   await cluster.on('h1').updateNode('h3', { Availability: 'active' });
+});
+
+test('a dry run shows the difference, the placement and the failure, and changes nothing', async () => {
+  onTestFinished(() => cluster.remove('web'));
+  await cluster.on('h1').createService(
+    service('web', {
+      replicas: 3,
+      endpoint: { Ports: [{ TargetPort: 80, PublishedPort: 8080, PublishMode: 'host' }] },
+    }),
+  );
+  await cluster.whole('web', 3);
+  const before = await skein('service inspect web');
+  await says('service scale --dry-run web=4', [
+    'Replicas: 3 -> 4',
+    '1 task would wait',
+    'h2 has another task on host port 8080/tcp',
+    'exit 1',
+  ]);
+  await says('service update --dry-run --env-add A=1 --update-order start-first web', [
+    '+ Env: A=1',
+    /h3 +1 +1 +1 +1/,
+    'exit 0',
+  ]);
+  await says('service rollback --dry-run web', ['does not have a previous spec', 'exit 1']);
+  await says('service create --dry-run --no-resolve-image --name all --mode global web:1', [
+    '+ Mode.Global',
+    /h3 +0 +0 +1 +1/,
+    'exit 0',
+  ]);
+  expect(await skein('service inspect web')).toBe(before);
+  expect(await skein('service ls --format {{.Name}}')).toBe('web\nexit 0');
 });
 
 test('the doctor of a worker finds the closed port of its manager', async () => {

@@ -32,7 +32,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
       ...['ListNodes', 'GetNode', 'UpdateNode', 'RemoveNode'],
       ...['DrainNode', 'RebalanceService', 'CancelRebalance'],
       ...['ListServices', 'GetService', 'CreateService', 'UpdateService', 'RemoveService'],
-      ...['ListTasks', 'StreamTasks', 'GetTask', 'ExplainTask'],
+      ...['ListTasks', 'StreamTasks', 'GetTask', 'ExplainTask', 'TryCreateService', 'TryUpdateService'],
       ...['ListNetworks', 'GetNetwork', 'CreateNetwork', 'RemoveNetwork', 'RotateNetworkKeys'],
       ...['ListSecrets', 'GetSecret', 'CreateSecret', 'UpdateSecret', 'RemoveSecret'],
       ...['ListConfigs', 'GetConfig', 'CreateConfig', 'UpdateConfig', 'RemoveConfig'],

@@ -1,5 +1,6 @@
 // For tests: the loops of `harness.ts` behind the real control API, on nodes of this release.
 import { ControlApi } from '../../manager/control/control_api.ts';
+import { forecast } from '../../manager/forecast/forecast.ts';
 import { Advisor } from '../../manager/scheduler/advisor.ts';
 import { VolumePlaces } from '../../manager/store/volume_places.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
@@ -21,6 +22,7 @@ export class OperatedLoops extends Loops {
     store: this.store,
     advisor: this.advisor,
     membership: { readBarrier: async () => undefined, status: () => ({ members: [], active: [] }) },
+    forecast: (service, view) => forecast(service, new Advisor(this.common).sources(view), this.clock.now()),
     makeToken: () => '',
   });
 

@@ -27,6 +27,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/allocator': ['shared', 'manager/store'],
   'manager/scheduler': ['shared', 'manager/store'],
   'manager/orchestrator': ['shared', 'manager/store'],
+  'manager/forecast': ['shared', 'manager/orchestrator', 'manager/scheduler'],
   'manager/dispatcher': ['shared', 'manager/store'],
   'manager/images': ['shared', 'manager/store'],
   'manager/logs': ['shared', 'manager/store'],

@@ -8,6 +8,7 @@ import type { WriteTransaction } from '../../manager/store/api.ts';
 import { VolumePlaces } from '../../manager/store/volume_places.ts';
 import type { ReplicatedStore } from '../../manager/store/store.ts';
 import { ControlApi } from '../../manager/control/control_api.ts';
+import { forecast } from '../../manager/forecast/forecast.ts';
 import { Advisor } from '../../manager/scheduler/advisor.ts';
 import { VirtualClock } from './virtual_clock.ts';
 
@@ -28,12 +29,14 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
   const raft: Harness['raft'] = { members: [], active: [], barrier: () => Promise.resolve() };
   let tokens = 0;
   const volumes = new VolumePlaces();
+  const advisor = new Advisor({ clock, random: seededRandom(2), volumes });
   const api = new ControlApi({
     store,
     volumes,
     clock,
     random: seededRandom(1),
-    advisor: new Advisor({ clock, random: seededRandom(2), volumes }),
+    advisor,
+    forecast: (service, view) => forecast(service, advisor.sources(view), clock.now()),
     membership: {
       readBarrier: () => raft.barrier(),
       status: () => ({ members: raft.members, active: raft.active }),

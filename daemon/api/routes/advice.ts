@@ -25,7 +25,7 @@ export function adviceRoutes(app: FastifyInstance, { node }: ClusterBackend): vo
   });
 }
 
-function writeVerdict({ nodeId, hostname, verdict, reasons }: NodeVerdict): object {
+export function writeVerdict({ nodeId, hostname, verdict, reasons }: NodeVerdict): object {
   return { NodeID: nodeId, Hostname: hostname, Verdict: verdict, Reasons: reasons };
 }
 

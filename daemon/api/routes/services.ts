@@ -21,9 +21,11 @@ import type { ImageBackend } from './images.ts';
 /** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
 const NAME_ATTEMPTS = 5;
 
+export type ServiceBackend = ClusterBackend & Pick<ImageBackend, 'clusterImages'>;
+
 export function serviceRoutes(
   app: FastifyInstance,
-  backend: ClusterBackend & Pick<ImageBackend, 'clusterImages'>,
+  backend: ServiceBackend,
   { log, random }: RouteTools,
 ): void {
   app.get('/services', async (request, reply) => {
@@ -35,9 +37,8 @@ export function serviceRoutes(
   });
 
   app.post('/services/create', async (request, reply) => {
-    const spec = withRegistryAuth(readServiceSpec(body(request, 'ServiceSpec')), request);
     const context = callContext(reply);
-    const pinned = await backend.clusterImages.pinner.pin(spec, context);
+    const pinned = await readCreation(request, backend, context);
     const { service, ...created } = await create(backend, pinned.spec, random, context);
     const warnings = [...pinned.warnings, ...created.warnings];
     return reply.code(201).send({ ID: service.id, ...(warnings.length > 0 && { Warnings: warnings }) });
@@ -50,29 +51,9 @@ export function serviceRoutes(
   });
 
   app.post('/services/:id/update', async (request, reply) => {
-    const query = new Query(request);
     const context = callContext(reply);
-    const ref = parameter(request, 'id');
-    const rollback = query.string('rollback');
-    if (rollback !== '' && rollback !== 'previous') {
-      throw new SkeinError('invalid', 'bad-rollback', `unrecognized rollback option ${rollback}`);
-    }
-    const control = backend.node.control();
-    const version = query.version();
-    const sent = readServiceSpec(body(request, 'ServiceSpec'));
-    const stored = await control.getService({ ref, insertDefaults: false }, context);
-    const spec =
-      registryAuthHeader(request) === undefined
-        ? keepRegistryAuth(sent, stored, query.string('registryAuthFrom'))
-        : withRegistryAuth(sent, request);
-    // `resolveImage` is skein's own parameter. A rollback returns to the pin of the previous spec.
-    const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
-    const pinned =
-      rollback === '' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
-    const updated = await control.updateService(
-      { ref, version, spec: pinned.spec, rollback: rollback === 'previous' ? 'previous' : 'none' },
-      context,
-    );
+    const pinned = await readUpdate(request, backend, context);
+    const updated = await backend.node.control().updateService(pinned.update, context);
     const warnings = [...pinned.warnings, ...updated.warnings];
     return { Warnings: warnings.length > 0 ? warnings : null };
   });
@@ -100,6 +81,39 @@ export function serviceRoutes(
     const [written] = await taskWriter(backend, context)([task]);
     return written;
   });
+}
+
+export function readCreation(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
+  const spec = withRegistryAuth(readServiceSpec(body(request, 'ServiceSpec')), request);
+  return backend.clusterImages.pinner.pin(spec, context);
+}
+
+export async function readUpdate(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
+  const query = new Query(request);
+  const ref = parameter(request, 'id');
+  const rollback = query.string('rollback');
+  if (rollback !== '' && rollback !== 'previous') {
+    throw new SkeinError('invalid', 'bad-rollback', `unrecognized rollback option ${rollback}`);
+  }
+  const control = backend.node.control();
+  const version = query.version();
+  const sent = readServiceSpec(body(request, 'ServiceSpec'));
+  const stored = await control.getService({ ref, insertDefaults: false }, context);
+  const spec =
+    registryAuthHeader(request) === undefined
+      ? keepRegistryAuth(sent, stored, query.string('registryAuthFrom'))
+      : withRegistryAuth(sent, request);
+  // `resolveImage` is skein's own parameter. A rollback returns to the pin of the previous spec.
+  const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
+  const pinned =
+    rollback === '' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+  const update = {
+    ref,
+    version,
+    spec: pinned.spec,
+    rollback: rollback === 'previous' ? 'previous' : 'none',
+  } as const;
+  return { update, warnings: pinned.warnings };
 }
 
 /** A service without a name gets a random one, and another if that is taken. */

@@ -24,6 +24,7 @@ import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServ
 import type { DispatcherConfig as _skein_v1_DispatcherConfig, DispatcherConfig__Output as _skein_v1_DispatcherConfig__Output } from './skein/v1/DispatcherConfig.ts';
 import type { DnsConfig as _skein_v1_DnsConfig, DnsConfig__Output as _skein_v1_DnsConfig__Output } from './skein/v1/DnsConfig.ts';
 import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from './skein/v1/DrainNodeRequest.ts';
+import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Output } from './skein/v1/DryRun.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from './skein/v1/Empty.ts';
 import type { EncryptionConfig as _skein_v1_EncryptionConfig, EncryptionConfig__Output as _skein_v1_EncryptionConfig__Output } from './skein/v1/EncryptionConfig.ts';
 import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endpoint__Output } from './skein/v1/Endpoint.ts';
@@ -71,6 +72,7 @@ import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } f
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from './skein/v1/NodeCertificate.ts';
 import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Output as _skein_v1_NodeDescription__Output } from './skein/v1/NodeDescription.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
+import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _skein_v1_NodeForecast__Output } from './skein/v1/NodeForecast.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from './skein/v1/NodeVerdict.ts';
@@ -162,6 +164,7 @@ export interface ProtoGrpcType {
       DispatcherConfig: MessageTypeDefinition<_skein_v1_DispatcherConfig, _skein_v1_DispatcherConfig__Output>
       DnsConfig: MessageTypeDefinition<_skein_v1_DnsConfig, _skein_v1_DnsConfig__Output>
       DrainNodeRequest: MessageTypeDefinition<_skein_v1_DrainNodeRequest, _skein_v1_DrainNodeRequest__Output>
+      DryRun: MessageTypeDefinition<_skein_v1_DryRun, _skein_v1_DryRun__Output>
       Empty: MessageTypeDefinition<_skein_v1_Empty, _skein_v1_Empty__Output>
       EncryptionConfig: MessageTypeDefinition<_skein_v1_EncryptionConfig, _skein_v1_EncryptionConfig__Output>
       Endpoint: MessageTypeDefinition<_skein_v1_Endpoint, _skein_v1_Endpoint__Output>
@@ -217,6 +220,7 @@ export interface ProtoGrpcType {
       NodeCertificate: MessageTypeDefinition<_skein_v1_NodeCertificate, _skein_v1_NodeCertificate__Output>
       NodeDescription: MessageTypeDefinition<_skein_v1_NodeDescription, _skein_v1_NodeDescription__Output>
       NodeEncryption: MessageTypeDefinition<_skein_v1_NodeEncryption, _skein_v1_NodeEncryption__Output>
+      NodeForecast: MessageTypeDefinition<_skein_v1_NodeForecast, _skein_v1_NodeForecast__Output>
       NodeMembership: EnumTypeDefinition
       NodeRole: EnumTypeDefinition
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>

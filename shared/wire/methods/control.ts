@@ -1,7 +1,7 @@
 // Calls of operators: for the local daemon, and for managers that forward a call to the leader.
 import type { ControlService } from '../../protocol/control.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { taskExplanation } from '../advice.ts';
+import { dryRun, taskExplanation } from '../advice.ts';
 import {
   createConfigRequest,
   createNetworkRequest,
@@ -69,6 +69,9 @@ export const controlMethods: MethodTable<ControlService> = {
   rebalanceService: control.unary('RebalanceService', rebalanceServiceRequest, rebalanceResponse),
   cancelRebalance: control.unary('CancelRebalance', reference, emptyResponse),
   removeService: control.unary('RemoveService', reference, emptyResponse),
+
+  tryCreateService: control.read('TryCreateService', createServiceRequest, dryRun),
+  tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),
 
   listTasks: control.read('ListTasks', listTasksRequest, taskList),
   streamTasks: streams.serverStream('StreamTasks', listRequest, taskList),

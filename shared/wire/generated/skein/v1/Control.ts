@@ -10,6 +10,7 @@ import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetw
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from '../../skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from '../../skein/v1/CreateServiceRequest.ts';
 import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from '../../skein/v1/DrainNodeRequest.ts';
+import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Output } from '../../skein/v1/DryRun.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from '../../skein/v1/GetServiceRequest.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from '../../skein/v1/ListConfigsResponse.ts';
@@ -297,6 +298,24 @@ export interface ControlClient extends grpc.Client {
   streamTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
   streamTasks(argument: _skein_v1_ListRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
   
+  TryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  TryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  TryCreateService(argument: _skein_v1_CreateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  TryCreateService(argument: _skein_v1_CreateServiceRequest, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryCreateService(argument: _skein_v1_CreateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryCreateService(argument: _skein_v1_CreateServiceRequest, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  
+  TryUpdateService(argument: _skein_v1_UpdateServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  TryUpdateService(argument: _skein_v1_UpdateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  TryUpdateService(argument: _skein_v1_UpdateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  TryUpdateService(argument: _skein_v1_UpdateServiceRequest, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryUpdateService(argument: _skein_v1_UpdateServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryUpdateService(argument: _skein_v1_UpdateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryUpdateService(argument: _skein_v1_UpdateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  tryUpdateService(argument: _skein_v1_UpdateServiceRequest, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
+  
   UpdateCluster(argument: _skein_v1_UpdateClusterRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
   UpdateCluster(argument: _skein_v1_UpdateClusterRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
   UpdateCluster(argument: _skein_v1_UpdateClusterRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Cluster__Output>): grpc.ClientUnaryCall;
@@ -408,6 +427,10 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   StreamTasks: grpc.handleServerStreamingCall<_skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse>;
   
+  TryCreateService: grpc.handleUnaryCall<_skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun>;
+  
+  TryUpdateService: grpc.handleUnaryCall<_skein_v1_UpdateServiceRequest__Output, _skein_v1_DryRun>;
+  
   UpdateCluster: grpc.handleUnaryCall<_skein_v1_UpdateClusterRequest__Output, _skein_v1_Cluster>;
   
   UpdateConfig: grpc.handleUnaryCall<_skein_v1_UpdateConfigRequest__Output, _skein_v1_Config>;
@@ -452,6 +475,8 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RotateNetworkKeys: MethodDefinition<_skein_v1_Empty, _skein_v1_Empty, _skein_v1_Empty__Output, _skein_v1_Empty__Output>
   StreamTasks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListTasksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse__Output>
+  TryCreateService: MethodDefinition<_skein_v1_CreateServiceRequest, _skein_v1_DryRun, _skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun__Output>
+  TryUpdateService: MethodDefinition<_skein_v1_UpdateServiceRequest, _skein_v1_DryRun, _skein_v1_UpdateServiceRequest__Output, _skein_v1_DryRun__Output>
   UpdateCluster: MethodDefinition<_skein_v1_UpdateClusterRequest, _skein_v1_Cluster, _skein_v1_UpdateClusterRequest__Output, _skein_v1_Cluster__Output>
   UpdateConfig: MethodDefinition<_skein_v1_UpdateConfigRequest, _skein_v1_Config, _skein_v1_UpdateConfigRequest__Output, _skein_v1_Config__Output>
   UpdateNode: MethodDefinition<_skein_v1_UpdateNodeRequest, _skein_v1_Node, _skein_v1_UpdateNodeRequest__Output, _skein_v1_Node__Output>

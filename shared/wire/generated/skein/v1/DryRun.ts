@@ -1,0 +1,27 @@
+// Original file: proto/advice.proto
+
+import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from '../../skein/v1/ServiceSpec.ts';
+import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _skein_v1_NodeForecast__Output } from '../../skein/v1/NodeForecast.ts';
+import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from '../../skein/v1/NodeVerdict.ts';
+
+export interface DryRun {
+  'spec'?: (_skein_v1_ServiceSpec | null);
+  'warnings'?: (string)[];
+  'nodes'?: (_skein_v1_NodeForecast)[];
+  'waiting'?: (number);
+  'obstacle'?: (string);
+  'refusals'?: (_skein_v1_NodeVerdict)[];
+  'omittedRefusals'?: (number);
+  'notes'?: (string)[];
+}
+
+export interface DryRun__Output {
+  'spec': (_skein_v1_ServiceSpec__Output | null);
+  'warnings': (string)[];
+  'nodes': (_skein_v1_NodeForecast__Output)[];
+  'waiting': (number);
+  'obstacle': (string);
+  'refusals': (_skein_v1_NodeVerdict__Output)[];
+  'omittedRefusals': (number);
+  'notes': (string)[];
+}
