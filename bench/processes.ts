@@ -73,3 +73,13 @@ async function readEntry(pid: number): Promise<ProcessEntry | undefined> {
 function field(text: string, name: string): number {
   return Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(text)?.[1] ?? 0);
 }
+
+/** Ticks of 10 ms: user and system, own and of children that have ended (proc(5)). */
+export async function processorMs(pids: readonly number[]): Promise<number> {
+  const ticks = pids.map(async (pid) => {
+    const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
+  });
+  return (await Promise.all(ticks)).reduce((sum, own) => sum + own, 0) * 10;
+}

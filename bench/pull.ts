@@ -11,6 +11,7 @@ import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { mebibytes, median, seconds, table, worst } from './numbers.ts';
 import { LocalRegistry, type PackedLayer } from './registry.ts';
+import { processorMs } from './processes.ts';
 
 const ADDRESS = '127.0.0.1:5000';
 const NAME = 'bench/large';
@@ -86,16 +87,6 @@ async function pull({ contender }: Puller): Promise<Sample> {
 async function resident(pid: number, field: 'VmRSS' | 'VmHWM'): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? 0);
-}
-
-/** Ticks of 10 ms: user and system, own and of children that have ended (proc(5)). */
-async function processorMs(pids: readonly number[]): Promise<number> {
-  const ticks = pids.map(async (pid) => {
-    const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
-  });
-  return (await Promise.all(ticks)).reduce((sum, own) => sum + own, 0) * 10;
 }
 
 function report(samples: readonly Sample[], contenders: readonly string[]): string {

@@ -1,7 +1,5 @@
 // Nodes with real image stores around the leader's real catalog, in one process. Parts go straight from store to store.
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
 import { ImageCatalog } from '../../manager/images/catalog.ts';
@@ -49,7 +47,8 @@ export class Scene {
   /** @param id a manager's begins with `m` */
   async node(id: string, plugins = FEATURE_PLUGINS) {
     const { clock, catalog } = this;
-    const directory = mkdtempSync(join(tmpdir(), 'skt-shared-'));
+    // In memory, because each layer syncs its whole file system.
+    const directory = mkdtempSync('/dev/shm/skt-shared-');
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     const options = { directory, insecure: [], defaultRegistry: '', dockerHub: '127.0.0.1:1' };
     const store = new LocalImageStore({ clock, log: silentLogger }, options);
