@@ -4,6 +4,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { makeLayer } from './big_image.ts';
@@ -16,6 +17,8 @@ import { digestOf, LocalRegistry } from './registry.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'];
 const LAYERS = 6;
+/** The manager keeps layers that it relayed for 10 s. No round may profit from the one before. */
+const PAUSE_MS = 10_000;
 const LIMIT_MS = 180_000;
 
 const { values } = parseArgs({
@@ -102,7 +105,7 @@ async function workingPids(): Promise<readonly number[]> {
 async function spread(image: string): Promise<readonly number[]> {
   const pids = await workingPids();
   const gauges = async () => [performance.now(), await processorMs(pids), await receivedBytes()];
-  await run('sync', ['-f', '/var/lib']);
+  await Promise.all([run('sync', ['-f', '/var/lib']), sleep(image === 'built' ? PAUSE_MS : 0)]);
   const before = await gauges();
   const { ID } = await manager.call<{ ID: string }>('POST', '/services/create', {
     Mode: { Global: {} },

@@ -46,6 +46,7 @@ import type { MemberFile } from './raft/member_file.ts';
 import { Overview } from './overview/overview.ts';
 import { ImageCatalog } from './images/catalog.ts';
 import { ImageRelay } from './images/relay.ts';
+import { Spools } from './images/spools.ts';
 import { managerParts } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
 import { ConsensusNode } from './raft/node.ts';
@@ -169,7 +170,10 @@ export class RunningManager {
     const catalog = atLeader(imageCatalogMethods, this.images);
     this.local.serve(imageCatalogMethods, catalog);
     this.cluster.serve(imageCatalogMethods, catalog);
-    this.cluster.serve(imageRelayMethods, new ImageRelay({ catalog, channels: switchboard }));
+    this.cluster.serve(
+      imageRelayMethods,
+      new ImageRelay({ catalog, channels: switchboard, spools: new Spools({ clock }, config) }),
+    );
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
     this.local.serve(
       overviewMethods,

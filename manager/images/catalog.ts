@@ -152,9 +152,11 @@ export class ImageCatalog implements ImageCatalogService {
   /** A manager at either end relays itself, so the bytes cross the network once. Otherwise the leader is spared. */
   private source(keeper: Node, callerId: Id, managers: readonly Node[]): ImageSource {
     const selfId = this.dependencies.selfId();
+    const followers = managers.filter(({ id }) => id !== selfId);
+    // All workers reach a source through the same manager, so that they share its transfers.
     const relay =
       managers.find(({ id }) => id === keeper.id || id === callerId) ??
-      this.shuffled(managers).find(({ id }) => id !== selfId);
+      followers[(keeper.overlayIndex ?? 0) % followers.length];
     const address = relay?.id === selfId ? undefined : relay?.managerStatus?.address;
     return { nodeId: keeper.id, hostname: hostnameOf(keeper), relay: address ?? '' };
   }

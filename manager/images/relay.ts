@@ -2,15 +2,17 @@
 // channel itself. So no byte of the caller reaches the API of the other node.
 import type { Id } from '../../shared/model/meta.ts';
 import type { ChannelMessage, ChannelService } from '../../shared/protocol/channels.ts';
-import type {
-  FetchImageRequest,
-  ImageCatalogService,
-  ImageRelayService,
+import {
+  CONTENTS,
+  type FetchImageRequest,
+  type ImageCatalogService,
+  type ImageRelayService,
 } from '../../shared/protocol/images.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
 import { callerOf } from './catalog.ts';
 import { sourceBusy, sourceFailed } from './errors.ts';
+import type { Spools } from './spools.ts';
 
 /** Parts on their way through this manager. Most of its channels stay free for `exec` and `cp`. */
 const TRANSFERS_MAX = 128;
@@ -26,6 +28,7 @@ export interface ImageRelayDependencies {
   /** The leader's, which knows the tasks of the caller. */
   readonly catalog: Pick<ImageCatalogService, 'locate'>;
   readonly channels: Pick<ChannelService, 'open'>;
+  readonly spools: Pick<Spools, 'read'>;
 }
 
 export class ImageRelay implements ImageRelayService {
@@ -40,7 +43,7 @@ export class ImageRelay implements ImageRelayService {
     { wanted, nodeId, part }: FetchImageRequest,
     context: CallContext,
   ): AsyncGenerator<ChannelMessage> {
-    const { catalog, channels } = this.dependencies;
+    const { catalog, spools } = this.dependencies;
     const transfer = { from: nodeId, to: callerOf(context) };
     const sharing = (end: 'from' | 'to') =>
       [...this.transfers].filter((one) => one[end] === transfer[end]).length;
@@ -52,37 +55,60 @@ export class ImageRelay implements ImageRelayService {
       throw sourceBusy();
     }
     this.transfers.add(transfer);
-    const request = new ChannelStream();
     try {
       const { id } = await catalog.locate(wanted, context);
       if (id === '') {
         throw sourceFailed('no manager has an image of this name');
       }
-      // In HTTP/1.0 the body has no frames, so its messages are forwarded as they are.
-      request.write(`GET /skein/images/${id}/parts/${part} HTTP/1.0${HEAD_END}`);
-      const own = { peer: { kind: 'local' }, signal: context.signal } as const;
-      yield* bodyOf(channels.open(request.outgoing({ kind: 'open', nodeId }), own));
+      const path = `/skein/images/${id}/parts/${part}`;
+      const get = (signal: AbortSignal) => this.get(nodeId, path, signal);
+      // The list of blobs changes when a push compresses them.
+      for await (const data of part === CONTENTS
+        ? get(context.signal)
+        : spools.read(`${nodeId}${path}`, get, context.signal)) {
+        yield { kind: 'data', data };
+      }
     } finally {
       this.transfers.delete(transfer);
+    }
+  }
+
+  private async *get(nodeId: Id, path: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    const request = new ChannelStream();
+    // The channel's messages tell of a failure. This stream would repeat it for a request that was never sent.
+    request.on('error', () => undefined);
+    // In HTTP/1.0 the body has no frames, so its bytes are forwarded as they are.
+    request.write(`GET ${path} HTTP/1.0${HEAD_END}`);
+    try {
+      yield* bodyOf(
+        this.dependencies.channels.open(request.outgoing({ kind: 'open', nodeId }), {
+          peer: { kind: 'local' },
+          signal,
+        }),
+      );
+    } finally {
       request.destroy();
     }
   }
 }
 
-async function* bodyOf(answer: AsyncIterable<ChannelMessage>): AsyncGenerator<ChannelMessage> {
+async function* bodyOf(answer: AsyncIterable<ChannelMessage>): AsyncGenerator<Uint8Array> {
   let head: Buffer | undefined = Buffer.alloc(0);
   for await (const message of answer) {
     if (message.kind === 'end') {
       return;
     }
+    if (message.kind !== 'data') {
+      continue;
+    }
     if (head === undefined) {
-      yield message;
-    } else if (message.kind === 'data') {
+      yield message.data;
+    } else {
       head = Buffer.concat([head, message.data]);
       const data = afterHead(head);
       if (data !== undefined) {
         head = undefined;
-        yield { kind: 'data', data };
+        yield data;
       }
     }
   }

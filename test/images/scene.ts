@@ -16,6 +16,7 @@ import { LocalImageStore } from '../../worker/image/local_store.ts';
 import { memoryStore } from '../support/memory_store.ts';
 import { containerSpec, node, service, serviceSpec, task, taskSpec } from '../support/objects.ts';
 import { tarOfFiles } from '../support/tar.ts';
+import { compressZstd } from '../../worker/kernel/compressor.ts';
 
 export const { signal } = new AbortController();
 
@@ -118,7 +119,9 @@ export class Scene {
     this.fetched.push(request);
     const { id } = await this.catalog.locate(request.wanted, callOf(caller));
     const wrong = this.tamper(request);
-    const chunks = wrong ? [wrong] : await this.stores.get(request.nodeId)?.inventory.part(id, request.part);
+    const chunks = wrong
+      ? compressZstd([wrong])
+      : await this.stores.get(request.nodeId)?.inventory.part(id, request.part);
     for await (const data of chunks ?? []) {
       yield { kind: 'data', data } as const;
     }

@@ -24,7 +24,11 @@ describe('a node that fetches', () => {
     const { scene, m1, w1, image, spec } = await threeNodes();
     const other = await m1.make('private:1');
     await w1.prepare(spec);
-    const relay = new ImageRelay({ catalog: scene.catalog, channels: { open: () => expect.unreachable() } });
+    const relay = new ImageRelay({
+      catalog: scene.catalog,
+      spools: { read: () => expect.unreachable() },
+      channels: { open: () => expect.unreachable() },
+    });
     for (const [caller, pinnedId] of [
       ['w2', image.id],
       ['w1', other.id],

@@ -13,6 +13,8 @@ import { damaged } from './errors.ts';
 export const MAX_DOCUMENT_BYTES = 8 * 1024 * 1024;
 /** Large enough to keep a fast connection busy. */
 const PART_CHUNK_BYTES = 256 * 1024;
+/** Large enough that trips through the thread pool cost little. */
+export const SHARED_CHUNK_BYTES = 1024 * 1024;
 
 export interface Blob {
   readonly digest: string;
@@ -68,8 +70,21 @@ export class ContentStore {
   }
 
   /** The bytes from one offset to the other, which is not included. */
-  readPart(digest: string, from: number, to: number): Readable {
+  readPart(digest: string, from: number, to: number): AsyncIterable<Buffer> {
     return createReadStream(this.path(digest), { start: from, end: to - 1, highWaterMark: PART_CHUNK_BYTES });
+  }
+
+  /** All chunks share one buffer, because collecting them would cost more than reading them. */
+  async *chunks(digest: string): AsyncGenerator<Buffer> {
+    const file = await open(this.path(digest));
+    try {
+      const memory = Buffer.allocUnsafeSlow(SHARED_CHUNK_BYTES);
+      for (let read = await file.read(memory); read.bytesRead > 0; read = await file.read(memory)) {
+        yield memory.subarray(0, read.bytesRead);
+      }
+    } finally {
+      await file.close();
+    }
   }
 
   /** Reads a manifest or config. Checks its digest again, because the disk may have damaged it. */

@@ -46,9 +46,14 @@ const LIBRARIES: Readonly<Record<Format, Library>> = {
 
 /**
  * Returns the uncompressed bytes.
+ * @param memory for a caller that is done with each chunk before it takes the next. Absent: each chunk has its own.
  * @throws SkeinError `library-missing`, or an Error about the damaged stream
  */
-export async function* decompress(format: Format, source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export async function* decompress(
+  format: Format,
+  source: AsyncIterable<Buffer>,
+  memory?: Buffer,
+): AsyncGenerator<Buffer> {
   const decoder = openDecoder(format);
   let isComplete = true;
   try {
@@ -56,7 +61,7 @@ export async function* decompress(format: Format, source: AsyncIterable<Buffer>)
       let rest = chunk;
       let isFull = false;
       while (rest.length > 0 || isFull) {
-        const output = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
+        const output = memory ?? Buffer.allocUnsafeSlow(OUTPUT_BYTES);
         const step = await decoder.step(rest, output, false);
         rest = rest.subarray(step.read);
         isFull = step.written === output.length && !step.isEnd;
@@ -92,7 +97,7 @@ function openDecoder(format: Format): Decoder {
   }
 }
 
-function load(format: Format): LibraryHandle {
+export function load(format: Format): LibraryHandle {
   const { names, package: name } = LIBRARIES[format];
   for (const file of names) {
     try {
@@ -108,7 +113,7 @@ function load(format: Format): LibraryHandle {
   );
 }
 
-function call(run: AsyncCall, ...args: readonly unknown[]): Promise<number | bigint> {
+export function call(run: AsyncCall, ...args: readonly unknown[]): Promise<number | bigint> {
   return new Promise((resolve, reject) => {
     const done: Result = (error, result) => {
       if (error === null || error === undefined) {

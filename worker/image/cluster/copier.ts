@@ -27,6 +27,7 @@ const PARALLEL_LAYERS = 3;
 /** The list of an image with the most layers has 25 kB. */
 const CONTENTS_MAX_BYTES = 256 * 1024;
 
+/** A chunk is valid until the next one is taken. */
 export type ReadPart = (part: string, signal: AbortSignal) => AsyncIterable<Buffer>;
 
 export interface CopyOptions {
@@ -137,7 +138,7 @@ export class Copier {
 async function contentsOf({ read, signal }: CopyOptions): Promise<Manifest> {
   const chunks: Buffer[] = [];
   for await (const chunk of limited(read(CONTENTS, signal), CONTENTS_MAX_BYTES)) {
-    chunks.push(chunk);
+    chunks.push(Buffer.from(chunk));
   }
   return parseManifest(parseJson(Buffer.concat(chunks), 'the list of layers'), 'the list of layers');
 }

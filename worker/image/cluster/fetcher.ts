@@ -5,9 +5,12 @@ import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+import type { ChannelMessage } from '../../../shared/protocol/channels.ts';
 import type { FetchImageRequest, ImageSource, WantedImage } from '../../../shared/protocol/images.ts';
 import type { Random } from '../../../shared/random.ts';
+import { decompress } from '../../kernel/decompressor.ts';
 import type { LocalImage } from '../api.ts';
+import { SHARED_CHUNK_BYTES } from '../content.ts';
 import { isDiskFull } from '../disk_room.ts';
 import type { Copier, CopyOptions } from './copier.ts';
 import { isEarlierLeader, type LeaderLink, ownCall } from './leader_link.ts';
@@ -154,15 +157,26 @@ export class Fetcher {
     };
     let timer = clock.after(STALL_MS, check);
     try {
-      for await (const message of leader.relay(address).fetch(request, ownCall(call.signal))) {
-        if (message.kind === 'data') {
-          bytes += message.data.length;
-          yield Buffer.from(message.data.buffer, message.data.byteOffset, message.data.length);
-        }
+      const messages = leader.relay(address).fetch(request, ownCall(call.signal));
+      for await (const chunk of decompress(
+        'zstd',
+        dataOf(messages),
+        Buffer.allocUnsafeSlow(SHARED_CHUNK_BYTES),
+      )) {
+        bytes += chunk.length;
+        yield chunk;
       }
     } finally {
       timer.cancel();
       call.release();
+    }
+  }
+}
+
+async function* dataOf(messages: AsyncIterable<ChannelMessage>): AsyncGenerator<Buffer> {
+  for await (const message of messages) {
+    if (message.kind === 'data') {
+      yield Buffer.from(message.data.buffer, message.data.byteOffset, message.data.length);
     }
   }
 }

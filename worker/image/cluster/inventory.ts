@@ -1,8 +1,8 @@
 // The images of this node as the cluster sees them: where they came from, and their parts for other nodes. It only reads.
-import { Readable } from 'node:stream';
 import { fullName, parseNameIfValid, withDefaultTag } from '../../../shared/image_reference.ts';
 import type { ImageName, KeptImage } from '../../../shared/model/image.ts';
 import { CONTENTS, MAX_KEPT_NAME } from '../../../shared/protocol/images.ts';
+import { compressZstd } from '../../kernel/compressor.ts';
 import { findImage } from '../catalog.ts';
 import type { ContentStore } from '../content.ts';
 import { MEDIA } from '../documents.ts';
@@ -68,8 +68,8 @@ export class Inventory {
     return image?.names.every(({ name }) => going.includes(name)) === true ? image : undefined;
   }
 
-  /** The list of the image's blobs in the form of a manifest, or one of them. @throws SkeinError `image-not-found` */
-  async part(id: string, part: string): Promise<Readable> {
+  /** The list of the image's blobs in the form of a manifest, or one of them, in zstd. @throws SkeinError `image-not-found` */
+  async part(id: string, part: string): Promise<AsyncIterable<Buffer>> {
     const { content, records } = this.dependencies;
     const record = records.recordFor(id);
     const describe = async (digest: string, mediaType: string) => ({
@@ -80,12 +80,12 @@ export class Inventory {
     if (part === CONTENTS) {
       const config = await describe(record.id, MEDIA.ociConfig);
       const layers = await Promise.all(record.layers.map(({ blob, mediaType }) => describe(blob, mediaType)));
-      return Readable.from([Buffer.from(JSON.stringify({ schemaVersion: 2, config, layers }))]);
+      return compressZstd([Buffer.from(JSON.stringify({ schemaVersion: 2, config, layers }))]);
     }
     if (part !== record.id && !record.layers.some(({ blob }) => blob === part)) {
       throw imageNotFound(part);
     }
-    return content.readPart(part, 0, Number.POSITIVE_INFINITY);
+    return compressZstd(content.chunks(part));
   }
 
   /** Calls the listener when images or names have changed. */
