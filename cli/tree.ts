@@ -134,9 +134,14 @@ const SECRET: Group = {
   summary: 'Manage Swarm secrets',
   entries: {
     create: leaf('Create a secret from a file or STDIN as content', () => import('./secret/create.ts')),
+    history: leaf('List the versions of a secret', () => import('./secret/history.ts')),
     inspect: leaf('Display detailed information on one or more secrets', () => import('./secret/inspect.ts')),
     ls: leaf('List secrets', () => import('./secret/ls.ts'), 'list'),
     rm: leaf('Remove one or more secrets', () => import('./secret/rm.ts'), 'remove'),
+    update: leaf(
+      'Change the content of a secret and update its services',
+      () => import('./secret/update.ts'),
+    ),
   },
 };
 
@@ -144,9 +149,14 @@ const CONFIG: Group = {
   summary: 'Manage Swarm configs',
   entries: {
     create: leaf('Create a config from a file or STDIN', () => import('./config/create.ts')),
+    history: leaf('List the versions of a config', () => import('./config/history.ts')),
     inspect: leaf('Display detailed information on one or more configs', () => import('./config/inspect.ts')),
     ls: leaf('List configs', () => import('./config/ls.ts'), 'list'),
     rm: leaf('Remove one or more configs', () => import('./config/rm.ts'), 'remove'),
+    update: leaf(
+      'Change the content of a config and update its services',
+      () => import('./config/update.ts'),
+    ),
   },
 };
 

@@ -21,7 +21,7 @@ export async function createDataObject(
   return 0;
 }
 
-async function readContent(stdin: AsyncIterable<unknown>, path: string): Promise<Buffer> {
+export async function readContent(stdin: AsyncIterable<unknown>, path: string): Promise<Buffer> {
   if (path !== '-') {
     try {
       return await readFile(path);

@@ -144,10 +144,10 @@ describe('secrets and configs', () => {
     expect(store.view.get('secret', secret.id)?.spec).toEqual({ ...spec, labels });
     const listed = await api.listSecrets({ filters: { name: ['p'] } }, context);
     expect(listed.map((one) => one.spec.data.length)).toEqual([0]);
-    const other = { ...spec, data: new Uint8Array([1]) };
+    const other = { ...spec, name: 'other' };
     const { version } = config.meta;
     await expect(api.updateConfig({ ref: 'pw', version, spec: other }, context)).rejects.toThrow(
-      'only updates to Labels are allowed',
+      'only updates to Labels and Data are allowed',
     );
     await expect(api.updateConfig({ ref: 'pw', version: 1, spec }, context)).rejects.toThrow(
       'update out of sequence',

@@ -1,15 +1,16 @@
-// The calls on secrets and configs. They differ in name and size, and a secret's data is never returned. Only labels can be
-// changed.
+// The calls on secrets and configs. They differ in name and size, and a secret's data is never returned. Changed data
+// becomes a new version.
 import { newId } from '../../shared/ids.ts';
 import { dataTemplateMistake, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
 import { type Feature, upgradeProblem } from '../../shared/model/features.ts';
-import type { Annotations, Id } from '../../shared/model/meta.ts';
-import type { ConfigSpec } from '../../shared/model/secret.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { type ConfigSpec, versionNumber } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ListRequest, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView, Tables } from '../store/api.ts';
 import type { CallRunner } from './call_runner.ts';
+import { newestOf, pruneVersions, requireOriginal, shownData, versionsOf } from './data_versions.ts';
 import { inUse, invalid, nameTaken, notSupported, outOfSequence } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
 import { checkDataName, checkLabels, sameName } from './names.ts';
@@ -23,10 +24,11 @@ export interface DataNoun<T extends DataTable> {
   readonly maxBytes: number;
   readonly usedBy: (view: ReadView, id: Id) => readonly Service[];
   /** The object without what callers may not see. */
-  readonly visible: (object: Tables[T]) => Tables[T];
+  readonly visible: (object: DataObject) => DataObject;
 }
 
 const KIB = 1024;
+const NO_META = { version: 0, createdAt: 0, updatedAt: 0 };
 
 /** Swarm's limit: 500 KiB; the data is never returned. */
 export const SECRETS: DataNoun<'secret'> = {
@@ -63,18 +65,29 @@ export class DataCalls<T extends DataTable> {
     this.noun = noun;
   }
 
-  list(request: ListRequest, context: CallContext): Promise<readonly Tables[T][]> {
-    const matches = compileFilters(request.filters, FILTERS);
+  /** With the filter `versions-of`, it lists the versions of one object instead. */
+  list(request: ListRequest, context: CallContext): Promise<readonly DataObject[]> {
+    const { table, visible } = this.noun;
+    const { 'versions-of': [ref] = [], ...filters } = request.filters;
+    const matches = compileFilters(filters, FILTERS);
+    return this.calls.read(context, (view) => {
+      const objects =
+        ref === undefined
+          ? [...view.all(table)]
+              .filter(({ versionOf }) => versionOf === undefined)
+              .map((original) => shownData(view, table, original))
+          : versionsOf(view, table, resolve(view, table, ref));
+      return objects.filter(matches).map(visible);
+    });
+  }
+
+  get(request: Reference, context: CallContext): Promise<DataObject> {
     return this.calls.read(context, (view) =>
-      [...view.all(this.noun.table)].filter(matches).map(this.noun.visible),
+      this.noun.visible(shownData(view, this.noun.table, resolve(view, this.noun.table, request.ref))),
     );
   }
 
-  get(request: Reference, context: CallContext): Promise<Tables[T]> {
-    return this.calls.read(context, (view) => this.noun.visible(resolve(view, this.noun.table, request.ref)));
-  }
-
-  async create(request: { readonly spec: ConfigSpec }, context: CallContext): Promise<Tables[T]> {
+  async create(request: { readonly spec: ConfigSpec }, context: CallContext): Promise<DataObject> {
     const { table } = this.noun;
     this.validate(request.spec);
     const id = newId(this.calls.random);
@@ -87,7 +100,7 @@ export class DataCalls<T extends DataTable> {
       if (request.spec.templating !== undefined) {
         requireFeature(tx, 'data-templates', `a template in a ${table}`);
       }
-      tx.create(table, { id, meta: { version: 0, createdAt: 0, updatedAt: 0 }, spec: request.spec });
+      tx.create(table, { id, meta: NO_META, spec: request.spec });
       return id;
     });
     return this.noun.visible(created);
@@ -96,25 +109,42 @@ export class DataCalls<T extends DataTable> {
   async update(
     request: Reference & { readonly version: number; readonly spec: ConfigSpec },
     context: CallContext,
-  ): Promise<Tables[T]> {
+  ): Promise<DataObject> {
     const { table } = this.noun;
     checkLabels(request.spec);
+    const id = newId(this.calls.random);
     const updated = await this.calls.writeObject(context, table, (tx) => {
-      const object = resolve(tx, table, request.ref);
-      if (object.meta.version !== request.version) {
-        throw outOfSequence(table, object.id);
+      const original = requireOriginal(table, resolve(tx, table, request.ref));
+      const newest = newestOf(tx, table, original);
+      const { spec } = request;
+      if (newest.meta.version !== request.version) {
+        throw outOfSequence(table, original.id);
       }
-      checkOnlyLabels(object.spec, request.spec);
-      tx.update(table, { ...object, spec: { ...object.spec, labels: request.spec.labels } });
-      return object.id;
+      if (spec.name !== newest.spec.name) {
+        throw invalid(`a ${table} cannot be renamed: only updates to Labels and Data are allowed`);
+      }
+      if (hasSameContent(newest.spec, spec)) {
+        tx.update<DataTable>(table, { ...newest, spec: { ...newest.spec, labels: spec.labels } });
+      } else {
+        this.validate(spec);
+        requireFeature(tx, 'data-versions', `changing the data of a ${table}`);
+        tx.create<DataTable>(table, {
+          id,
+          meta: NO_META,
+          spec,
+          versionOf: { id: original.id, number: versionNumber(newest) + 1 },
+        });
+        pruneVersions(tx, table, original);
+      }
+      return original.id;
     });
-    return this.noun.visible(updated);
+    return this.noun.visible(shownData(this.calls.store.view, table, updated));
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {
     const { table, usedBy } = this.noun;
     await this.calls.write(context, (tx) => {
-      const object = resolve(tx, table, request.ref);
+      const object = requireOriginal(table, resolve(tx, table, request.ref));
       const users = usedBy(tx, object.id).map((service) => service.spec.name);
       if (users.length > 0) {
         const services = users.length === 1 ? 'service' : 'services';
@@ -122,7 +152,9 @@ export class DataCalls<T extends DataTable> {
           `${table} '${object.spec.name}' is in use by the following ${services}: ${users.join(', ')}`,
         );
       }
-      tx.remove(table, object.id);
+      for (const { id } of new Set([object, ...versionsOf(tx, table, object)])) {
+        tx.remove(table, id);
+      }
     });
   }
 
@@ -156,10 +188,10 @@ function requireFeature(view: ReadView, feature: Feature, part: string): void {
   }
 }
 
-/** Clients send the spec with or without its data. If there is data, it must be unchanged. */
-function checkOnlyLabels(stored: ConfigSpec, sent: Annotations & { readonly data: Uint8Array }): void {
-  const sameData = sent.data.length === 0 || Buffer.compare(stored.data, sent.data) === 0;
-  if (stored.name !== sent.name || !sameData) {
-    throw invalid('only updates to Labels are allowed');
-  }
+/** Clients send the spec with or without its data. */
+function hasSameContent(stored: ConfigSpec, sent: ConfigSpec): boolean {
+  return (
+    sent.data.length === 0 ||
+    (Buffer.compare(stored.data, sent.data) === 0 && stored.templating?.name === sent.templating?.name)
+  );
 }

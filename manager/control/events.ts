@@ -51,11 +51,14 @@ async function* untilClosed<V>(queue: AsyncQueue<V>, end: () => void): AsyncGene
 function eventsOf(commit: Commit): readonly ClusterEvent[] {
   return commit.changes.flatMap((change) => {
     const fact = factOf(change);
-    if (fact === undefined) {
+    // For clients, a new version is an update of the original. They do not see old versions go.
+    const versionOf = 'versionOf' in change.object ? change.object.versionOf : undefined;
+    if (fact === undefined || (versionOf !== undefined && change.action === 'remove')) {
       return [];
     }
-    const actor = { id: change.object.id, attributes: fact.attributes };
-    return [{ type: fact.type, action: change.action, actor, time: commit.time, index: commit.version }];
+    const action = versionOf === undefined ? change.action : 'update';
+    const actor = { id: versionOf?.id ?? change.object.id, attributes: fact.attributes };
+    return [{ type: fact.type, action, actor, time: commit.time, index: commit.version }];
   });
 }
 
@@ -74,9 +77,8 @@ function factOf(
     case 'network':
       return { type: 'network', attributes: networkAttributes(change.object) };
     case 'secret':
-      return { type: 'secret', attributes: { name: change.object.spec.name } };
     case 'config':
-      return { type: 'config', attributes: { name: change.object.spec.name } };
+      return { type: change.table, attributes: { name: change.object.spec.name } };
     case 'task':
     case 'cluster':
     case 'volume':

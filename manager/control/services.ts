@@ -14,6 +14,7 @@ import type {
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import type { CallRunner, ControlDependencies } from './call_runner.ts';
+import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from './defaults.ts';
 import { outOfSequence } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
@@ -141,7 +142,7 @@ function decideCreation(
 ): ServiceResult {
   checkServiceName(view, request.spec.name);
   const warnings = judgeChange(serviceChecks(view), [], request.spec);
-  const spec = checkAgainstCluster(view, request.spec, id);
+  const spec = withVersions(view, checkAgainstCluster(view, request.spec, id));
   return { service: afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, now), warnings };
 }
 
@@ -156,13 +157,16 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
       : respecified(view, service, request.spec);
   // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
   const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
-  const warnings = judgeChange(serviceChecks(view), stored, changed.spec);
+  const warnings = [
+    ...judgeChange(serviceChecks(view), stored, changed.spec),
+    ...versionNotes(view, service.spec, changed.spec),
+  ];
   return { service: afterRequest(service, changed, now), warnings };
 }
 
 function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {
   checkUnchangeable(service, spec);
-  return changeSpec(service, checkAgainstCluster(view, spec, service.id));
+  return changeSpec(service, withVersions(view, checkAgainstCluster(view, spec, service.id), service));
 }
 
 /** Checks the previous spec again, because its networks, secrets or configs may have been removed. */

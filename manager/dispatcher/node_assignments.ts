@@ -8,6 +8,7 @@ import type { NetworkView } from '../../shared/model/view.ts';
 import type { ViewRevision } from '../../shared/model/view_revision.ts';
 import type { AssignmentChange, AssignmentItem } from '../../shared/protocol/dispatcher.ts';
 import type { ReadView } from '../store/api.ts';
+import { dataIdsOf } from '../../shared/model/secret.ts';
 
 type FileKind = 'secret' | 'config';
 
@@ -186,10 +187,7 @@ function filesOf(task: Task | undefined, kind: FileKind): readonly Id[] {
   if (task === undefined || isTerminal(task.status.state)) {
     return [];
   }
-  const { secrets, configs } = containerSpecOf(task);
-  return kind === 'secret'
-    ? secrets.map(({ secretId }) => secretId)
-    : configs.map(({ configId }) => configId);
+  return dataIdsOf(containerSpecOf(task), kind);
 }
 
 function itemOf(

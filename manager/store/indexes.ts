@@ -1,6 +1,7 @@
 // The index keys of each object, by table. The committed state and the overlays use the same functions, so a
 // transaction finds its own writes too.
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
+import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { TableName, Tables } from './api.ts';
@@ -32,8 +33,10 @@ export const INDEXES: TableIndexes = {
   service: {
     name: (service) => [service.spec.name],
     network: networksOfService,
-    secret: (service) => service.spec.task.container.secrets.map((reference) => reference.secretId),
-    config: (service) => service.spec.task.container.configs.map((reference) => reference.configId),
+    secret: (service) =>
+      service.spec.task.container.secrets.map((reference) => reference.originalId ?? reference.secretId),
+    config: (service) =>
+      service.spec.task.container.configs.map((reference) => reference.originalId ?? reference.configId),
   },
   task: {
     // Plain containers have names that their users choose.
@@ -47,10 +50,14 @@ export const INDEXES: TableIndexes = {
     config: (task) => containerSpecOf(task).configs.map((reference) => reference.configId),
   },
   network: { name: (network) => [network.spec.name] },
-  secret: { name: (secret) => [secret.spec.name] },
-  config: { name: (config) => [config.spec.name] },
+  secret: { name: namesOfData },
+  config: { name: namesOfData },
   volume: { name: (volume) => [volume.spec.name] },
 };
+
+function namesOfData({ spec, versionOf }: Config): readonly string[] {
+  return [versionOf === undefined ? spec.name : versionsKey(versionOf.id)];
+}
 
 /** The networks that a service wants, and those on which it still has a virtual address. */
 function networksOfService(service: Service): readonly string[] {

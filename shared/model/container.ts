@@ -47,12 +47,16 @@ export interface FileTarget {
 
 export interface SecretReference {
   readonly secretId: Id;
+  /** The id that clients know, if `secretId` names a later version. */
+  readonly originalId?: Id;
   readonly secretName: string;
   readonly file: FileTarget;
 }
 
 export interface ConfigReference {
   readonly configId: Id;
+  /** The id that clients know, if `configId` names a later version. */
+  readonly originalId?: Id;
   readonly configName: string;
   readonly file: FileTarget;
 }

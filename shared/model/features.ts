@@ -11,6 +11,8 @@ const FEATURES = [
   'local-networks',
   // Secrets and configs that are templates.
   'data-templates',
+  // Later versions of secrets and configs, and references to them.
+  'data-versions',
   // The modes of jobs, their runs and schedules.
   'jobs',
   // The labels by which a service scales itself, and the autoscaler's status.

@@ -1,5 +1,15 @@
 // Data handed to tasks as files: secrets (never returned by the API) and configs.
+import type { ContainerSpec } from './container.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
+
+export type DataKind = 'secret' | 'config';
+
+export interface DataVersion {
+  /** Of the original object. */
+  readonly id: Id;
+  /** From 2. */
+  readonly number: number;
+}
 
 export interface SecretSpec extends Annotations {
   readonly data: Uint8Array;
@@ -10,6 +20,8 @@ export interface Secret {
   readonly id: Id;
   readonly meta: Meta;
   readonly spec: SecretSpec;
+  /** Absent for the original, which is version 1. */
+  readonly versionOf?: DataVersion;
 }
 
 export interface ConfigSpec extends Annotations {
@@ -21,4 +33,25 @@ export interface Config {
   readonly id: Id;
   readonly meta: Meta;
   readonly spec: ConfigSpec;
+  /** Absent for the original, which is version 1. */
+  readonly versionOf?: DataVersion;
+}
+
+export function versionNumber({ versionOf }: Secret | Config): number {
+  return versionOf?.number ?? 1;
+}
+
+/** The store finds the later versions of an object by this name, which no user can choose. */
+export function versionsKey(originalId: Id): string {
+  return `${originalId}/versions`;
+}
+
+/** The ids of the versions that a container gets. */
+export function dataIdsOf(
+  { secrets, configs }: Pick<ContainerSpec, 'secrets' | 'configs'>,
+  kind: DataKind,
+): readonly Id[] {
+  return kind === 'secret'
+    ? secrets.map(({ secretId }) => secretId)
+    : configs.map(({ configId }) => configId);
 }

@@ -188,6 +188,7 @@ function decodeFile(wire: FileTarget__Output): FileTarget {
 function encodeSecretReference(reference: SecretReference): Encoded<SecretReference__Output> {
   return {
     secretId: reference.secretId,
+    originalId: reference.originalId ?? '',
     secretName: reference.secretName,
     file: encodeFile(reference.file),
   };
@@ -197,6 +198,7 @@ function encodeSecretReference(reference: SecretReference): Encoded<SecretRefere
 function decodeSecretReference(wire: SecretReference__Output): SecretReference {
   return {
     secretId: wire.secretId,
+    ...(wire.originalId !== '' && { originalId: wire.originalId }),
     secretName: wire.secretName,
     file: decodeFile(required(wire.file, 'SecretReference.file')),
   };
@@ -205,6 +207,7 @@ function decodeSecretReference(wire: SecretReference__Output): SecretReference {
 function encodeConfigReference(reference: ConfigReference): Encoded<ConfigReference__Output> {
   return {
     configId: reference.configId,
+    originalId: reference.originalId ?? '',
     configName: reference.configName,
     file: encodeFile(reference.file),
   };
@@ -213,6 +216,7 @@ function encodeConfigReference(reference: ConfigReference): Encoded<ConfigRefere
 function decodeConfigReference(wire: ConfigReference__Output): ConfigReference {
   return {
     configId: wire.configId,
+    ...(wire.originalId !== '' && { originalId: wire.originalId }),
     configName: wire.configName,
     file: decodeFile(required(wire.file, 'ConfigReference.file')),
   };

@@ -25,7 +25,12 @@ export function decodeSecretSpec(wire: SecretSpec__Output): SecretSpec {
 }
 
 export function encodeSecret(secret: Secret): Encoded<Secret__Output> {
-  return { id: secret.id, meta: encodeMeta(secret.meta), spec: encodeSecretSpec(secret.spec) };
+  return {
+    id: secret.id,
+    meta: encodeMeta(secret.meta),
+    spec: encodeSecretSpec(secret.spec),
+    versionOf: secret.versionOf,
+  };
 }
 
 export function decodeSecret(wire: Secret__Output): Secret {
@@ -33,11 +38,17 @@ export function decodeSecret(wire: Secret__Output): Secret {
     id: nonEmpty(wire.id, 'Secret.id'),
     meta: decodeMeta(wire.meta, 'Secret'),
     spec: decodeSecretSpec(required(wire.spec, 'Secret.spec')),
+    ...decodeVersion(wire),
   };
 }
 
 export function encodeConfig(config: Config): Encoded<Config__Output> {
-  return { id: config.id, meta: encodeMeta(config.meta), spec: encodeSecretSpec(config.spec) };
+  return {
+    id: config.id,
+    meta: encodeMeta(config.meta),
+    spec: encodeSecretSpec(config.spec),
+    versionOf: config.versionOf,
+  };
 }
 
 export function decodeConfig(wire: Config__Output): Config {
@@ -45,5 +56,12 @@ export function decodeConfig(wire: Config__Output): Config {
     id: nonEmpty(wire.id, 'Config.id'),
     meta: decodeMeta(wire.meta, 'Config'),
     spec: decodeSecretSpec(required(wire.spec, 'Config.spec')),
+    ...decodeVersion(wire),
   };
+}
+
+function decodeVersion({ versionOf }: Secret__Output): Pick<Secret, 'versionOf'> {
+  return versionOf
+    ? { versionOf: { id: nonEmpty(versionOf.id, 'DataVersion.id'), number: versionOf.number } }
+    : {};
 }

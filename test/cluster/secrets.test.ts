@@ -74,6 +74,30 @@ describe('secrets and configs', () => {
     expect(Buffer.from(config.Spec.Data, 'base64').toString()).toBe(CONFIG);
   });
 
+  test('changed data reaches the service with its next update', async () => {
+    const manager = cluster.on('h2');
+    const update = async (path: string, change: object): Promise<void> => {
+      const { Version, Spec } = (await manager.call('GET', path)) as {
+        Version: { Index: number };
+        Spec: object;
+      };
+      await manager.call('POST', `${path}/update?version=${Version.Index}`, { ...Spec, ...change });
+    };
+    await update('/secrets/password', { Data: Buffer.from(`${SECRET}!`).toString('base64') });
+    await update('/services/vault', {});
+    await eventually('a task with the new secret', 30_000, async () => {
+      const [task] = await cluster.whole('vault', 1);
+      return (
+        (await inside(task?.Status.ContainerStatus?.PID ?? 0, 'cat /run/secrets/db-password')).stdout ===
+        `${SECRET}!`
+      );
+    });
+    expect(await manager.call('GET', '/skein/secrets/password/history')).toMatchObject([
+      { Version: 2, Services: ['vault'] },
+      { Version: 1, Services: [] },
+    ]);
+  });
+
   test('a secret is on no disk, in no log and in no argument, on managers and workers', async () => {
     for (const host of cluster.hosts) {
       for (const needle of [SECRET, Buffer.from(SECRET).toString('base64')]) {

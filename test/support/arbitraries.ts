@@ -372,8 +372,13 @@ export const secretSpec: Arbitrary<SecretSpec> = record<SecretSpec>(
   ['templating'],
 );
 
-export const secret: Arbitrary<Secret> = record<Secret>({ id, meta, spec: secretSpec });
-export const config: Arbitrary<Config> = record<Config>({ id, meta, spec: secretSpec });
+const versionOf = record<{ id: string; number: number }>({ id, number: fc.integer({ min: 2 }) });
+export const secret: Arbitrary<Secret> = record<Secret>({ id, meta, spec: secretSpec, versionOf }, [
+  'versionOf',
+]);
+export const config: Arbitrary<Config> = record<Config>({ id, meta, spec: secretSpec, versionOf }, [
+  'versionOf',
+]);
 
 export const volume: Arbitrary<Volume> = record<Volume>({
   id,

@@ -220,14 +220,14 @@ export function writeContainerSpec(spec: ContainerSpec): Record<string, unknown>
     Secrets: listOrNothing(
       spec.secrets.map((item) => ({
         File: writeFile(item.file),
-        SecretID: item.secretId,
+        SecretID: item.originalId ?? item.secretId,
         SecretName: item.secretName,
       })),
     ),
     Configs: listOrNothing(
       spec.configs.map((item) => ({
         File: writeFile(item.file),
-        ConfigID: item.configId,
+        ConfigID: item.originalId ?? item.configId,
         ConfigName: item.configName,
       })),
     ),

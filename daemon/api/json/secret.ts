@@ -1,6 +1,15 @@
 // Secrets and configs between the Engine API's JSON and the model. A secret's data is never sent back.
 import { notImplemented } from '../errors.ts';
-import type { Config, ConfigSpec, Secret, SecretSpec } from '../../../shared/model/secret.ts';
+import {
+  type Config,
+  type ConfigSpec,
+  type DataKind,
+  dataIdsOf,
+  type Secret,
+  type SecretSpec,
+  versionNumber,
+} from '../../../shared/model/secret.ts';
+import type { ListedService } from '../../../shared/protocol/control.ts';
 import { compact, type Fields, timestamp } from './fields.ts';
 
 export function readSecretSpec(json: Fields): SecretSpec {
@@ -30,6 +39,24 @@ export function writeSecret(secret: Secret): Record<string, unknown> {
 
 export function writeConfig(config: Config): Record<string, unknown> {
   return writeData(config, Buffer.from(config.spec.data).toString('base64'));
+}
+
+/** Newest first, each with the services whose spec has it. */
+export function writeHistory(
+  kind: DataKind,
+  versions: readonly Config[],
+  services: readonly ListedService[],
+): readonly Record<string, unknown>[] {
+  const specs = services.map(({ service }) => service.spec);
+  return versions.toReversed().map((version) => ({
+    Version: versionNumber(version),
+    CreatedAt: timestamp(version.meta.createdAt),
+    Services: specs
+      .filter(({ task }) => dataIdsOf(task.container, kind).includes(version.id))
+      .map(({ name }) => name)
+      .sort(),
+    ...(kind === 'config' && { Data: Buffer.from(version.spec.data).toString('base64') }),
+  }));
 }
 
 function writeData(object: Secret | Config, data: string | undefined): Record<string, unknown> {

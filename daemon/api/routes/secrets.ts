@@ -1,7 +1,7 @@
 // /secrets and /configs: alike but for the data, which only configs give back.
 import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
-import { readConfigSpec, readSecretSpec, writeConfig, writeSecret } from '../json/secret.ts';
+import { readConfigSpec, readSecretSpec, writeConfig, writeHistory, writeSecret } from '../json/secret.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 
 export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): void {
@@ -19,6 +19,18 @@ export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): voi
       await backend.node.control().getSecret({ ref: parameter(request, 'id') }, callContext(reply)),
     ),
   );
+  app.get('/skein/secrets/:id/history', async (request, reply) => {
+    const [control, context] = [backend.node.control(), callContext(reply)];
+    const versions = await control.listSecrets(
+      { filters: { 'versions-of': [parameter(request, 'id')] } },
+      context,
+    );
+    return writeHistory(
+      'secret',
+      versions,
+      await control.listServices({ filters: {}, status: false }, context),
+    );
+  });
   app.post('/secrets/:id/update', async (request, reply) => {
     const spec = readSecretSpec(body(request, 'SecretSpec'));
     const version = new Query(request).version();
@@ -48,6 +60,18 @@ export function configRoutes(app: FastifyInstance, backend: ClusterBackend): voi
       await backend.node.control().getConfig({ ref: parameter(request, 'id') }, callContext(reply)),
     ),
   );
+  app.get('/skein/configs/:id/history', async (request, reply) => {
+    const [control, context] = [backend.node.control(), callContext(reply)];
+    const versions = await control.listConfigs(
+      { filters: { 'versions-of': [parameter(request, 'id')] } },
+      context,
+    );
+    return writeHistory(
+      'config',
+      versions,
+      await control.listServices({ filters: {}, status: false }, context),
+    );
+  });
   app.post('/configs/:id/update', async (request, reply) => {
     const spec = readConfigSpec(body(request, 'ConfigSpec'));
     const version = new Query(request).version();

@@ -21,6 +21,7 @@ import type { CreateConfigRequest as _skein_v1_CreateConfigRequest, CreateConfig
 import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetworkRequest__Output as _skein_v1_CreateNetworkRequest__Output } from './skein/v1/CreateNetworkRequest.ts';
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from './skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from './skein/v1/CreateServiceRequest.ts';
+import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from './skein/v1/DataVersion.ts';
 import type { DispatcherConfig as _skein_v1_DispatcherConfig, DispatcherConfig__Output as _skein_v1_DispatcherConfig__Output } from './skein/v1/DispatcherConfig.ts';
 import type { DnsConfig as _skein_v1_DnsConfig, DnsConfig__Output as _skein_v1_DnsConfig__Output } from './skein/v1/DnsConfig.ts';
 import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from './skein/v1/DrainNodeRequest.ts';
@@ -161,6 +162,7 @@ export interface ProtoGrpcType {
       CreateNetworkRequest: MessageTypeDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_CreateNetworkRequest__Output>
       CreateSecretRequest: MessageTypeDefinition<_skein_v1_CreateSecretRequest, _skein_v1_CreateSecretRequest__Output>
       CreateServiceRequest: MessageTypeDefinition<_skein_v1_CreateServiceRequest, _skein_v1_CreateServiceRequest__Output>
+      DataVersion: MessageTypeDefinition<_skein_v1_DataVersion, _skein_v1_DataVersion__Output>
       DispatcherConfig: MessageTypeDefinition<_skein_v1_DispatcherConfig, _skein_v1_DispatcherConfig__Output>
       DnsConfig: MessageTypeDefinition<_skein_v1_DnsConfig, _skein_v1_DnsConfig__Output>
       DrainNodeRequest: MessageTypeDefinition<_skein_v1_DrainNodeRequest, _skein_v1_DrainNodeRequest__Output>

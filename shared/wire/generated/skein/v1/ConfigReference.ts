@@ -6,10 +6,12 @@ export interface ConfigReference {
   'configId'?: (string);
   'configName'?: (string);
   'file'?: (_skein_v1_FileTarget | null);
+  'originalId'?: (string);
 }
 
 export interface ConfigReference__Output {
   'configId': (string);
   'configName': (string);
   'file': (_skein_v1_FileTarget__Output | null);
+  'originalId': (string);
 }

@@ -2,15 +2,20 @@
 
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from '../../skein/v1/Meta.ts';
 import type { SecretSpec as _skein_v1_SecretSpec, SecretSpec__Output as _skein_v1_SecretSpec__Output } from '../../skein/v1/SecretSpec.ts';
+import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from '../../skein/v1/DataVersion.ts';
 
 export interface Secret {
   'id'?: (string);
   'meta'?: (_skein_v1_Meta | null);
   'spec'?: (_skein_v1_SecretSpec | null);
+  'versionOf'?: (_skein_v1_DataVersion | null);
+  '_versionOf'?: "versionOf";
 }
 
 export interface Secret__Output {
   'id': (string);
   'meta': (_skein_v1_Meta__Output | null);
   'spec': (_skein_v1_SecretSpec__Output | null);
+  'versionOf'?: (_skein_v1_DataVersion__Output | null);
+  '_versionOf'?: "versionOf";
 }

@@ -6,10 +6,12 @@ export interface SecretReference {
   'secretId'?: (string);
   'secretName'?: (string);
   'file'?: (_skein_v1_FileTarget | null);
+  'originalId'?: (string);
 }
 
 export interface SecretReference__Output {
   'secretId': (string);
   'secretName': (string);
   'file': (_skein_v1_FileTarget__Output | null);
+  'originalId': (string);
 }
