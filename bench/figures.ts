@@ -1,28 +1,32 @@
-// What watching costs a node: the processor time of skeind beside many idle containers, alone and with readers.
-// Build, then as root: node dist/bench/figures.js [--containers 200] [--seconds 60]
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+// What watching costs a node: the processor time of skeind for one sample of many containers, and for one scrape.
+// Build, then as root: node dist/bench/figures.js [--containers 200] [--rounds 9]
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { FIGURES_PERIOD_MS } from '../shared/model/figures.ts';
 import { IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
 import { until } from './engine.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { table } from './numbers.ts';
+import { median, table } from './numbers.ts';
 
 const START_LIMIT_MS = 300_000;
-/** For the garbage of the starts, and the first sample. */
-const SETTLE_MS = 20_000;
-const SCRAPE_MS = 15_000;
+/** What is read, and the usual seconds between two reads. */
+const READS = [
+  ['a sample, with its way to the leader and back', '/skein/figures', 10],
+  ['/metrics', '/metrics', 15],
+] as const;
 
-/** Hundredths of a second, of all threads. */
-async function ticksOf(pid: number): Promise<number> {
-  const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /, '').split(' ');
-  return Number(fields[11]) + Number(fields[12]);
+/** Processor time of all threads. */
+async function spentMs(pid: number): Promise<number> {
+  const threads = await readdir(`/proc/${pid}/task`);
+  const texts = await Promise.all(threads.map((id) => readFile(`/proc/${pid}/task/${id}/schedstat`, 'utf8')));
+  return texts.reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
 }
 
 const { values } = parseArgs({
-  options: { containers: { type: 'string', default: '200' }, seconds: { type: 'string', default: '60' } },
+  options: { containers: { type: 'string', default: '200' }, rounds: { type: 'string', default: '9' } },
 });
 const lab = new Lab(labOptions());
 const host = new SkeinHost(lab);
@@ -50,28 +54,23 @@ try {
     async () =>
       (await host.engine.call<{ ContainersRunning: number }>('GET', '/info')).ContainersRunning === count,
   );
-  await delay(SETTLE_MS);
   const pid = (await host.daemons()).get('skeind') ?? 0;
-  const scrape = () =>
-    run('curl', ['-fsS', '-o', '/dev/null', '--unix-socket', lab.socket('h1'), 'http://localhost/metrics']);
-  const rows = [['all of skeind', '% of a processor']];
-  for (const [name, read] of [
-    ['sampling', undefined],
-    ['and /metrics every 15 s', scrape],
-  ] as const) {
-    say(`measuring: ${name}`);
-    await read?.();
-    const [before, startedAt] = [await ticksOf(pid), performance.now()];
-    while (performance.now() - startedAt < Number(values.seconds) * 1000) {
-      await delay(SCRAPE_MS);
-      await read?.();
+  const costs = READS.map((): number[] => []);
+  for (let round = 0; round < Number(values.rounds); round += 1) {
+    const paced = delay(FIGURES_PERIOD_MS);
+    for (const [index, [, path]] of READS.entries()) {
+      const before = await spentMs(pid);
+      await run('curl', ['-fsS', '-o', '/dev/null', '--unix-socket', lab.socket('h1'), `http://host${path}`]);
+      costs[index]?.push((await spentMs(pid)) - before);
     }
-    rows.push([
-      name,
-      ((((await ticksOf(pid)) - before) * 1000) / (performance.now() - startedAt)).toFixed(2),
-    ]);
+    await paced;
   }
-  process.stdout.write(`${table(rows)}\n`);
+  say(`processor ms of each round: ${costs.map((all) => all.map(Math.round).join(' ')).join(', ')}`);
+  const rows = READS.map(([name, , seconds], index) => {
+    const ms = median(costs[index] ?? []);
+    return [name, ms.toFixed(0), `${seconds} s`, (ms / seconds / 10).toFixed(2)];
+  });
+  process.stdout.write(`${table([['median', 'processor ms', 'every', '% of a processor'], ...rows])}\n`);
 } finally {
   await clear();
 }

@@ -11,7 +11,7 @@ import { connectLoopback } from '../../worker/kernel/loopback_connection.ts';
 import { readMachine } from '../../worker/measures/machine_counters.ts';
 import { MetricProber } from '../../worker/measures/metric_prober.ts';
 import { Sampler } from '../../worker/measures/sampler.ts';
-import { readUse } from '../../worker/measures/use_counters.ts';
+import { openUseFiles } from '../../worker/measures/use_files.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 
 interface Parts {
@@ -25,9 +25,9 @@ export function createSampler({ clock, log, runtime }: Parts, root: string): Sam
     clock,
     log,
     running: () => runtime.list().filter(({ phase }) => phase === 'running'),
-    readUse: async (id) => {
+    open: async (id) => {
       const places = runtime.living.countersOf(id);
-      return places === undefined ? undefined : await readUse(places);
+      return places === undefined ? undefined : await openUseFiles(places);
     },
     readMachine: () => readMachine(root),
   });

@@ -1,23 +1,27 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
 import { nodeFigures } from '../../test/support/figures.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { History } from './history.ts';
 import { Sampler } from './sampler.ts';
-import { readUse } from './use_counters.ts';
+import { openUseFiles } from './use_files.ts';
 
 it('turns counters into rates, also over a restart, and samples once a period for a reader', async () => {
   const clock = new VirtualClock();
   let startedAt = clock.now();
+  const close = vi.fn();
   const levels = { memoryBytes: 1, totalMemoryBytes: 2, diskBytes: 1, totalDiskBytes: 2, load: 0 };
   const sampler = new Sampler({
     clock,
     log: silentLogger,
     running: () => [{ id: 'c', startedAt }],
-    readUse: async () => ({ cpuNs: (clock.now() - startedAt) * 5e5, memoryBytes: 7 }),
+    open: async () => ({
+      read: async () => ({ cpuNs: (clock.now() - startedAt) * 5e5, memoryBytes: 7 }),
+      close,
+    }),
     readMachine: async () => ({
       ...levels,
       processors: 4,
@@ -34,6 +38,7 @@ it('turns counters into rates, also over a restart, and samples once a period fo
   }
   await sampler.stop();
   expect(sampler.history.ofContainer('c').map(({ nanoCpus }) => nanoCpus)).toEqual([5e8, 5e8, 5e8, 5e8]);
+  expect(close).toHaveBeenCalledTimes(2);
   expect(clock.timers).toBe(0);
 });
 
@@ -52,9 +57,11 @@ it('reads the use from the files of cgroups v2, and nothing if they are gone', a
   const folder = await mkdtemp(join(tmpdir(), 'skt-use-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const places = { isUnified: true, directories: { cpu: folder, memory: folder }, pid: 1 };
-  expect(await readUse(places)).toBeUndefined();
+  expect(await (await openUseFiles(places)).read()).toBeUndefined();
   await writeFile(join(folder, 'cpu.stat'), 'usage_usec 5\n');
   await writeFile(join(folder, 'memory.current'), '900\n');
   await writeFile(join(folder, 'memory.stat'), 'anon 1\ninactive_file 200\n');
-  expect(await readUse(places)).toEqual({ cpuNs: 5_000, memoryBytes: 700 });
+  const files = await openUseFiles(places);
+  onTestFinished(() => files.close());
+  expect(await files.read()).toEqual({ cpuNs: 5_000, memoryBytes: 700 });
 });

@@ -7,7 +7,7 @@ import type { Logger } from '../../shared/log.ts';
 import { FIGURES_PERIOD_MS, type MachineFigures, type Use } from '../../shared/model/figures.ts';
 import { History, type NodeSample } from './history.ts';
 import type { MachineCounters } from './machine_counters.ts';
-import type { UseCounters } from './use_counters.ts';
+import type { UseFiles } from './use_files.ts';
 
 /** A reader gets a sample of up to this age, because a rate over a shorter span is mostly noise. */
 const FRESH_MS = 3_000;
@@ -27,12 +27,14 @@ export interface SamplerDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   readonly running: () => readonly RunningContainer[];
-  readonly readUse: (containerId: string) => Promise<UseCounters | undefined>;
+  /** Undefined for a container that does not run. */
+  readonly open: (containerId: string) => Promise<UseFiles | undefined>;
   readonly readMachine: () => Promise<MachineCounters>;
 }
 
 /** Where the next rate of a container starts. */
 interface Baseline {
+  readonly files: UseFiles;
   readonly startedAt: number;
   readonly readAt: number;
   readonly cpuNs: number;
@@ -41,7 +43,7 @@ interface Baseline {
 export class Sampler implements Startable {
   readonly history = new History();
   private readonly dependencies: SamplerDependencies;
-  private baselines = new Map<string, Baseline>();
+  private readonly baselines = new Map<string, Baseline>();
   private machine = { busySeconds: 0, idleSeconds: 0 };
   private last: Promise<NodeSample> | undefined;
   /** Infinite while a sample is under way, so that there is only one at a time. */
@@ -62,6 +64,8 @@ export class Sampler implements Startable {
   async stop(): Promise<void> {
     this.isRunning = false;
     this.timer?.cancel();
+    await this.last?.catch(() => undefined);
+    this.retain([]);
   }
 
   /** Measures now, unless that was done a moment ago. */
@@ -109,30 +113,44 @@ export class Sampler implements Startable {
   }
 
   private async measureContainers(): Promise<ReadonlyMap<string, Use>> {
-    const { clock, running, readUse } = this.dependencies;
-    const before = this.baselines;
-    this.baselines = new Map();
+    const containers = this.dependencies.running();
+    this.retain(containers);
     const uses = new Map<string, Use>();
-    const measure = async ({ id, startedAt }: RunningContainer): Promise<void> => {
-      const counters = await readUse(id);
-      if (counters === undefined) {
-        return;
-      }
-      const { cpuNs, memoryBytes } = counters;
-      const readAt = clock.monotonic();
-      const baseline = before.get(id);
-      // The first rate of a container is its average since its start.
-      const [usedNs, spanMs] =
-        baseline?.startedAt === startedAt
-          ? [cpuNs - baseline.cpuNs, readAt - baseline.readAt]
-          : [cpuNs, clock.now() - startedAt];
-      uses.set(id, { nanoCpus: Math.round(Math.max(0, usedNs) / Math.max(1, spanMs / 1000)), memoryBytes });
-      this.baselines.set(id, { startedAt, readAt, cpuNs });
-    };
-    const containers = running();
     for (let first = 0; first < containers.length; first += CONTAINERS_AT_ONCE) {
-      await Promise.all(containers.slice(first, first + CONTAINERS_AT_ONCE).map(measure));
+      await Promise.all(
+        containers.slice(first, first + CONTAINERS_AT_ONCE).map((one) => this.measureInto(uses, one)),
+      );
     }
     return uses;
+  }
+
+  private async measureInto(uses: Map<string, Use>, { id, startedAt }: RunningContainer): Promise<void> {
+    const { clock, open } = this.dependencies;
+    const before = this.baselines.get(id);
+    const files = before?.files ?? (await open(id));
+    const counters = await files?.read();
+    if (files === undefined || counters === undefined) {
+      files?.close();
+      this.baselines.delete(id);
+      return;
+    }
+    const { cpuNs, memoryBytes } = counters;
+    const readAt = clock.monotonic();
+    // The first rate of a container is its average since its start.
+    const spanMs = before === undefined ? clock.now() - startedAt : readAt - before.readAt;
+    const usedNs = Math.max(0, cpuNs - (before?.cpuNs ?? 0));
+    uses.set(id, { nanoCpus: Math.round(usedNs / Math.max(1, spanMs / 1000)), memoryBytes });
+    this.baselines.set(id, { files, startedAt, readAt, cpuNs });
+  }
+
+  /** Closes the files of all other containers, and of earlier runs of these. */
+  private retain(containers: readonly RunningContainer[]): void {
+    const starts = new Map(containers.map(({ id, startedAt }) => [id, startedAt]));
+    for (const [id, { files, startedAt }] of this.baselines) {
+      if (starts.get(id) !== startedAt) {
+        files.close();
+        this.baselines.delete(id);
+      }
+    }
   }
 }
