@@ -132,6 +132,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const network: NodeNetwork = new NodeNetwork(
     {
       ...{ clock, log: log.child({ part: 'network' }), emit: events.emit },
+      remap: host.remap,
       survivors: () => containers.survivors(),
       ownViews: (survivors) => userNetworks.takeUp(survivors),
       beforeLeave: () => containers.stopOnOverlays(),
@@ -244,7 +245,7 @@ function shareImages(
 function confinementOf({ host, socketPath }: PartsDependencies, options: DaemonOptions) {
   const { root, execRoot, dockerPaths } = options;
   return {
-    ...{ host: host.facts, appArmor: host.appArmor },
+    ...{ host: host.facts, appArmor: host.appArmor, remap: host.remap },
     ...(dockerPaths !== 'none' && {
       dockerPaths: new DockerPaths({ socket: socketPath, root, execRoot }),
     }),

@@ -15,7 +15,6 @@ describe('the flags of registries', () => {
     ['--registry-mirror=https://m.example/hub', /without a path/],
     ['--registry-mirror=https://me:secret@m.example', /^(?!.*secret).*no user name or password/],
     ['--insecure-registry=a b', /--insecure-registry takes HOST or HOST:PORT, not 'a b'/],
-    ['--userns-remap=default', /^not implemented: --userns-remap/],
     ['--default-registry=r --registry-mirror=https://m', /give one of them/],
   ])('refuse %s', (line, message) => {
     const words = line.split(/ (?=--)/);

@@ -30,6 +30,8 @@ export interface DaemonOptions extends ImageFlags, RegistryFlags {
   /** What this node has besides processors and memory. */
   readonly genericResources: readonly GenericResource[];
   readonly runtime: 'auto' | 'runc' | 'crun';
+  /** Whose subordinate ids containers run as. Empty: as the host's own users. */
+  readonly usernsRemap: string;
   readonly balancer: 'auto' | 'nft' | 'ipvs';
   /** Default of `swarm init --data-path-port`. */
   readonly dataPathPort: number;
@@ -69,6 +71,8 @@ Options:
                                What else this node has, for services with --generic-resource; may be repeated
       --cgroup-parent NAME     Parent cgroup of all containers (default skein)
       --runtime NAME           auto, crun or runc (default auto)
+      --userns-remap USER      Run containers as the ids that /etc/subuid and /etc/subgid give to USER[:GROUP], to
+                               dockremap (say default), or as the ids FIRST+COUNT
       --balancer NAME          auto, ipvs or nft (default auto)
       --data-path-port PORT    VXLAN port of a swarm made here (default ${DEFAULT_DATA_PATH_PORT})
       --metrics-addr HOST:PORT Serve /metrics for Prometheus there, without TLS or login (default: only on the socket)
@@ -125,6 +129,7 @@ export function parseOptions(argv: readonly string[]): Invocation {
       labels: Object.fromEntries((values.label ?? []).map(splitLabel)),
       genericResources: (values['node-generic-resource'] ?? []).map(readResource),
       runtime: oneOf('--runtime', values.runtime ?? 'auto', ['auto', 'crun', 'runc']),
+      usernsRemap: values['userns-remap'] ?? '',
       balancer: oneOf('--balancer', values.balancer ?? 'auto', ['auto', 'ipvs', 'nft']),
       dataPathPort: checkPort(values['data-path-port'] ?? String(DEFAULT_DATA_PATH_PORT)),
       ...readImageFlags(values, invalid),
@@ -150,6 +155,7 @@ export const FLAGS = {
   label: { type: 'string', multiple: true },
   'node-generic-resource': { type: 'string', multiple: true },
   runtime: { type: 'string' },
+  'userns-remap': { type: 'string' },
   balancer: { type: 'string' },
   'data-path-port': { type: 'string' },
   'metrics-addr': { type: 'string' },
@@ -166,7 +172,6 @@ export const FLAGS = {
 
 function parse(argv: readonly string[]) {
   try {
-    refuseUnserved(argv);
     return parseArgs({
       args: [...argv],
       allowPositionals: false,
@@ -174,13 +179,6 @@ function parse(argv: readonly string[]) {
     }).values;
   } catch (error) {
     throw invalid(error instanceof Error ? error.message : String(error));
-  }
-}
-
-/** Flags of dockerd that would change how containers are kept apart. */
-function refuseUnserved(argv: readonly string[]): void {
-  if (argv.some((word) => /^--userns-remap(?:=|$)/.test(word))) {
-    throw new Error('not implemented: --userns-remap');
   }
 }
 

@@ -8,22 +8,35 @@ import {
   readHostFacts,
   type RuntimePrograms,
 } from '../../worker/runtime/host/host_facts.ts';
+import type { UserRemap } from '../../worker/runtime/remap/user_remap.ts';
 import type { DaemonOptions } from '../flags/options.ts';
 
 export interface Host {
   readonly facts: HostFacts;
   readonly programs: RuntimePrograms;
   readonly appArmor: AppArmor;
+  /** Undefined without `--userns-remap`. */
+  readonly remap?: UserRemap | undefined;
 }
 
 /** @throws SkeinError that names a missing program */
 export async function readHost(
   { clock }: { readonly clock: Clock },
-  { runtime }: Pick<DaemonOptions, 'runtime'>,
+  {
+    runtime,
+    usernsRemap,
+    root,
+    execRoot,
+  }: Pick<DaemonOptions, 'runtime' | 'usernsRemap' | 'root' | 'execRoot'>,
 ): Promise<Host> {
   const facts = await readHostFacts();
   const programs = await findPrograms(facts, runtime);
   const appArmor = new AppArmor({ clock });
   await appArmor.start();
-  return { facts, programs, appArmor };
+  if (usernsRemap === '') {
+    return { facts, programs, appArmor };
+  }
+  const { openUserRemap } = await import('../../worker/runtime/remap/user_remap.ts');
+  const wanted = { wish: usernsRemap, root, execRoot, kernelRelease: facts.kernelRelease };
+  return { facts, programs, appArmor, remap: await openUserRemap({ clock }, wanted) };
 }

@@ -48,6 +48,7 @@ export async function readHostSummary(
     securityOptions: [
       ...(appArmor.isOn ? ['name=apparmor'] : []),
       ...(facts.seccomp ? ['name=seccomp,profile=builtin'] : []),
+      ...(host.remap === undefined ? [] : ['name=userns']),
       ...(facts.cgroupMode === 'v2' ? ['name=cgroupns'] : []),
     ],
     missingParts: () => {

@@ -10,7 +10,7 @@ import type { NetworkView } from '../../shared/model/view.ts';
 import type { EmitEvent } from '../../worker/events/api.ts';
 import { isContainerId } from '../../worker/plain_container/api.ts';
 import type { NamespaceRef } from '../../worker/kernel/namespace.ts';
-import type { AttachRequest } from '../../worker/network/api.ts';
+import type { AttachRequest, NamespaceMaker } from '../../worker/network/api.ts';
 import { namespaceName } from '../../worker/network/namespace/strays.ts';
 import { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 
@@ -19,6 +19,8 @@ export interface NodeNetworkDependencies {
   readonly log: Logger;
   /** Absent: nobody reads events. */
   readonly emit?: EmitEvent;
+  /** Makes the namespaces of sandboxes if containers have a user namespace. */
+  readonly remap?: NamespaceMaker | undefined;
   /** Plain containers that run. A new plane takes over their networks. */
   readonly survivors: () => readonly AttachRequest[];
   /** The networks of this node that these containers are on. */

@@ -190,7 +190,10 @@ export class ContainerFiles {
         // An export has no volumes. They are not mounted in skeind's own namespace.
         const merged = join(runtime.bundleDirectory(id), 'merged');
         const isBare = task.kind === 'export';
-        await work(isBare ? { kind: 'directory', path: merged } : { kind: 'running', process: init }, signal);
+        await work(
+          isBare ? { kind: 'directory', path: merged, process: init } : { kind: 'running', process: init },
+          signal,
+        );
         return;
       }
       const { plain } = owner;

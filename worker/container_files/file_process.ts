@@ -3,6 +3,7 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { growPipe } from '../kernel/files.ts';
 import { dieWithParent } from '../kernel/parent_death.ts';
+import { createFilesAs } from '../kernel/user_namespace.ts';
 import { writeError } from '../image/unpack_messages.ts';
 import { ANSWER_FD, type FileAnswer, type FileRequest, REQUEST_FD } from './file_request.ts';
 import { perform } from './file_tasks.ts';
@@ -19,6 +20,10 @@ async function serve(request: FileRequest): Promise<void> {
   dieWithParent(request.parent);
   const place = await openPlace(request.place, request.container);
   try {
+    if (place.idMap !== undefined) {
+      createFilesAs(place.idMap);
+      dieWithParent(request.parent);
+    }
     perform(request, place, answer);
   } finally {
     // Before the last answer, because the container may start after that.

@@ -13,8 +13,8 @@ export type FilePlace =
   /** As the container sees them, with all that is mounted there. */
   | { readonly kind: 'running'; readonly process: ProcessIdentity }
   | StoppedPlace
-  /** A directory of this host. */
-  | { readonly kind: 'directory'; readonly path: string };
+  /** A directory of this host. With `process` it is the root of that container, under its ids. */
+  | { readonly kind: 'directory'; readonly path: string; readonly process?: ProcessIdentity };
 
 /** The helper mounts the container's root for itself. */
 export interface StoppedPlace {

@@ -36,14 +36,14 @@ export function perform(
       return;
     case 'read':
       answer({ kind: 'ready', stat: statFile(root, task.path, container) });
-      send(packPath(root, task.path, container));
+      send(packPath(place, task.path, container));
       return;
     case 'write':
-      write(root, task, container, () => answer({ kind: 'ready' }));
+      write(place, task, container, () => answer({ kind: 'ready' }));
       return;
     case 'export':
       answer({ kind: 'ready' });
-      send(packRoot(root));
+      send(packRoot(place));
       return;
     case 'changes':
       answer({ kind: 'ready' });
@@ -62,9 +62,10 @@ export function perform(
 }
 
 /** Names in the archive begin with the last component of the path, as in Docker. */
-function* packPath(root: number, path: string, container: string): Chunks {
+function* packPath({ root, idMap }: OpenPlace, path: string, container: string): Chunks {
   const kernel = KERNEL_DIRECTORIES.flatMap((directory) => identityOf(root, directory) ?? []);
   const packer = new TreePacker({
+    idMap,
     keepsAttribute: isCopiedAttribute,
     isHollow: ({ dev, ino }) => kernel.includes(`${dev}:${ino}`),
   });
@@ -84,8 +85,8 @@ function* packPath(root: number, path: string, container: string): Chunks {
   }
 }
 
-function* packRoot(root: number): Chunks {
-  const packer = new TreePacker();
+function* packRoot({ root, idMap }: OpenPlace): Chunks {
+  const packer = new TreePacker({ idMap });
   yield* packer.addFilesOf(root, '.', '');
   yield* packer.finish();
 }
@@ -106,7 +107,7 @@ function identityOf(root: number, path: string): string | undefined {
 }
 
 function write(
-  root: number,
+  { root, idMap }: OpenPlace,
   task: Extract<FileTask, { kind: 'write' }>,
   container: string,
   onReady: () => void,
@@ -118,7 +119,7 @@ function write(
     closeSync(directory);
   }
   const owner = task.user === undefined ? 'archive' : ownerOf(root, task.user);
-  const writer = new TreeWriter(root, `/${task.path}`, { keepsKinds: task.keepsKinds, owner });
+  const writer = new TreeWriter(root, `/${task.path}`, { keepsKinds: task.keepsKinds, owner, idMap });
   const reader = new TarReader(writer);
   onReady();
   try {

@@ -7,6 +7,8 @@ import { hasErrno } from '../kernel/errors.ts';
 import { enterOwnMounts, openRootOf } from '../kernel/mount_namespace.ts';
 import { MNT, MS, mount, umount2 } from '../kernel/mount.ts';
 import { O_PATH, openInRoot, pathOfOpen } from '../kernel/open_file.ts';
+import type { IdMap } from '../kernel/id_map.ts';
+import { idMapOf } from '../kernel/user_namespace.ts';
 import { notRunning } from '../plain_container/errors.ts';
 import { mountRoot } from '../runtime/bundle/rootfs.ts';
 import { type ProcessIdentity, isAlive } from '../runtime/host/process_identity.ts';
@@ -17,6 +19,8 @@ export interface OpenPlace {
   readonly root: number;
   /** Where the root of a stopped container is mounted in this process's namespace. */
   readonly path?: string;
+  /** Of a container that runs in a user namespace. */
+  readonly idMap?: IdMap | undefined;
   close(): void;
 }
 
@@ -27,8 +31,9 @@ export async function openPlace(place: FilePlace, container: string): Promise<Op
     case 'stopped':
       return openStopped(place);
     default: {
+      const idMap = place.process && (await idsOf(place.process, container));
       const root = openSync(place.path, O_PATH | constants.O_DIRECTORY);
-      return { root, close: () => closeSync(root) };
+      return { root, idMap, close: () => closeSync(root) };
     }
   }
 }
@@ -41,15 +46,20 @@ async function openRunning(init: ProcessIdentity, container: string): Promise<Op
     throw hasErrno(error, 'ENOENT', 'ESRCH') ? notRunning(container) : error;
   }
   try {
+    const idMap = await idsOf(init, container);
     // Checked after the namespace was opened: another process may have got the number before.
     if (!(await isAlive(init))) {
       throw notRunning(container);
     }
     const root = openRootOf(namespace);
-    return { root, close: () => closeSync(root) };
+    return { root, idMap, close: () => closeSync(root) };
   } finally {
     closeSync(namespace);
   }
+}
+
+function idsOf({ pid }: ProcessIdentity, container: string): Promise<IdMap | undefined> {
+  return idMapOf(`/proc/${pid}`).catch(() => Promise.reject(notRunning(container)));
 }
 
 async function openStopped(place: StoppedPlace): Promise<OpenPlace> {

@@ -16,6 +16,7 @@ import type { EntryType, TarEntry } from '../tar/entry.ts';
 import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../tar/writer.ts';
 import { bytesOf } from './names.ts';
 import { inDirectory, namesIn, openDirectory } from './open_directory.ts';
+import { type IdMap, idsInside } from '../kernel/id_map.ts';
 
 /** As many bytes as a pipe takes at once. Small files share a chunk. */
 const CHUNK_BYTES = 1024 * 1024;
@@ -31,6 +32,8 @@ export function isCopiedAttribute(name: string): boolean {
 }
 
 export interface PackOptions {
+  /** The archive gets the owners as this user namespace sees them. */
+  readonly idMap?: IdMap | undefined;
   /** Chooses extended attributes by name. Absent: all but those of overlayfs. */
   readonly keepsAttribute?: (name: string) => boolean;
   /** Directories that appear without their files. */
@@ -92,14 +95,16 @@ export class TreePacker {
     const key = `${status.dev}:${status.ino}`;
     const first = type === 'directory' || status.nlink < 2n ? undefined : this.linked.get(key);
     if (first !== undefined) {
-      yield* this.put(writeHeader({ ...entryOf(archived, 'hard-link', status), linkName: bytesOf(first) }));
+      yield* this.put(
+        writeHeader({ ...entryOf(archived, 'hard-link', status, this.options), linkName: bytesOf(first) }),
+      );
       return;
     }
     if (type === 'file') {
       yield* this.addFile(parent, name, archived);
     } else {
       const path = inDirectory(parent, name);
-      const entry = entryOf(type === 'directory' ? `${archived}/` : archived, type, status);
+      const entry = entryOf(type === 'directory' ? `${archived}/` : archived, type, status, this.options);
       const linkName = type === 'symbolic-link' ? readlinkSync(path, 'buffer') : EMPTY;
       yield* this.put(writeHeader({ ...entry, linkName, attributes: this.attributes(path) }));
     }
@@ -134,7 +139,11 @@ export class TreePacker {
       const status = fstatSync(file, { bigint: true });
       if (status.isFile()) {
         const size = Number(status.size);
-        const entry = { ...entryOf(archived, 'file', status), size, attributes: this.attributes(path) };
+        const entry = {
+          ...entryOf(archived, 'file', status, this.options),
+          size,
+          attributes: this.attributes(path),
+        };
         yield* this.put(writeHeader(entry));
         yield* this.addData(file, size);
         yield* this.put(padding(size));
@@ -204,7 +213,8 @@ function typeOf(status: BigIntStats): EntryType | undefined {
   return types.find(([isThis]) => isThis)?.[1];
 }
 
-function entryOf(archived: string, type: EntryType, status: BigIntStats): TarEntry {
+function entryOf(archived: string, type: EntryType, status: BigIntStats, { idMap }: PackOptions): TarEntry {
+  const owner = { uid: Number(status.uid), gid: Number(status.gid) };
   const { rdev, mtimeNs } = status;
   const isDevice = type === 'character-device' || type === 'block-device';
   const nanoseconds = ((mtimeNs % 1_000_000_000n) + 1_000_000_000n) % 1_000_000_000n;
@@ -212,8 +222,7 @@ function entryOf(archived: string, type: EntryType, status: BigIntStats): TarEnt
     type,
     name: bytesOf(archived),
     mode: Number(status.mode) & 0o7777,
-    uid: Number(status.uid),
-    gid: Number(status.gid),
+    ...(idMap === undefined ? owner : idsInside(idMap, owner)),
     modified: {
       seconds: Number((mtimeNs - nanoseconds) / 1_000_000_000n),
       nanoseconds: Number(nanoseconds),

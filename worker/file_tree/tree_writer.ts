@@ -21,6 +21,7 @@ import { climbsOut, damagedArchive, kindDiffers, notWritten } from './errors.ts'
 import { bytesOf, textOf } from './names.ts';
 import { inDirectory, removeTree } from './open_directory.ts';
 import { statusOf } from './tree_packer.ts';
+import { type IdMap, idsOnHost } from '../kernel/id_map.ts';
 
 const NEW_FILE = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
 const PLACE = O_PATH | constants.O_NOFOLLOW;
@@ -41,6 +42,8 @@ export interface WriteOptions {
   readonly keepsKinds: boolean;
   /** Who gets the files. `archive`: as the archive says. `caller`: this process. */
   readonly owner: 'archive' | 'caller' | Owner;
+  /** The owners are users of this namespace. */
+  readonly idMap?: IdMap | undefined;
 }
 
 interface OpenFile {
@@ -257,9 +260,10 @@ export class TreeWriter implements TarVisitor {
   /** Sets owner, mode, attributes and time, in this order: a new owner clears set-id bits and capabilities. */
   private finishFile(descriptor: number, entry: TarEntry): void {
     const path = pathOfOpen(descriptor);
-    const { owner } = this.options;
+    const { owner, idMap } = this.options;
     if (owner !== 'caller') {
-      const { uid, gid } = owner === 'archive' ? entry : owner;
+      const wanted = owner === 'archive' ? entry : owner;
+      const { uid, gid } = idMap === undefined ? wanted : idsOnHost(idMap, wanted);
       chownSync(path, uid, gid);
     }
     if (entry.type !== 'symbolic-link') {

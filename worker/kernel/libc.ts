@@ -34,6 +34,17 @@ export const raw = {
   close: bind('int close(int fd)'),
   dup3: bind('int dup3(int fd, int other, int flags)'),
   syscall: bind('int64_t syscall(int64_t number, int64_t a, int64_t b, int64_t c)'),
+  // glibc has these three by name only since 2.36.
+  openTree: bind('int syscall(int64_t number, int64_t at, const char *path, int64_t flags)'),
+  mountSetattr: bind(
+    'int syscall(int64_t number, int64_t at, const char *path, int64_t flags, const uint8_t *attributes, int64_t size)',
+  ),
+  moveMount: bind(
+    'int syscall(int64_t number, int64_t from, const char *path, int64_t to, const char *target, int64_t flags)',
+  ),
+  prctl: bind('int prctl(int option, unsigned long value)'),
+  setfsuid: bind('int setfsuid(uint32_t uid)'),
+  setfsgid: bind('int setfsgid(uint32_t gid)'),
   pipe2: bind('int pipe2(uint8_t *fds, int flags)'),
   inotify_init1: bind('int inotify_init1(int flags)'),
   inotify_add_watch: bind('int inotify_add_watch(int fd, const char *path, uint32_t mask)'),

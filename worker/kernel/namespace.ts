@@ -49,12 +49,17 @@ export function isNamespace(path: string): boolean {
 /**
  * Creates a network namespace and pins it at `path`. It only has `lo`, which is down. This thread enters the new namespace
  * for a moment, so no child process is needed.
+ * @param made descriptor of a new namespace to pin instead
  * @throws when `path` is a pinned namespace already
  */
-export function createNamespace(path: string): void {
+export function createNamespace(path: string, made?: number): void {
   assert(!isNamespace(path), `${path} is a namespace already`);
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   closeSync(openSync(path, 'a', 0o600));
+  if (made !== undefined) {
+    mount(`/proc/self/fd/${made}`, path, '', MS.BIND);
+    return;
+  }
   const back = entered.at(-1) ?? homeNamespace();
   check(raw.unshare(CLONE_NEWNET), 'unshare', 'network namespace');
   try {

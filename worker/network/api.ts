@@ -178,3 +178,8 @@ export interface NetworkPlane extends Startable {
 
 /** What the life of a task needs of the plane. */
 export type TaskPlane = Pick<NetworkPlane, 'attach' | 'shut' | 'farewell' | 'detach' | 'readopt'>;
+
+export interface NamespaceMaker {
+  /** A new network namespace. The caller closes it. */
+  createNetwork(): Promise<{ readonly fd: number; close(): Promise<void> }>;
+}

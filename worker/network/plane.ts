@@ -13,6 +13,7 @@ import { type NamespaceRef, homeNamespace } from '../kernel/namespace.ts';
 import type {
   AttachRequest,
   HostNetworkView,
+  NamespaceMaker,
   NetworkPlane,
   NetworkReport,
   OverlayIdentity,
@@ -44,6 +45,8 @@ export interface LinuxNetworkPlaneDependencies {
   readonly log: Logger;
   /** Absent: nobody reads events. */
   readonly emit?: EmitEvent;
+  /** Makes the namespaces of sandboxes if containers have a user namespace. */
+  readonly remap?: NamespaceMaker | undefined;
 }
 
 export interface LinuxNetworkPlaneOptions {
@@ -81,7 +84,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   private isRecovered = false;
 
   constructor(
-    { clock, log, emit = () => undefined }: LinuxNetworkPlaneDependencies,
+    { clock, log, remap, emit = () => undefined }: LinuxNetworkPlaneDependencies,
     options: LinuxNetworkPlaneOptions,
   ) {
     this.emit = emit;
@@ -110,7 +113,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
     );
     this.sandboxes = new SandboxKeeper(
       {
-        ...{ clock, log, host, hostResolvConf: this.hostResolvConf },
+        ...{ clock, log, host, remap, hostResolvConf: this.hostResolvConf },
         upstream: new Upstream({ clock }, { hostNamespace: host.namespaceFd }),
         network: (networkId) => this.networkOf(networkId),
         networkFor: (networkId, isDirect) =>

@@ -14,6 +14,7 @@ import { badSpec, mountSourceMissing } from './errors.ts';
 import type { HostFacts } from './host/host_facts.ts';
 import { logLimits } from './logs/log_options.ts';
 import { signalNumber } from './spec/signals.ts';
+import type { UserRemap } from './remap/user_remap.ts';
 
 const SELINUX = '/sys/fs/selinux/enforce';
 const NANO_PER_CPU = 1e9;
@@ -24,14 +25,17 @@ export interface ContainerCheckDependencies {
   readonly host: HostFacts;
   readonly appArmor: Pick<AppArmor, 'profileFor'>;
   readonly dockerPaths?: DockerPaths;
+  /** Undefined without `--userns-remap`. */
+  readonly remap?: UserRemap | undefined;
 }
 
 /** @throws SkeinError of kind `invalid` that says what to change */
 export async function checkContainer(
-  { host, appArmor, dockerPaths }: ContainerCheckDependencies,
+  { host, appArmor, dockerPaths, remap }: ContainerCheckDependencies,
   desired: DesiredContainer,
 ): Promise<void> {
   checkProcessors(desired, host);
+  remap?.appliesTo(desired);
   if (commandOf(desired)[0] === '') {
     throw badSpec('exec: "": executable file not found in $PATH: the command is an empty text');
   }

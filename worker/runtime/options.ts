@@ -7,6 +7,7 @@ import type { EmitContainerEvent } from '../events/api.ts';
 import type { AppArmorSource } from './bundle/container_bundles.ts';
 import type { DockerPaths } from './host/docker_paths.ts';
 import type { HostFacts, RuntimePrograms } from './host/host_facts.ts';
+import type { UserRemap } from './remap/user_remap.ts';
 
 export interface RuntimeDependencies {
   readonly clock: Clock;
@@ -18,6 +19,8 @@ export interface RuntimeDependencies {
   readonly appArmor: AppArmorSource;
   /** Absent: Docker's own paths are mounted like all others. */
   readonly dockerPaths?: DockerPaths;
+  /** Undefined without `--userns-remap`. */
+  readonly remap?: UserRemap | undefined;
   /** Absent: nobody reads events. */
   readonly emit?: EmitContainerEvent;
 }

@@ -72,6 +72,7 @@ export class ContainerRuntime implements Startable {
     this.paths = {
       bundles: join(options.root, 'containers'),
       runs: join(options.execRoot, 'containers'),
+      stages: join(options.execRoot, 'remapped'),
       exits: join(options.execRoot, 'exits'),
     };
     this.cgroupParent = options.cgroupParent ?? 'skein';

@@ -8,7 +8,7 @@ import type { Id } from '../../../shared/model/meta.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
-import type { AttachRequest, Sandbox } from '../api.ts';
+import type { AttachRequest, NamespaceMaker, Sandbox } from '../api.ts';
 import { LOCAL_NETWORK_ID } from '../desired/local_network.ts';
 import { linkedViews } from '../dns/linked_views.ts';
 import { listeningPort } from '../dns/port_translation.ts';
@@ -37,6 +37,8 @@ export interface SandboxKeeperDependencies extends TaskInterfacesDependencies {
   readonly host: HostSide;
   readonly hostResolvConf: HostResolvConf;
   readonly upstream: Upstream;
+  /** Makes the namespaces of sandboxes if containers have a user namespace. */
+  readonly remap?: NamespaceMaker | undefined;
   readonly meshPorts: HostPortsDependencies['meshPorts'];
 }
 
@@ -78,7 +80,12 @@ export class SandboxKeeper {
     if (underway !== undefined) {
       return underway;
     }
-    const attempt = this.make(request, isolated).finally(() => this.attaching.delete(request.taskId));
+    const made =
+      this.dependencies.remap
+        ?.createNetwork()
+        .then((one) => this.make(request, isolated, one.fd).finally(() => one.close())) ??
+      this.make(request, isolated);
+    const attempt = made.finally(() => this.attaching.delete(request.taskId));
     this.attaching.set(request.taskId, attempt);
     return attempt;
   }
@@ -247,7 +254,7 @@ export class SandboxKeeper {
     }
   }
 
-  private async make(request: AttachRequest, isolated: boolean): Promise<Sandbox> {
+  private async make(request: AttachRequest, isolated: boolean, namespace?: number): Promise<Sandbox> {
     const { taskId } = request;
     const path = this.pathOf(taskId);
     const interfaces = isolated ? [] : this.interfaces.choose(request, this.addresses());
@@ -261,7 +268,7 @@ export class SandboxKeeper {
     const record: SandboxRecord = { ports: this.hostPorts.claim(taskId, request.hostPorts), interfaces };
     try {
       removeNamespace(path);
-      createNamespace(path);
+      createNamespace(path, namespace);
       this.records.write(taskId, record);
       const hasIpv6 = interfaces.some(({ six }) => six !== undefined);
       writeSysctls(path, sandboxSysctls(request.sysctls, hasIpv6, this.dependencies.host.kernelHasIpv6));

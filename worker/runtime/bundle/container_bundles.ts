@@ -1,6 +1,6 @@
 // Creates and removes the files, mounts and processes of a container on this host. Keeps no state: `ContainerRuntime` knows
 // which containers there are.
-import { access, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { access, mkdir, readFile, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
@@ -23,6 +23,7 @@ import type { OciRuntime } from '../conmon/oci_runtime.ts';
 import { identifyProcess } from '../host/process_identity.ts';
 import { startError } from '../conmon/start_error.ts';
 import { ensureDirectory, mountRoot, readAccountFile, resolveInRoot, unmountIfMounted } from './rootfs.ts';
+import type { UserRemap } from '../remap/user_remap.ts';
 
 /** Files that nobody needs after a container has ended. Its log and its state file stay. */
 const PARTS_IN_BUNDLE = ['upper', 'work', 'merged', 'l', 'attach', 'ctl', 'winsz', 'config.json'] as const;
@@ -34,6 +35,8 @@ export interface BundlePaths {
   readonly runs: string;
   /** Directory into which conmon writes exit codes. */
   readonly exits: string;
+  /** Directory where containers with a user namespace find their mounts. */
+  readonly stages: string;
 }
 
 /** Chooses the AppArmor profile of a container. */
@@ -46,6 +49,7 @@ export class ContainerBundles {
   private readonly oci: OciRuntime;
   private readonly appArmor: AppArmorSource;
   private readonly dockerPaths: DockerPaths | undefined;
+  private readonly remap: UserRemap | undefined;
   private readonly paths: BundlePaths;
   /** One at a time, because each may wait for the disk on one of the few threads that all file calls share. */
   private readonly unmounts = new Semaphore(1);
@@ -58,6 +62,7 @@ export class ContainerBundles {
       readonly oci: OciRuntime;
       readonly appArmor: AppArmorSource;
       readonly dockerPaths?: DockerPaths;
+      readonly remap?: UserRemap | undefined;
     },
     paths: BundlePaths,
   ) {
@@ -67,6 +72,7 @@ export class ContainerBundles {
     this.oci = dependencies.oci;
     this.appArmor = dependencies.appArmor;
     this.dockerPaths = dependencies.dockerPaths;
+    this.remap = dependencies.remap;
     this.paths = paths;
   }
 
@@ -99,7 +105,9 @@ export class ContainerBundles {
       requireSources(desired),
     ]);
     await saveState(bundle, state);
-    const rootPath = await mountRoot(bundle, desired.lowerDirs, desired.writable, desired.isThrowaway);
+    // A remapped root is mounted again before the container writes to it.
+    const isThrowaway = this.remap?.appliesTo(desired) === true || desired.isThrowaway;
+    const rootPath = await mountRoot(bundle, desired.lowerDirs, desired.writable, isThrowaway);
     await ensureDirectory(rootPath, workingDirectory(desired));
     for (const { target, fill } of state.renewed === true ? [] : desired.mounts) {
       await fill?.(await resolveInRoot(rootPath, target));
@@ -129,9 +137,15 @@ export class ContainerBundles {
       appArmorProfile: await this.appArmor.profileFor(desired),
       devices: await findDevices(desired.host ?? {}, desired.limits, this.host.cdiFolders),
     });
+    const written = writeContainerFiles(desired, files);
+    let config = spec;
+    if (this.remap?.appliesTo(desired) === true) {
+      await written;
+      config = await this.remap.apply(desired, spec, join(this.paths.stages, desired.id));
+    }
     await Promise.all([
-      writeContainerFiles(desired, files),
-      writeFile(join(bundle, 'config.json'), writeLongJson(spec), { mode: 0o600 }),
+      written,
+      writeFile(join(bundle, 'config.json'), writeLongJson(config), { mode: 0o600 }),
     ]);
     const keep = desired.keep?.() ?? [];
     const pid = await createWithMonitor(
@@ -145,6 +159,7 @@ export class ContainerBundles {
 
   /** Removes everything but the log and the state file. */
   async removeTraces(id: string, cgroupsPath: string): Promise<void> {
+    await this.removeStage(join(this.paths.stages, id));
     await this.unmounts.run(() => unmountIfMounted(join(this.bundle(id), 'merged')));
     const { payloads, shm } = containerFiles(this.run(id));
     await this.unmounts.run(() => unmountIfMounted(payloads));
@@ -160,6 +175,18 @@ export class ContainerBundles {
   async removeAll(id: string, cgroupsPath: string): Promise<void> {
     await this.removeTraces(id, cgroupsPath);
     await rm(this.bundle(id), { recursive: true, force: true });
+  }
+
+  /** Also without `--userns-remap`, which the last skeind may have had. Deletes no files, because volumes are mounted there. */
+  private async removeStage(stage: string): Promise<void> {
+    try {
+      await rmdir(stage);
+    } catch (error) {
+      if (!hasErrno(error, 'ENOENT')) {
+        await this.unmounts.run(() => unmountIfMounted(stage));
+        await rmdir(stage);
+      }
+    }
   }
 
   private monitorRequest(desired: DesiredContainer, state: ContainerState, keep: readonly number[]) {

@@ -42,6 +42,12 @@ export interface OciProcess {
   readonly oomScoreAdj?: number;
 }
 
+export interface OciIdMapping {
+  readonly containerID: number;
+  readonly hostID: number;
+  readonly size: number;
+}
+
 export interface OciNamespace {
   readonly type: 'pid' | 'mount' | 'ipc' | 'uts' | 'network' | 'cgroup' | 'user';
   readonly path?: string;
@@ -123,6 +129,8 @@ export interface OciSpec {
   readonly hooks?: Readonly<Record<string, readonly OciHook[]>>;
   readonly linux: {
     readonly namespaces: readonly OciNamespace[];
+    readonly uidMappings?: readonly OciIdMapping[];
+    readonly gidMappings?: readonly OciIdMapping[];
     readonly resources: OciResources;
     readonly devices?: readonly OciDevice[];
     readonly cgroupsPath: string;
