@@ -109,7 +109,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const confinement = confinementOf(dependencies, options);
   const runtime: ContainerRuntime = new ContainerRuntime(
     {
-      ...{ clock, random, log: log.child({ part: 'runtime' }), programs: host.programs, ...confinement },
+      ...{ clock, random, log: log.child({ part: 'runtime' }), ...confinement },
       emit: containerEvents({
         ...{ emit: events.emit, images },
         containers: () => containers,
@@ -245,7 +245,7 @@ function shareImages(
 function confinementOf({ host, socketPath }: PartsDependencies, options: DaemonOptions) {
   const { root, execRoot, dockerPaths } = options;
   return {
-    ...{ host: host.facts, appArmor: host.appArmor, remap: host.remap },
+    ...{ host: host.facts, appArmor: host.appArmor, programs: host.programs, remap: host.remap },
     ...(dockerPaths !== 'none' && {
       dockerPaths: new DockerPaths({ socket: socketPath, root, execRoot }),
     }),

@@ -117,6 +117,8 @@ export interface HostFacts {
   readonly osVersion: string;
   readonly cgroupVersion: '1' | '2';
   readonly runtime: string;
+  /** The OCI runtime that containers may ask for besides. */
+  readonly otherRuntime?: string | undefined;
   readonly root: string;
   readonly storageDriver: string;
   /** For containers that name none. */

@@ -41,6 +41,7 @@ export async function readHostSummary(
     osVersion: system['VERSION_ID'] ?? '',
     cgroupVersion: facts.cgroupMode === 'v2' ? '2' : '1',
     runtime: programs.name,
+    otherRuntime: programs.other?.name,
     storageDriver: 'overlay2',
     controllers: facts.controllers,
     limitsSwap: facts.memorySwapLimit,

@@ -46,6 +46,18 @@ test("what needs the host's root takes --userns host", async () => {
   );
 });
 
+test.each([
+  ['runc', 'state.json'],
+  ['crun', 'status'],
+])('a container that asks for %s gets it', async (runtime, ownFile) => {
+  const id = await docker(`run -d --runtime ${runtime} ${WEB_IMAGE}`);
+  expect(await readdir(`${runDirectoryOf('h1')}/oci/${id}`)).toContain(ownFile);
+  expect(await docker(`exec ${id} cat /proc/self/uid_map`)).toContain(String(FIRST));
+  await docker(`update --pids-limit 50 ${id}`);
+  await docker(`rm -f ${id}`);
+  expect(await readdir(`${runDirectoryOf('h1')}/oci`)).not.toContain(id);
+});
+
 test('a task reads its secret', async () => {
   await init('h1');
   await docker('secret create word -', 'sesame');

@@ -11,7 +11,7 @@ import { containerFiles } from './bundle/container_files.ts';
 import { findDevices } from './host/device_nodes.ts';
 import type { DockerPaths } from './host/docker_paths.ts';
 import { badSpec, mountSourceMissing } from './errors.ts';
-import type { HostFacts } from './host/host_facts.ts';
+import { type HostFacts, type RuntimePrograms, runtimeFor } from './host/host_facts.ts';
 import { logLimits } from './logs/log_options.ts';
 import { signalNumber } from './spec/signals.ts';
 import type { UserRemap } from './remap/user_remap.ts';
@@ -23,6 +23,8 @@ const ANY_USER = { uid: 0, gid: 0, additionalGids: [], home: '/' };
 
 export interface ContainerCheckDependencies {
   readonly host: HostFacts;
+  /** Absent: every OCI runtime counts as installed. */
+  readonly programs?: RuntimePrograms;
   readonly appArmor: Pick<AppArmor, 'profileFor'>;
   readonly dockerPaths?: DockerPaths;
   /** Undefined without `--userns-remap`. */
@@ -31,10 +33,13 @@ export interface ContainerCheckDependencies {
 
 /** @throws SkeinError of kind `invalid` that says what to change */
 export async function checkContainer(
-  { host, appArmor, dockerPaths, remap }: ContainerCheckDependencies,
+  { host, appArmor, dockerPaths, remap, programs }: ContainerCheckDependencies,
   desired: DesiredContainer,
 ): Promise<void> {
   checkProcessors(desired, host);
+  if (programs !== undefined) {
+    runtimeFor(programs, desired.host?.runtime);
+  }
   remap?.appliesTo(desired);
   if (commandOf(desired)[0] === '') {
     throw badSpec('exec: "": executable file not found in $PATH: the command is an empty text');

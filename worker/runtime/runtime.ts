@@ -20,7 +20,7 @@ import { containerExists } from './errors.ts';
 import { ExitListeners } from './state/exit_listeners.ts';
 import { ExitWatcher } from './conmon/exit_watcher.ts';
 import type { HealthReport } from './health/health_check.ts';
-import { type HostFacts, entriesOf } from './host/host_facts.ts';
+import { type HostFacts, type RuntimePrograms, entriesOf, runtimeFor } from './host/host_facts.ts';
 import { type LogFiles, LogRotation } from './logs/log_rotation.ts';
 import { Outlets } from './outlets.ts';
 import { ExecSessions } from './exec/exec_sessions.ts';
@@ -42,6 +42,7 @@ const SIGKILL = 9;
 export class ContainerRuntime implements Startable {
   /** For events of containers of both kinds. */
   readonly emit: EmitContainerEvent;
+  private readonly programs: RuntimePrograms;
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly host: HostFacts;
@@ -66,6 +67,7 @@ export class ContainerRuntime implements Startable {
 
   constructor(dependencies: RuntimeDependencies, options: RuntimeOptions) {
     this.emit = dependencies.emit ?? (() => undefined);
+    this.programs = dependencies.programs;
     this.clock = dependencies.clock;
     this.log = dependencies.log;
     this.host = dependencies.host;
@@ -76,7 +78,10 @@ export class ContainerRuntime implements Startable {
       exits: join(options.execRoot, 'exits'),
     };
     this.cgroupParent = options.cgroupParent ?? 'skein';
-    this.oci = new OciRuntime(dependencies, { stateRoot: join(options.execRoot, 'oci') });
+    this.oci = new OciRuntime(
+      { ...dependencies, madeBy: (id) => this.states.get(id)?.runtime },
+      { stateRoot: join(options.execRoot, 'oci') },
+    );
     this.bundles = new ContainerBundles({ ...dependencies, oci: this.oci }, this.paths);
     this.execs = new ExecSessions({
       ...{ ...dependencies, oci: this.oci, emit: this.emit },
@@ -167,6 +172,7 @@ export class ContainerRuntime implements Startable {
     }
     const state = newState(desired, this.cgroupPath(desired.id, desired.host?.cgroupParent), {
       isRenewed: before !== undefined,
+      runtime: runtimeFor(this.programs, desired.host?.runtime),
     });
     this.states.note(state);
     try {
@@ -263,6 +269,9 @@ export class ContainerRuntime implements Startable {
 
   private async adopt(id: string): Promise<void> {
     const state = await loadState(this.bundles.bundle(id));
+    if (state?.id === id) {
+      this.states.note(state);
+    }
     if (state === undefined || state.id !== id || state.phase === 'creating') {
       await this.oci.delete(id);
       await this.undo(
@@ -271,7 +280,6 @@ export class ContainerRuntime implements Startable {
       );
       return;
     }
-    this.states.note(state);
     if (state.phase === 'running' || state.phase === 'created') {
       await this.logs.watch(state);
       await this.recordExit(id);

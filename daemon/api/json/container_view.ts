@@ -21,6 +21,8 @@ export interface ConfinementOfHost {
   readonly appArmor: boolean;
   /** Containers see their own cgroups alone, unless they ask for the host's. */
   readonly ownCgroups: boolean;
+  /** The OCI runtime of containers that ask for none. */
+  readonly runtime?: string;
 }
 
 /** What the record does not say. */
@@ -150,7 +152,7 @@ function profileOf({ spec, appArmorProfile, host }: ContainerConfig): string {
 
 function writeHostConfig(
   config: ContainerConfig,
-  { ownCgroups }: ConfinementOfHost,
+  { ownCgroups, runtime = 'runc' }: ConfinementOfHost,
 ): Record<string, unknown> {
   const { spec, resources, restart, networking, tmpfs } = config;
   const limits = resources?.limits;
@@ -182,6 +184,7 @@ function writeHostConfig(
     Tmpfs: tmpfs,
     Isolation: '',
     ...writeHostOptions(config, ownCgroups),
+    Runtime: config.host?.runtime ?? runtime,
     ...writeHostLimits(config),
     Memory: limits?.memoryBytes ?? 0,
     MemorySwappiness: config.memorySwappiness,

@@ -16,7 +16,7 @@ import { writeMount } from './container.ts';
 import { type Fields, textOrNothing } from './fields.ts';
 import { tmpfsOption } from './tmpfs_options.ts';
 
-/** Docker's names of the runtime that a host has, whichever that is. */
+/** The last one is containerd's name for runc. */
 const RUNTIMES: readonly string[] = ['runc', 'crun', 'io.containerd.runc.v2'];
 /** A host has a few graphics cards. */
 const GPUS_MAX = 1000;
@@ -206,7 +206,7 @@ function readNames(json: Fields, host: Fields): HostOptions {
   }
   return {
     ...(domainname !== undefined && { domainname }),
-    ...(runtime !== undefined && runtime !== 'runc' && { runtime }),
+    ...(runtime !== undefined && { runtime }),
     ...(cgroupParent !== undefined && { cgroupParent: posix.resolve('/', cgroupParent) }),
   };
 }
@@ -260,7 +260,6 @@ export function writeHostOptions(
     Cgroup: '',
     CgroupParent: host.cgroupParent ?? '',
     ShmSize: host.shmBytes ?? SHM_BYTES,
-    Runtime: host.runtime ?? 'runc',
     MaskedPaths: privileged ? null : maskedPaths,
     ReadonlyPaths: privileged ? null : readonlyPaths,
     ...(host.annotations !== undefined && { Annotations: host.annotations }),

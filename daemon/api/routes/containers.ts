@@ -63,11 +63,12 @@ export function containerRoutes(
   app.get('/containers/:id/json', async (request) => {
     await awaitStart(backend, request);
     const view = shown(request).view();
-    const { securityOptions, cgroupVersion } = backend.host();
+    const { securityOptions, cgroupVersion, runtime } = backend.host();
     const image = images.find(view.record.imageId);
     return {
       ...writeContainer(view, image?.config, {
         appArmor: securityOptions.includes('name=apparmor'),
+        runtime,
         ownCgroups: cgroupVersion === '2',
         subnetsOf: (networkId) =>
           (backend.userNetworks.get(networkId) ?? backend.userNetworks.find(networkId))?.subnets ?? [],

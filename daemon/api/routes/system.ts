@@ -137,7 +137,9 @@ async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<
     Labels: Object.entries(host.description.engine.labels).map(([key, value]) => `${key}=${value}`),
     ExperimentalBuild: false,
     ServerVersion: backend.version,
-    Runtimes: { [host.runtime]: { path: host.runtime } },
+    Runtimes: Object.fromEntries(
+      [host.runtime, host.otherRuntime ?? host.runtime].map((name) => [name, { path: name }]),
+    ),
     DefaultRuntime: host.runtime,
     Swarm: await swarmInfo(backend, reply),
     LiveRestoreEnabled: true,

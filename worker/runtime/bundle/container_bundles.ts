@@ -195,7 +195,7 @@ export class ContainerBundles {
     return {
       id: desired.id,
       bundle,
-      runtime: this.oci.prefix(),
+      runtime: this.oci.prefix(desired.id),
       pidFile: join(run, 'pid'),
       monitorPidFile: join(run, 'conmon.pid'),
       logPath: state.log.maxFiles === 0 ? undefined : join(bundle, LOG_FILE),

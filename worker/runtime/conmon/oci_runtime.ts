@@ -25,22 +25,29 @@ export interface CommandLine {
 
 export class OciRuntime {
   private readonly programs: RuntimePrograms;
+  private readonly madeBy: (id: string) => string | undefined;
   private readonly clock: Clock;
   private readonly stateRoot: string;
 
   /** @param options.stateRoot the directory of the program's own state (`--root`), on a tmpfs */
   constructor(
-    dependencies: { readonly clock: Clock; readonly programs: RuntimePrograms },
+    dependencies: {
+      readonly clock: Clock;
+      readonly programs: RuntimePrograms;
+      /** Name of the program that created a container. Undefined: the daemon's own. */
+      readonly madeBy: (id: string) => string | undefined;
+    },
     options: { readonly stateRoot: string },
   ) {
     this.clock = dependencies.clock;
     this.programs = dependencies.programs;
+    this.madeBy = dependencies.madeBy;
     this.stateRoot = options.stateRoot;
   }
 
   /** The command line for conmon, which adds the verb and its arguments. */
-  prefix(): CommandLine {
-    const { hideUnified, path } = this.programs;
+  prefix(id: string): CommandLine {
+    const { hideUnified, path } = this.programsOf(id);
     const global = ['--root', this.stateRoot];
     return hideUnified === undefined
       ? { file: path, args: global }
@@ -49,7 +56,10 @@ export class OciRuntime {
 
   async start(id: string): Promise<void> {
     // `start` touches no cgroup, so crun does not mind their layout.
-    await this.expect('start', { file: this.programs.path, args: ['--root', this.stateRoot, 'start', id] });
+    await this.expect(id, 'start', {
+      file: this.programsOf(id).path,
+      args: ['--root', this.stateRoot, 'start', id],
+    });
   }
 
   /**
@@ -57,31 +67,39 @@ export class OciRuntime {
    * @param resourcesFile path of an OCI `resources` object. What it lacks stays as it is.
    */
   async update(id: string, resourcesFile: string): Promise<void> {
-    const { file, args } = this.prefix();
-    await this.expect('update', { file, args: [...args, 'update', '--resources', resourcesFile, id] });
+    const { file, args } = this.prefix(id);
+    await this.expect(id, 'update', { file, args: [...args, 'update', '--resources', resourcesFile, id] });
   }
 
   /** Kills what still runs in the container and deletes it. A missing container is no error. */
   async delete(id: string): Promise<void> {
-    const line = { file: this.programs.path, args: ['--root', this.stateRoot, 'delete', '--force', id] };
+    const line = {
+      file: this.programsOf(id).path,
+      args: ['--root', this.stateRoot, 'delete', '--force', id],
+    };
     const result = await this.call(line, CALL_TIMEOUT_MS);
     if (result.exitCode !== 0 && !/does not exist|No such file/i.test(result.output)) {
-      throw runtimeFailed(`${this.programs.name} delete`, result.output);
+      throw runtimeFailed(`${this.programsOf(id).name} delete`, result.output);
     }
   }
 
   /** Runs one more process in a container. An abort kills it. */
   async exec(id: string, command: ProbeCommand, signal: AbortSignal): Promise<ExecResult> {
-    const { file, args } = this.prefix();
+    const { file, args } = this.prefix(id);
     const probe = ['exec', '--process', command.processFile, '--pid-file', command.pidFile, id];
     return await this.call({ file, args: [...args, ...probe] }, command.timeoutMs, signal);
   }
 
-  private async expect(verb: string, line: CommandLine): Promise<void> {
+  private programsOf(id: string): RuntimePrograms {
+    const { other } = this.programs;
+    return other !== undefined && other.name === this.madeBy(id) ? other : this.programs;
+  }
+
+  private async expect(id: string, verb: string, line: CommandLine): Promise<void> {
     const result = await this.call(line, CALL_TIMEOUT_MS);
     if (result.exitCode !== 0 || result.timedOut) {
       throw runtimeFailed(
-        `${this.programs.name} ${verb}`,
+        `${this.programsOf(id).name} ${verb}`,
         result.timedOut ? `no answer within ${CALL_TIMEOUT_MS} ms` : result.output,
       );
     }

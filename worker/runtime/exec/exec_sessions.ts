@@ -154,7 +154,13 @@ export class ExecSessions {
       const started = await startExec(
         { clock, conmon: programs.conmon },
         {
-          ...{ containerId, execId: id, directory, runtime: oci.prefix(), attached: options.attached },
+          ...{
+            containerId,
+            execId: id,
+            directory,
+            runtime: oci.prefix(containerId),
+            attached: options.attached,
+          },
           terminal: spec.tty,
           stdin: spec.attachStdin && options.attached,
         },

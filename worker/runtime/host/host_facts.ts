@@ -10,7 +10,7 @@ import type { NodeDescription } from '../../../shared/model/node.ts';
 import type { GenericResource } from '../../../shared/model/resources.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import { capabilityNames } from '../spec/capabilities.ts';
-import { runtimeMissing } from '../errors.ts';
+import { badSpec, runtimeMissing } from '../errors.ts';
 import { CDI_FOLDERS } from './cdi.ts';
 import { hardLimits } from './daemon_limits.ts';
 import { type LimitSupport, readLimitSupport } from './limit_support.ts';
@@ -63,6 +63,8 @@ export interface RuntimePrograms {
    * Undefined: not needed.
    */
   readonly hideUnified: { readonly unshare: string; readonly shell: string } | undefined;
+  /** The other one of the two, if it works here. A container may ask for it. */
+  readonly other?: RuntimePrograms | undefined;
 }
 
 export async function readHostFacts(): Promise<HostFacts> {
@@ -108,13 +110,24 @@ export async function findPrograms(
       ? { unshare, shell }
       : undefined;
   const crunWorks = crun !== undefined && (facts.cgroupMode !== 'hybrid' || hide !== undefined);
-  if (forced !== 'runc' && crunWorks) {
-    return { name: 'crun', path: crun, conmon, hideUnified: hide };
-  }
-  if (forced !== 'crun' && runc !== undefined) {
-    return { name: 'runc', path: runc, conmon, hideUnified: undefined };
+  const working: readonly RuntimePrograms[] = [
+    ...(crunWorks ? [{ name: 'crun', path: crun, conmon, hideUnified: hide } as const] : []),
+    ...(runc === undefined ? [] : [{ name: 'runc', path: runc, conmon, hideUnified: undefined } as const]),
+  ];
+  const chosen = working.find(({ name }) => forced === 'auto' || name === forced);
+  if (chosen !== undefined) {
+    return { ...chosen, other: working.find((one) => one !== chosen) };
   }
   throw runtimeMissing(forced === 'auto' ? 'runc or crun' : forced, forced === 'auto' ? 'runc' : forced);
+}
+
+/** The runtime that a container asks for, or the daemon's own. @throws SkeinError `bad-container-spec` if this host lacks it */
+export function runtimeFor(programs: RuntimePrograms, asked: string = programs.name): OciRuntimeName {
+  const name = asked === 'crun' ? 'crun' : 'runc';
+  if (name !== programs.name && programs.other === undefined) {
+    throw badSpec(`unknown or invalid runtime name: ${asked}: install ${name} and restart skeind`);
+  }
+  return name;
 }
 
 /** What a node tells the leader about itself when it registers. */

@@ -21,13 +21,13 @@ export const HALF_CREATED = {
 export function newState(
   desired: DesiredContainer,
   cgroupsPath: string,
-  { isRenewed }: { readonly isRenewed: boolean },
+  { isRenewed, runtime }: { readonly isRenewed: boolean; readonly runtime: string },
 ): ContainerState {
   const { id, spec, image, logDriver, logDetails, logOrigin, mounts } = desired;
   const stopSignal = (spec.stopSignal ?? '') || image.stopSignal || DEFAULT_STOP_SIGNAL;
   signalNumber(stopSignal);
   return {
-    ...{ id, stopSignal, cgroupsPath, mounts },
+    ...{ id, stopSignal, cgroupsPath, mounts, runtime },
     phase: 'creating',
     init: undefined,
     monitor: undefined,

@@ -35,6 +35,8 @@ export interface ContainerState {
   readonly cleaned: boolean;
   /** It was created again, and has the log of its earlier runs. */
   readonly renewed?: boolean;
+  /** The OCI runtime that created it. Absent in the states of earlier releases. */
+  readonly runtime?: string;
 }
 
 /** What callers of the runtime see of a container. */
@@ -112,6 +114,7 @@ export function parseState(text: string): ContainerState | undefined {
     exit: exit(fields['exit']),
     cleaned: fields['cleaned'] === true,
     renewed: fields['renewed'] === true,
+    ...(typeof fields['runtime'] === 'string' && { runtime: fields['runtime'] }),
   };
 }
 
