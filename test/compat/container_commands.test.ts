@@ -207,7 +207,7 @@ describe.each(dockerClients())('docker $version', (client) => {
     expect(await docker.fails(['run', '--rm', 'box:1', 'nothing'])).toContain(
       'executable file not found in $PATH',
     );
-    expect(await docker.fails(['run', '-p', '[::1]:80:80', 'box:1'])).toContain(
+    expect(await docker.fails(['run', '-p', '[::1]:80:80/udp', 'box:1'])).toContain(
       'not implemented: publishing on [::1]',
     );
     expect(await docker.fails(['run', '--network', 'container:x', 'box:1'])).toContain(

@@ -116,7 +116,7 @@ describe('a container’s configuration', () => {
     [{ NetworkMode: 'container:' }, /^invalid network mode/],
     [{ NetworkMode: 'container:a', Dns: ['1.1.1.1'] }, /^conflicting options: dns and the network mode$/],
     [{ NetworkMode: 'container:a', PublishAllPorts: true }, /^conflicting options: port publishing/],
-    [{ PortBindings: { '80/tcp': [{ HostIp: '::1', HostPort: '80' }] } }, /::1/],
+    [{ PortBindings: { '80/udp': [{ HostIp: '::1', HostPort: '80' }] } }, /::1/],
     [{ PortBindings: { '80/tcp': [{ HostPort: '90-80' }] } }, /90-80/],
     [{ PortBindings: { 'x/tcp': [] } }, /^invalid port specification: "x\/tcp": write PORT\/PROTOCOL/],
     [{ Binds: ['a'] }, /^invalid volume specification: 'a'$/],

@@ -152,6 +152,9 @@ export function readPorts(bindings: Fields): readonly HostPortConfig[] {
       const range = readHostPort(binding.string('HostPort'));
       const place = `${key} ${range.published}`;
       const hostAddresses = readHostAddress(binding.string('HostIp'), ports.get(place));
+      if (protocol !== 'tcp' && hostAddresses?.includes('::1') === true) {
+        throw notImplemented(`publishing on [::1] with ${protocol}: take 127.0.0.1`);
+      }
       ports.set(place, {
         ...{ name: '', protocol, target, mode: 'host', ...range },
         ...(hostAddresses !== undefined && { hostAddresses }),
@@ -175,9 +178,6 @@ function readHostAddress(text: string, present: HostPortConfig | undefined): rea
     );
   }
   const address = formatIp(ip);
-  if (address === '::1') {
-    throw notImplemented('publishing on [::1]: the kernel cannot lead it into a container, take 127.0.0.1');
-  }
   return [...new Set([...(present?.hostAddresses ?? []), address])];
 }
 

@@ -33,6 +33,7 @@ import { HostForwarding } from './host_forwarding.ts';
 import { areApart, decideLegs, readLegs } from './host_legs.ts';
 import { readHostNetworks } from './host_networks.ts';
 import { type Published, readHostRecords, writeHostRecords } from './host_records.ts';
+import { LoopbackRelays } from './loopback_relays.ts';
 import { decidePorts, portName } from './port_decision.ts';
 import { Uplinks } from './uplinks.ts';
 
@@ -82,6 +83,7 @@ export class HostSide {
   private closed = false;
   private measuredMtu = DEFAULT_MTU;
   private readonly uplinks: Uplinks;
+  private readonly relays: LoopbackRelays;
   private readonly keeper: TableKeeper;
   private readonly runner: Coalescer;
   private readonly forwarding: HostForwarding;
@@ -102,6 +104,7 @@ export class HostSide {
     const tracked = Number(readSysctl(this.namespaceFd, 'net/netfilter/nf_conntrack_max'));
     this.connectionsPerTask = Math.floor((tracked > 0 ? tracked : DEFAULT_TRACKED) / TASKS_SHARE);
     this.uplinks = new Uplinks({ socket: this.socket }, { namespaceFd: this.namespaceFd });
+    this.relays = new LoopbackRelays({ log }, { namespaceFd: this.namespaceFd });
     this.keeper = new TableKeeper(
       { clock, log },
       {
@@ -272,6 +275,7 @@ export class HostSide {
     await this.runner.idle();
     if (!this.closed) {
       this.closed = true;
+      this.relays.follow([]);
       await this.keeper.close();
       this.socket.close();
       if (this.ownsDescriptor) {
@@ -339,6 +343,7 @@ export class HostSide {
       readLinks(this.socket),
     );
     const { leading } = decidePorts(this.ports, this.reserved);
+    this.relays.follow(this.closed ? [] : leading);
     const networks = Array.from(this.transfers, ([networkId, transfer]) => {
       const { inside, six } = this.completed(transfer);
       return {

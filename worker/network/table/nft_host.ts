@@ -155,7 +155,7 @@ function addressMap(ports: readonly HostPort[], isSix: boolean): ReadonlyMap<str
     ports.flatMap(({ protocol, published, to, to6, at = [] }) => {
       const target = isSix ? to6 : to;
       return at
-        .filter((address) => target !== undefined && address.includes(':') === isSix)
+        .filter((address) => target !== undefined && address !== '::1' && address.includes(':') === isSix)
         .map((address) => [`${address} . ${protocol} . ${published}`, target ?? ''] as const);
     }),
   );

@@ -81,7 +81,7 @@ describe.runIf(process.getuid?.() === 0)('networks of one host', () => {
   it('publish a port on one address of the host alone, and choose one from a range', async () => {
     const port = { name: '', protocol: 'tcp' as const, target: 80, mode: 'host' as const };
     const hostPorts = [
-      { ...port, published: 8080, hostAddresses: ['127.0.0.1'] },
+      { ...port, published: 8080, hostAddresses: ['127.0.0.1', '::1'] },
       { ...port, published: 8090, publishedLast: 8092 },
     ];
     const { namespace, address } = fabric.host(1);
@@ -90,10 +90,12 @@ describe.runIf(process.getuid?.() === 0)('networks of one host', () => {
     fabric.serve(three.netnsPath, 'three', 80);
     expect(three.ports.map(({ published }) => published)).toEqual([8080, 8091]);
     expect(await call(namespace, '127.0.0.1', 8080)).toMatch(/^three /);
+    expect(await call(namespace, '::1', 8080)).toMatch(/^three /);
     expect(await call(namespace, address, 8080)).toBe('ECONNREFUSED');
     expect(await call(fabric.client, address, 8080)).toBe('ECONNREFUSED');
     expect(await call(fabric.client, address, 8091)).toBe('three 10.77.0.250');
     await plane.detach(THREE);
+    expect(await call(namespace, '::1', 8080)).toBe('ECONNREFUSED');
     const foreign = [{ ...port, published: 8080, hostAddresses: ['203.0.113.9'] }];
     await expect(plane.attach(requestOf(THREE, [], { hostPorts: foreign }), never)).rejects.toThrow(
       'cannot publish on 203.0.113.9',
