@@ -4,10 +4,7 @@ import { readSources, type SourceFile } from './sources.ts';
 const MAX_LINES = 400;
 
 /** Files that are still longer. Split them by subject. This list may only get shorter. */
-const LONG: readonly string[] = [
-  'worker/plain_container/containers.test.ts',
-  'worker/plain_container/plain_container.ts',
-];
+const LONG: readonly string[] = ['worker/plain_container/containers.test.ts'];
 
 function tooLong(files: readonly SourceFile[]): string[] {
   return files

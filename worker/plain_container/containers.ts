@@ -23,7 +23,8 @@ import { ambiguousContainer, badName, nameTaken, noSuchContainer, tooMany } from
 import { joinedNames } from './joined_containers.ts';
 import { type ContainerPlane, giveBack } from './launch.ts';
 import type { Seen } from './ending.ts';
-import { PlainContainer, type PlainContainerDependencies } from './plain_container.ts';
+import type { PlainContainerDependencies } from './container_life.ts';
+import { PlainContainer } from './plain_container.ts';
 import { RecordStore } from './record_store.ts';
 import { limitRoot } from './root_limit.ts';
 import { planToCheck } from './run_plan.ts';

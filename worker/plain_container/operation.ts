@@ -1,5 +1,5 @@
 // What an operation on a plain container may use of it. Each operation has a file of its own, as rename.ts and attach.ts.
-// Starts, stops and ends are plain_container.ts's.
+// Starts, stops and ends are container_life.ts's.
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import type { ContainerRecord, ContainerStatus } from './api.ts';
 import type { Consoles } from './consoles.ts';
