@@ -24,6 +24,10 @@ for group in /sys/fs/cgroup/skein /sys/fs/cgroup/*/skein; do
   [ -d "$group" ] || continue
   find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null | sort -un | xargs -r kill -KILL 2>/dev/null || true
 done
+# With cgroups v1 a paused container ends only when it is thawed.
+for state in /sys/fs/cgroup/freezer/skein/*/freezer.state; do
+  [ ! -e "$state" ] || echo THAWED >"$state" || true
+done
 awk -v run="$run/" -v root="$root/" 'index($5, run) == 1 || index($5, root) == 1 {print $5}' /proc/self/mountinfo |
   sort -r | while read -r mount; do umount -l "$mount" 2>/dev/null || true; done
 for group in /sys/fs/cgroup/skein /sys/fs/cgroup/*/skein; do

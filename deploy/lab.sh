@@ -175,6 +175,8 @@ pull_plug() {
     [ -n "$pids" ] || break
     # shellcheck disable=SC2086
     kill -KILL $pids 2>/dev/null || true
+    # With cgroups v1 a paused container ends only when it is thawed.
+    for dir in "/sys/fs/cgroup/freezer/$CGROUP/$host"/*/; do echo THAWED 2>/dev/null >"$dir/freezer.state" || true; done
     [ "$tries" -lt 100 ] || die "$host: these processes cannot be killed: $pids"
     sleep 0.05
   done
