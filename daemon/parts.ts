@@ -134,7 +134,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       ...{ clock, log: log.child({ part: 'network' }), emit: events.emit },
       remap: host.remap,
       survivors: () => containers.survivors(),
-      ownViews: (survivors) => userNetworks.takeUp(survivors),
+      ownViews: (survivors, isInKernel) => userNetworks.takeUp(survivors, isInKernel),
       beforeLeave: () => containers.stopOnOverlays(),
     },
     { execRoot, balancer },

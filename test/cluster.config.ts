@@ -7,6 +7,7 @@ const LONGER = files([
   'force',
   'force_members',
   'kill9',
+  'container_chaos',
   'no_drop',
   'encrypted',
   'network_chaos',

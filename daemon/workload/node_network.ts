@@ -23,8 +23,11 @@ export interface NodeNetworkDependencies {
   readonly remap?: NamespaceMaker | undefined;
   /** Plain containers that run. A new plane takes over their networks. */
   readonly survivors: () => readonly AttachRequest[];
-  /** The networks of this node that these containers are on. */
-  readonly ownViews: (survivors: readonly AttachRequest[]) => readonly NetworkView[];
+  /** The networks of this node that these containers are on, or that the kernel still has. */
+  readonly ownViews: (
+    survivors: readonly AttachRequest[],
+    isInKernel: (networkId: Id) => boolean,
+  ) => readonly NetworkView[];
   /** Ends containers that need the cluster's networks. */
   readonly beforeLeave: () => Promise<void>;
 }
@@ -91,10 +94,7 @@ export class NodeNetwork implements Startable {
 
   /** Removes a network of this node from the kernel. A host without containers has none there. */
   async discard(networkId: Id): Promise<void> {
-    if (
-      this.made !== undefined ||
-      existsSync(join(this.options.execRoot, 'netns', namespaceName(networkId)))
-    ) {
+    if (this.made !== undefined || this.isInKernel(networkId)) {
       await (await this.started()).discard(networkId);
     }
   }
@@ -120,10 +120,15 @@ export class NodeNetwork implements Startable {
     await this.made?.stop();
   }
 
+  private isInKernel(networkId: Id): boolean {
+    return existsSync(join(this.options.execRoot, 'netns', namespaceName(networkId)));
+  }
+
   private async begin(plane: LinuxNetworkPlane): Promise<void> {
     try {
       const survivors = this.dependencies.survivors();
-      for (const view of this.dependencies.ownViews(survivors)) {
+      plane.recover(survivors);
+      for (const view of this.dependencies.ownViews(survivors, (networkId) => this.isInKernel(networkId))) {
         plane.setView(view);
       }
       await plane.start();

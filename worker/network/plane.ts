@@ -36,7 +36,7 @@ import { DirectNetwork } from './namespace/direct_network.ts';
 import type { NetworkNamespace } from './namespace/network_namespace.ts';
 import { waitForNetworks } from './network_wait.ts';
 import { type AppliedListener, NodeNetworks } from './node_networks.ts';
-import { networkIdsOf, nodeLocal } from './sandbox/node_local.ts';
+import { networkIdsOf, networksByTask, nodeLocal } from './sandbox/node_local.ts';
 import { SandboxKeeper } from './sandbox/sandbox_keeper.ts';
 import { checkTunnels } from './tunnel_check.ts';
 
@@ -376,13 +376,16 @@ export class LinuxNetworkPlane implements NetworkPlane {
     ];
   }
 
-  /** Takes over what the last daemon left, once, before any desired state is computed. */
-  private recover(): void {
+  /**
+   * Takes over what the last daemon left, once, before any desired state is computed.
+   * @param survivors their sandboxes lose the interfaces on networks that they do not name
+   */
+  recover(survivors: readonly AttachRequest[] = []): void {
     if (this.isRecovered) {
       return;
     }
     this.isRecovered = true;
-    this.sandboxes.recover();
+    this.sandboxes.recover(networksByTask(survivors));
     if (this.networks.get(LOCAL_NETWORK_ID) !== undefined) {
       this.networks.useLocal();
     }

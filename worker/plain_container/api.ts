@@ -87,6 +87,8 @@ export interface ContainerRecord {
   readonly config: ContainerConfig;
   /** Somebody ended it: `unless-stopped` leaves it so, also when the daemon starts. */
   readonly stoppedByUser: boolean;
+  /** An update is under way: the kernel may still have the limits of before. */
+  readonly isUpdating?: boolean;
   /** Times that its restart policy has started it since somebody did. */
   readonly restartCount: number;
   /** Epoch ms; 0: never. */

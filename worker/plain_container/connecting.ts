@@ -64,10 +64,14 @@ export async function disconnectNetwork(
     return;
   }
   const plane = await on.network();
-  await plane.disconnect(id, attachment.networkId);
-  await on.addresses.release(id, attachment.networkId);
-  const attachments = run.attachments.filter((one) => one !== attachment);
-  await written.change({ config, run: { ...run, attachments } });
+  try {
+    // The record goes first, because the next daemon removes interfaces that it does not name.
+    const attachments = run.attachments.filter((one) => one !== attachment);
+    await written.change({ config, run: { ...run, attachments } });
+  } finally {
+    await plane.disconnect(id, attachment.networkId);
+    await on.addresses.release(id, attachment.networkId);
+  }
 }
 
 /** Attachments stand in the order of the networks. */

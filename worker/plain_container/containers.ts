@@ -18,7 +18,13 @@ import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { foreseeMounts, holdVolumes } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { freeProject } from '../volume/size_limit.ts';
-import { type ContainerConfig, type ContainerRecord, type ContainerView, isContainerId } from './api.ts';
+import {
+  type ContainerConfig,
+  type ContainerRecord,
+  type ContainerView,
+  isContainerId,
+  isUp,
+} from './api.ts';
 import { ambiguousContainer, badName, nameTaken, noSuchContainer, tooMany } from './errors.ts';
 import { joinedNames } from './joined_containers.ts';
 import { type ContainerPlane, giveBack } from './launch.ts';
@@ -88,6 +94,14 @@ export class Containers implements Startable {
     }
     await Promise.all(all.map((container) => container.takeUp()));
     await addresses.retain(new Set(this.survivors().map(({ taskId }) => taskId)));
+    for (const container of this.list()) {
+      await this.finishChanges(container).catch((error: unknown) =>
+        this.on.log.warn(
+          { container: container.id, error: errorMessage(error) },
+          'an interrupted change could not be finished',
+        ),
+      );
+    }
     this.stopHearingLosses = addresses.onLost(({ containerId, networkId, reason }) =>
       this.containers.get(containerId)?.loseNetwork(`network ${networkId} was lost: ${reason}`),
     );
@@ -234,6 +248,19 @@ export class Containers implements Startable {
       throw noSuchContainer(reference);
     }
     return only;
+  }
+
+  /** The last daemon may have been killed in an update, a connect or a disconnect. The record decides. */
+  private async finishChanges(container: PlainContainer): Promise<void> {
+    const { id, isUpdating, run } = container.record;
+    for (const { networkId } of isUp(container.view().status) ? this.on.addresses.attached(id) : []) {
+      if (run?.attachments.some((one) => one.networkId === networkId) === false) {
+        await this.on.addresses.release(id, networkId);
+      }
+    }
+    if (isUpdating === true) {
+      await this.update(container, { limits: {} });
+    }
   }
 
   private freeProject(): number {

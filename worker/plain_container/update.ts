@@ -29,8 +29,19 @@ export function updateContainer(
       throw badUpdate(record.id, 'container is marked for removal and cannot be "update"');
     }
     const config = updatedConfig(record, update);
-    await runtime.living.limit(record.id, planOf({ ...record, config }), { isApplied: isUp(status) });
-    await change({ config });
+    const plan = planOf({ ...record, config });
+    await runtime.living.limit(record.id, plan, { isApplied: false });
+    try {
+      // The record goes first, so that the next daemon can finish the update if this one is killed.
+      await change({ config, isUpdating: isUp(status) });
+      if (isUp(status)) {
+        await runtime.living.limit(record.id, plan, { isApplied: true });
+      }
+    } catch (error) {
+      await change({ config: record.config, isUpdating: false });
+      throw error;
+    }
+    await change({ isUpdating: false });
     runtime.emit(record.id, 'update');
   });
 }

@@ -139,9 +139,12 @@ export class UserNetworks implements Startable {
 
   /**
    * Takes up containers that outlived the last daemon, or the last network plane.
-   * @returns views of the networks that they are on
+   * @returns views of the networks that they are on, and of those whose ports may still lead to a container that has left
    */
-  takeUp(survivors: readonly AttachRequest[]): readonly NetworkView[] {
+  takeUp(
+    survivors: readonly AttachRequest[],
+    isInKernel: (networkId: Id) => boolean = () => false,
+  ): readonly NetworkView[] {
     for (const { taskId, taskName, networks } of survivors) {
       for (const { networkId, addresses, aliases } of networks) {
         if (this.networks.has(networkId)) {
@@ -151,7 +154,7 @@ export class UserNetworks implements Startable {
       }
     }
     return this.all()
-      .filter(({ id }) => this.membersOf(id).length > 0)
+      .filter(({ id }) => this.membersOf(id).length > 0 || (!isId(id) && isInKernel(id)))
       .map((network) => this.nextView(network));
   }
 

@@ -76,13 +76,23 @@ export class VolumeRecords {
     await rm(removed, { recursive: true, force: true });
   }
 
-  /** Finishes the removals that an earlier skeind had begun. */
+  /** Finishes the removals that an earlier skeind had begun. A half-created volume goes too, unless it has files. */
   async finishRemovals(): Promise<void> {
     for (const name of await namesIn(this.directory)) {
-      if (name.startsWith(REMOVED)) {
+      if (name.startsWith(REMOVED) || (await this.isHalfCreated(name))) {
         await rm(join(this.directory, name), { recursive: true, force: true });
       }
     }
+  }
+
+  private async isHalfCreated(name: string): Promise<boolean> {
+    if ((await this.loaded()).has(name)) {
+      return false;
+    }
+    const files = await readdir(join(this.directory, name)).catch(() => undefined);
+    const isOurs =
+      files?.includes(DATA) === true && files.every((file) => file === DATA || file.startsWith(META));
+    return isOurs && (await namesIn(this.dataPath(name))).length === 0;
   }
 
   /** Reads all records at the first call. A directory without a record is a volume whose creation was interrupted. */
@@ -101,7 +111,7 @@ export class VolumeRecords {
     for (const name of (await namesIn(this.directory)).sort()) {
       const path = join(this.directory, name, META);
       const text = await readIfThere(path);
-      if (text !== undefined) {
+      if (text !== undefined && !name.startsWith(REMOVED)) {
         records.set(name, this.volumeOf({ name, ...parseMeta(text) }, (await stat(path)).mtimeMs));
       }
     }

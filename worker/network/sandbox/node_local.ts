@@ -42,3 +42,13 @@ export function networkIdsOf(request: AttachRequest): readonly Id[] {
     ? [LOCAL_NETWORK_ID]
     : request.networks.map(({ networkId }) => networkId);
 }
+
+/** The networks on which each sandbox has an interface, by task. */
+export function networksByTask(requests: readonly AttachRequest[]): ReadonlyMap<Id, readonly Id[]> {
+  return new Map(
+    requests.map((request) => {
+      const local = nodeLocal(request, () => '');
+      return [request.taskId, local.kind === 'host' || local.isolated ? [] : networkIdsOf(local.request)];
+    }),
+  );
+}

@@ -188,12 +188,17 @@ export class SandboxKeeper {
   /**
    * Finds the sandboxes that outlived the last daemon, so that the networks' desired state includes them. Their name
    * servers wait for `readopt`, which has the request of each.
+   * @param wanted the networks that sandboxes should be on, as far as they are known
    */
-  recover(): void {
-    for (const [taskId, record] of this.records.all()) {
+  recover(wanted: ReadonlyMap<Id, readonly Id[]>): void {
+    for (const [taskId, found] of this.records.all()) {
       if (!isNamespace(this.pathOf(taskId))) {
         this.discard(taskId);
         continue;
+      }
+      const record = this.interfaces.keepOnly(taskId, found, wanted.get(taskId) ?? networkIdsOf(found));
+      if (record !== found) {
+        this.records.write(taskId, record);
       }
       this.recovered.set(taskId, record);
       this.hostPorts.adopt(taskId, record.ports);

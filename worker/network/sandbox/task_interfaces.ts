@@ -3,6 +3,7 @@
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
+import { deleteLink } from '../../kernel/rtnetlink.ts';
 import type { AttachRequest, HostNetworkView, SandboxAttachment } from '../api.ts';
 import { cidrContains, ipv4Of, ipv6Of } from '../desired/addressing.ts';
 import { LOCAL_NETWORK_ID, freeLocalAddress, localAddress6 } from '../desired/local_network.ts';
@@ -17,6 +18,7 @@ import {
   oneMoreInterface,
   sandboxRequests,
   subnetsBehind,
+  withDefaults,
   withoutIpv6,
 } from './interfaces.ts';
 import type { SandboxRecord } from './sandbox_records.ts';
@@ -108,6 +110,29 @@ export class TaskInterfaces {
     for (const networkId of networkIds) {
       this.dependencies.network(networkId)?.detachTask(taskId, lingers);
     }
+  }
+
+  /**
+   * Removes the interfaces on other networks than these. A daemon that was killed in a connect or disconnect leaves one.
+   * @returns the same record if there is none
+   */
+  keepOnly(taskId: Id, record: SandboxRecord, networkIds: readonly Id[]): SandboxRecord {
+    const strays = record.interfaces.filter(({ networkId }) => !networkIds.includes(networkId));
+    if (strays.length === 0) {
+      return record;
+    }
+    const interfaces = withDefaults(record.interfaces.filter((item) => !strays.includes(item)));
+    const socket = new NetlinkSocket(this.options.pathOf(taskId), NETLINK_ROUTE);
+    try {
+      socket.execute(
+        strays.map(({ index, name }) => deleteLink(index, name)),
+        ['ENODEV'],
+      );
+    } finally {
+      socket.close();
+    }
+    this.configure(taskId, interfaces);
+    return { ...record, interfaces };
   }
 
   /** Sets up the loopback of a task's namespace, and the addresses and routes of these interfaces. */

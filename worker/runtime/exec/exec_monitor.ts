@@ -1,7 +1,7 @@
 // Starts conmon for one command in a running container. conmon holds the command's streams and outlives the daemon.
 // It waits for a byte on the start pipe, reports on the attach pipe that clients can attach, and waits for another
 // byte. Then it writes the pid and later the exit code to the sync pipe, each as a line of JSON.
-import { readFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,6 +13,7 @@ import { parseAnswer } from '../conmon/conmon.ts';
 import { ContainerConsole } from '../conmon/console.ts';
 import type { CommandLine } from '../conmon/oci_runtime.ts';
 import { runtimeFailed } from '../errors.ts';
+import { identifyProcess } from '../host/process_identity.ts';
 
 const SYNC_FD = 3;
 const START_FD = 4;
@@ -78,6 +79,14 @@ export async function startExec(
 export async function readExitCode(directory: string, containerId: string): Promise<number | undefined> {
   const text = await readFile(join(directory, 'exit', containerId), 'utf8').catch(() => '');
   return /^-?\d+$/.test(text.trim()) ? Number(text) : undefined;
+}
+
+/** Removes the files of a command that the last daemon was starting, unless its conmon still needs them. */
+export async function discardUnstarted(directory: string): Promise<void> {
+  const pid = await readFile(join(directory, 'conmon.pid'), 'utf8').catch(() => '');
+  if ((await identifyProcess(Number(pid))) === undefined) {
+    await rm(directory, { recursive: true, force: true });
+  }
 }
 
 function begin(conmon: string, request: ExecMonitorRequest): SpawnedProcess {

@@ -18,7 +18,7 @@ import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
 import { identifyProcess, isAlive, type ProcessIdentity } from '../host/process_identity.ts';
 import type { OciProcess } from '../spec/oci_spec.ts';
 import { EXIT_KILLED } from '../state/new_state.ts';
-import { readExitCode, startExec } from './exec_monitor.ts';
+import { discardUnstarted, readExitCode, startExec } from './exec_monitor.ts';
 import { execProcess, type ExecSpec } from './exec_process.ts';
 
 /** Commands of one container, also those that ended a moment ago. Each running one costs a monitor process. */
@@ -83,6 +83,10 @@ export class ExecSessions {
           ...{ exitCode: undefined, endedAt: 0 },
           ended: Promise.resolve(),
         });
+        // Removes the files of a command that has ended meanwhile.
+        await this.get(id);
+      } else {
+        await discardUnstarted(directory);
       }
     }
   }
