@@ -6,13 +6,7 @@ import { errorMessage, readableMessage } from '../../shared/errors.ts';
 import type { ContainerExit } from '../runtime/api.ts';
 import { ContainerConsole } from '../runtime/conmon/console.ts';
 import { signalNumber } from '../runtime/spec/signals.ts';
-import {
-  type ContainerRecord,
-  type ContainerStatus,
-  type ContainerView,
-  type WaitCondition,
-  type WaitResult,
-} from './api.ts';
+import type { ContainerRecord, ContainerStatus, ContainerView, WaitCondition, WaitResult } from './api.ts';
 import { Consoles } from './consoles.ts';
 import { endRun, exitOf, mustEnd, type Seen, type StopWish } from './ending.ts';
 import { beingRemoved, cannotStartPaused, notRunning, stillRunning } from './errors.ts';

@@ -121,7 +121,9 @@ export class UserRemap {
     const mounts: OciMount[] = [];
     for (const [at, one] of spec.mounts.entries()) {
       mounts.push(
-        one.type === 'bind' ? { ...one, source: await this.offer(one.source, join(stage, String(at))) } : one,
+        one.type === 'bind' && one.source !== undefined
+          ? { ...one, source: await this.offer(one.source, join(stage, String(at))) }
+          : one,
       );
     }
     const linux = {
@@ -167,7 +169,8 @@ export class UserRemap {
   }
 
   /**
-   * Gives the container what skein made for it. Files of the host keep their owners, also those that a volume mounts.
+   * Gives the container what skein made for it. Files of the host keep their owners, also those that a volume mounts. So do
+   * the overlays of `RUN --mount`, which cannot be id-mapped.
    * @returns where the runtime finds the source
    */
   private async offer(given: string, point: string): Promise<string> {
@@ -194,7 +197,7 @@ export class UserRemap {
       }
     } else if (!isIn(root, 'volumes', 'build')) {
       return undefined;
-    } else if (!(await mountsBelow(join(root, 'volumes'))).some((one) => `${path}/`.startsWith(`${one}/`))) {
+    } else if (!(await isOnMount(path, join(root, isIn(root, 'build') ? 'build' : 'volumes')))) {
       return this.mountMapped(source, point);
     }
     mount(source, await mountPoint(source, point), '', MS.BIND);
@@ -212,6 +215,10 @@ export class UserRemap {
       );
     }
   }
+}
+
+async function isOnMount(path: string, folder: string): Promise<boolean> {
+  return (await mountsBelow(folder)).some((point) => `${path}/`.startsWith(`${point}/`));
 }
 
 async function mountPoint(source: string, path: string): Promise<string> {
