@@ -90,15 +90,15 @@ function act(key: string, row: Row, view: View, rows: Rows): Outcome {
   return row.Kind === 'node' ? onNode(key, row) : onService(key, row, rows);
 }
 
-function onNode(key: string, { ID, Name, Availability }: NodeRow): Outcome {
+function onNode(key: string, { ID, Name, Availability, State }: NodeRow): Outcome {
   if (key !== 'd') {
     return /^[wlesr]$/.test(key)
       ? notice('This key is for a service or task. Enter lists the tasks of this node.')
       : {};
   }
-  return Availability === 'drain'
+  return Availability === 'drain' || State === 'draining'
     ? confirm(`Make ${Name} active again?`, ['node', 'update', '--availability', 'active', ID])
-    : confirm(`Drain ${Name} and move its tasks away?`, ['node', 'update', '--availability', 'drain', ID]);
+    : confirm(`Drain ${Name} and move its tasks away?`, ['node', 'drain', '--detach', ID]);
 }
 
 function onService(key: string, row: ServiceRow | TaskRow, { Services, Tasks }: Rows): Outcome {

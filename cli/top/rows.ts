@@ -46,7 +46,7 @@ export interface ServiceRow extends Common {
   readonly Desired: number;
   readonly Global: boolean;
   readonly TTY: boolean;
-  /** An update under way, else the image. */
+  /** An update under way, the progress of a job, or the image. */
   readonly Note: string;
 }
 
@@ -132,19 +132,23 @@ function serviceRow(
   const { RunningTasks: Running = 0, DesiredTasks: Desired = 0 } = ServiceStatus ?? {};
   const { Global, GlobalJob, ReplicatedJob } = Spec.Mode ?? {};
   const { State: update = '', Message = update } = UpdateStatus ?? {};
-  const isShort = Running < Desired && (GlobalJob ?? ReplicatedJob) === undefined;
+  const isJob = (GlobalJob ?? ReplicatedJob) !== undefined;
+  const isShort = Running < Desired && !isJob;
+  const usual = isJob
+    ? `job, ${ServiceStatus?.CompletedTasks ?? 0} completed`
+    : familiarImage(Spec.TaskTemplate.ContainerSpec.Image);
   const isUpdating = update === 'updating' || update === 'rollback_started';
   const measured = tasks.filter(({ NanoCPUs }) => NanoCPUs !== null);
   const failure = tasks.find(({ Fault }) => Fault !== '')?.Fault;
   const shortage = isShort && !isUpdating ? `${Running} of ${Desired} replicas run` : '';
   return {
-    ...{ Kind: 'service', ID, Name: Spec.Name, Running, Desired },
+    ...{ Kind: 'service', ID, Name: Spec.Name, Running, Desired: ReplicatedJob?.TotalCompletions ?? Desired },
     Global: (Global ?? GlobalJob) !== undefined,
     TTY: Spec.TaskTemplate.ContainerSpec.TTY === true,
     NanoCPUs: measured.length === 0 ? null : sum(measured, ({ NanoCPUs }) => NanoCPUs),
     MemoryBytes: measured.length === 0 ? null : sum(measured, ({ MemoryBytes }) => MemoryBytes),
     Fault: update.endsWith('paused') ? Message : (failure ?? shortage),
-    Note: isUpdating ? Message : familiarImage(Spec.TaskTemplate.ContainerSpec.Image),
+    Note: isUpdating ? Message : usual,
   };
 }
 
@@ -166,9 +170,12 @@ function nodeRow(node: SwarmNode, held: readonly Task[], measured: NodeUse | und
   };
 }
 
-function stateOf({ Status, Spec, ManagerStatus }: SwarmNode): string {
+function stateOf({ Status, Spec, ManagerStatus, DrainDeadline }: SwarmNode): string {
   if (Status.State !== 'ready') {
     return Status.State ?? 'unknown';
+  }
+  if (DrainDeadline !== undefined) {
+    return 'draining';
   }
   if (Spec.Availability !== 'active') {
     return Spec.Availability === 'drain' ? 'drained' : 'paused';

@@ -4,8 +4,8 @@ import { binarySize } from '../format/units.ts';
 import type { Row } from './rows.ts';
 import type { List } from './view.ts';
 
-/** Cells of a node's line beside its name and the inside of its two bars. */
-const NODE_FIXED_CELLS = 50;
+/** Cells of a node's line beside its name, its state and the inside of its two bars. */
+const NODE_FIXED_CELLS = 43;
 const BAR_CELLS = { least: 4, most: 30 };
 /** A name takes at most this share of the line. */
 const NAME_SHARE = { node: 0.27, service: 0.4, task: 0.3 };
@@ -22,7 +22,11 @@ export function tableLines({ kind, rows }: List, width: number, selected?: Row):
     texts.reduce((most, text) => Math.max(most, cellsOf(text)), 0);
   const nameLimit = Math.floor(width * NAME_SHARE[kind]);
   const nameCells = Math.min(nameLimit, longest([kind, ...rows.map(({ Name }) => Name)]));
-  const barCells = Math.min(BAR_CELLS.most, Math.floor((width - NODE_FIXED_CELLS - nameCells) / 2));
+  const stateCells = longest(['manager', ...rows.map((row) => (row.Kind === 'node' ? row.State : ''))]);
+  const barCells = Math.min(
+    BAR_CELLS.most,
+    Math.floor((width - NODE_FIXED_CELLS - nameCells - stateCells) / 2),
+  );
   const table = [HEADERS[kind], ...rows.map((row) => columnsOf(row, barCells))];
   const widths = HEADERS[kind].map((header, column) =>
     Math.min(

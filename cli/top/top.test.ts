@@ -11,6 +11,7 @@ import { Page } from './page.ts';
 import { type Effect, press } from './press.ts';
 import { rowsOf } from './rows.ts';
 import { screenOf } from './screen.ts';
+import { tableLines } from './table.ts';
 import type { View } from './view.ts';
 
 const GIB = 1024 ** 3;
@@ -73,13 +74,18 @@ it('prints use, reservations and faults in 80 columns', async () => {
   `);
 });
 
+it('shortens the bars for a long state', () => {
+  const draining = rows.Nodes.map((row) => ({ ...row, State: 'draining' }));
+  expect(tableLines({ kind: 'node', rows: draining }, 80)[0]?.length).toBeLessThanOrEqual(80);
+});
+
 it("is docker's top when a container is named", async () => {
   expect((await skein(['top', 'web', '--sort', 'rss'], { host: daemon.host })).stdout).toBe('PID\n7\n');
   expect(daemon.request('GET /containers/web/top').query.get('ps_args')).toBe('--sort rss');
 });
 
 it.each([
-  ['dy', `node update --availability drain ${h1.ID}`],
+  ['dy', `node drain --detach ${h1.ID}`],
   ['d\r', ''],
   ['\t\u001b[Bry', 'service update --detach --force web'],
   ['/we\rs1x23\u007f\r', 'service scale --detach web=12'],
