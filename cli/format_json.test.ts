@@ -11,6 +11,7 @@ const FRAMES = 'shows progress until it converges, then the id';
 
 const WITHOUT: Readonly<Record<string, string>> = {
   'port-forward': 'runs until it is ended',
+  ui: 'runs until it is ended',
   'system dial-stdio': 'carries the API itself',
   login: 'says that it worked',
   logout: 'says that it worked',

@@ -329,6 +329,7 @@ export const ROOT: Group = {
     load,
     login: leaf('Authenticate to a registry', () => import('./registry/login.ts')),
     logout: leaf('Log out from a registry', () => import('./registry/logout.ts')),
+    ui: leaf('Show the cluster in a browser', () => import('./ui/ui.ts')),
     'port-forward': leaf(
       'Bring a port of a container to this machine',
       () => import('./container/port_forward.ts'),

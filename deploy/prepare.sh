@@ -17,7 +17,7 @@ node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.ex
 packages=(runc crun conmon nftables iproute2 busybox-static procps util-linux curl ca-certificates tini libbz2-1.0 liblzma5 libzstd1)
 # Containers are confined by AppArmor where the kernel has it.
 grep -qsx Y /sys/module/apparmor/parameters/enabled && packages+=(apparmor)
-[ "${1:-}" != --test ] || packages+=(git openssh-client docker-registry xz-utils bzip2 zstd apache2-utils iputils-ping wrk ethtool iptables)
+[ "${1:-}" != --test ] || packages+=(chromium git openssh-client docker-registry xz-utils bzip2 zstd apache2-utils iputils-ping wrk ethtool iptables)
 
 # ensure_packages PACKAGE…: installs those that are missing. False when apt cannot give them.
 ensure_packages() {
@@ -78,7 +78,7 @@ if [ "${1:-}" = --test ]; then
 fi
 
 # Some of these only hold tests and their tools, which the build compiles too.
-sources=(package-lock.json shared manager worker daemon cli bench deploy/lab-vm proto test/support)
+sources=(package-lock.json shared manager worker daemon cli ui bench deploy/lab-vm proto test/support)
 # The compiler and the tests' packages stay only for those who test, and where they were before.
 has_tools() { [ -e node_modules/typescript ]; }
 if [ "${1:-}" = --test ] || has_tools; then keeps_tools=1; else keeps_tools=; fi

@@ -42,6 +42,10 @@ export interface ServiceSummary {
   readonly Running: number;
   readonly Completed: number;
   readonly Update?: { readonly State: string; readonly Message: string };
+  /** `Note` says why it cannot follow its load now, or is empty. */
+  readonly Autoscale?: { readonly Min: number; readonly Max: number; readonly Note: string };
+  /** Of a job with a schedule. */
+  readonly NextRun?: number;
   readonly Ports: readonly PortSummary[];
   readonly Networks: readonly { readonly ID: string; readonly VirtualIP: string }[];
   readonly Constraints: readonly string[];

@@ -117,7 +117,7 @@ unset NODE_EXTRA_CA_CERTS
 gate format npx biome format .
 gate lint npx biome lint --error-on-warnings .
 gate scripts scripts_parse
-gate types npx tsc --noEmit -p tsconfig.json
+gate types npm run --silent types
 gate 'generated code' generated_code_is_current
 suite unit 900 --config vitest.config.ts
 start_simulator

@@ -20,7 +20,7 @@ export function happeningsOf(view: ReadView, change: StoreChange): readonly Happ
       const { spec } = change.object;
       const words =
         change.action === 'update'
-          ? [...specChanges(change.previous.spec, spec), ...updateChanges(change.previous, change.object)]
+          ? serviceChanges(change.previous, change.object)
           : [news(change.action === 'create' ? `was created with ${imageName(spec)}` : 'was removed')];
       return words.map((each) => ({ Kind: 'service', ID, Name: spec.name, ...each }));
     }
@@ -41,14 +41,43 @@ export function happeningsOf(view: ReadView, change: StoreChange): readonly Happ
   }
 }
 
-function* specChanges(before: ServiceSpec, after: ServiceSpec): Generator<Words> {
-  if (
-    before.mode.kind === 'replicated' &&
-    after.mode.kind === 'replicated' &&
-    before.mode.replicas !== after.mode.replicas
-  ) {
-    yield news(`was scaled from ${before.mode.replicas} to ${after.mode.replicas}`);
+function serviceChanges(before: Service, after: Service): readonly Words[] {
+  return [
+    ...scaling(before, after),
+    ...specChanges(before.spec, after.spec),
+    ...updateChanges(before, after),
+    ...endedRuns(before, after),
+  ];
+}
+
+function scaling(before: Service, after: Service): readonly Words[] {
+  const [from, to] = [before, after].map(({ spec: { mode } }) => mode.kind === 'replicated' && mode.replicas);
+  if (from === to) {
+    return [];
   }
+  const last = after.autoscale?.last;
+  const isByUser = last === undefined || last.at === before.autoscale?.last?.at;
+  return [
+    news(
+      isByUser ? `was scaled from ${from} to ${to}` : `scaled itself from ${from} to ${to}: ${last.reason}`,
+    ),
+  ];
+}
+
+function* endedRuns(before: Service, after: Service): Generator<Words> {
+  const ran = new Set(
+    before.runs?.filter(({ state }) => state === 'running').map(({ iteration }) => iteration),
+  );
+  for (const { iteration, state, error } of after.runs ?? []) {
+    if (ran.has(iteration) && state === 'complete') {
+      yield news(`completed run ${iteration}`);
+    } else if (ran.has(iteration) && state === 'failed') {
+      yield fault(`failed in run ${iteration}: ${error}`);
+    }
+  }
+}
+
+function* specChanges(before: ServiceSpec, after: ServiceSpec): Generator<Words> {
   if (before.task.container.image !== after.task.container.image) {
     yield news(`got the image ${imageName(after)}`);
   } else if (after.task.forceUpdate > before.task.forceUpdate) {

@@ -95,3 +95,18 @@ test('the timeline keeps the death of a node for an hour, however many tasks fai
   expect(timeline.after(0, TIMELINE_SPAN_MS + 20)).toEqual([]);
   expect(timeline.downSince('n')).toBe(10);
 });
+
+test("the timeline gives the autoscaler's reason, but not for a change by a user", async () => {
+  const { store, next, change } = bed();
+  const scaled = (replicas: number) => serviceSpec({ mode: { kind: 'replicated', replicas } });
+  await store.update((tx) => tx.create('service', service({ id: 's', spec: scaled(1) })));
+  await change('service', 's', {
+    spec: scaled(3),
+    autoscale: { note: '', last: { at: 1, from: 1, to: 3, reason: 'the minimum is 3' } },
+  });
+  await change('service', 's', { spec: scaled(5) });
+  expect((await next()).Moments.slice(1).map(({ Text }) => Text)).toEqual([
+    'scaled itself from 1 to 3: the minimum is 3',
+    'was scaled from 3 to 5',
+  ]);
+});

@@ -1,4 +1,5 @@
 // The objects of the store in short. Every field is named here, so that a new field of a spec never reaches a browser by itself.
+import { readPolicy } from '../../shared/autoscale/policy.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import { isEncrypted, type Network } from '../../shared/model/network.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -56,6 +57,7 @@ export function summarizeNode(node: Node, downSince: number | undefined): NodeSu
 export function summarizeService(view: ReadView, service: Service): ServiceSummary {
   const { spec, previousSpec, updateStatus, endpoint } = service;
   const counts = countTasks(view, service);
+  const { policy } = readPolicy(spec);
   const addresses = new Map([
     ...spec.task.networks.map(({ target }) => [target, ''] as const),
     ...(endpoint?.virtualIps ?? [])
@@ -75,6 +77,10 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     ...(updateStatus !== undefined && {
       Update: { State: updateStatus.state, Message: updateStatus.message },
     }),
+    ...(policy !== undefined && {
+      Autoscale: { Min: policy.min, Max: policy.max, Note: service.autoscale?.note ?? '' },
+    }),
+    ...(service.schedule !== undefined && { NextRun: service.schedule.nextAt }),
     Ports: (endpoint?.ports ?? []).map(summarizePort),
     Networks: [...addresses].map(([ID, cidr]) => ({ ID, VirtualIP: cidr.replace(/\/.*$/, '') })),
     Constraints: spec.task.placement?.constraints ?? [],

@@ -19,6 +19,7 @@ const MAY_HOLD = [
   /^(LICENSE|README\.md|package\.json)$/,
   /^bin\/(skein|skeind|node_version\.js|package\.json)$/,
   /^dist\/(cli|daemon|manager|shared|worker)\/[\w/.-]+\.js$/,
+  /^dist\/ui\/[\w-]+\.(js|css|html|svg|txt)$/,
   /^proto\/\w+\.proto$/,
   /^deploy\/(end-node\.sh|systemd\/skeind\.(service|socket))$/,
 ];
@@ -55,6 +56,7 @@ describe('the npm package', () => {
       .filter((file) => !file.startsWith('node_modules/'));
     expect(files.filter((file) => !MAY_HOLD.some((pattern) => pattern.test(file)))).toEqual([]);
     expect(files).toContain('dist/daemon/main.js');
+    expect(files).toContain('dist/ui/index.html');
   });
 
   it('brings no package that only development needs', () => {

@@ -109,6 +109,13 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   worker: ['shared', 'worker'],
   daemon: ['shared', 'worker'],
   cli: ['shared/template', 'shared/typed_text.ts', 'worker/tar', 'worker/file_tree'],
+  ui: [
+    'shared/overview_json.ts',
+    'cli/ui/messages.ts',
+    'cli/client/figures.ts',
+    'cli/client/explain.ts',
+    'cli/format/units.ts',
+  ],
   deploy: [],
   bench: ['shared', 'manager', 'worker'],
   test: ['shared', 'manager', 'worker', 'daemon', 'cli', 'bench'],

@@ -10,11 +10,11 @@ export interface SourceFile {
 
 export const ROOT = new URL('../..', import.meta.url).pathname;
 
-const FOLDERS = ['shared', 'manager', 'worker', 'daemon', 'cli', 'bench', 'test'];
+const FOLDERS = ['shared', 'manager', 'worker', 'daemon', 'cli', 'ui', 'bench', 'test'];
 
 /** All TypeScript sources of the project. */
 export function readSources(): SourceFile[] {
-  return FOLDERS.flatMap((folder) => readFolder(folder, /\.ts$/));
+  return FOLDERS.flatMap((folder) => readFolder(folder, /\.tsx?$/));
 }
 
 /** The files below a folder whose names match, in the order of their paths. */

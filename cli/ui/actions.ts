@@ -1,0 +1,73 @@
+// Makes the changes that the page's buttons ask for. Specs are read and written here, so that their secrets stay out of the browser.
+import { ApiError, type Client } from '../client/client.ts';
+import type { Service, ServiceSpec, SwarmNode } from '../client/types.ts';
+import type { Action } from './messages.ts';
+import { checkedId, Refusal } from './refusal.ts';
+
+/** The leader changes a service too while it updates it. */
+const MAX_ATTEMPTS = 3;
+
+/** @throws Refusal */
+export function readAction({ kind, id, replicas }: Readonly<Record<string, unknown>>): Action {
+  switch (kind) {
+    case 'scale':
+      if (typeof replicas !== 'number' || !Number.isSafeInteger(replicas) || replicas < 0) {
+        throw new Refusal(400, 'replicas must be a whole number, 0 or more');
+      }
+      return { kind, id: checkedId(id), replicas };
+    case 'restart':
+    case 'rollback':
+    case 'drain':
+    case 'activate':
+      return { kind, id: checkedId(id) };
+    default:
+      throw new Refusal(400, 'the page has no such action');
+  }
+}
+
+/** @returns the daemon's warnings */
+export async function perform(api: Client, action: Action): Promise<readonly string[]> {
+  const change = action.kind === 'drain' || action.kind === 'activate' ? changeNode : changeService;
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await change(api, action);
+    } catch (error) {
+      const isStale = error instanceof ApiError && error.message.includes('update out of sequence');
+      // A rollback is never retried, because the other change may have been a rollback too.
+      if (!isStale || action.kind === 'rollback' || attempt === MAX_ATTEMPTS) {
+        throw error;
+      }
+    }
+  }
+}
+
+async function changeNode(api: Client, { kind, id }: Action): Promise<readonly string[]> {
+  const { Spec, Version } = await api.get<SwarmNode>(`/nodes/${id}`);
+  const body = { ...Spec, Availability: kind === 'drain' ? 'drain' : 'active' };
+  await api.post(`/nodes/${id}/update`, { query: { version: Version.Index }, body });
+  return [];
+}
+
+async function changeService(api: Client, action: Action): Promise<readonly string[]> {
+  const path = `/services/${action.id}`;
+  const { Spec, Version } = await api.get<Service>(path);
+  const answer = await api.post<{ readonly Warnings?: readonly string[] | null } | undefined>(
+    `${path}/update`,
+    {
+      query: { version: Version.Index, rollback: action.kind === 'rollback' && 'previous' },
+      body: changedSpec(Spec, action),
+    },
+  );
+  return answer?.Warnings ?? [];
+}
+
+function changedSpec(spec: ServiceSpec, action: Action): ServiceSpec {
+  if (action.kind === 'scale') {
+    if (spec.Mode?.Replicated === undefined) {
+      throw new Refusal(400, 'only a replicated service can be scaled');
+    }
+    return { ...spec, Mode: { Replicated: { ...spec.Mode.Replicated, Replicas: action.replicas } } };
+  }
+  const ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1;
+  return action.kind === 'restart' ? { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } } : spec;
+}

@@ -1,0 +1,36 @@
+// What the web page and `skein ui` say to each other, besides the daemon's own JSON.
+
+/** The answer of `GET api/session`. */
+export type SessionState =
+  | { readonly kind: 'signed-out'; readonly needs: 'token' | 'password' }
+  /** `command` reaches the same daemon, for example `skein -H ssh://h1`. */
+  | { readonly kind: 'signed-in'; readonly isReadOnly: boolean; readonly command: string };
+
+/** The body of `POST api/action`. These are all the changes that the page can make. */
+export type Action =
+  | { readonly kind: 'scale'; readonly id: string; readonly replicas: number }
+  | { readonly kind: 'restart' | 'rollback' | 'drain' | 'activate'; readonly id: string };
+
+export interface LogLine {
+  /** RFC 3339 with nine digits of the second, so that the order of the texts is the order in time. */
+  readonly time: string;
+  readonly serviceId: string;
+  readonly taskId: string;
+  readonly nodeId: string;
+  readonly isError: boolean;
+  readonly text: string;
+}
+
+/** In any websocket: what went wrong. */
+export interface Trouble {
+  readonly trouble: string;
+}
+
+/** The text messages to a shell. Keys travel as binary messages. */
+export interface TerminalSize {
+  readonly rows: number;
+  readonly columns: number;
+}
+
+/** A browser cannot set headers of a websocket. It offers this protocol, and its session's key as a second one. */
+export const SOCKET_PROTOCOL = 'skein';

@@ -1,0 +1,115 @@
+// skein ui: serves the web page of the cluster until Ctrl-C.
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { ApiError, type Client } from '../client/client.ts';
+import { defineCommand } from '../command.ts';
+import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
+import { text, toggle } from '../flags/flag.ts';
+import { readTextFile } from '../opts/text_file.ts';
+import { readAssets } from './assets.ts';
+import { PageServer, type PageServerOptions } from './server.ts';
+import { Sessions } from './sessions.ts';
+import { DEFAULT_LISTEN, planSite } from './site.ts';
+
+const MIN_PASSWORD_CHARACTERS = 12;
+
+export const command = defineCommand({
+  usage: 'ui [OPTIONS]',
+  summary: 'Show the cluster in a browser',
+  examples: [
+    ['ui', 'print a link to the page, on a manager'],
+    ['ui --read-only --listen 8000', 'without actions and shells, on another port'],
+  ],
+  flags: {
+    cert: text('Serve https with this certificate file'),
+    key: text('Key file of the certificate'),
+    listen: text(`[ADDRESS:]PORT to listen on (default ${DEFAULT_LISTEN})`),
+    'password-file': text('Ask for the password in this file instead of printing a one-time link'),
+    'read-only': toggle('Refuse actions and shells'),
+    url: text('Address that people open, such as https://ops.example.com/skein/'),
+  },
+  args: { min: 0, max: 0 },
+  async run({ api, stdout, now, interrupt }, { flags }) {
+    const tls = await readTls(flags.cert, flags.key);
+    const password = await readPassword(flags['password-file']);
+    const listen = flags.listen ?? DEFAULT_LISTEN;
+    const site = planSite({
+      listen,
+      url: flags.url,
+      hasTls: tls !== undefined,
+      hasPassword: password !== undefined,
+    });
+    await requireOverview(api);
+    const assets = await readAssets(new URL('../../ui/', import.meta.url));
+    const onToken = (token: string) =>
+      stdout.write(`\nA browser signed in. For another one:\n\n  ${address}#token=${token}\n`);
+    const sessions = new Sessions({ now, onToken }, { password });
+    const command = api.endpoint.kind === 'unix' ? 'skein' : `skein -H ${api.endpoint.address}`;
+    const server = new PageServer(
+      { api, sessions, assets },
+      { site, tls, isReadOnly: flags['read-only'], command },
+    );
+    const port = await server.start().catch((cause: NodeJS.ErrnoException) => {
+      const reason =
+        cause.code === 'EADDRINUSE' ? 'the port is in use. Choose another with --listen' : cause.message;
+      throw new CliError(`cannot listen on ${listen}: ${reason}`, { cause });
+    });
+    const address: string = site.url?.href ?? `${site.scheme}://${site.host}:${port}/`;
+    stdout.write(
+      sessions.token === undefined
+        ? `The page is at ${address} until Ctrl-C.\n`
+        : `Open this link. It signs one browser in. Ctrl-C ends the page.\n\n  ${address}#token=${sessions.token}\n`,
+    );
+    await once(interrupt.signal(), 'abort');
+    server.stop();
+    return EXIT_INTERRUPTED;
+  },
+});
+
+/** So that a worker, or a daemon of an earlier release, is refused in the terminal. */
+async function requireOverview(api: Client): Promise<void> {
+  try {
+    (await api.stream('GET', '/skein/overview')).destroy();
+  } catch (error) {
+    throw error instanceof ApiError && error.status === 404
+      ? new CliError(`the daemon at ${api.endpoint.address} is too old for the web page: upgrade skein there`)
+      : error;
+  }
+}
+
+async function readTls(
+  certFile: string | undefined,
+  keyFile: string | undefined,
+): Promise<PageServerOptions['tls']> {
+  if (certFile === undefined && keyFile === undefined) {
+    return undefined;
+  }
+  if (certFile === undefined || keyFile === undefined) {
+    throw new UsageError('https needs both --cert and --key');
+  }
+  try {
+    const tls = { cert: await readFile(certFile, 'utf8'), key: await readFile(keyFile, 'utf8') };
+    if (!new X509Certificate(tls.cert).checkPrivateKey(createPrivateKey(tls.key))) {
+      throw new Error('the key belongs to another certificate');
+    }
+    return tls;
+  } catch (cause) {
+    throw new CliError(`--cert and --key must be a certificate and its key in PEM: ${messageOf(cause)}`, {
+      cause,
+    });
+  }
+}
+
+async function readPassword(file: string | undefined): Promise<string | undefined> {
+  if (file === undefined) {
+    return undefined;
+  }
+  const [password = ''] = (await readTextFile(file, 'password file')).split('\n');
+  if (password.length < MIN_PASSWORD_CHARACTERS) {
+    throw new CliError(
+      `the first line of ${file} must be a password of at least ${MIN_PASSWORD_CHARACTERS} characters`,
+    );
+  }
+  return password;
+}

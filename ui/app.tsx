@@ -1,0 +1,141 @@
+// The frame of a signed-in page: navigation, the state of the connection, and the page that the address names.
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { href, useRoute } from './live/route.ts';
+import { call } from './live/server.ts';
+import { useLiveCluster, useLiveFigures, World } from './live/world.ts';
+import { byName, type Cluster } from './model/cluster.ts';
+import { LogsPage } from './pages/logs.tsx';
+import { MapPage } from './pages/map.tsx';
+import { NetworksPage } from './pages/networks.tsx';
+import { NodePage } from './pages/node.tsx';
+import { ServicePage } from './pages/service.tsx';
+import { ServicesPage, StacksPage } from './pages/services.tsx';
+import { TimelinePage } from './pages/timeline.tsx';
+import { Empty, Heading } from './parts/layout.tsx';
+import { Status } from './parts/marks.tsx';
+import { ThemeButton } from './parts/theme.tsx';
+
+/** Each tab leads to its first page, and is marked on the others too. */
+const TABS: Readonly<Record<string, readonly [string, ...string[]]>> = {
+  Map: ['', 'node'],
+  Services: ['services', 'service', 'service-logs'],
+  Stacks: ['stacks', 'stack-logs'],
+  Networks: ['networks'],
+  Timeline: ['timeline'],
+};
+
+interface AppProps {
+  readonly isReadOnly: boolean;
+  readonly command: string;
+  readonly checkSession: () => void;
+}
+
+export function App({ isReadOnly, command, checkSession }: AppProps) {
+  const route = useRoute();
+  const { cluster, trouble } = useLiveCluster(checkSession);
+  const figures = useLiveFigures();
+  return (
+    <>
+      <header class="top">
+        <a class="brand" href={href()}>
+          <img src="icon.svg" alt="" width={24} height={24} />
+          skein
+        </a>
+        <nav>
+          {Object.entries(TABS).map(([title, pages]) => (
+            <a key={title} href={href(pages[0])} aria-current={pages.includes(route[0] ?? '') && 'page'}>
+              {title}
+            </a>
+          ))}
+        </nav>
+        <div class="tools">
+          {isReadOnly && <span class="tag">read-only</span>}
+          <Status
+            health={
+              trouble || !cluster ? { tone: 'busy', word: 'connecting' } : { tone: 'good', word: 'live' }
+            }
+          />
+          <ThemeButton />
+          <button
+            type="button"
+            class="quiet"
+            onClick={() => call('DELETE', 'session').then(checkSession, checkSession)}
+          >
+            Sign out
+          </button>
+        </div>
+      </header>
+      <Main key={route.join('/')}>
+        {trouble && (
+          <p role="alert" class="notice busy">
+            <b>This picture is not live.</b> {trouble}
+          </p>
+        )}
+        {!trouble && cluster?.hasLeader === false && (
+          <p role="alert" class="notice bad">
+            <b>This manager has no leader.</b> Tasks keep running, but this picture may be old. Changes need a
+            majority of the managers.
+          </p>
+        )}
+        {cluster && (
+          <World.Provider value={{ cluster, figures, isReadOnly, command }}>
+            {pageOf(route, cluster) ?? <Missing />}
+          </World.Provider>
+        )}
+      </Main>
+    </>
+  );
+}
+
+/** A new page takes the focus, so that screen readers and the keyboard begin at its top. */
+function Main({ children }: { readonly children: ComponentChildren }) {
+  const main = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    main.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, []);
+  return (
+    <main ref={main} tabIndex={-1}>
+      {children}
+    </main>
+  );
+}
+
+function pageOf([page = '', name = '', taskId = '']: readonly string[], { nodes, services }: Cluster) {
+  const node = nodes.get(name);
+  const service = [...services.values()].find(({ Name }) => Name === name);
+  switch (page) {
+    case '':
+      return <MapPage />;
+    case 'services':
+      return <ServicesPage />;
+    case 'stacks':
+      return <StacksPage />;
+    case 'networks':
+      return <NetworksPage />;
+    case 'timeline':
+      return <TimelinePage />;
+    case 'node':
+      return node && <NodePage node={node} />;
+    case 'service':
+      return service && <ServicePage service={service} taskId={taskId} />;
+    case 'service-logs':
+      return service && <LogsPage of="service" name={name} services={[service]} taskId={taskId} />;
+    case 'stack-logs': {
+      const members = byName(services.values()).filter(({ Stack }) => Stack === name);
+      return members[0] && <LogsPage of="stack" name={name} services={members} taskId={taskId} />;
+    }
+    default:
+      return undefined;
+  }
+}
+
+function Missing() {
+  return (
+    <>
+      <Heading title="Not found" />
+      <Empty>The cluster has nothing at this address. It may have been removed.</Empty>
+    </>
+  );
+}

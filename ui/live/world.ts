@@ -1,0 +1,96 @@
+// What every page reads: the cluster, its figures and the session. Streams keep them current, and nothing polls.
+import { createContext } from 'preact';
+import { useContext, useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import type { ClusterFigures, NodeUse, TaskUse } from '../../cli/client/figures.ts';
+import type { OverviewLine } from '../../shared/overview_json.ts';
+import { applyLine, type Cluster, groupBy, NO_CLUSTER } from '../model/cluster.ts';
+import { setManagerTime } from './clock.ts';
+import { call, follow } from './server.ts';
+
+export interface Figures {
+  readonly nodes: ReadonlyMap<string, NodeUse>;
+  readonly tasks: ReadonlyMap<string, TaskUse>;
+  readonly services: ReadonlyMap<string, readonly TaskUse[]>;
+}
+
+const NO_FIGURES: Figures = { nodes: new Map(), tasks: new Map(), services: new Map() };
+
+export const World = createContext({
+  cluster: NO_CLUSTER,
+  figures: NO_FIGURES,
+  isReadOnly: true,
+  command: 'skein',
+});
+
+export const useWorld = () => useContext(World);
+
+/** While the stream is broken, the last picture stays and `trouble` says why. */
+export function useLiveCluster(onBreak: () => void) {
+  const [cluster, setCluster] = useState<Cluster>();
+  const [trouble, setTrouble] = useState('');
+  useLayoutEffect(() => {
+    let built = NO_CLUSTER;
+    let isWhole = false;
+    return follow<OverviewLine>('overview', {
+      onMessage(line, isFirst) {
+        setManagerTime(line.Time);
+        built = applyLine(isFirst ? { ...NO_CLUSTER, looks: built.looks } : built, line);
+        isWhole = !line.More || (isWhole && !isFirst);
+        if (isWhole) {
+          setCluster(built);
+          setTrouble('');
+        }
+      },
+      onTrouble(text) {
+        setTrouble(text);
+        onBreak();
+      },
+    });
+  }, [onBreak]);
+  return { cluster, trouble };
+}
+
+/** A hidden tab reads no figures, so the nodes stop sending them. */
+export function useLiveFigures(): Figures {
+  const [figures, setFigures] = useState(NO_FIGURES);
+  const [isHidden, setHidden] = useState(document.hidden);
+  useWindowEvent('visibilitychange', () => setHidden(document.hidden));
+  useEffect(() => {
+    if (isHidden) {
+      return undefined;
+    }
+    return follow<ClusterFigures>('figures', {
+      onMessage: ({ Nodes, Tasks }) =>
+        setFigures({
+          nodes: new Map(Nodes.map((use) => [use.ID, use])),
+          tasks: new Map(Tasks.map((use) => [use.ID, use])),
+          services: groupBy(Tasks, (use) => use.ServiceID),
+        }),
+      onTrouble: () => setFigures(NO_FIGURES),
+    });
+  }, [isHidden]);
+  return figures;
+}
+
+/** Asks once, and again when one of the causes changes. */
+export function useAnswer<T>(path: string, causes: readonly unknown[]) {
+  const [result, setResult] = useState<{ readonly answer?: T; readonly trouble?: string }>({});
+  useEffect(() => {
+    let isCurrent = true;
+    call<T>('GET', path).then(
+      (answer) => isCurrent && setResult({ answer }),
+      (error: Error) => isCurrent && setResult({ trouble: error.message }),
+    );
+    return () => {
+      isCurrent = false;
+    };
+  }, [path, ...causes]);
+  return result;
+}
+
+export function useWindowEvent(name: string, listener: (event: Event) => void): void {
+  useLayoutEffect(() => {
+    addEventListener(name, listener);
+    return () => removeEventListener(name, listener);
+  }, [name, listener]);
+}

@@ -1,0 +1,166 @@
+// The page's picture of the cluster, built from the lines of the overview. What a line does not touch keeps its identity, so
+// the page draws only what changed. Pure.
+import { naturalOrder } from '../../cli/format/units.ts';
+import {
+  MAX_MOMENTS_OF_KIND,
+  type Moment,
+  type NetworkSummary,
+  type NodeSummary,
+  type OverviewLine,
+  type ServiceSummary,
+  type TaskSummary,
+} from '../../shared/overview_json.ts';
+
+type ById<T> = ReadonlyMap<string, T>;
+
+/** What never changes about a service. */
+export interface Look {
+  readonly name: string;
+  readonly hue: number;
+}
+
+export interface Cluster {
+  readonly hasLeader: boolean;
+  readonly nodes: ById<NodeSummary>;
+  readonly services: ById<ServiceSummary>;
+  readonly networks: ById<NetworkSummary>;
+  readonly tasks: ById<TaskSummary>;
+  /** Tasks without a node are under the empty id. */
+  readonly tasksByNode: ById<readonly TaskSummary[]>;
+  readonly tasksByService: ById<readonly TaskSummary[]>;
+  readonly looks: ById<Look>;
+  /** Newest first. */
+  readonly moments: readonly Moment[];
+}
+
+const NONE = new Map<string, never>();
+export const NO_CLUSTER: Cluster = {
+  hasLeader: true,
+  nodes: NONE,
+  services: NONE,
+  networks: NONE,
+  tasks: NONE,
+  tasksByNode: NONE,
+  tasksByService: NONE,
+  looks: NONE,
+  moments: [],
+};
+
+/** Angles in OKLCH. Red is left to faults. */
+const HUES = [255, 155, 305, 75, 200, 125, 330, 280, 98, 225];
+
+export function applyLine(before: Cluster, line: OverviewLine): Cluster {
+  const { Removed, Tasks } = line;
+  const services = patched(before.services, line.Services, Removed);
+  const replaced = new Set(
+    [...Removed, ...Tasks.map(({ ID }) => ID)].flatMap((id) => before.tasks.get(id) ?? []),
+  );
+  return {
+    hasLeader: line.HasLeader,
+    nodes: patched(before.nodes, line.Nodes, Removed),
+    services,
+    networks: patched(before.networks, line.Networks, Removed),
+    tasks: patched(before.tasks, Tasks, Removed),
+    tasksByNode: regrouped(before.tasksByNode, 'NodeID', replaced, Tasks),
+    tasksByService: regrouped(before.tasksByService, 'ServiceID', replaced, Tasks),
+    looks: looksOf(services, before.looks),
+    moments: withMoments(before.moments, line.Moments),
+  };
+}
+
+function patched<T extends { readonly ID: string }>(
+  before: ById<T>,
+  changed: readonly T[],
+  removed: readonly string[],
+): ById<T> {
+  if (changed.length === 0 && !removed.some((id) => before.has(id))) {
+    return before;
+  }
+  const after = new Map(before);
+  for (const object of changed) {
+    after.set(object.ID, object);
+  }
+  for (const id of removed) {
+    after.delete(id);
+  }
+  return after;
+}
+
+function regrouped(
+  before: ById<readonly TaskSummary[]>,
+  key: 'NodeID' | 'ServiceID',
+  replaced: ReadonlySet<TaskSummary>,
+  added: readonly TaskSummary[],
+): ById<readonly TaskSummary[]> {
+  const touched = new Set([...replaced, ...added].map((task) => task[key]));
+  const additions = groupBy(added, (task) => task[key]);
+  const after = new Map(before);
+  for (const id of touched) {
+    const group = [
+      ...(before.get(id) ?? []).filter((task) => !replaced.has(task)),
+      ...(additions.get(id) ?? []),
+    ];
+    if (group.length === 0) {
+      after.delete(id);
+    } else {
+      after.set(id, group);
+    }
+  }
+  return after;
+}
+
+/** A service keeps its colour. A new one gets a free colour, as long as there is one. */
+function looksOf(services: ById<ServiceSummary>, before: ById<Look>): ById<Look> {
+  const fresh = [...services.values()].filter(({ ID }) => !before.has(ID));
+  if (fresh.length === 0) {
+    return before;
+  }
+  const looks = new Map([...before].filter(([id]) => services.has(id)));
+  const taken = new Set([...looks.values()].map(({ hue }) => hue));
+  const free = HUES.filter((hue) => !taken.has(hue));
+  for (const { ID, Name } of byName(fresh)) {
+    looks.set(ID, { name: Name, hue: free.shift() ?? HUES[looks.size % HUES.length] ?? 0 });
+  }
+  return looks;
+}
+
+function withMoments(before: readonly Moment[], added: readonly Moment[]): readonly Moment[] {
+  const counts = { service: 0, task: 0, node: 0, leader: 0 };
+  return added.length === 0
+    ? before
+    : [...added.toReversed(), ...before].filter(({ Kind }) => counts[Kind]++ < MAX_MOMENTS_OF_KIND);
+}
+
+export function byName<T extends { readonly Name: string }>(objects: Iterable<T>): readonly T[] {
+  return [...objects].sort((a, b) => naturalOrder(a.Name, b.Name));
+}
+
+export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
+  const groups = new Map<K, T[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item)) ?? [];
+    group.push(item);
+    groups.set(keyOf(item), group);
+  }
+  return groups;
+}
+
+export function sum<T>(items: Iterable<T>, amountOf: (item: T) => number | undefined): number {
+  return [...items].reduce((total, item) => total + (amountOf(item) ?? 0), 0);
+}
+
+export function taskName(
+  looks: ById<Look>,
+  { ServiceID, Slot }: Pick<TaskSummary, 'ServiceID' | 'Slot'>,
+): string {
+  const name = looks.get(ServiceID)?.name ?? 'removed service';
+  return Slot === 0 ? name : `${name}.${Slot}`;
+}
+
+export function inOrder(looks: ById<Look>, tasks: readonly TaskSummary[]): readonly TaskSummary[] {
+  return tasks.toSorted((a, b) =>
+    a.ServiceID === b.ServiceID
+      ? a.Slot - b.Slot || naturalOrder(a.ID, b.ID)
+      : naturalOrder(taskName(looks, a), taskName(looks, b)),
+  );
+}

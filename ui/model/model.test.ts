@@ -1,0 +1,106 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { OverviewLine, ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
+import { applyLine, NO_CLUSTER } from './cluster.ts';
+import { serviceHealth } from './health.ts';
+import { MAX_LOG_LINES, merged } from './log_lines.ts';
+import { reference } from './words.ts';
+
+const LINE: OverviewLine = {
+  Time: 0,
+  HasLeader: true,
+  More: false,
+  Nodes: [],
+  Services: [],
+  Tasks: [],
+  Networks: [],
+  Removed: [],
+  Moments: [],
+};
+const TASK: TaskSummary = {
+  ID: 't',
+  ServiceID: 's',
+  NodeID: 'a',
+  Slot: 1,
+  State: 'running',
+  DesiredState: 'running',
+  Since: 0,
+};
+const WEB: ServiceSummary = {
+  ID: 's',
+  Name: 'web',
+  Stack: '',
+  Image: 'web:1',
+  Mode: 'replicated',
+  Wanted: 2,
+  Running: 1,
+  Completed: 0,
+  Ports: [],
+  Networks: [],
+  Constraints: [],
+};
+
+test('every task is under its node and no other, whatever moves or goes', () => {
+  const step = fc.record({
+    ID: fc.constantFrom('t1', 't2', 't3'),
+    NodeID: fc.constantFrom('', 'a', 'b', 'gone'),
+  });
+  const holds = fc.property(fc.array(step), (steps) => {
+    const { tasksByNode } = steps
+      .map((each) =>
+        each.NodeID === 'gone' ? { ...LINE, Removed: [each.ID] } : { ...LINE, Tasks: [{ ...TASK, ...each }] },
+      )
+      .reduce(applyLine, NO_CLUSTER);
+    const expected = [...new Map(steps.map(({ ID, NodeID }) => [ID, NodeID]))].filter(
+      ([, node]) => node !== 'gone',
+    );
+    expect([...tasksByNode].flatMap(([node, tasks]) => tasks.map(({ ID }) => [ID, node])).sort()).toEqual(
+      expected.sort(),
+    );
+  });
+  fc.assert(holds, { seed: 1 });
+});
+
+test('a change on one node leaves the other columns and the colours as they are', () => {
+  const before = applyLine(NO_CLUSTER, { ...LINE, Services: [WEB], Tasks: [TASK] });
+  const after = applyLine(before, { ...LINE, Services: [WEB], Tasks: [{ ...TASK, ID: 'u', NodeID: 'b' }] });
+  expect(after.tasksByNode.get('a')).toBe(before.tasksByNode.get('a'));
+  expect(after.looks).toBe(before.looks);
+});
+
+test.each<[string, Partial<ServiceSummary>, Partial<TaskSummary>[]]>([
+  ['running', { Running: 2 }, [{ State: 'failed' }]],
+  ['stopped', { Wanted: 0, Running: 0 }, []],
+  ['waiting', {}, [{ State: 'pending', Error: 'no suitable node' }]],
+  ['failing', {}, [{ State: 'failed' }, { State: 'ready', DesiredState: 'ready' }]],
+  ['starting', {}, [{ State: 'failed' }, {}, { Slot: 2, State: 'preparing' }]],
+  ['update stopped', { Running: 2, Update: { State: 'paused', Message: '' } }, []],
+  ['working', { Mode: 'global-job' }, [{ DesiredState: 'complete' }]],
+  ['complete', { Mode: 'replicated-job' }, [{ State: 'failed' }, { State: 'complete', Since: 1 }]],
+])('a service is called %s', (word, service, tasks) => {
+  const Tasks = tasks.map((task, at) => ({ ...TASK, ID: `t${at}`, ...task }));
+  expect(serviceHealth(applyLine(NO_CLUSTER, { ...LINE, Tasks }), { ...WEB, ...service }).word).toBe(word);
+});
+
+test('a late log line takes its place in time, and the oldest line goes', () => {
+  const line = (time: string) => ({
+    time,
+    serial: 0,
+    serviceId: '',
+    taskId: '',
+    nodeId: '',
+    isError: false,
+    text: '',
+  });
+  const kept = [line('1'), ...Array.from({ length: MAX_LOG_LINES - 1 }, () => line('3'))];
+  expect(merged(kept, [line('2')])[0]?.time).toBe('2');
+});
+
+test.each([
+  ['h1', 'h1'],
+  ['twin', 'id'],
+  ['a; b', 'id'],
+  ['--help', 'id'],
+])('a command line calls the node %s %s', (Name, expected) => {
+  expect(reference({ ID: 'id', Name }, [{ Name }, { Name: 'twin' }])).toBe(expected);
+});

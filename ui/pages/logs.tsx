@@ -1,0 +1,177 @@
+// The logs of a service or a stack, merged over the nodes, with a shell beside them.
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { ServiceSummary } from '../../shared/overview_json.ts';
+import { useLogs } from '../live/logs.ts';
+import { href } from '../live/route.ts';
+import { useWorld } from '../live/world.ts';
+import { type Cluster, inOrder, sum, taskName } from '../model/cluster.ts';
+import { serving } from '../model/health.ts';
+import type { NumberedLine } from '../model/log_lines.ts';
+import { contains, count, timeOfDay } from '../model/words.ts';
+import { CommandLine } from '../parts/command_line.tsx';
+import { Search, Switch } from '../parts/filter.tsx';
+import { Empty, Heading } from '../parts/layout.tsx';
+import { Shell } from '../parts/shell.tsx';
+
+/** The search reads all lines that are kept. */
+const DRAWN_AT_ONCE = 500;
+/** Scrolling further than this from the end stops following. */
+const NEAR_END_PIXELS = 40;
+
+interface LogsProps {
+  readonly of: 'service' | 'stack';
+  readonly name: string;
+  readonly services: readonly ServiceSummary[];
+  /** A shell opens in this task. */
+  readonly taskId: string;
+}
+
+export function LogsPage({ of, name, services, taskId }: LogsProps) {
+  const { cluster, isReadOnly } = useWorld();
+  const ids = services.map(({ ID }) => ID);
+  const { lines, trouble } = useLogs(
+    ids,
+    sum(ids, (id) => cluster.tasksByService.get(id)?.length),
+  );
+  const [search, setSearch] = useState('');
+  const [held, setHeld] = useState<readonly NumberedLine[]>();
+  const [shellTask, setShellTask] = useState(isReadOnly ? undefined : cluster.tasks.get(taskId));
+  const running = inOrder(
+    cluster.looks,
+    ids.flatMap((id) => serving(cluster, id)),
+  );
+  const found = (held ?? lines).filter(
+    (line) => search === '' || contains(`${sourceOf(cluster, line)} ${line.text}`, search),
+  );
+  return (
+    <>
+      <Heading
+        title={`Logs of ${name}`}
+        above={
+          of === 'stack' ? <a href={href('stacks')}>Stacks</a> : <a href={href('service', name)}>{name}</a>
+        }
+        beside={<span class="muted">{count(found.length, 'line')}</span>}
+      >
+        <Search label="Search the logs" value={search} onChange={setSearch} />
+        <Switch
+          label="Follow"
+          value={held === undefined}
+          onChange={(follows) => setHeld(follows ? undefined : lines)}
+        />
+        {!isReadOnly && (shellTask ?? running[0]) && (
+          <Switch
+            label="Shell"
+            value={shellTask !== undefined}
+            onChange={(opens) => setShellTask(opens ? running[0] : undefined)}
+          />
+        )}
+      </Heading>
+      {trouble && (
+        <p role="alert" class="notice busy">
+          {trouble}
+        </p>
+      )}
+      <div class="panes">
+        <div>
+          <Lines
+            lines={found}
+            search={search}
+            follows={held === undefined}
+            onLeaveEnd={() => setHeld(held ?? lines)}
+          />
+          {of === 'service' && <CommandLine words={`service logs --follow ${name}`} />}
+        </div>
+        {shellTask && <Shell key={shellTask.ID} task={shellTask} choices={running} onChoose={setShellTask} />}
+      </div>
+    </>
+  );
+}
+
+function sourceOf({ tasks, nodes, looks }: Cluster, { taskId, serviceId, nodeId }: NumberedLine): string {
+  return `${taskName(looks, tasks.get(taskId) ?? { ServiceID: serviceId, Slot: 0 })}@${nodes.get(nodeId)?.Name ?? '?'}`;
+}
+
+interface LinesProps {
+  readonly lines: readonly NumberedLine[];
+  readonly search: string;
+  readonly follows: boolean;
+  readonly onLeaveEnd: () => void;
+}
+
+function Lines({ lines, search, follows, onLeaveEnd }: LinesProps) {
+  const { cluster } = useWorld();
+  const pane = useRef<HTMLDivElement>(null);
+  const endTop = useRef(0);
+  const [drawn, setDrawn] = useState(DRAWN_AT_ONCE);
+  useLayoutEffect(() => {
+    if (follows && pane.current) {
+      pane.current.scrollTop = pane.current.scrollHeight;
+      endTop.current = pane.current.scrollTop;
+      setDrawn(DRAWN_AT_ONCE);
+    }
+  });
+  const onScroll = ({ scrollTop, scrollHeight, clientHeight }: HTMLElement) =>
+    scrollTop < Math.min(endTop.current, scrollHeight - clientHeight) - NEAR_END_PIXELS && onLeaveEnd();
+  return (
+    <div
+      ref={pane}
+      class="card log"
+      role="log"
+      aria-label="Log lines"
+      aria-live="off"
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
+      tabIndex={0}
+      onScroll={(event) => onScroll(event.currentTarget)}
+    >
+      {lines.length === 0 && <Empty>{search === '' ? 'No line was written yet.' : 'No line matches.'}</Empty>}
+      {lines.length > drawn && (
+        <button type="button" class="more" onClick={() => setDrawn(drawn + DRAWN_AT_ONCE)}>
+          Show earlier lines
+        </button>
+      )}
+      {lines.slice(-drawn).map((line) => (
+        <Line
+          key={line.serial}
+          line={line}
+          source={sourceOf(cluster, line)}
+          hue={cluster.looks.get(line.serviceId)?.hue ?? 0}
+          search={search}
+        />
+      ))}
+    </div>
+  );
+}
+
+function Line({
+  line,
+  source,
+  hue,
+  search,
+}: {
+  readonly line: NumberedLine;
+  readonly source: string;
+  readonly hue: number;
+  readonly search: string;
+}) {
+  return useMemo(() => {
+    const { text, time, isError } = line;
+    const at = search === '' ? -1 : text.toLowerCase().indexOf(search.toLowerCase());
+    const end = at + search.length;
+    return (
+      <p class={isError ? 'stderr' : ''}>
+        <time title={time}>{timeOfDay(time)}</time> <b style={{ '--hue': hue }}>{source}</b>{' '}
+        <span>
+          {at === -1 ? (
+            text
+          ) : (
+            <>
+              {text.slice(0, at)}
+              <mark>{text.slice(at, end)}</mark>
+              {text.slice(end)}
+            </>
+          )}
+        </span>
+      </p>
+    );
+  }, [line, source, hue, search]);
+}

@@ -1,0 +1,90 @@
+// A button that changes the cluster. It first says what will happen and shows the command line. A read-only page has none.
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Action } from '../../cli/ui/messages.ts';
+import { call } from '../live/server.ts';
+import { useWorld } from '../live/world.ts';
+import { CommandLine } from './command_line.tsx';
+
+interface ActionProps {
+  readonly verb: string;
+  readonly name: string;
+  readonly action: Action;
+  readonly words: string;
+  readonly onOpen?: () => void;
+  readonly children: ComponentChildren;
+}
+
+export function ActionButton(props: ActionProps) {
+  const [isOpen, setOpen] = useState(false);
+  const open = () => {
+    props.onOpen?.();
+    setOpen(true);
+  };
+  return useWorld().isReadOnly ? null : (
+    <>
+      <button type="button" aria-haspopup="dialog" onClick={open}>
+        {props.verb}
+      </button>
+      {isOpen && <Confirmation {...props} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function Confirmation({
+  verb,
+  name,
+  action,
+  words,
+  children,
+  onClose,
+}: ActionProps & { readonly onClose: () => void }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [step, setStep] = useState<'asking' | 'working' | 'done'>('asking');
+  const [note, setNote] = useState('');
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    dialog.current?.querySelector('input')?.select();
+  }, []);
+  const submit = (event: Event) => {
+    event.preventDefault();
+    setStep('working');
+    call<{ readonly warnings: readonly string[] }>('POST', 'action', action).then(
+      ({ warnings }) => {
+        setStep('done');
+        setNote(warnings.join(' '));
+        if (warnings.length === 0) {
+          dialog.current?.close();
+        }
+      },
+      (error: Error) => {
+        setStep('asking');
+        setNote(error.message);
+      },
+    );
+  };
+  return (
+    <dialog ref={dialog} aria-label={`${verb} ${name}`} onClose={onClose}>
+      <form onSubmit={submit}>
+        <h2>
+          {verb} {name}
+        </h2>
+        {children}
+        <CommandLine words={words} />
+        {note && (
+          <p role="alert" class={`notice ${step === 'done' ? 'busy' : 'bad'}`}>
+            {note}
+          </p>
+        )}
+        <div class="tools">
+          <button type="button" onClick={() => dialog.current?.close()}>
+            {step === 'asking' ? 'Cancel' : 'Close'}
+          </button>
+          <button type="submit" class="primary" disabled={step !== 'asking'}>
+            {{ asking: verb, working: 'Working…', done: 'Done' }[step]}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,56 @@
+// Entries of the timeline as sentences, newest first.
+import { type Moment, TIMELINE_SPAN_MS } from '../../shared/overview_json.ts';
+import { useNow } from '../live/clock.ts';
+import { href } from '../live/route.ts';
+import { useWorld } from '../live/world.ts';
+import { timeOfDay } from '../model/words.ts';
+import { Section, Table } from './layout.tsx';
+
+const REDRAW_MS = 10_000;
+const RECENT_ROWS = 6;
+
+export function useLastHour() {
+  const now = useNow(REDRAW_MS);
+  return { now, moments: useWorld().cluster.moments.filter(({ Time }) => Time > now - TIMELINE_SPAN_MS) };
+}
+
+export function Moments({
+  moments,
+  ...rest
+}: {
+  readonly moments: readonly Moment[];
+  readonly empty: string;
+  readonly atFirst?: number;
+}) {
+  const { nodes, services } = useWorld().cluster;
+  const sentence = ({ ID, Name, Text, Fault }: Moment) => {
+    const service = services.get(ID);
+    const link = nodes.has(ID) ? href('node', ID) : service && href('service', service.Name);
+    return (
+      <p class={Fault ? 'moment bad' : 'moment'}>
+        <b>{link === undefined ? Name : <a href={link}>{Name}</a>}</b> {Text}
+      </p>
+    );
+  };
+  return (
+    <div class="moments">
+      <Table
+        {...rest}
+        rows={moments.map((moment) => ({ ID: String(moment.Serial), moment }))}
+        columns={[
+          ['Time', ({ moment }) => timeOfDay(moment.Time)],
+          ['Event', ({ moment }) => sentence(moment), 'prose'],
+        ]}
+      />
+    </div>
+  );
+}
+
+export function LastHour({ of }: { readonly of?: string }) {
+  const moments = useLastHour().moments.filter(({ ID }) => of === undefined || ID === of);
+  return (
+    <Section title="Last hour">
+      <Moments moments={moments} atFirst={RECENT_ROWS} empty="Nothing happened." />
+    </Section>
+  );
+}
