@@ -1,0 +1,211 @@
+// The web page in Chromium, on three managers, used by clicks and keys. The tests build on each other.
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import axe from 'axe-core';
+import type { Page } from 'playwright-core';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { selfSigned } from '../support/self_signed.ts';
+import { useBrowser } from './support/browser.ts';
+import { useCluster, WEB_IMAGE } from './support/cluster.ts';
+import { eventually } from './support/eventually.ts';
+import { lab, projectRoot, socketOf } from './support/lab.ts';
+import { measured } from './support/measures.ts';
+
+const LOSS_LIMIT_MS = 4_000;
+const SECRET = 'correct-horse-battery';
+const TALK = 'trap exit TERM; echo "<b>hello</b>"; sleep 1000 & wait';
+/** In the place of ssh: runs on this machine what ssh would run on the other one. */
+const SSH = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift 2\nexec "$@"\n';
+
+const cluster = useCluster({ managers: 3 });
+const browser = useBrowser();
+let page: Page;
+/** All that came over websockets. */
+let received = '';
+
+const skein = (line: string, ...more: readonly string[]) =>
+  lab.exec('h2', ['skein', ...line.split(' '), ...more]);
+const click = (role: 'link' | 'button', name: string) =>
+  page.getByRole(role, { name, exact: true }).first().click();
+const see = (text: string | RegExp) => page.getByText(text).first().waitFor();
+
+async function visit(...links: readonly string[]): Promise<void> {
+  for (const name of links) {
+    await click('link', name);
+    await page.getByRole('heading', { level: 1, name }).waitFor();
+  }
+}
+
+async function act(verb: string, commandLine: string): Promise<void> {
+  await click('button', verb);
+  await see(commandLine);
+  await page.getByRole('dialog').getByRole('button', { name: verb }).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+beforeAll(async () => {
+  const create = 'service create -d --no-resolve-image --label com.docker.stack.namespace=shop';
+  const quick = '--update-parallelism 0 --rollback-parallelism 0 --rollback-monitor 100ms';
+  await Promise.all([
+    skein(`${create} ${quick} --name web --replicas 2 -p 8080:80 -e KEY=${SECRET} ${WEB_IMAGE} sh -c`, TALK),
+    skein(`${create} --name console --tty ${WEB_IMAGE} sh -c`, TALK),
+    skein(`${create} --name picky --constraint node.labels.disk==ssd ${WEB_IMAGE}`),
+  ]);
+  await cluster.whole('web', 2);
+  page = await browser.newPage();
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => {
+      received += payload;
+    }),
+  );
+  await page.goto(await browser.serve(`unix://${socketOf('h2')}`));
+  await see('3 of 3 up');
+  measured('first picture of three nodes', await page.evaluate('performance.now()'));
+});
+
+describe('the web page', { retry: 0 }, () => {
+  test('filters the map by keyboard, and says node by node why a task waits', async () => {
+    await page.keyboard.type('/picky');
+    await expect.poll(() => page.locator('.box').count(), { timeout: 10_000 }).toBe(1);
+    await page.locator('.box').press('Enter');
+    await see('none of the 3 nodes');
+    expect(await page.getByRole('listitem').filter({ hasText: 'node.labels.disk==ssd' }).count()).toBe(3);
+  });
+
+  test('scales a service, and copies the command line', async () => {
+    await visit('Services', 'web');
+    await click('button', 'Scale');
+    await page.getByLabel('Replicas').fill('3');
+    await page.getByRole('dialog').getByRole('button', { name: 'Copy' }).click();
+    await expect
+      .poll(() => page.evaluate('navigator.clipboard.readText()'), { timeout: 10_000 })
+      .toBe('skein service scale web=3');
+    await page.getByLabel('Replicas').press('Enter');
+    await see('3 of 3 running');
+    await see(/web\.1 on h\d, web\.2 on h\d, web\.3 on h\d/);
+  });
+
+  test('merges, follows and searches the logs of a stack, with a shell beside them', async () => {
+    await visit('Stacks', 'Logs of shop');
+    for (const source of ['web.\\d@h1', 'web.\\d@h2', 'web.\\d@h3', 'console.1@h\\d']) {
+      await see(new RegExp(`${source} <b>hello</b>`));
+    }
+    await click('button', 'Shell');
+    const [replica = ''] = await page.getByRole('option', { name: /web.* on h3/ }).allTextContents();
+    await page.getByLabel('Replica').selectOption({ label: replica });
+    await see('/ #');
+    await page.keyboard.type('ech');
+    await page.keyboard.press('Tab');
+    await page.keyboard.type('answer-$((6*7)) >/proc/1/fd/1; sleep 777\n');
+    await page.keyboard.press('Shift+Tab');
+    await page.keyboard.type('/ANSWER');
+    await see(/@h3 answer-42/);
+    await see(/^1 line$/);
+
+    const isBusy = async () => (await skein(`exec ${replica.split(' ')[0]} ps`)).stdout.includes('sleep 777');
+    await eventually("the shell's command", 15_000, isBusy);
+    await click('button', 'Shell');
+    await eventually("the end of the shell's command", 15_000, async () => !(await isBusy()));
+  });
+
+  test('shows why an update stopped, and rolls it back', async () => {
+    await visit('Services', 'web');
+    await skein('service update -d --no-resolve-image web --args', 'sh -c "exit 37"');
+    await page.getByRole('region', { name: 'Update' }).getByText('non-zero exit (37)').waitFor();
+    await page.getByRole('cell', { name: '37', exact: true }).first().waitFor();
+    await act('Roll back', 'skein service rollback web');
+    await see('completed its rollback');
+    await see('3 of 3 running');
+  });
+
+  test('restarts a service', async () => {
+    await visit('Services', 'console');
+    await act('Restart', 'skein service update --force console');
+    await page.getByRole('cell', { name: 'shutdown' }).waitFor();
+  });
+
+  test('drains a node and activates it again', async () => {
+    await visit('Map', 'h3');
+    await act('Drain', 'skein node update --availability drain h3');
+    await see('No task is left on this node.');
+    await act('Activate', 'skein node update --availability active h3');
+    await see('was activated');
+  });
+
+  test.each([
+    ['light', 1280],
+    ['dark', 375],
+  ] as const)('has labels and contrast, and fits the window: %s, %i pixels', async (colorScheme, width) => {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 800 });
+    await page.evaluate(axe.source);
+    for (const name of ['Map', 'h1', 'Stacks', 'web', 'Logs', 'Networks', 'Timeline']) {
+      await visit(name);
+      const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })");
+      expect(violations, name).toEqual([]);
+      expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBe(width);
+    }
+  });
+
+  test('works read-only by ssh, with TLS, a password and a path prefix', async () => {
+    const folder = await mkdtemp(`${tmpdir()}/skt-ui-`);
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    const files = { ...(await selfSigned('page')), 'password-file': `${SECRET}\r\n` };
+    for (const [name, text] of Object.entries({ ...files, ssh: SSH })) {
+      await writeFile(`${folder}/${name}`, text, { mode: 0o700 });
+    }
+    const port = await freePort();
+    const flags = Object.keys(files).map((name) => `--${name}=${folder}/${name}`);
+    flags.push('--read-only', `--listen=${port}`, `--url=https://127.0.0.1:${port}/ops/skein`);
+    const env = { ...process.env, PATH: `${folder}:${projectRoot}bin:${process.env['PATH']}` };
+    const guest = await browser.newPage();
+    onTestFinished(() => guest.close());
+    await guest.goto(`${await browser.serve(`ssh://h3${socketOf('h3')}`, flags, env)}#/service/web`);
+    await guest.getByLabel('Password').fill(SECRET);
+    await guest.keyboard.press('Enter');
+    await guest.getByText('3 of 3 running').waitFor();
+    expect(await guest.getByText(/^(Scale|Restart|Shell)$/).count()).toBe(0);
+    await guest.getByRole('button', { name: 'Sign out' }).click();
+    await guest.getByLabel('Password').waitFor();
+  });
+
+  test('has received no value of an environment', () => {
+    expect(received).toContain(WEB_IMAGE);
+    expect(received).not.toContain(SECRET);
+  });
+
+  test(`shows a dead node within ${LOSS_LIMIT_MS} ms, and has the hour from before it was opened`, async () => {
+    await visit('Map');
+    await lab.kill('h1');
+    const killedAt = performance.now();
+    await eventually('h1 lost', 15_000, () =>
+      page.getByRole('article', { name: 'h1' }).getByText('Lost at').isVisible(),
+    );
+    const tookMs = performance.now() - killedAt;
+    measured("from the death of the leader's host to the map", tookMs);
+    expect(tookMs).toBeLessThan(LOSS_LIMIT_MS);
+    await visit('Timeline');
+    for (const event of ['h1 went down', /h[23] became the leader/, 'web was created']) {
+      await see(event);
+    }
+  });
+
+  test('says when its picture may be old, and comes back by itself', async () => {
+    await lab.stop('h2', { hard: true });
+    await see('This picture is not live.');
+    await lab.kill('h3');
+    await lab.start('h2');
+    await see('This manager has no leader.');
+    await see('web was created');
+  });
+});
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
