@@ -178,12 +178,14 @@ describe('the web page', { retry: 0 }, () => {
 
   test(`shows a dead node within ${LOSS_LIMIT_MS} ms, and has the hour from before it was opened`, async () => {
     await visit('Map');
-    await lab.kill('h1');
+    // The script cleans up long after the host is dead, so the time counts from its start.
     const killedAt = performance.now();
+    const killing = lab.kill('h1');
     await eventually('h1 lost', 15_000, () =>
       page.getByRole('article', { name: 'h1' }).getByText('Lost at').isVisible(),
     );
     const tookMs = performance.now() - killedAt;
+    await killing;
     measured("from the death of the leader's host to the map", tookMs);
     expect(tookMs).toBeLessThan(LOSS_LIMIT_MS);
     await visit('Timeline');

@@ -88,17 +88,21 @@ test('a large map is drawn soon, keeps up with changes, and asks nothing while i
   };
   const work = await watchPageWork(page);
   await page.goto(await browser.serve(daemon.host));
-  await drawn(NODES * SERVICES);
+  await eventually('the first boxes', 30_000, () =>
+    page.evaluate<boolean>("document.querySelector('.box') !== null"),
+  );
   const first = await work();
   measured('first picture of 5,000 tasks', await page.evaluate('performance.now()'));
   measured('its processor time in the page', first);
   expect(first).toBeLessThan(FIRST_PICTURE_LIMIT_MS);
 
+  await drawn(NODES * SERVICES);
+  const whole = await work();
   for (let count = 1; count <= CHANGES; count += 1) {
     await store.update((tx) => tx.remove('task', `app0node${count}`));
     await drawn(NODES * SERVICES - count);
   }
-  const each = ((await work()) - first) / CHANGES;
+  const each = ((await work()) - whole) / CHANGES;
   measured('processor time of one change', each);
   expect(each).toBeLessThan(CHANGE_LIMIT_MS);
 

@@ -1,5 +1,5 @@
 // The first page: the cluster in four numbers, what needs attention, and a column for each node.
-import { useMemo } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import { useWorld } from '../live/world.ts';
 import { byName, sum } from '../model/cluster.ts';
 import { isJob, isLost, nodeHealth, present, serviceHealth } from '../model/health.ts';
@@ -15,6 +15,8 @@ import { RESOURCES, UsageTile, usageOf } from '../parts/usage.tsx';
 /** With more tasks the boxes are small and have no names. */
 const MAX_NAMED_BOXES = 150;
 const MAX_LISTED_FAULTS = 5;
+/** About a window full. The first picture does not wait for the rest. */
+const COLUMNS_PER_FRAME = 25;
 
 export function MapPage() {
   const { cluster } = useWorld();
@@ -110,13 +112,18 @@ function Columns(filter: MapFilter) {
       node !== undefined && contains(node.Name, filter.text) && (!filter.faultsOnly || isLost(node));
     return matches || boxes > 0 ? { content, boxes } : [];
   });
+  const [drawn, setDrawn] = useState(COLUMNS_PER_FRAME);
+  useEffect(
+    () => setDrawn(drawn < columns.length ? drawn + COLUMNS_PER_FRAME : drawn),
+    [drawn, columns.length],
+  );
   if (columns.length === 0) {
     return <Empty>{filter.text === '' ? 'No node and no task has a fault.' : 'Nothing matches.'}</Empty>;
   }
   const isDense = sum(columns, ({ boxes }) => boxes) > MAX_NAMED_BOXES;
   return (
     <div class={isDense ? 'map dense' : 'map'}>
-      {columns.map(({ content }) => (
+      {columns.slice(0, drawn).map(({ content }) => (
         <NodeColumn
           key={content.node?.ID ?? ''}
           {...content}
