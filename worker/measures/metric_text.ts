@@ -11,7 +11,7 @@ export function metricValue(text: string, query: MetricQuery): number | undefine
   let result: number | undefined;
   let lines = 0;
   // The name has no character that means something in a pattern.
-  for (const [line] of text.matchAll(new RegExp(`^[ \\t\\uFEFF]*${query.name}[ \\t{][^\\n]*`, 'gm'))) {
+  for (const [line] of text.matchAll(new RegExp(`^[ \\t\\uFEFF]*${query.name}[ \\t{][^\\r\\n]*`, 'gm'))) {
     lines += 1;
     if (lines > LINES_MAX) {
       return undefined;
