@@ -5,7 +5,7 @@ import type { AutoscaleStatus__Output } from './generated/skein/v1/AutoscaleStat
 import type { Encoded } from './schema.ts';
 
 export function encodeAutoscale({ last, note }: AutoscaleStatus): Encoded<AutoscaleStatus__Output> {
-  return { note, last: last && { ...last, at: encodeTime(last.at) } };
+  return { note, last: last && { ...last, atUs: encodeTime(last.at) } };
 }
 
 export function decodeAutoscale({ last, note }: AutoscaleStatus__Output): AutoscaleStatus {
@@ -13,7 +13,7 @@ export function decodeAutoscale({ last, note }: AutoscaleStatus__Output): Autosc
     note,
     ...(last && {
       last: {
-        at: decodeTime(last.at, 'AutoscaleChange.at'),
+        at: decodeTime(last.atUs, 'AutoscaleChange.at_us'),
         from: integer(last.from, 'AutoscaleChange.from'),
         to: integer(last.to, 'AutoscaleChange.to'),
         reason: last.reason,

@@ -16,7 +16,7 @@ function amount(value: number, field: string): number {
 
 function decodeMachine(wire: MachineFigures__Output): MachineFigures {
   return {
-    at: decodeTime(wire.at, 'MachineFigures.at'),
+    at: decodeTime(wire.atUs, 'MachineFigures.at_us'),
     nanoCpus: wire.nanoCpus,
     totalNanoCpus: wire.totalNanoCpus,
     memoryBytes: wire.memoryBytes,
@@ -40,7 +40,7 @@ export const nodeFigures = bytesCodec(
   messages.message('NodeFigures'),
   ({ nodeId, machine, tasks }: NodeFigures) => ({
     nodeId,
-    machine: { ...machine, at: encodeTime(machine.at) },
+    machine: { ...machine, atUs: encodeTime(machine.at) },
     tasks,
   }),
   (wire): NodeFigures => ({

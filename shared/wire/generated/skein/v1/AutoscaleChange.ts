@@ -3,14 +3,14 @@
 import type { Long } from '@grpc/proto-loader';
 
 export interface AutoscaleChange {
-  'at'?: (number | string | Long);
+  'atUs'?: (number | string | Long);
   'from'?: (number | string | Long);
   'to'?: (number | string | Long);
   'reason'?: (string);
 }
 
 export interface AutoscaleChange__Output {
-  'at': (number);
+  'atUs': (number);
   'from': (number);
   'to': (number);
   'reason': (string);

@@ -3,7 +3,7 @@
 import type { Long } from '@grpc/proto-loader';
 
 export interface MachineFigures {
-  'at'?: (number | string | Long);
+  'atUs'?: (number | string | Long);
   'nanoCpus'?: (number | string | Long);
   'totalNanoCpus'?: (number | string | Long);
   'memoryBytes'?: (number | string | Long);
@@ -14,7 +14,7 @@ export interface MachineFigures {
 }
 
 export interface MachineFigures__Output {
-  'at': (number);
+  'atUs': (number);
   'nanoCpus': (number);
   'totalNanoCpus': (number);
   'memoryBytes': (number);
