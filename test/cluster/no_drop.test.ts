@@ -254,6 +254,20 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
     await update('start-first', 'spread');
   });
 
+  test('two nodes drained in order, and the service rebalanced', async () => {
+    const skein = async (...words: readonly string[]) => (await lab.exec('h1', ['skein', ...words])).stdout;
+    const drained = ['h3', 'h4'];
+    await noneFails('drain in order and rebalance', async () => {
+      const told = await Promise.all(drained.map((host) => skein('node', 'drain', host)));
+      expect(told.join('')).toMatch(/web\.\d: moved to h[12]/);
+      await Promise.all(drained.map((host) => skein('node', 'drain', '--cancel', host)));
+      await cluster.whole('web', REPLICAS, 30_000);
+      expect(await skein('service', 'rebalance', 'web')).toMatch(/web\.\d: moved to h[34]/);
+      expect(await skein('service', 'rebalance', 'web')).toContain('nothing to move');
+      await cluster.whole('client', 4);
+    }, [...outside(STAYING), ...(await inside(['h1', 'h2']))]);
+  });
+
   test.each([['killed', true], ...(isLong ? ([['asked to end', false]] as const) : [])] as const)(
     'a daemon %s and started',
     async (how, hard) => {

@@ -238,6 +238,61 @@ describe.each(dockerClients())('docker $version on a real swarm', (client) => {
     expect(Object.keys(JSON.parse(verbose)).sort()).toEqual(['api', 'asks']);
   });
 
+  it('jobs run to their end, and again when forced', async () => {
+    const job = (name: string, ...args: readonly string[]) =>
+      docker.ok([
+        'service',
+        'create',
+        '--no-resolve-image',
+        '--name',
+        name,
+        ...args,
+        'web:1',
+        ...SHELL,
+        'echo done',
+      ]);
+    expect(await job('batch', '--mode=replicated-job', '--replicas=3', '--max-concurrent=2')).toContain(
+      'job complete',
+    );
+    expect(await replicas('batch')).toBe('0/2 (3/3 completed)');
+    await job('sweep', '--mode=global-job');
+    await docker.ok(['service', 'update', '--force', 'sweep']);
+    expect(await replicas('sweep')).toBe('0/0 (2/2 completed)');
+    expect((await logsOf('sweep')).match(/done/g)).toHaveLength(4);
+    await docker.ok(['service', 'rm', 'batch', 'sweep']);
+  });
+
+  it("labels start runs on time: skein's own, and those of swarm-cronjob", async () => {
+    const cronjob = [
+      '--label=swarm.cronjob.enable=true',
+      '--label=swarm.cronjob.schedule=@every 1s',
+      '--label=swarm.cronjob.skip-running=true',
+    ];
+    await create(
+      'cronjob',
+      ...cronjob,
+      '--replicas=0',
+      '--restart-condition=none',
+      'web:1',
+      ...SHELL,
+      'true',
+    );
+    await create(
+      'timed',
+      '--mode=replicated-job',
+      '--label=skein.schedule=* * * * * *',
+      'web:1',
+      ...SHELL,
+      'exit 3',
+    );
+    await eventually('two runs with their exit codes', 20_000, async () => {
+      const { stdout } = await lab.exec('h1', ['skein', 'service', 'runs', 'timed']);
+      return (stdout.match(/schedule +failed +3/g) ?? []).length >= 2;
+    });
+    await eventually('a completed task', 20_000, async () => (await states('cronjob')).includes('Complete'));
+    await docker.ok(['service', 'rm', 'cronjob', 'timed']);
+  });
+
   it('a drained node gives its tasks up; a node that is up stays in the list', async () => {
     await docker.ok(['node', 'update', '--availability', 'drain', 'h2']);
     await eventually('all of web on h1', 20_000, async () => {

@@ -18,6 +18,16 @@ const WAITS = 'The rest waits.';
 export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   Objects: [
     ['Replicas of a service', 'shared/model', 'MAX_REPLICAS', 'count', REFUSED],
+    ['Completions of a job', 'manager/control', 'MAX_COMPLETIONS', 'count', REFUSED],
+    ['Runs that a job remembers', 'shared/model', 'RUNS_KEPT', 'count', 'The oldest is forgotten.'],
+    ['Overlapping runs of a job', 'shared/model', 'MAX_OPEN_RUNS', 'count', 'The time is skipped.'],
+    [
+      'Moves of one rebalance',
+      'manager/scheduler',
+      'MAX_MOVES',
+      'count',
+      'The next rebalance makes the rest.',
+    ],
     ['Published ports of a service', 'manager/control', 'MAX_PORTS', 'count', REFUSED],
     ['Name of a service or network, characters', 'manager/control', 'MAX_DNS_NAME_LENGTH', 'count', REFUSED],
     ['Name of a secret or config, characters', 'manager/control', 'MAX_DATA_NAME_LENGTH', 'count', REFUSED],
