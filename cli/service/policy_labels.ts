@@ -1,8 +1,9 @@
 // Flags that Docker does not have. Each is stored as a label of the service, so that stack files can set it and updates by the
 // docker command keep it.
-import { text } from '../flags/flag.ts';
+import { list, text } from '../flags/flag.ts';
 
 export const POLICY_FLAGS = {
+  'depends-on': list('Start tasks only when a service is ready (SERVICE[:started|healthy|completed])'),
   rebalance: text('Even out the replicas when a node joins or returns ("auto", "manual") (default "manual")'),
   schedule: text('Run as a job at these times ("0 3 * * *", "@daily", "@every 5m")'),
   'schedule-catch-up': text('Runs for times that an outage missed ("none", "once") (default "none")'),
@@ -11,6 +12,7 @@ export const POLICY_FLAGS = {
 };
 
 const LABELS: Readonly<Record<keyof typeof POLICY_FLAGS, string>> = {
+  'depends-on': 'skein.depends-on',
   rebalance: 'skein.rebalance',
   schedule: 'skein.schedule',
   'schedule-catch-up': 'skein.schedule.catch-up',

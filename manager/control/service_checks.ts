@@ -18,6 +18,7 @@ import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 import { notSupported } from './errors.ts';
 import { jobChecks } from './jobs.ts';
 import { rebalanceCheck } from './moves.ts';
+import { dependencyCheck } from './dependency_checks.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -30,6 +31,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...CHECKS,
     ...jobChecks(view),
     rebalanceCheck(view),
+    dependencyCheck(view),
     cpuLimit(view),
     ...autoscaleChecks(view),
     mountDepth(view),

@@ -12,6 +12,8 @@ import { NodeResources } from './node_resources.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Move } from '../../shared/model/move.ts';
 import { planRebalance } from './rebalance.ts';
+import { holdOf } from './start_order.ts';
+import { isWaiting } from './waiting.ts';
 
 export interface AdvisorDependencies {
   readonly clock: Clock;
@@ -33,6 +35,10 @@ export class Advisor {
   }
 
   explain(task: Task, view: ReadView): TaskExplanation {
+    const hold = isWaiting(task) ? holdOf(task, view) : undefined;
+    if (hold !== undefined) {
+      return { taskId: task.id, state: 'waiting', summary: `Is ${hold.reason}.`, nodes: [], omittedNodes: 0 };
+    }
     return explainTask(task, this.sources(view), this.dependencies.clock.now());
   }
 

@@ -22,6 +22,7 @@ import { hostPortsOf } from './group.ts';
 import { NodeResources } from './node_resources.ts';
 import { type Assignment, blockerOf, confirmNode, placeGroup, type Unplaced } from './placement.ts';
 import { isWaiting, Waiting } from './waiting.ts';
+import { StartOrder } from './start_order.ts';
 
 export interface SchedulerDependencies {
   readonly store: Store;
@@ -54,6 +55,7 @@ export class Scheduler implements Startable {
   private readonly loop: WatchLoop;
   private readonly resources: NodeResources;
   private readonly waiting = new Waiting();
+  private readonly order = new StartOrder();
 
   constructor(dependencies: SchedulerDependencies) {
     this.dependencies = dependencies;
@@ -90,6 +92,9 @@ export class Scheduler implements Startable {
   }
 
   private noteChange(change: StoreChange): void {
+    for (const { id } of this.order.freedBy(change, this.dependencies.store.view)) {
+      this.waiting.retry(id);
+    }
     if (change.table === 'node') {
       if (change.action === 'remove') {
         this.resources.removeNode(change.object.id);
@@ -126,6 +131,11 @@ export class Scheduler implements Startable {
   /** If planning a group throws, its tasks say so and are tried again later. Other groups are not affected. */
   private plan(tasks: readonly Task[], now: number): ExplainedPlan {
     const { store, volumes } = this.dependencies;
+    const held = this.order.hold(tasks, store.view);
+    if (held !== undefined) {
+      const unplaced = tasks.map((task) => ({ task, explanation: held, blockedBy: undefined }));
+      return { assignments: [], unplaced: unplaced.filter(isNews) };
+    }
     const preassigned = tasks[0] !== undefined && tasks[0].nodeId !== '' ? tasks[0] : undefined;
     try {
       const { assignments, unplaced } =

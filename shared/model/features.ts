@@ -21,6 +21,8 @@ const FEATURES = [
   'image-sharing',
   // Drains in order, and rebalances.
   'moves',
+  // Start order, canaries, deadlines of updates, and the history of a service.
+  'rollouts',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];
@@ -44,4 +46,18 @@ export function upgradeProblem(
     }
   }
   return undefined;
+}
+
+/** Like `upgradeProblem`, for what workers need not know. */
+export function managerUpgradeProblem(
+  nodes: Iterable<Node>,
+  feature: Feature,
+  part: string,
+): string | undefined {
+  return upgradeProblem(
+    [...nodes].filter(({ role }) => role === 'manager'),
+    feature,
+    part,
+    'manager',
+  );
 }

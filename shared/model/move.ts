@@ -1,6 +1,6 @@
 // A move gives a healthy replica another node. A drain asks for the moves off a node, and a rebalance lists moves one by one.
 // This file has what the store keeps of both, and the rules that say how a service's replicas may move.
-import { upgradeProblem } from './features.ts';
+import { managerUpgradeProblem } from './features.ts';
 import type { Id } from './meta.ts';
 import type { Node } from './node.ts';
 import type { Service, ServiceSpec, UpdateOrder } from './service.ts';
@@ -48,6 +48,5 @@ export function immobility({ mode, task }: ServiceSpec): string | undefined {
 
 /** Only managers must know moves, so that a worker can be drained for its upgrade. */
 export function movesProblem(nodes: Iterable<Node>, what: string): string | undefined {
-  const managers = [...nodes].filter(({ role }) => role === 'manager');
-  return upgradeProblem(managers, 'moves', what, 'manager');
+  return managerUpgradeProblem(nodes, 'moves', what);
 }
