@@ -81,13 +81,16 @@ const NODE: Group = {
 const SERVICE: Group = {
   summary: 'Manage Swarm services',
   entries: {
+    abort: leaf('Take back an update that has not completed', () => import('./service/abort.ts')),
     create: leaf('Create a new service', () => import('./service/create.ts')),
+    history: leaf('List the versions of a service', () => import('./service/history.ts')),
     inspect: leaf(
       'Display detailed information on one or more services',
       () => import('./service/inspect.ts'),
     ),
     logs: leaf('Fetch the logs of a service or task', () => import('./service/logs.ts')),
     ls: leaf('List services', () => import('./service/ls.ts'), 'list'),
+    promote: leaf('Update the tasks that wait behind a canary', () => import('./service/promote.ts')),
     ps: leaf('List the tasks of one or more services', () => import('./service/ps.ts')),
     rebalance: leaf('Spread the replicas of a service evenly', () => import('./service/rebalance.ts')),
     rm: leaf('Remove one or more services', () => import('./service/rm.ts'), 'remove'),

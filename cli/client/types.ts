@@ -196,6 +196,7 @@ export interface Service extends ObjectMeta {
     readonly State?: string;
     readonly StartedAt?: string;
     readonly CompletedAt?: string;
+    readonly AwaitsPromotion?: boolean;
     readonly Message?: string;
   };
   readonly JobStatus?: { readonly Runs?: readonly JobRun[] };

@@ -73,6 +73,10 @@ class Wait {
   private async look(): Promise<boolean> {
     const { api } = this.context;
     const service = await api.get<Service>(`/services/${this.before.ID}`);
+    if (service.UpdateStatus?.AwaitsPromotion === true) {
+      this.display.say(service.UpdateStatus.Message ?? '');
+      return true;
+    }
     this.checkUpdate(service);
     const [tasks, nodes] = await Promise.all([
       api.get<readonly Task[]>('/tasks', {

@@ -27,6 +27,7 @@ import { networkPruneRoutes } from './routes/network_prune.ts';
 import { type NetworkBackend, networkRoutes } from './routes/networks.ts';
 import { moveRoutes } from './routes/moves.ts';
 import { nodeRoutes } from './routes/nodes.ts';
+import { rolloutRoutes } from './routes/rollouts.ts';
 import { overviewRoutes } from './routes/overview.ts';
 import { configRoutes, secretRoutes } from './routes/secrets.ts';
 import { portForwardRoutes } from './routes/port_forward.ts';
@@ -62,6 +63,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   swarmRoutes,
   backupRoutes,
   moveRoutes,
+  rolloutRoutes,
   nodeRoutes,
   overviewRoutes,
   serviceRoutes,

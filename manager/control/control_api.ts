@@ -12,6 +12,7 @@ import { NodeCalls } from './nodes.ts';
 import { resolve } from './reference.ts';
 import { ServiceCalls } from './services.ts';
 import { TaskCalls } from './tasks.ts';
+import { promote } from './rollouts.ts';
 
 type Call<Name extends keyof ControlService> = ControlService[Name];
 
@@ -27,6 +28,7 @@ export class ControlApi implements ControlService {
   readonly getService: Call<'getService'>;
   readonly createService: Call<'createService'>;
   readonly updateService: Call<'updateService'>;
+  readonly promoteService: Call<'promoteService'>;
   readonly drainNode: Call<'drainNode'>;
   readonly rebalanceService: Call<'rebalanceService'>;
   readonly cancelRebalance: Call<'cancelRebalance'>;
@@ -78,6 +80,7 @@ export class ControlApi implements ControlService {
     this.updateService = (request, context) => services.update(request, context);
     this.tryCreateService = (request, context) => services.tryCreate(request, context);
     this.tryUpdateService = (request, context) => services.tryUpdate(request, context);
+    this.promoteService = ({ ref }, context) => runner.write(context, (tx) => promote(tx, ref));
     this.removeService = (request, context) => services.remove(request, context);
 
     const moves = new MoveCalls(runner, dependencies.advisor);

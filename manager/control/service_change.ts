@@ -3,6 +3,7 @@
 import { same } from '../../shared/model/same.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { notSupported, precondition } from './errors.ts';
+import { keepingStable } from './rollouts.ts';
 
 /** Renaming and changing the mode are refused, as Swarm does. */
 export function checkUnchangeable(service: Service, spec: ServiceSpec): void {
@@ -24,13 +25,13 @@ export function changeSpec(service: Service, spec: ServiceSpec): Service {
     const paused = updateStatus?.state === 'paused' || updateStatus?.state === 'rollback_paused';
     return paused ? rest : service;
   }
-  return {
+  return keepingStable(service, {
     ...rest,
     spec,
     specVersion: nextSpecVersion(service),
     previousSpec: service.spec,
     previousSpecVersion: service.specVersion,
-  };
+  });
 }
 
 /** Exchanges the service's spec and its previous one. */

@@ -19,6 +19,7 @@ import { notSupported } from './errors.ts';
 import { jobChecks } from './jobs.ts';
 import { rebalanceCheck } from './moves.ts';
 import { dependencyCheck } from './dependency_checks.ts';
+import { rolloutCheck } from './rollouts.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -31,6 +32,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...CHECKS,
     ...jobChecks(view),
     rebalanceCheck(view),
+    rolloutCheck(view),
     dependencyCheck(view),
     cpuLimit(view),
     ...autoscaleChecks(view),

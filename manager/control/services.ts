@@ -32,6 +32,7 @@ import {
   resolveNetworks,
 } from './service_cluster_checks.ts';
 import { validateServiceSpec } from './validate_service.ts';
+import { withHistory, withoutHistory } from './rollouts.ts';
 
 const NO_META = { version: 0, createdAt: 0, updatedAt: 0 };
 
@@ -65,7 +66,7 @@ export class ServiceCalls {
   ): Promise<readonly ListedService[]> {
     const matches = compileFilters(request.filters, FILTERS);
     return this.calls.read(context, (view) => {
-      const found = [...view.all('service')].filter(matches);
+      const found = [...view.all('service')].filter(matches).map(withoutHistory);
       return found.map((service) =>
         request.status ? { service, status: countTasks(view, service) } : { service },
       );
@@ -161,7 +162,7 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
     ...judgeChange(serviceChecks(view), stored, changed.spec),
     ...versionNotes(view, service.spec, changed.spec),
   ];
-  return { service: afterRequest(service, changed, now), warnings };
+  return { service: afterRequest(service, withHistory(service, changed, view, now), now), warnings };
 }
 
 function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {

@@ -78,6 +78,9 @@ function applyChange(
     case 'desire':
       raiseDesiredState(tx, change.taskId, change.state);
       return;
+    case 'explain':
+      explain(tx, change.taskId, change.error);
+      return;
     case 'orphan':
       orphan(tx, change.taskId);
       return;
@@ -111,6 +114,13 @@ function orphan(tx: WriteTransaction, taskId: Id): void {
   const task = tx.get('task', taskId);
   if (task !== undefined && !isTerminal(task.status.state)) {
     tx.update('task', withState(task, 'orphaned', 'node was removed from the cluster', tx.now));
+  }
+}
+
+function explain(tx: WriteTransaction, taskId: Id, error: string): void {
+  const task = tx.get('task', taskId);
+  if (task !== undefined) {
+    tx.update('task', { ...task, status: { ...task.status, error } });
   }
 }
 

@@ -12,7 +12,7 @@ import {
   type NodeLookup,
 } from './instance.ts';
 import { type Change, type Decision, earlier, type Step } from './plan.ts';
-import { backOffMs, type Rejections } from './rejections.ts';
+import { backOffMs, crashLoopSteps, type Rejections } from './rejections.ts';
 import { promotion, restartDelayMs, restartPolicy, shouldRestart } from './restart.ts';
 
 export interface HealContext {
@@ -85,7 +85,8 @@ function replaceEnded(instance: Instance, changes: Change[], context: HealContex
   const newest = instance.tasks[0];
   const heldUntilMs = restartHold(newest, instance, context);
   if (heldUntilMs !== undefined) {
-    return { instance, alive: [], dirty: false, steps: [], isResting: true, wakeAtMs: heldUntilMs };
+    const steps = crashLoopSteps(instance, context.rejections);
+    return { instance, alive: [], dirty: false, steps, isResting: true, wakeAtMs: heldUntilMs };
   }
   // A global task that was moved off its node and may come back is made anew whatever the policy.
   const returns = instance.nodeId !== '' && newest !== undefined && !endedByItself(newest);
@@ -109,7 +110,7 @@ function replaceEnded(instance: Instance, changes: Change[], context: HealContex
 
 /**
  * Until when no next task is made. A task may end before its restart delay is over, for example because no node has its
- * image. Then the rest of the delay passes first, as in Swarm. Repeated rejections back off.
+ * image. Then the rest of the delay passes first, as in Swarm. Repeated rejections and crashes back off.
  */
 function restartHold(newest: Task | undefined, instance: Instance, context: HealContext): number | undefined {
   if (newest === undefined || !endedByItself(newest) || context.isDirty(newest)) {

@@ -20,6 +20,8 @@ export type Change =
   | { readonly kind: 'desire'; readonly taskId: Id; readonly state: TaskState }
   /** The task's node left the cluster, so no agent will report its end. */
   | { readonly kind: 'orphan'; readonly taskId: Id }
+  /** Replaces the error of a task that has ended. */
+  | { readonly kind: 'explain'; readonly taskId: Id; readonly error: string }
   | { readonly kind: 'update-status'; readonly status: UpdateStatus }
   /** Writes the state of one run of a job. */
   | { readonly kind: 'run'; readonly run: JobRun }
@@ -82,6 +84,8 @@ function printChange(change: Change): string {
       return `create ${change.nodeId === '' ? `slot ${change.slot}` : `on ${change.nodeId}`} (${change.desiredState})`;
     case 'desire':
       return `${change.state} ${change.taskId}`;
+    case 'explain':
+      return `explain ${change.taskId} "${change.error}"`;
     case 'orphan':
       return `orphan ${change.taskId}`;
     case 'update-status':

@@ -4,7 +4,15 @@ import type { Service, UpdateConfig, UpdateState, UpdateStatus } from '../../sha
 import { type Healed, type HealContext, replacement } from './heal.ts';
 import { inProgress, placeDeadlineMs, statusMessage, waitsBesideOld } from './place_wait.ts';
 import { type Change, type Decision, earlier, type Step } from './plan.ts';
-import { currentRun, observe, type Progress, progressOf, type UpdateRun } from './update_run.ts';
+import {
+  currentRun,
+  observe,
+  type Progress,
+  progressOf,
+  startDeadline,
+  type UpdateRun,
+} from './update_run.ts';
+import { canaryRoom, canaryStatus } from './canary.ts';
 
 /** Docker's defaults. */
 export const DEFAULT_UPDATE: UpdateConfig = {
@@ -100,11 +108,13 @@ function proceed(
     const begun: UpdateStatus = { state: 'updating', startedAt: context.now, message: 'update in progress' };
     steps.push({ reason: 'update begins', changes: [{ kind: 'update-status', status: begun }] });
   }
-  const busy = busyInstances(healed, run, config, context.now);
+  const busy = busyInstances(service, healed, run, config, context.now);
   const limit = config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism;
   const renewed = healed.filter((one) => one.isRenewed === true);
   const free = Math.max(0, limit - busy.count - renewed.length);
-  const chosen = [...outdated].sort(servingLast).slice(0, free);
+  const current = healed.length - outdated.length;
+  const due = [...outdated].sort(servingLast).slice(0, canaryRoom(service, current));
+  const chosen = due.slice(0, free);
   const blocked = healed.filter((one) => one.blocked !== undefined);
   const replaced = healed.filter(({ instance }) => run.touched.has(instance.key));
   const said = statusMessage(service, replaced, run.waitMessage, context.now);
@@ -115,21 +125,27 @@ function proceed(
   steps.push(...blocked.flatMap((one) => makeRoom(one, service, context)));
   const touched = new Set([...run.touched, ...[...chosen, ...renewed].map((one) => one.instance.key)]);
   const next: UpdateRun = { ...run, touched, waitMessage: said.waitMessage };
-  if (outdated.length + blocked.length + renewed.length + busy.unsettled > 0) {
+  if (due.length + blocked.length + renewed.length + busy.unsettled > 0) {
     return withWake({ steps, run: next }, earlier(busy.wakeAtMs, said.wakeAtMs));
   }
   const endsAtMs = monitoredUntil(healed, run, config);
   if (context.now < endsAtMs) {
     return withWake({ steps, run: next }, endsAtMs);
   }
-  const completed =
-    progress === 'rollback_started'
-      ? status(service, 'rollback_completed', 'rollback completed', context.now)
-      : status(service, 'completed', 'update completed', context.now);
+  const last =
+    outdated.length > 0
+      ? canaryStatus(service, current, healed.length, context.now)
+      : completion(service, context.now);
   return {
-    steps: [{ reason: 'update ends', changes: [{ kind: 'update-status', status: completed }] }],
+    steps: [{ reason: 'update ends', changes: [{ kind: 'update-status', status: last }] }],
     run: undefined,
   };
+}
+
+function completion(service: Service, now: number): UpdateStatus {
+  return service.updateStatus?.state === 'rollback_started'
+    ? status(service, 'rollback_completed', 'rollback completed', now)
+    : status(service, 'completed', 'update completed', now);
 }
 
 interface Busy {
@@ -144,7 +160,13 @@ interface Busy {
  * An instance keeps its place until its new task is settled and the delay has passed. A new task that keeps failing beside
  * the old one gives the place up, so that `--update-failure-action continue` can go on without it.
  */
-function busyInstances(healed: readonly Healed[], run: UpdateRun, config: UpdateConfig, now: number): Busy {
+function busyInstances(
+  service: Service,
+  healed: readonly Healed[],
+  run: UpdateRun,
+  config: UpdateConfig,
+  now: number,
+): Busy {
   let count = 0;
   let unsettled = 0;
   let wakeAtMs: number | undefined;
@@ -160,6 +182,7 @@ function busyInstances(healed: readonly Healed[], run: UpdateRun, config: Update
     }
     if (isStarting) {
       wakeAtMs = earlier(wakeAtMs, placeDeadlineMs(one, config));
+      wakeAtMs = earlier(wakeAtMs, startDeadline(one, service)?.atMs);
     }
   }
   return { count, unsettled, wakeAtMs };

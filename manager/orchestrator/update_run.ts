@@ -7,6 +7,7 @@ import type { Healed } from './heal.ts';
 import { endedByItself, isWanted } from './instance.ts';
 import { placeDeadlineMs } from './place_wait.ts';
 import { restartPolicy } from './restart.ts';
+import { updateDeadlineMs } from '../../shared/model/rollout.ts';
 
 export interface UpdateRun {
   /** The spec that the update moves to. */
@@ -121,14 +122,37 @@ export function observe(
         failed.set(key, `due to failure or early termination of task ${task.id}${reason}`);
       }
     }
-    const deadlineMs = placeDeadlineMs(one, config);
-    if (one.unplaced !== undefined && deadlineMs !== undefined && now >= deadlineMs && !failed.has(key)) {
-      const { id, status } = one.unplaced;
-      failed.set(key, `because task ${id} finds no place beside the old one: ${status.error}`);
+    const overdue = overdueCause(one, service, config, now);
+    if (overdue !== undefined && !failed.has(key)) {
+      failed.set(key, overdue);
       doneAtMs.set(key, doneAtMs.get(key) ?? now);
     }
   }
   return { ...run, doneAtMs, runningSinceMs, failed };
+}
+
+function overdueCause(one: Healed, service: Service, config: UpdateConfig, now: number): string | undefined {
+  if (one.unplaced !== undefined && now >= (placeDeadlineMs(one, config) ?? Number.POSITIVE_INFINITY)) {
+    return `because task ${one.unplaced.id} finds no place beside the old one: ${one.unplaced.status.error}`;
+  }
+  const deadline = startDeadline(one, service);
+  if (deadline === undefined || now < deadline.atMs) {
+    return undefined;
+  }
+  const { id, status } = deadline.task;
+  return `because task ${id} is still ${status.state} at the deadline${status.error && `: ${status.error}`}`;
+}
+
+/** The new task that does not run yet, and when it counts as failed by `--update-deadline`. */
+export function startDeadline(
+  { alive }: Healed,
+  service: Service,
+): { readonly task: Task; readonly atMs: number } | undefined {
+  const task = alive.find(
+    ({ specVersion, status }) => specVersion === service.specVersion && status.state !== 'running',
+  );
+  const limitMs = (task && updateDeadlineMs(service.spec)) ?? 0;
+  return task === undefined || limitMs === 0 ? undefined : { task, atMs: task.meta.createdAt + limitMs };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Platform } from './node.ts';
 import type { ResourceRequirements } from './resources.ts';
 import type { JobRun, ScheduleStatus } from './job.ts';
 import type { Rebalance } from './move.ts';
+import type { ServiceVersion } from './rollout.ts';
 
 /** Tasks that one cluster is built for. A greater number is a typing error. */
 export const MAX_REPLICAS = 100_000;
@@ -85,6 +86,8 @@ export interface UpdateStatus {
   readonly state: UpdateState;
   readonly startedAt?: number;
   readonly completedAt?: number;
+  /** The update is paused because its canaries run, not because of a failure. */
+  readonly awaitsPromotion?: true;
   readonly message: string;
 }
 
@@ -134,4 +137,8 @@ export interface Service {
   readonly schedule?: ScheduleStatus;
   /** The last rebalance. */
   readonly rebalance?: Rebalance;
+  /** The `specVersion` whose update may go past its canaries. */
+  readonly promotedVersion?: number;
+  /** Newest first. Absent before the first change, and in lists of services. */
+  readonly history?: readonly ServiceVersion[];
 }

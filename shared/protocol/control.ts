@@ -106,6 +106,8 @@ export interface ControlService {
     request: Reference & { readonly dryRun: boolean },
     context: CallContext,
   ): Promise<Rebalance>;
+  /** Lets an update go on that waits behind its canaries. */
+  promoteService(request: Reference, context: CallContext): Promise<void>;
   cancelRebalance(request: Reference, context: CallContext): Promise<void>;
 
   /** @throws SkeinError `list-too-long` for more than `most` tasks */

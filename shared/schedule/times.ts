@@ -2,6 +2,7 @@
 // reads a clock.
 import { Cron } from 'croner';
 import { errorMessage } from '../errors.ts';
+import { durationMs } from '../model/duration_text.ts';
 
 export interface Times {
   readonly expression: string;
@@ -11,8 +12,6 @@ export interface Times {
 
 /** Enough to list every minute of an hour. */
 const MAX_EXPRESSION_LENGTH = 256;
-const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
-const DURATION_PART = /(\d+(?:\.\d+)?)(ms|h|m|s)/g;
 /** Every run writes to the store several times. */
 const MIN_PERIOD_MS = 1_000;
 const MAX_PERIOD_MS = 366 * 86_400_000;
@@ -68,10 +67,9 @@ function withoutPrefix({ expression, timeZone }: Times): Times {
 }
 
 function periodMs(text: string): number {
-  const parts = [...text.matchAll(DURATION_PART)];
-  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0);
-  if (text.replace(DURATION_PART, '') !== '' || ms < MIN_PERIOD_MS || ms > MAX_PERIOD_MS) {
+  const ms = durationMs(text) ?? 0;
+  if (ms < MIN_PERIOD_MS || ms > MAX_PERIOD_MS) {
     throw new Error('@every takes a duration between a second and a year, such as 90s or 1h30m');
   }
-  return Math.round(ms);
+  return ms;
 }

@@ -101,6 +101,7 @@ const control: Cases<typeof controlMethods> = {
   ],
   drainNode: [record({ ref: values.text, withinMs: values.duration }), model.node],
   rebalanceService: [record({ ref: values.text, dryRun: fc.boolean() }), rebalance],
+  promoteService: [reference, done],
   cancelRebalance: [reference, done],
   removeService: [reference, done],
   listTasks: [record({ filters: protocol.filters, most: fc.integer({ min: 1 }) }), list(model.task)],

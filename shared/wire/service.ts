@@ -37,6 +37,7 @@ import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './
 import type { Encoded } from './schema.ts';
 import { decodeTaskSpec, encodeTaskSpec } from './task_spec.ts';
 import { decodeRebalance, encodeRebalance } from './move.ts';
+import { decodeServiceVersion, encodeServiceVersion } from './service_version.ts';
 
 const failureAction = enumCodec<UpdateFailureAction__Output, UpdateConfig['failureAction']>()({
   UPDATE_FAILURE_ACTION_UNSPECIFIED: undefined,
@@ -150,6 +151,7 @@ function encodeUpdateStatus(status: UpdateStatus): Encoded<UpdateStatus__Output>
     startedAtUs: status.startedAt === undefined ? undefined : encodeTime(status.startedAt),
     completedAtUs: status.completedAt === undefined ? undefined : encodeTime(status.completedAt),
     message: status.message,
+    awaitsPromotion: status.awaitsPromotion ?? false,
   };
 }
 
@@ -158,6 +160,9 @@ function decodeUpdateStatus(wire: UpdateStatus__Output): UpdateStatus {
     state: updateState.decode(wire.state, 'UpdateStatus.state'),
     message: wire.message,
   };
+  if (wire.awaitsPromotion) {
+    status.awaitsPromotion = true;
+  }
   if (wire.startedAtUs !== undefined) {
     status.startedAt = decodeTime(wire.startedAtUs, 'UpdateStatus.started_at');
   }
@@ -198,6 +203,8 @@ export function encodeService(service: Service): Encoded<Service__Output> {
     endpoint: service.endpoint && encodeEndpoint(service.endpoint),
     updateStatus: service.updateStatus && encodeUpdateStatus(service.updateStatus),
     rebalance: service.rebalance && encodeRebalance(service.rebalance),
+    promotedVersion: service.promotedVersion,
+    history: (service.history ?? []).map(encodeServiceVersion),
     runs: (service.runs ?? []).map(encodeJobRun),
     schedule: service.schedule && encodeScheduleStatus(service.schedule),
   };
@@ -230,6 +237,12 @@ export function decodeService(wire: Service__Output): Service {
   }
   if (wire.rebalance) {
     service.rebalance = decodeRebalance(wire.rebalance);
+  }
+  if (wire.promotedVersion !== undefined) {
+    service.promotedVersion = integer(wire.promotedVersion, 'Service.promoted_version');
+  }
+  if (wire.history.length > 0) {
+    service.history = wire.history.map(decodeServiceVersion);
   }
   if (wire.schedule) {
     service.schedule = decodeScheduleStatus(wire.schedule);

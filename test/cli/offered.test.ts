@@ -64,6 +64,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'service create': ['--no-resolve-image', 'web:1'],
   'node drain': ['nowhere'],
   'service rebalance': ['web'],
+  'service abort': ['web'],
   'service run': ['web'],
   'service runs': ['web'],
   'service scale': ['web=2'],

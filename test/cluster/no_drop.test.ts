@@ -67,6 +67,8 @@ async function inside(hosts: readonly Host[]): Promise<readonly Target[]> {
 
 let vip = '';
 
+const skein = async (...words: readonly string[]) => (await lab.exec('h1', ['skein', ...words])).stdout;
+
 interface Counted {
   readonly answered: number;
   readonly failures: readonly string[];
@@ -251,13 +253,35 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
       await cluster.on('h1').updateNode('h3', { Availability: 'active' });
       await cluster.whole('client', 4);
     }, [...outside(STAYING), ...(await inside(['h1', 'h2']))]);
-    await update('start-first', 'spread');
+  });
+
+  test('a canary promoted, and in the long form one aborted', async () => {
+    const canary = (name: string) =>
+      skein(
+        'service',
+        'update',
+        '--canary=1',
+        '--update-order=start-first',
+        '--update-monitor=1s',
+        `--env-add=TURN=${name}`,
+        'web',
+      );
+    await noneFails('canary', async (turn) => {
+      expect(await canary(`good ${turn}`)).toContain('canary: 1 of 3');
+      await skein('service', 'promote', 'web');
+      if (isLong) {
+        await canary(`bad ${turn}`);
+        await skein('service', 'abort', 'web');
+      }
+    });
+    await skein('service', 'update', '--detach', '--canary=0', 'web');
   });
 
   test('two nodes drained in order, and the service rebalanced', async () => {
-    const skein = async (...words: readonly string[]) => (await lab.exec('h1', ['skein', ...words])).stdout;
     const drained = ['h3', 'h4'];
     await noneFails('drain in order and rebalance', async () => {
+      // Three replicas on three nodes: one at least has to move.
+      await skein('service', 'rebalance', 'web');
       const told = await Promise.all(drained.map((host) => skein('node', 'drain', host)));
       expect(told.join('')).toMatch(/web\.\d: moved to h[12]/);
       await Promise.all(drained.map((host) => skein('node', 'drain', '--cancel', host)));

@@ -30,7 +30,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
     [
       ...['GetCluster', 'UpdateCluster', 'GetUnlockKey', 'WatchEvents'],
       ...['ListNodes', 'GetNode', 'UpdateNode', 'RemoveNode'],
-      ...['DrainNode', 'RebalanceService', 'CancelRebalance'],
+      ...['DrainNode', 'RebalanceService', 'CancelRebalance', 'PromoteService'],
       ...['ListServices', 'GetService', 'CreateService', 'UpdateService', 'RemoveService'],
       ...['ListTasks', 'StreamTasks', 'GetTask', 'ExplainTask', 'TryCreateService', 'TryUpdateService'],
       ...['ListNetworks', 'GetNetwork', 'CreateNetwork', 'RemoveNetwork', 'RotateNetworkKeys'],

@@ -18,7 +18,6 @@ import type {
   ServiceSpec,
   TaskSpec,
   UpdateConfig,
-  UpdateStatus,
 } from '../../shared/model/service.ts';
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../shared/model/task.ts';
@@ -48,7 +47,7 @@ import {
   time,
 } from './value_arbitraries.ts';
 import type { Arbitrary } from './value_arbitraries.ts';
-import { rebalance, runs, schedule, serviceMode } from './job_arbitraries.ts';
+import { historyOf, rebalance, runs, schedule, serviceMode, updateStatus } from './job_arbitraries.ts';
 
 export const meta: Arbitrary<Meta> = record<Meta>({ version: count, createdAt: time, updatedAt: time });
 
@@ -141,23 +140,6 @@ export const endpoint: Arbitrary<Endpoint> = record<Endpoint>({
   virtualIps: list(fc.record({ networkId: id, address: text }, { noNullPrototype: true })),
 });
 
-const updateStatus: Arbitrary<UpdateStatus> = record<UpdateStatus>(
-  {
-    state: fc.constantFrom(
-      'updating',
-      'paused',
-      'completed',
-      'rollback_started',
-      'rollback_paused',
-      'rollback_completed',
-    ),
-    startedAt: time,
-    completedAt: time,
-    message: text,
-  },
-  ['startedAt', 'completedAt'],
-);
-
 export const service: Arbitrary<Service> = record<Service>(
   {
     id,
@@ -173,6 +155,8 @@ export const service: Arbitrary<Service> = record<Service>(
     endpoint,
     updateStatus,
     runs,
+    promotedVersion: count,
+    history: historyOf(taskSpec),
     rebalance,
     schedule,
   },
@@ -183,6 +167,8 @@ export const service: Arbitrary<Service> = record<Service>(
     'endpoint',
     'updateStatus',
     'runs',
+    'promotedVersion',
+    'history',
     'rebalance',
     'schedule',
   ],

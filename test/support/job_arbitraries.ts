@@ -1,9 +1,11 @@
-// fast-check arbitraries for the modes of services, and for what the store keeps of jobs and moves.
+// fast-check arbitraries for the modes of services, and for what the store keeps of jobs, moves and updates.
 import fc from 'fast-check';
 import type { JobRun, ScheduleStatus } from '../../shared/model/job.ts';
 import type { Move, Rebalance } from '../../shared/model/move.ts';
-import type { ServiceMode } from '../../shared/model/service.ts';
+import type { ServiceMode, TaskSpec, UpdateStatus } from '../../shared/model/service.ts';
 import { type Arbitrary, amount, count, id, list, record, text, time } from './value_arbitraries.ts';
+import type { ServiceVersion } from '../../shared/model/rollout.ts';
+import { endpointSpec } from './container_arbitraries.ts';
 
 export const serviceMode: Arbitrary<ServiceMode> = fc.oneof(
   amount.map((replicas): ServiceMode => ({ kind: 'replicated', replicas })),
@@ -44,3 +46,27 @@ export const rebalance: Arbitrary<Rebalance> = record<Rebalance>(
   { moves: list(move), endedAt: time, error: text },
   ['endedAt'],
 );
+
+export const updateStatus: Arbitrary<UpdateStatus> = record<UpdateStatus>(
+  {
+    state: fc.constantFrom(
+      'updating',
+      'paused',
+      'completed',
+      'rollback_started',
+      'rollback_paused',
+      'rollback_completed',
+    ),
+    startedAt: time,
+    completedAt: time,
+    message: text,
+    awaitsPromotion: fc.constant(true),
+  },
+  ['startedAt', 'completedAt', 'awaitsPromotion'],
+);
+
+export function historyOf(task: Arbitrary<TaskSpec>): Arbitrary<readonly ServiceVersion[]> {
+  return fc.tuple(
+    record<ServiceVersion>({ number: count, createdAt: time, task, endpoint: endpointSpec }, ['endpoint']),
+  );
+}

@@ -257,7 +257,7 @@ function writeUpdateConfig(config: UpdateConfig): Record<string, unknown> {
   });
 }
 
-function writeEndpointSpec(spec: EndpointSpec): Record<string, unknown> {
+export function writeEndpointSpec(spec: EndpointSpec): Record<string, unknown> {
   return compact({ Mode: spec.mode, Ports: listOrNothing(spec.ports.map(writePort)) });
 }
 
@@ -298,6 +298,8 @@ export function writeService(service: Service, status?: ListedService['status'])
         StartedAt: updateStatus.startedAt === undefined ? undefined : timestamp(updateStatus.startedAt),
         CompletedAt: updateStatus.completedAt === undefined ? undefined : timestamp(updateStatus.completedAt),
         Message: updateStatus.message,
+        // Not in Docker.
+        AwaitsPromotion: updateStatus.awaitsPromotion,
       }),
     Rebalance: service.rebalance && writeRebalance(service.rebalance),
     JobStatus: writeJobStatus(service),

@@ -17,6 +17,7 @@ import { body, callContext, parameter, Query } from '../request.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { taskSlices } from '../task_list.ts';
 import type { ImageBackend } from './images.ts';
+import { specOfVersion } from '../../../shared/model/rollout.ts';
 
 /** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
 const NAME_ATTEMPTS = 5;
@@ -92,13 +93,16 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
   const query = new Query(request);
   const ref = parameter(request, 'id');
   const rollback = query.string('rollback');
-  if (rollback !== '' && rollback !== 'previous') {
+  // A number is skein's own: a version of the service's history.
+  const isNumber = /^\d+$/.test(rollback);
+  if (rollback !== '' && rollback !== 'previous' && !isNumber) {
     throw new SkeinError('invalid', 'bad-rollback', `unrecognized rollback option ${rollback}`);
   }
   const control = backend.node.control();
   const version = query.version();
-  const sent = readServiceSpec(body(request, 'ServiceSpec'));
+  const given = readServiceSpec(body(request, 'ServiceSpec'));
   const stored = await control.getService({ ref, insertDefaults: false }, context);
+  const sent = isNumber ? specOfVersion(stored, Number(rollback)) : given;
   const spec =
     registryAuthHeader(request) === undefined
       ? keepRegistryAuth(sent, stored, query.string('registryAuthFrom'))

@@ -100,6 +100,7 @@ import type { SecretSpec as _skein_v1_SecretSpec, SecretSpec__Output as _skein_v
 import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service__Output } from './skein/v1/Service.ts';
 import type { ServiceMode as _skein_v1_ServiceMode, ServiceMode__Output as _skein_v1_ServiceMode__Output } from './skein/v1/ServiceMode.ts';
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
+import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
 import type { SessionInfo as _skein_v1_SessionInfo, SessionInfo__Output as _skein_v1_SessionInfo__Output } from './skein/v1/SessionInfo.ts';
 import type { StatusAck as _skein_v1_StatusAck, StatusAck__Output as _skein_v1_StatusAck__Output } from './skein/v1/StatusAck.ts';
 import type { StatusReport as _skein_v1_StatusReport, StatusReport__Output as _skein_v1_StatusReport__Output } from './skein/v1/StatusReport.ts';
@@ -251,6 +252,7 @@ export interface ProtoGrpcType {
       Service: MessageTypeDefinition<_skein_v1_Service, _skein_v1_Service__Output>
       ServiceMode: MessageTypeDefinition<_skein_v1_ServiceMode, _skein_v1_ServiceMode__Output>
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
+      ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SessionInfo: MessageTypeDefinition<_skein_v1_SessionInfo, _skein_v1_SessionInfo__Output>
       StatusAck: MessageTypeDefinition<_skein_v1_StatusAck, _skein_v1_StatusAck__Output>
       StatusReport: MessageTypeDefinition<_skein_v1_StatusReport, _skein_v1_StatusReport__Output>

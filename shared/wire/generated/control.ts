@@ -106,6 +106,7 @@ import type { ServiceMode as _skein_v1_ServiceMode, ServiceMode__Output as _skei
 import type { ServiceResponse as _skein_v1_ServiceResponse, ServiceResponse__Output as _skein_v1_ServiceResponse__Output } from './skein/v1/ServiceResponse.ts';
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceStatusCounts as _skein_v1_ServiceStatusCounts, ServiceStatusCounts__Output as _skein_v1_ServiceStatusCounts__Output } from './skein/v1/ServiceStatusCounts.ts';
+import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
@@ -266,6 +267,7 @@ export interface ProtoGrpcType {
       ServiceRollback: EnumTypeDefinition
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceStatusCounts: MessageTypeDefinition<_skein_v1_ServiceStatusCounts, _skein_v1_ServiceStatusCounts__Output>
+      ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>

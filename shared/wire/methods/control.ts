@@ -67,6 +67,7 @@ export const controlMethods: MethodTable<ControlService> = {
   createService: control.unary('CreateService', createServiceRequest, serviceResponse),
   updateService: control.unary('UpdateService', updateServiceRequest, serviceResponse),
   rebalanceService: control.unary('RebalanceService', rebalanceServiceRequest, rebalanceResponse),
+  promoteService: control.unary('PromoteService', reference, emptyResponse),
   cancelRebalance: control.unary('CancelRebalance', reference, emptyResponse),
   removeService: control.unary('RemoveService', reference, emptyResponse),
 

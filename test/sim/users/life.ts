@@ -1,4 +1,5 @@
-// Simulates the user of jobs, schedules, drains and rebalances. It also ends the containers of jobs, as their programs would.
+// Simulates the user of jobs, schedules, canaries, drains and rebalances. It also ends the containers of jobs, as their programs would.
+import { DEFAULT_UPDATE } from '../../../manager/orchestrator/update.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { openRuns } from '../../../shared/model/job.ts';
 import { runningRebalance } from '../../../shared/model/move.ts';
@@ -18,7 +19,14 @@ const job = (totalCompletions: number, maxConcurrent: number) =>
 
 const SPECS: readonly ServiceSpec[] = [
   serviceSpec({ name: 'roaming', task, mode: { kind: 'replicated', replicas: 4 } }),
-  serviceSpec({ name: 'batch', task, mode: job(4, 2) }),
+  serviceSpec({ name: 'batch', task, labels: { 'skein.depends-on': 'roaming' }, mode: job(4, 2) }),
+  serviceSpec({
+    name: 'tried',
+    task,
+    mode: { kind: 'replicated', replicas: 2 },
+    labels: { 'skein.update.canary': '1' },
+    update: { ...DEFAULT_UPDATE, order: 'start-first', monitorMs: 300, failureAction: 'continue' },
+  }),
   serviceSpec({ name: 'everywhere', task, mode: { kind: 'global-job' } }),
   serviceSpec({ name: 'timed', mode: job(1, 1), labels: { 'skein.schedule': '@every 2s' } }),
 ];
@@ -113,6 +121,12 @@ export class LifeUser {
     }
     const node = this.pick([...view.all('node')]);
     const dice = this.random.next();
+    if (dice > 0.85) {
+      const next = { ...task, container: { ...task.container, env: [`V=${dice}`] } };
+      return dice > 0.95
+        ? update('tried', { task: next })
+        : control.promoteService({ ref: 'tried' }, localContext());
+    }
     if (dice < 0.1) {
       return update(dice < 0.05 ? 'batch' : 'everywhere', {});
     }

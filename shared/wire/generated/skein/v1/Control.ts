@@ -230,6 +230,15 @@ export interface ControlClient extends grpc.Client {
   listTasks(argument: _skein_v1_ListTasksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   listTasks(argument: _skein_v1_ListTasksRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   
+  PromoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  PromoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  PromoteService(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  PromoteService(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  promoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  promoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  promoteService(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  promoteService(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
   RebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
   RebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
   RebalanceService(argument: _skein_v1_RebalanceServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
@@ -411,6 +420,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListTasks: grpc.handleUnaryCall<_skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse>;
   
+  PromoteService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
+  
   RebalanceService: grpc.handleUnaryCall<_skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance>;
   
   RemoveConfig: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
@@ -467,6 +478,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
   ListServices: MethodDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesResponse, _skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse__Output>
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
+  PromoteService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RebalanceService: MethodDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_Rebalance, _skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance__Output>
   RemoveConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>

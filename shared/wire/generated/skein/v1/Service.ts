@@ -8,6 +8,7 @@ import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Ou
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from '../../skein/v1/ScheduleStatus.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from '../../skein/v1/AutoscaleStatus.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
+import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from '../../skein/v1/ServiceVersion.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Service {
@@ -23,6 +24,8 @@ export interface Service {
   'schedule'?: (_skein_v1_ScheduleStatus | null);
   'autoscale'?: (_skein_v1_AutoscaleStatus | null);
   'rebalance'?: (_skein_v1_Rebalance | null);
+  'promotedVersion'?: (number | string | Long);
+  'history'?: (_skein_v1_ServiceVersion)[];
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
@@ -30,6 +33,7 @@ export interface Service {
   '_schedule'?: "schedule";
   '_autoscale'?: "autoscale";
   '_rebalance'?: "rebalance";
+  '_promotedVersion'?: "promotedVersion";
 }
 
 export interface Service__Output {
@@ -45,6 +49,8 @@ export interface Service__Output {
   'schedule'?: (_skein_v1_ScheduleStatus__Output | null);
   'autoscale'?: (_skein_v1_AutoscaleStatus__Output | null);
   'rebalance'?: (_skein_v1_Rebalance__Output | null);
+  'promotedVersion'?: (number);
+  'history': (_skein_v1_ServiceVersion__Output)[];
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
@@ -52,4 +58,5 @@ export interface Service__Output {
   '_schedule'?: "schedule";
   '_autoscale'?: "autoscale";
   '_rebalance'?: "rebalance";
+  '_promotedVersion'?: "promotedVersion";
 }

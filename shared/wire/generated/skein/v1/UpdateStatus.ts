@@ -8,6 +8,7 @@ export interface UpdateStatus {
   'startedAtUs'?: (number | string | Long);
   'completedAtUs'?: (number | string | Long);
   'message'?: (string);
+  'awaitsPromotion'?: (boolean);
   '_startedAtUs'?: "startedAtUs";
   '_completedAtUs'?: "completedAtUs";
 }
@@ -17,6 +18,7 @@ export interface UpdateStatus__Output {
   'startedAtUs'?: (number);
   'completedAtUs'?: (number);
   'message': (string);
+  'awaitsPromotion': (boolean);
   '_startedAtUs'?: "startedAtUs";
   '_completedAtUs'?: "completedAtUs";
 }
