@@ -16,7 +16,7 @@ import { checkParts, type PartCheck } from './changed_parts.ts';
 import { precondition } from './errors.ts';
 import { resolve } from './reference.ts';
 
-const VERSIONS_KEPT = 10;
+const HISTORY_ENTRIES = 10;
 /** Characters of all versions as JSON, because every write of the service carries them. */
 const MAX_HISTORY_LENGTH = 64 * 1024;
 
@@ -82,7 +82,7 @@ export function withHistory(before: Service, after: Service, view: ReadView, now
   let length = 0;
   const history = versionsOf({ ...after, history: versionsOf(before) }, now).filter((version, index) => {
     length += JSON.stringify(version).length;
-    return index < VERSIONS_KEPT && length <= MAX_HISTORY_LENGTH;
+    return index < HISTORY_ENTRIES && length <= MAX_HISTORY_LENGTH;
   });
   return history.length === 0 ? rest : { ...rest, history };
 }

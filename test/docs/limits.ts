@@ -18,6 +18,15 @@ const WAITS = 'The rest waits.';
 export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
   Objects: [
     ['Replicas of a service', 'shared/model', 'MAX_REPLICAS', 'count', REFUSED],
+    [
+      'Versions that a service remembers',
+      'manager/control',
+      'HISTORY_ENTRIES',
+      'count',
+      'The oldest is forgotten.',
+    ],
+    ['These versions together', 'manager/control', 'MAX_HISTORY_LENGTH', 'bytes', 'The oldest is forgotten.'],
+    ['Services in --depends-on', 'shared/model', 'MAX_DEPENDENCIES', 'count', REFUSED],
     ['Completions of a job', 'manager/control', 'MAX_COMPLETIONS', 'count', REFUSED],
     ['Runs that a job remembers', 'shared/model', 'RUNS_KEPT', 'count', 'The oldest is forgotten.'],
     ['Overlapping runs of a job', 'shared/model', 'MAX_OPEN_RUNS', 'count', 'The time is skipped.'],
