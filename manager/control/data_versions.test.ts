@@ -3,6 +3,7 @@ import { dataIdsOf, versionNumber } from '../../shared/model/secret.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { harness } from '../../test/support/control_harness.ts';
 import { containerSpec, node, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
+import { specOfVersion } from '../../shared/model/rollout.ts';
 
 const specOf = (text: string) => ({ name: 'site', labels: {}, data: Buffer.from(text) });
 
@@ -68,11 +69,27 @@ test('one update takes all new versions, a rollback returns to the old ones, and
   expect(await update({ mode: { kind: 'replicated', replicas: 8 } })).toBe('three,three');
 });
 
+test('a return to a numbered version of the service brings its contents back', async () => {
+  const { change, update, service } = await bed();
+  const first = service().spec;
+  for (let number = 2; number <= 8; number += 1) {
+    await change(String(number));
+    await (number <= 4 ? update() : undefined);
+  }
+  expect(await update(specOfVersion(service(), 2))).toBe('2,2');
+  expect(await update(specOfVersion(service(), 1))).toBe('one,one');
+  expect(service().spec).toEqual(first);
+});
+
 test('old versions stay only while a spec or a task names them, and all go with the object', async () => {
   const { api, store, context, ref, change, update, history, service } = await bed();
   for (let number = 2; number <= 11; number += 1) {
     await change(String(number).padEnd(400_000));
     await (number <= 5 ? update() : undefined);
+    // Without the service's history, only its two specs and the task keep versions.
+    if (number === 5) {
+      await store.update((tx) => tx.update('service', { ...service(), history: [] }));
+    }
     if (number === 2) {
       await store.update((tx) => tx.create('task', task({ id: 't', spec: service().spec.task })));
     }

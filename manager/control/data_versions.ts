@@ -64,8 +64,12 @@ export function pruneVersions(tx: WriteTransaction, kind: DataKind, original: Co
 }
 
 /** All that a rollback can return to. */
-function storedSpecs({ spec, previousSpec }: Service): readonly ServiceSpec[] {
-  return previousSpec === undefined ? [spec] : [spec, previousSpec];
+function storedSpecs({
+  spec,
+  previousSpec = spec,
+  history = [],
+}: Service): readonly Pick<ServiceSpec, 'task'>[] {
+  return [spec, previousSpec, ...history];
 }
 
 /**
@@ -80,6 +84,10 @@ export function withVersions(view: ReadView, spec: ServiceSpec, service?: Servic
     !same(service.spec.mode, spec.mode) &&
     same(unversioned(service.spec).task, unversioned(spec).task);
   return mapReferences(spec, (kind, id, at) => {
+    // See `withExactData`.
+    if (spec.task.container[`${kind}s`][at]?.originalId !== undefined) {
+      return dataIdsOf(spec.task.container, kind)[at] ?? id;
+    }
     const original = view.get(kind, id);
     if (original === undefined) {
       return id;

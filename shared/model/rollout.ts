@@ -3,6 +3,7 @@ import { SkeinError } from '../errors.ts';
 import { durationMs } from './duration_text.ts';
 import { same } from './same.ts';
 import type { Service, ServiceSpec } from './service.ts';
+import { withExactData } from './secret.ts';
 
 export const CANARY_LABEL = 'skein.update.canary';
 export const DEADLINE_LABEL = 'skein.update.deadline';
@@ -61,5 +62,10 @@ export function specOfVersion(service: Service, number: number): ServiceSpec {
     const known = versions.map((version) => version.number).join(', ');
     throw new SkeinError('invalid', 'bad-rollback', `${rest.name} has no version ${number}: it has ${known}`);
   }
-  return { ...rest, ...versionContent(found), task: { ...found.task, forceUpdate: task.forceUpdate } };
+  const container = withExactData(found.task.container);
+  return {
+    ...rest,
+    ...versionContent(found),
+    task: { ...found.task, container, forceUpdate: task.forceUpdate },
+  };
 }

@@ -55,3 +55,12 @@ export function dataIdsOf(
     ? secrets.map(({ secretId }) => secretId)
     : configs.map(({ configId }) => configId);
 }
+
+/** Makes a stored spec ask for its own versions. In a request, a reference without `originalId` asks for the newest. */
+export function withExactData(container: ContainerSpec): ContainerSpec {
+  return {
+    ...container,
+    secrets: container.secrets.map((reference) => ({ originalId: reference.secretId, ...reference })),
+    configs: container.configs.map((reference) => ({ originalId: reference.configId, ...reference })),
+  };
+}
