@@ -6,11 +6,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { digestOf, LocalRegistry } from '../../bench/registry.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
+import { MEDIA } from '../../worker/image/documents.ts';
 import { LocalImageStore } from '../../worker/image/local_store.ts';
 import { localPlatform } from '../../worker/image/platform.ts';
 import { tarOfFiles } from '../support/tar.ts';
@@ -66,6 +68,32 @@ class Registry {
   }
 }
 
+/** An OCI layout with an image for this machine and one for RISC-V. */
+function twoPlatforms(name: string): { readonly archive: Buffer; readonly digest: string } {
+  const files: Record<string, Buffer | string> = {};
+  const blob = (mediaType: string, content: object) => {
+    const bytes = Buffer.isBuffer(content) ? content : Buffer.from(JSON.stringify(content));
+    files[`blobs/${digestOf(bytes).replace(':', '/')}`] = bytes;
+    return { mediaType, digest: digestOf(bytes), size: bytes.length };
+  };
+  const document = (mediaType: string, fields: object) =>
+    blob(mediaType, { schemaVersion: 2, mediaType, ...fields });
+  const manifests = [localPlatform(), { os: 'linux', architecture: 'riscv64' }].map((platform) => {
+    const layer = blob(MEDIA.ociLayer, tarOfFiles({ platform: platform.architecture }));
+    const config = blob(MEDIA.ociConfig, {
+      ...platform,
+      rootfs: { type: 'layers', diff_ids: [layer.digest] },
+    });
+    return { ...document(MEDIA.ociManifest, { config, layers: [layer] }), platform };
+  });
+  const index = {
+    ...document(MEDIA.ociIndex, { manifests }),
+    annotations: { 'io.containerd.image.name': name },
+  };
+  files['index.json'] = JSON.stringify({ schemaVersion: 2, manifests: [index] });
+  return { archive: tarOfFiles(files), digest: index.digest };
+}
+
 describe.each([
   ['anonymous', false],
   ['with basic credentials', true],
@@ -90,6 +118,35 @@ describe.each([
     await store.start();
   });
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+  it('takes an index whole: from an archive, under another tag, and from another repository', async () => {
+    const options = { signal, ...auth };
+    const name = `${registry.address}/both/first:1`;
+    const states: string[] = [];
+    const pushAs = async (path: string) => {
+      await store.tag(name, `${registry.address}/${path}`);
+      const onProgress = ({ status }: { readonly status: string }) => states.push(status);
+      return (
+        await store.push(`${registry.address}/${path}`, { ...options, isOnePlatform: false, onProgress })
+      ).digest;
+    };
+    const index = twoPlatforms(name);
+    await store.load(Readable.from([index.archive]), options);
+    expect(await pushAs('both/first:1')).toBe(index.digest);
+    await store.prune(() => true);
+    await store.pull(name, options);
+    expect([await pushAs('both/first:2'), await pushAs('both/second:1')]).toEqual([
+      index.digest,
+      index.digest,
+    ]);
+    expect(states).toContain('Mounted from both/first');
+    const other = await store.pull(`${registry.address}/both/second:1`, {
+      ...options,
+      platform: 'linux/riscv64',
+    });
+    expect(other.architecture).toBe('riscv64');
+    expect(await store.search(`${registry.address}/both`, { ...options, limit: 9 })).toHaveLength(2);
+  });
 
   it('gives an image by its tag', async () => {
     const image = await store.pull(`${registry.address}/team/web:1`, { signal, ...auth });

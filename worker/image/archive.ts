@@ -169,7 +169,8 @@ async function readImage(members: ArchiveMembers, entry: Descriptor, name: strin
   };
 }
 
-function verified(members: ArchiveMembers, { digest }: Descriptor): Member {
+/** @throws SkeinError `image-damaged` if the blob is missing or has another digest */
+export function verified(members: ArchiveMembers, { digest }: Descriptor): Member {
   const member = members.get(blobName(digest));
   if (member.digest !== digest) {
     throw damaged(member.name, `its digest is ${member.digest}`);

@@ -171,7 +171,8 @@ export function usedParts(records: readonly ImageRecord[]): {
   return {
     layers: new Set(records.flatMap((record) => record.layers.map((layer) => layer.diffId))),
     blobs: new Set(
-      records.flatMap(({ id, manifest, index, layers }) => [
+      records.flatMap(({ id, manifest, index, indexBlobs = [], layers }) => [
+        ...indexBlobs,
         ...[id, manifest, ...(index === undefined ? [] : [index])],
         ...layers.map((layer) => layer.blob),
       ]),

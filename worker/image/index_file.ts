@@ -16,8 +16,10 @@ export interface ImageRecord {
   readonly layers: readonly LayerRecord[];
   /** Digest of the manifest. skeind writes one for archives without it. */
   readonly manifest: string;
-  /** Digest of the index of several platforms that it was pulled by. Earlier releases kept none, and delete its blob. */
+  /** Digest of the index of several platforms that it came with. Earlier releases kept none, and delete its blob. */
   readonly index?: string;
+  /** The parts of all images in that index, if an archive brought them. */
+  readonly indexBlobs?: readonly string[];
   readonly sizeBytes: number;
 }
 

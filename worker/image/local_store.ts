@@ -27,6 +27,7 @@ import type {
   RegistryAuth,
 } from './api.ts';
 import { readArchive } from './archive.ts';
+import { keepIndex, wholeIndexes } from './archive_index.ts';
 import { layOut } from './archive_members.ts';
 import { Assembler } from './assemble.ts';
 import { ContentStore } from './content.ts';
@@ -252,11 +253,14 @@ export class LocalImageStore implements ImageStore {
     return this.records.addition(async () => {
       const scratch = await this.content.scratch();
       try {
-        const images = await readArchive(await layOut(archive, scratch, options.signal));
+        const members = await layOut(archive, scratch, options.signal);
+        const images = await readArchive(members);
+        const indexes = await wholeIndexes(members);
         const complete = [];
         for (const image of images) {
           const names = image.names.map(parseReference);
-          complete.push({ names, parts: await this.assembler.fromArchive(image, options.signal) });
+          const { config, record } = await this.assembler.fromArchive(image, options.signal);
+          complete.push({ names, parts: { config, record: await keepIndex(record, indexes, this.content) } });
         }
         // Added at the end, so that a damaged archive changes nothing.
         const loaded: LocalImage[] = [];

@@ -174,9 +174,10 @@ describe('a push', () => {
       await store.tag(pulled.id, `${registry.address}/web:1`);
     };
 
-    it('sends this platform as it was pulled, and says so', async () => {
+    it('sends this platform alone when the others are gone, and says so', async () => {
       const index = publish('base');
       await pullAndTag();
+      registry.blobs.clear();
       const pushed = await push('web:1');
       expect(registry.manifests.has(`base@${pushed.digest}`)).toBe(true);
       expect(pushed.insteadOf?.digest).toBe(index);

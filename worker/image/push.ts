@@ -2,15 +2,13 @@
 // registry never sees an image without its parts.
 import { eachOf } from '../../shared/async/each_of.ts';
 import type { Published, PullProgress, PushedImage } from './api.ts';
-import type { ContentStore } from './content.ts';
 import { parseManifest, parseJson } from './documents.ts';
 import type { ImageRecord } from './index_file.ts';
-import { type IndexParts, indexParts, mediaTypeOf } from './push_index.ts';
+import { type IndexParts, type IndexSources, indexParts, mediaTypeOf } from './push_index.ts';
 import type { PushClient } from './registry/push_client.ts';
 
-export interface PusherDependencies {
+export interface PusherDependencies extends IndexSources {
   readonly client: PushClient;
-  readonly content: ContentStore;
   /** A repository of the same registry that may have the blob. */
   readonly repositoryWith: (blob: string) => string | undefined;
 }

@@ -1,5 +1,5 @@
 // Pushes an image of this node under one of its names, and remembers the digest that it has at the registry.
-import { familiarName, fullName, type Reference } from '../../shared/image_reference.ts';
+import { familiarName, fullName, parseReference, type Reference } from '../../shared/image_reference.ts';
 import type { LocalImage, PushedImage, PushOptions } from './api.ts';
 import type { Assembler } from './assemble.ts';
 import { isPublished, repositoryWith } from './catalog.ts';
@@ -35,8 +35,15 @@ export function pushImage(
     const found = records.recordFor(image.id);
     const record = await withCompressedLayers(found, dependencies, options.signal);
     const client = await registries.pushClient(reference, options.auth);
+    const known = image.repoDigests
+      .map(parseReference)
+      .find(
+        ({ registry, path, digest }) =>
+          registry === reference.registry && path !== reference.path && digest === record.index,
+      );
+    const origin = known && { path: known.path, client: await registries.client(known, options.auth) };
     const pusher = new Pusher(
-      { client, content, repositoryWith: (blob) => repositoryWith(records.current, reference, blob) },
+      { client, content, origin, repositoryWith: (blob) => repositoryWith(records.current, reference, blob) },
       options,
     );
     const pushed = await pusher.push(record, reference.tag);
@@ -45,13 +52,17 @@ export function pushImage(
   });
 }
 
-/** An image that a registry has keeps its layers, and so its digest. */
+/** An image that a registry has, or an index lists, keeps its layers, and so its digest. */
 async function withCompressedLayers(
   record: ImageRecord,
   { assembler, content, records }: ImagePushDependencies,
   signal: AbortSignal,
 ): Promise<ImageRecord> {
-  if (record.layers.every(isCompressed) || isPublished(records.current, record)) {
+  if (
+    record.index !== undefined ||
+    record.layers.every(isCompressed) ||
+    isPublished(records.current, record)
+  ) {
     return record;
   }
   const stored = await compressLayers(record.layers, records.layerRecords(), content, signal);

@@ -1,8 +1,9 @@
 // Decides whether an index of several platforms can be pushed whole: the parts of its other images must be on this node, or at the
-// registry already.
+// registry already, in any repository.
 import type { Published } from './api.ts';
 import type { ContentStore } from './content.ts';
 import { isIndex, MEDIA, parseIndex, parseJson, parseManifest } from './documents.ts';
+import type { RegistryClient } from './registry/client.ts';
 import type { PushClient } from './registry/push_client.ts';
 
 export interface IndexParts {
@@ -13,17 +14,20 @@ export interface IndexParts {
 }
 
 export interface IndexSources {
-  readonly client: Pick<PushClient, 'hasManifest'>;
+  readonly client: Pick<PushClient, 'hasManifest' | 'mount'>;
   readonly content: ContentStore;
+  /** Another repository of the same registry that has the index. */
+  readonly origin: { readonly path: string; readonly client: Pick<RegistryClient, 'manifest'> } | undefined;
 }
 
 /** @param own the manifest of this node's image, which is sent anyway */
 export async function indexParts(
   digest: string,
   own: string,
-  { client, content }: IndexSources,
+  sources: IndexSources,
   signal: AbortSignal,
 ): Promise<IndexParts> {
+  const { client, content } = sources;
   const bytes = await content.document(digest);
   const json = parseJson(bytes, `blob ${digest}`);
   const described = { mediaType: mediaTypeOf(json), digest, sizeBytes: bytes.length };
@@ -35,10 +39,39 @@ export async function indexParts(
     if (await isHere(entry.digest, content)) {
       toSend.push(entry.digest);
     } else if (!(await client.hasManifest(entry.digest, signal))) {
-      return { described, isWhole: false, toSend: [] };
+      if (!(await borrow(entry.digest, sources, signal))) {
+        return { described, isWhole: false, toSend: [] };
+      }
+      toSend.push(entry.digest);
     }
   }
   return { described, isWhole: true, toSend };
+}
+
+/** Mounts the parts of an image from the origin, and stores its manifest for this push. No layer travels. */
+async function borrow(
+  digest: string,
+  { client, content, origin }: IndexSources,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (origin === undefined) {
+    return false;
+  }
+  try {
+    const { bytes } = await origin.client.manifest(digest, signal);
+    const { config, layers } = parseManifest(parseJson(bytes, `blob ${digest}`), `blob ${digest}`);
+    for (const blob of [config, ...layers]) {
+      if (!(await client.mount(blob.digest, origin.path, signal))) {
+        return false;
+      }
+    }
+    await content.put(bytes);
+    return true;
+  } catch {
+    // The origin has lost the image, or this user may not read it. One platform goes alone then, and the user is told.
+    signal.throwIfAborted();
+    return false;
+  }
 }
 
 /** Whether this node has the manifest, the config and all layers. */

@@ -17,7 +17,8 @@ import { Refusal } from './refusal.ts';
 
 /** Manifests larger than this are refused, as the specification advises. */
 const MAX_MANIFEST_BYTES = 4 * 1024 * 1024;
-const ACCEPT = [MEDIA.ociIndex, MEDIA.dockerList, MEDIA.ociManifest, MEDIA.dockerManifest].join(', ');
+/** Registries say that a manifest is missing unless its type is named. */
+export const ACCEPT = [MEDIA.ociIndex, MEDIA.dockerList, MEDIA.ociManifest, MEDIA.dockerManifest].join(', ');
 
 /** Registries allow at most 1000 tags on a page. A repository with a million tags is a mistake. */
 const TAGS_A_PAGE = 1000;

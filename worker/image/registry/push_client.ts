@@ -2,6 +2,7 @@
 // what failed and what to do.
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import type { Clock } from '../../../shared/clock.ts';
+import { ACCEPT } from './client.ts';
 import { explain } from './failures.ts';
 import type { Answer } from './http.ts';
 import { Refusal } from './refusal.ts';
@@ -76,6 +77,12 @@ export class PushClient {
     }
   }
 
+  /** Asks the registry to take a blob from another of its repositories. @returns whether it did */
+  async mount(digest: string, from: string, signal: AbortSignal): Promise<boolean> {
+    const path = `${this.options.repository}/blobs/uploads/?${new URLSearchParams({ mount: digest, from })}`;
+    return (await this.ask({ method: 'POST', path }, signal)).status === 201;
+  }
+
   async putManifest({ target, mediaType, bytes }: SentManifest, signal: AbortSignal): Promise<void> {
     const body = { sizeBytes: bytes.length, open: () => [bytes] };
     const path = `${this.options.repository}/manifests/${target}`;
@@ -84,7 +91,7 @@ export class PushClient {
 
   private async has(path: string, signal: AbortSignal): Promise<boolean> {
     try {
-      const accept = path.startsWith('manifests/') ? { accept: '*/*' } : {};
+      const accept = path.startsWith('manifests/') ? { accept: ACCEPT } : {};
       const request = {
         method: 'HEAD',
         path: `${this.options.repository}/${path}`,
