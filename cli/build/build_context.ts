@@ -22,7 +22,6 @@ const DOCKERFILE_MAX_BYTES = 1024 * 1024;
 const HEAD_BYTES = 512;
 
 export interface BuildContext {
-  /** A chunk is valid until the next one is asked for. */
   readonly archive?: Iterable<Buffer> | AsyncIterable<Buffer>;
   /** In place of an archive: the address at which the daemon gets one. */
   readonly remote?: string;
@@ -85,7 +84,14 @@ async function ofFolder({ stdin }: Context, folder: string, file: string | undef
     if (!isPacked) {
       yield packedFile(OUTSIDE_DOCKERFILE, Buffer.from(text));
     }
-    yield* packContext(folder, rules);
+    try {
+      yield* packContext(folder, rules);
+    } catch (error) {
+      // A broken upload ends the packer too. Its error has no path.
+      throw error instanceof Error && 'path' in error
+        ? new CliError(`cannot read ${error.path}: ${messageOf(error)}: name it in .dockerignore`)
+        : error;
+    }
   }
   return { archive: archive(), dockerfile: isPacked ? own : OUTSIDE_DOCKERFILE, text };
 }

@@ -36,6 +36,7 @@ export async function buildImage(context: Context, source: string, flags: BuildF
       const headers = { ...secrets, ...(await credentialsHeader(text, args, context)) };
       const signal = context.interrupt.signal();
       const status = new StatusLines(context, { isShown: progress === 'tty' });
+      const upload = archive && status.counted(archive);
       try {
         const answer = await context.api.stream('POST', '/build', {
           query: {
@@ -49,10 +50,14 @@ export async function buildImage(context: Context, source: string, flags: BuildF
             ...{ q: progress === 'quiet', running: progress === 'tty' },
           },
           ...{ headers, endless: true, signal },
-          ...(archive !== undefined && { upload: status.counted(archive) }),
+          ...(upload !== undefined && { upload }),
         });
         return await follow(answer, context, { status, agents, isJson: progress === 'rawjson' });
       } catch (error) {
+        // A file that cannot be read breaks the connection, which would get the blame.
+        if (upload?.errored instanceof CliError) {
+          throw upload.errored;
+        }
         throw signal.aborted
           ? new CliError('the build was cancelled', { exitCode: EXIT_INTERRUPTED })
           : error;

@@ -59,8 +59,7 @@ export class StatusLines implements Output {
   private async *count(archive: Iterable<Buffer> | AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const chunk of archive) {
       this.sentBytes = (this.sentBytes ?? 0) + chunk.length;
-      // The packer uses its memory again.
-      yield Buffer.from(chunk);
+      yield chunk;
     }
     this.sentBytes = undefined;
   }
