@@ -78,6 +78,7 @@ describe('system prune', () => {
       'POST /containers/prune': { json: { ContainersDeleted: ['c1'], SpaceReclaimed: 1_000 } },
       'POST /networks/prune': { json: { NetworksDeleted: null } },
       'POST /volumes/prune': { json: { VolumesDeleted: [], SpaceReclaimed: 0 } },
+      'POST /build/prune': { json: { CachesDeleted: [], SpaceReclaimed: 0 } },
       'POST /images/prune': { json: { ImagesDeleted: [{ Untagged: 'a:1' }], SpaceReclaimed: 2_000 } },
     };
   });
@@ -90,6 +91,7 @@ WARNING! This will remove:
   - all networks not used by at least one container
   - all anonymous volumes not used by at least one container
   - all dangling images
+  - unused build cache
 
   Items to be pruned will be filtered with:
   - label=old

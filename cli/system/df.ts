@@ -13,6 +13,7 @@ export interface DiskUsage {
   readonly Images?: readonly UsedImage[] | null;
   readonly Containers?: readonly UsedContainer[] | null;
   readonly Volumes?: readonly UsedVolume[] | null;
+  readonly BuildCache?: readonly { readonly Size: number; readonly InUse: boolean }[] | null;
 }
 
 export type UsedImage = ImageSummary & { readonly SharedSize: number; readonly Containers: number };
@@ -81,12 +82,14 @@ function summaryRows(usage: DiskUsage): readonly RowFields[] {
   }));
   const used = images.filter(({ Containers }) => Containers > 0);
   const usedBytes = sum(used.map(({ Size, SharedSize }) => Size - SharedSize));
+  const cache = (usage.BuildCache ?? []).map(({ Size, InUse }) => ({ isActive: InUse, bytes: Size }));
+  const idleBytes = sum(cache.map(({ isActive, bytes }) => (isActive ? 0 : bytes)));
   const layers = usage.LayersSize ?? 0;
   return [
     row('Images', images.length, used.length, layers, layers - usedBytes),
     rowOf('Containers', containers),
     rowOf('Local Volumes', volumes),
-    { ...row('Build Cache', 0, 0, 0, 0), Reclaimable: humanSize(0) },
+    { ...rowOf('Build Cache', cache), Reclaimable: humanSize(idleBytes) },
   ];
 }
 

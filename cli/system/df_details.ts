@@ -29,7 +29,8 @@ export function printDetails(out: Output, usage: DiskUsage, now: number): void {
     ['VOLUME NAME', 'LINKS', 'SIZE'],
     (usage.Volumes ?? []).map(volumeCells),
   );
-  out.write(`Build cache usage: ${humanSize(0)}\n`);
+  const cacheBytes = (usage.BuildCache ?? []).reduce((bytes, { Size }) => bytes + Size, 0);
+  out.write(`Build cache usage: ${humanSize(cacheBytes)}\n`);
 }
 
 function imageCells(image: UsedImage, now: number): readonly string[] {

@@ -15,6 +15,7 @@ interface Answer {
   readonly NetworksDeleted?: readonly string[] | null;
   readonly VolumesDeleted?: readonly string[] | null;
   readonly ImagesDeleted?: readonly Removed[] | null;
+  readonly CachesDeleted?: readonly string[] | null;
   readonly SpaceReclaimed?: number;
 }
 
@@ -97,6 +98,7 @@ function stepsOf({ all, volumes }: { readonly all: boolean; readonly volumes: bo
       title: 'Images',
       filters: { dangling: [String(!all)] },
     },
+    { path: '/build/prune', warning: 'unused build cache', title: 'build cache objects' },
   ];
 }
 
@@ -116,6 +118,7 @@ function printDeleted({ stdout }: Context, title: string, answer: Answer): void 
     ...(answer.NetworksDeleted ?? []),
     ...(answer.VolumesDeleted ?? []),
     ...images,
+    ...(answer.CachesDeleted ?? []),
   ];
   if (lines.length > 0) {
     stdout.write(`Deleted ${title}:\n${lines.join('\n')}\n\n`);

@@ -1,7 +1,7 @@
 // Builds on a real daemon, by skein, the docker command and compose. The example Dockerfiles are in build/.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -120,7 +120,12 @@ describe('the cache', () => {
     const before = await docker.ok(args);
     await docker.ok(['system', 'prune', '-f', '--filter', 'until=24h']);
     expect(await docker.ok(args)).toBe(before);
+    const cacheSize = async () =>
+      (await docker.ok(['system', 'df', '--format', '{{.Size}}'])).split('\n').at(-1);
+    expect(await docker.ok(['images', '-q', '--no-trunc'])).toContain(before);
+    expect(await cacheSize()).not.toBe('0B');
     await docker.ok(['system', 'prune', '-f']);
+    expect(await cacheSize()).toBe('0B');
     expect(await docker.ok(args)).not.toBe(before);
   });
 });
@@ -171,6 +176,15 @@ describe.concurrent('a build says what is wrong with', () => {
   ])('%s', async (line, problem) => {
     const text = `FROM box:1\n${line.replace('WEB', web).replace('FOLDER', folder)}`;
     expect(await docker.fails(['build', project(text)])).toContain(problem);
+  });
+
+  it('a file that the user may not read', async () => {
+    const path = project(SHOP);
+    chmodSync(join(path, 'src/a.txt'), 0);
+    const args = ['--bounding-set=-dac_override,-dac_read_search', SKEIN, 'build', path];
+    expect((await run('setpriv', args, { env: ENV, mayFail: true })).stderr).toContain(
+      'src/a.txt: permission denied',
+    );
   });
 
   it('--squash', async () => {

@@ -35,3 +35,14 @@ export type BuildEvent =
   | { readonly kind: 'agent'; readonly agent: string; readonly ticket: string };
 
 export type Tell = (event: BuildEvent) => void;
+
+/** A cached step, or a directory of `RUN --mount=type=cache`. */
+export interface CacheUsage {
+  readonly kind: 'step' | 'mount';
+  readonly id: string;
+  readonly sizeBytes: number;
+  /** Epoch ms. */
+  readonly createdAt: number;
+  readonly usedAt: number;
+  readonly isInUse: boolean;
+}

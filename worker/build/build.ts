@@ -8,6 +8,7 @@ import { assert, errorMessage } from '../../shared/errors.ts';
 import { familiarName, parseReference } from '../../shared/image_reference.ts';
 import type { LocalImage } from '../image/api.ts';
 import { localPlatform } from '../image/platform.ts';
+import { BUILD_RESULT } from '../image/removal.ts';
 import type { BuildRequest, Tell } from './api.ts';
 import { BaseImages } from './base_images.ts';
 import type { BuildTools } from './builder.ts';
@@ -42,6 +43,7 @@ export async function build(tools: BuildTools, options: BuildOptions): Promise<L
   const parsed = parseDockerfile(await context.receive(archive));
   const plan = planStages(parsed, { ...request, platform: platformArgs() });
   const image = await buildStages({ ...tools, context, plan }, options);
+  await tools.images.hold(image.id, BUILD_RESULT + image.id);
   const unused = unusedArguments(parsed, request.buildArgs);
   if (unused.length > 0) {
     say(`[Warning] One or more build-args [${unused.join(' ')}] were not consumed`);

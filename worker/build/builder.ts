@@ -12,18 +12,23 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ImageStore, LocalImage } from '../image/api.ts';
-import { isCachedStep } from '../image/removal.ts';
+import { explainFullDisk } from '../image/disk_room.ts';
 import { mountsBelow } from '../kernel/mount_table.ts';
 import type { Containers } from '../plain_container/containers.ts';
 import { unmountIfMounted } from '../runtime/bundle/rootfs.ts';
 import { AgentSockets } from './agent_sockets.ts';
-import type { BuildRequest, Tell } from './api.ts';
+import type { BuildRequest, CacheUsage, Tell } from './api.ts';
 import { CacheMounts } from './cache_mounts.ts';
 import { FileWorkers } from './files/file_workers.ts';
 import { Locks } from './locks.ts';
+import { StepKeeper } from './step_keeper.ts';
 
 /** Each runs containers and processes of its own. */
 const BUILDS_MAX = 4;
+/** In the cache. Each makes every change of the image store a little slower. */
+const STEPS_MAX = 1000;
+/** With less on the disk, the next build or pull needs the room more than old steps do. */
+const FREE_MIN_BYTES = 2 * 1024 ** 3;
 /** Holds images while a build uses them. */
 const BUILDING = 'build:';
 
@@ -40,12 +45,12 @@ export interface BuildTools extends BuilderDependencies {
   readonly workers: FileWorkers;
   readonly caches: CacheMounts;
   readonly agents: AgentSockets;
+  readonly steps: StepKeeper;
   readonly stepLocks: Locks;
 }
 
 export class Builder implements Startable {
   readonly agents: AgentSockets;
-  readonly caches: CacheMounts;
   private readonly dependencies: BuildTools;
   private readonly directory: string;
   private readonly runDirectory: string;
@@ -61,10 +66,13 @@ export class Builder implements Startable {
     this.directory = join(options.root, 'build', 'steps');
     this.runDirectory = join(options.execRoot, 'build');
     this.agents = new AgentSockets(dependencies);
-    this.caches = new CacheMounts(join(options.root, 'build', 'cache'));
     this.dependencies = {
-      ...{ ...dependencies, agents: this.agents, caches: this.caches },
-      ...{ workers: new FileWorkers(dependencies), stepLocks: new Locks() },
+      ...dependencies,
+      agents: this.agents,
+      caches: new CacheMounts(join(options.root, 'build', 'cache')),
+      workers: new FileWorkers(dependencies),
+      steps: new StepKeeper(dependencies, { ...options, stepsMax: STEPS_MAX, freeMinBytes: FREE_MIN_BYTES }),
+      stepLocks: new Locks(),
     };
   }
 
@@ -88,35 +96,48 @@ export class Builder implements Startable {
   }
 
   /**
-   * Forgets steps that no image with a name has, and what `RUN --mount=type=cache` kept.
+   * Forgets the steps of earlier builds, and what `RUN --mount=type=cache` kept.
    * @param isChosen absent: all steps. The files of cache mounts have no age and no labels, so a choice leaves them.
    */
   async prune(
     isChosen?: (step: LocalImage) => boolean,
   ): Promise<{ readonly deleted: readonly string[]; readonly reclaimedBytes: number }> {
-    const { images } = this.dependencies;
-    const cached = images.cachedSteps();
-    const kept = new Map(
-      [...cached].filter(([id]) => {
-        const step = images.find(id);
-        return isChosen !== undefined && step !== undefined && !isChosen(step);
-      }),
+    const { steps, caches } = this.dependencies;
+    // The age of a step counts from its last use.
+    const { deleted, reclaimedBytes } = await steps.prune(
+      isChosen && ((step) => isChosen({ ...step, createdAt: steps.usedAt(step) })),
     );
-    await images.retainHolders(new Set([...kept.values()].flat()), isCachedStep);
-    const { deleted, reclaimedBytes } = await images.prune(({ id }) => cached.has(id) && !kept.has(id));
     return {
       deleted,
-      reclaimedBytes: reclaimedBytes + (isChosen === undefined ? await this.caches.prune() : 0),
+      reclaimedBytes: reclaimedBytes + (isChosen === undefined ? await caches.prune() : 0),
     };
   }
 
+  /** @param stepSizes by image id */
+  async usage(stepSizes: ReadonlyMap<string, number>): Promise<readonly CacheUsage[]> {
+    const { images, steps, caches } = this.dependencies;
+    const ofStep = (step: LocalImage): CacheUsage => ({
+      ...{ kind: 'step', id: step.id, sizeBytes: stepSizes.get(step.id) ?? 0 },
+      ...{ createdAt: step.createdAt, usedAt: steps.usedAt(step), isInUse: steps.isInUse(step) },
+    });
+    return [
+      ...images
+        .list()
+        .filter(({ id }) => stepSizes.has(id))
+        .map(ofStep),
+      ...(await caches.usage()),
+    ];
+  }
+
   build(request: BuildRequest, tell: Tell, signal: AbortSignal): Promise<LocalImage> {
-    return this.builds.add(this.slots.run(() => this.buildNow(request, tell, signal)));
+    const { steps } = this.dependencies;
+    return this.builds.add(this.slots.run(() => steps.during(() => this.buildNow(request, tell, signal))));
   }
 
   private async buildNow(request: BuildRequest, tell: Tell, cancelled: AbortSignal): Promise<LocalImage> {
     const { build } = await import('./build.ts');
-    const id = newId(this.dependencies.random);
+    const { random, steps, log } = this.dependencies;
+    const id = newId(random);
     const directory = join(this.directory, id);
     const ending = new ChildAbort(cancelled, this.stopping.signal);
     try {
@@ -125,9 +146,13 @@ export class Builder implements Startable {
         ...{ request, tell, signal: ending.signal },
         ...{ directory, runDirectory: join(this.runDirectory, id), holder: BUILDING + id },
       });
+    } catch (error) {
+      throw explainFullDisk(error);
     } finally {
       ending.release();
-      await this.clear(id);
+      await this.clear(id)
+        .then(() => steps.trim())
+        .catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'cannot clean up after a build'));
     }
   }
 

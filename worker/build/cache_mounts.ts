@@ -4,15 +4,9 @@ import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Turns } from '../../shared/async/turns.ts';
 import { treeSize } from '../kernel/tree_size.ts';
+import type { CacheUsage } from './api.ts';
 import type { CacheMount } from './dockerfile/run.ts';
 import { Locks } from './locks.ts';
-
-export interface CacheUsage {
-  readonly name: string;
-  readonly sizeBytes: number;
-  readonly changedAt: number;
-  readonly isInUse: boolean;
-}
 
 export class CacheMounts {
   private readonly directory: string;
@@ -64,7 +58,14 @@ export class CacheMounts {
       const status = await stat(path).catch(() => undefined);
       if (status !== undefined) {
         const sizeBytes = await treeSize(path).catch(() => 0);
-        usage.push({ name, sizeBytes, changedAt: status.ctimeMs, isInUse: this.users.has(name) });
+        usage.push({
+          kind: 'mount',
+          id: name,
+          sizeBytes,
+          createdAt: status.birthtimeMs,
+          usedAt: status.ctimeMs,
+          isInUse: this.users.has(name),
+        });
       }
     }
     return usage;
@@ -73,7 +74,7 @@ export class CacheMounts {
   /** Removes the caches that no step uses. @returns their size in bytes */
   async prune(): Promise<number> {
     let reclaimedBytes = 0;
-    for (const { name, sizeBytes } of await this.usage()) {
+    for (const { id: name, sizeBytes } of await this.usage()) {
       await this.changes.run(name.replace(/\.new$/, ''), async () => {
         if (!this.users.has(name)) {
           await rm(join(this.directory, name), { recursive: true, force: true });

@@ -50,6 +50,7 @@ export class StageBuilder {
     const image = await (typeof base === 'number'
       ? this.imageFrom(String(base), line)
       : this.baseImage(base, platform));
+    this.dependencies.steps.noteUse(image);
     let state = firstState(image);
     const triggers = (image.config.onBuild ?? []).flatMap((text) => parseDockerfile(text).instructions);
     if (triggers.length > 0) {
@@ -139,6 +140,7 @@ export class StageBuilder {
         ? commit()
         : slots.run(() => output.during(this.options.stage.index, title, work)),
     );
+    this.dependencies.steps.noteUse(image);
     if (!isNew) {
       this.say(' ---> Using cache\n');
     }

@@ -24,7 +24,7 @@ export class StepCache {
     this.isCached = isCached;
   }
 
-  find(key: string): LocalImage | undefined {
+  private find(key: string): LocalImage | undefined {
     return this.isCached || this.made.has(key) ? this.images.heldBy(key) : undefined;
   }
 

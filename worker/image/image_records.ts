@@ -17,7 +17,7 @@ import { EMPTY_INDEX, type ImageIndex, type ImageRecord, readIndex, type LayerRe
 import { LayerSizes } from './layer_sizes.ts';
 import type { LayerStore } from './layers.ts';
 import { type DiskUsage, diskUsage, ownSize, type SizeSources, sharedSizes } from './sizes.ts';
-import { namesToRemove, type RemovalOptions } from './removal.ts';
+import { cachedSteps, imagesInUse, namesToRemove, type RemovalOptions, sparedImages } from './removal.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
 import { explainFullDisk } from './disk_room.ts';
@@ -239,7 +239,7 @@ export class ImageRecords {
   /** Removes the chosen images that no container needs, with all their names. */
   async prune(isChosen: (image: LocalImage) => boolean) {
     return this.changes.run(async () => {
-      const held = new Set(Object.values(this.index.holds));
+      const held = sparedImages(this.index);
       const chosen = this.list().filter((image) => !held.has(image.id) && isChosen(image));
       const ids = new Set(chosen.map(({ id }) => id));
       const [going, staying] = [true, false].map((goes) =>
@@ -260,7 +260,7 @@ export class ImageRecords {
   }
 
   diskUsage(): Promise<DiskUsage> {
-    return diskUsage(Object.values(this.index.images), this.sizeSources);
+    return diskUsage(Object.values(this.index.images), this.sizeSources, cachedSteps(this.index));
   }
 
   async history(text: string): Promise<readonly HistoryStep[]> {
@@ -292,7 +292,7 @@ export class ImageRecords {
     if (names.tags.length + names.digests.length > 0 || this.index.images[id] === undefined) {
       return [];
     }
-    if (Object.values(this.index.holds).includes(id)) {
+    if (imagesInUse(this.index).has(id)) {
       await this.replace({ ...this.index, leaving: [...new Set([...this.index.leaving, id])] });
       return [];
     }
@@ -304,6 +304,7 @@ export class ImageRecords {
     await this.replace({
       ...this.index,
       images: Object.fromEntries(Object.entries(this.index.images).filter(([id]) => !ids.has(id))),
+      holds: Object.fromEntries(Object.entries(this.index.holds).filter(([, id]) => !ids.has(id))),
       leaving: this.index.leaving.filter((id) => !ids.has(id)),
     });
     await this.sweep();

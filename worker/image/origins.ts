@@ -6,6 +6,7 @@ import type { ImageName, ImageOrigin, KeptImage } from '../../shared/model/image
 import { isIn, namesOf } from './catalog.ts';
 import type { ParsedConfig } from './documents.ts';
 import type { ImageIndex } from './index_file.ts';
+import { imagesInUse } from './removal.ts';
 
 const likenesses = new WeakMap<ParsedConfig, string>();
 
@@ -34,7 +35,7 @@ export function withNames(
 
 /** Drops the notes of what is gone. An image counts as used now if it had a holder before this change, or has no note. */
 export function withFreshNotes(before: ImageIndex, index: ImageIndex, now: number): ImageIndex {
-  const held = new Set(Object.values(before.holds));
+  const held = imagesInUse(before);
   const noteOf = (id: string) => {
     const note = index.imageNotes[id];
     return note === undefined || held.has(id) ? { at: now, isCopy: note?.isCopy === true } : note;

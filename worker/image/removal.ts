@@ -14,18 +14,31 @@ import type { ImageIndex } from './index_file.ts';
 /** Holds the image of a build's step, so that the next build need not make it again. No container uses it. */
 export const CACHED_STEP = 'build-cache:';
 
+/** With the id behind it: a build ended with this image. It is listed and removed as any other, also without a name. */
+export const BUILD_RESULT = `${CACHED_STEP}result:`;
+
 export function isCachedStep(holder: string): boolean {
   return holder.startsWith(CACHED_STEP);
+}
+
+/** The images of containers, tasks and running builds. */
+export function imagesInUse({ holds }: ImageIndex): ReadonlySet<string> {
+  return new Set(Object.entries(holds).flatMap(([holder, id]) => (isCachedStep(holder) ? [] : [id])));
+}
+
+/** What `image prune` leaves. The steps of builds are for `builder prune`. */
+export function sparedImages(index: ImageIndex): ReadonlySet<string> {
+  return new Set([...imagesInUse(index), ...cachedSteps(index).keys()]);
 }
 
 /** Unnamed images that only the cache of builds holds, each with its holders. */
 export function cachedSteps(index: ImageIndex): ReadonlyMap<string, readonly string[]> {
   const holds = Object.entries(index.holds);
-  const used = new Set(holds.flatMap(([holder, id]) => (isCachedStep(holder) ? [] : [id])));
+  const used = imagesInUse(index);
   const named = new Set([...Object.values(index.tags), ...Object.values(index.digests)]);
   const cached = new Map<string, string[]>();
   for (const [holder, id] of holds) {
-    if (!used.has(id) && !named.has(id)) {
+    if (!used.has(id) && !named.has(id) && !(BUILD_RESULT + id in index.holds)) {
       cached.set(id, [...(cached.get(id) ?? []), holder]);
     }
   }

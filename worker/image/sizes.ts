@@ -26,9 +26,17 @@ export interface DiskUsage {
   readonly totalBytes: number;
   /** By image id. */
   readonly images: ReadonlyMap<string, ImageUsage>;
+  /** By image id: the bytes that each cached step of a build takes besides. Steps are not among the images. */
+  readonly steps: ReadonlyMap<string, number>;
 }
 
-export async function diskUsage(records: readonly ImageRecord[], sources: SizeSources): Promise<DiskUsage> {
+/** @param cached has the ids of cached steps */
+export async function diskUsage(
+  all: readonly ImageRecord[],
+  sources: SizeSources,
+  cached: ReadonlyMap<string, unknown>,
+): Promise<DiskUsage> {
+  const records = all.filter(({ id }) => !cached.has(id));
   const { blobs, layers } = usedParts(records);
   const blobSizes = await sizesOf([...blobs], sources.content);
   const layerSizes = await sources.layerSizes.of(layers);
@@ -59,7 +67,44 @@ export async function diskUsage(records: readonly ImageRecord[], sources: SizeSo
   return {
     totalBytes: sum(blobSizes, [...blobs]) + sum(layerSizes, [...layers]),
     images: new Map(images),
+    steps: await addedSizes(
+      all.filter(({ id }) => cached.has(id)),
+      records,
+      sources,
+    ),
   };
+}
+
+/** For each record, the size of the parts that neither the counted ones nor an earlier record has. */
+async function addedSizes(
+  records: readonly ImageRecord[],
+  counted: readonly ImageRecord[],
+  sources: SizeSources,
+): Promise<ReadonlyMap<string, number>> {
+  const [all, old] = [usedParts(records), usedParts(counted)];
+  const blobs = new Map(
+    await sizesOf(
+      [...all.blobs].filter((blob) => !old.blobs.has(blob)),
+      sources.content,
+    ),
+  );
+  const layers = new Map(
+    await sources.layerSizes.of([...all.layers].filter((layer) => !old.layers.has(layer))),
+  );
+  const take = (sizes: Map<string, number>, keys: ReadonlySet<string>): number => {
+    let bytes = 0;
+    for (const key of keys) {
+      bytes += sizes.get(key) ?? 0;
+      sizes.delete(key);
+    }
+    return bytes;
+  };
+  return new Map(
+    records.map((record) => {
+      const own = usedParts([record]);
+      return [record.id, take(blobs, own.blobs) + take(layers, own.layers)];
+    }),
+  );
 }
 
 /** For each image id, the size of the layers that other images have too. */

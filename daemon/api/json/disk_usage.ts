@@ -1,7 +1,9 @@
 // What images, containers and volumes take on the disk, in the Engine API's JSON: GET /system/df.
+import type { CacheUsage } from '../../../worker/build/api.ts';
 import type { LocalImage } from '../../../worker/image/api.ts';
 import type { DiskUsage } from '../../../worker/image/sizes.ts';
 import type { LocalVolume } from '../../../worker/volume/api.ts';
+import { timestamp } from './fields.ts';
 import { writeImageSummary } from './image.ts';
 import { writeVolume } from './volume.ts';
 
@@ -30,4 +32,22 @@ export function writeVolumeUsage(
   sizeBytes: number | undefined,
 ): Record<string, unknown> {
   return { ...writeVolume(volume), UsageData: { RefCount: containers, Size: sizeBytes ?? -1 } };
+}
+
+export function writeCacheUsage({
+  kind,
+  id,
+  sizeBytes,
+  createdAt,
+  usedAt,
+  isInUse,
+}: CacheUsage): Record<string, unknown> {
+  return {
+    ...{
+      ID: id.replace('sha256:', ''),
+      Type: kind === 'step' ? 'regular' : 'exec.cachemount',
+      Size: sizeBytes,
+    },
+    ...{ InUse: isInUse, Shared: false, CreatedAt: timestamp(createdAt), LastUsedAt: timestamp(usedAt) },
+  };
 }

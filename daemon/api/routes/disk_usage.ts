@@ -2,6 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
+import type { Builder } from '../../../worker/build/builder.ts';
 import type { ContainerView } from '../../../worker/plain_container/api.ts';
 import type { ImageStore } from '../../../worker/image/api.ts';
 import type { DiskUsage } from '../../../worker/image/sizes.ts';
@@ -9,13 +10,14 @@ import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { containerSize, type ImageUsageSource } from '../container_size.ts';
 import type { ContainerSource } from '../find_container.ts';
 import { writeContainerSummary } from '../json/container_summary.ts';
-import { writeImageUsage, writeVolumeUsage } from '../json/disk_usage.ts';
+import { writeCacheUsage, writeImageUsage, writeVolumeUsage } from '../json/disk_usage.ts';
 import { shownImage } from '../json/shown_image.ts';
 import { Query } from '../request.ts';
 
 const TYPES = ['container', 'image', 'volume', 'build-cache'] as const;
 
 export interface DiskUsageBackend extends ContainerSource, ImageUsageSource {
+  readonly builder: Builder;
   readonly images: ImageStore;
   readonly volumes: LocalVolumes;
 }
@@ -26,15 +28,23 @@ export function diskUsageRoutes(app: FastifyInstance, backend: DiskUsageBackend)
   app.get('/system/df', async (request) => {
     const wanted = readTypes(new Query(request));
     const views = [...containers.list().map((container) => container.view()), ...taskContainers.list()];
-    const needsImages = wanted.has('image') || wanted.has('container');
-    const usage = needsImages ? await backend.imageUsage() : { totalBytes: 0, images: new Map() };
+    const needsImages = wanted.has('image') || wanted.has('container') || wanted.has('build-cache');
+    const usage = needsImages
+      ? await backend.imageUsage()
+      : { totalBytes: 0, images: new Map(), steps: new Map() };
     const imageIds = views.map(({ record }) => record.imageId);
     return {
-      ...(wanted.has('image') && writeImageUsage(images.list(), usage, imageIds)),
+      ...(wanted.has('image') &&
+        writeImageUsage(
+          images.list().filter(({ id }) => !usage.steps.has(id)),
+          usage,
+          imageIds,
+        )),
       ...(wanted.has('container') && { Containers: await containerUsage(views, usage) }),
       ...(wanted.has('volume') && { Volumes: await volumeUsage() }),
-      // skein builds no images, so it has no cache of builds.
-      ...(wanted.has('build-cache') && { BuildCache: [] }),
+      ...(wanted.has('build-cache') && {
+        BuildCache: (await backend.builder.usage(usage.steps)).map(writeCacheUsage),
+      }),
     };
   });
 

@@ -10,6 +10,8 @@ import { decode, encode } from 'dns-packet';
 import { readState } from '../../../daemon/node/state_file.ts';
 import { metricValue } from '../../../worker/measures/metric_text.ts';
 import { task } from '../../support/objects.ts';
+import { parseDockerfile } from '../../../worker/build/dockerfile/parse.ts';
+import { planStages } from '../../../worker/build/dockerfile/stages.ts';
 import { readArchive } from '../../../worker/image/archive.ts';
 import { layOut } from '../../../worker/image/archive_members.ts';
 import { parseImageConfig, parseIndex, parseJson, parseManifest } from '../../../worker/image/documents.ts';
@@ -293,6 +295,20 @@ function runtime(): readonly FuzzTarget[] {
   ];
 }
 
+function builds(): readonly FuzzTarget[] {
+  const dockerfile =
+    'ARG A=b\nFROM $A AS c\nRUN --mount=from=d,target=/e <<F\ng\nF\nFROM c\nCOPY --from=0 "h" \\\n i\n';
+  const options = { buildArgs: new Map(), labels: {}, target: '', platform: new Map() };
+  return [
+    {
+      name: 'dockerfile',
+      form: 'text',
+      seeds: () => [Buffer.from(dockerfile)],
+      run: (input) => planStages(parseDockerfile(input.toString()), options),
+    },
+  ];
+}
+
 export function workerTargets(): readonly FuzzTarget[] {
-  return [...images(), ...network(), ...runtime()];
+  return [...images(), ...builds(), ...network(), ...runtime()];
 }

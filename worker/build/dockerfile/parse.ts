@@ -89,7 +89,10 @@ export function parseDockerfile(text: string): ParsedFile {
         const end = double ?? single ?? escaped ?? plain ?? '';
         const body = readHeredoc(lines, at, end, dash === '-');
         if (body === undefined) {
-          throw badDockerfile(first + 1, `the here-document ${end} does not end`);
+          throw badDockerfile(
+            first + 1,
+            `the here-document ${end} does not end: its last line is ${end} alone, without spaces`,
+          );
         }
         heredocs.push({ name: end, text: body.text, isExpanded: plain !== undefined });
         at = body.next;

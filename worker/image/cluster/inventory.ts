@@ -8,7 +8,7 @@ import type { ContentStore } from '../content.ts';
 import { MEDIA } from '../documents.ts';
 import { imageNotFound } from '../errors.ts';
 import type { ImageRecords } from '../image_records.ts';
-import { namesToRemove, type RemovalOptions } from '../removal.ts';
+import { namesToRemove, type RemovalOptions, sparedImages } from '../removal.ts';
 
 /** Names of one image that the cluster knows. One image must fit into a message. */
 const NAMES_MAX = 1_000;
@@ -41,7 +41,7 @@ export class Inventory {
 
   /** The images that no container, task or build holds. */
   unused(): readonly KeptImage[] {
-    const held = new Set(Object.values(this.dependencies.records.current.holds));
+    const held = sparedImages(this.dependencies.records.current);
     return this.list().filter(({ id }) => !held.has(id));
   }
 
