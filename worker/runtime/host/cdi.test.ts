@@ -44,7 +44,7 @@ describe('CDI devices', () => {
 
   it('are read from YAML too', async () => {
     const yaml =
-      'kind: y.com/card\ndevices:\n- name: "0"\n  containerEdits:\n    deviceNodes:\n    - path: /dev/y\n';
+      'node: &node { path: /dev/y }\nkind: y.com/card\ndevices:\n- name: "0"\n  containerEdits:\n    deviceNodes:\n    - <<: *node\n';
     writeFileSync(join(folder, 'y.yaml'), yaml);
     const edits = await requestedDevices(asks({ ids: ['y.com/card=0'] }), [folder]);
     expect(edits.nodes).toEqual([{ source: '/dev/y', target: '/dev/y', access: 'rwm' }]);

@@ -7,7 +7,6 @@ import { Fields } from '../../../shared/json_fields.ts';
 import { badSpec } from '../errors.ts';
 import type { DeviceRequest } from '../host_options.ts';
 import type { OciHook, OciMount } from '../spec/oci_spec.ts';
-import { readSimpleYaml } from './simple_yaml.ts';
 
 /** Later folders win, as in Docker. */
 export const CDI_FOLDERS: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
@@ -94,6 +93,11 @@ function namesOf(request: DeviceRequest, known: readonly Description[]): readonl
   return (ids.length > 0 ? ids : count < 0 ? ['all'] : numbers).map((id) => `${NVIDIA}=${id}`);
 }
 
+async function readYaml(text: string): Promise<unknown> {
+  const { parse } = await import('yaml');
+  return parse(text, { merge: true, logLevel: 'error' });
+}
+
 async function descriptions(folders: readonly string[]): Promise<readonly Description[]> {
   const found: Description[] = [];
   for (const folder of folders) {
@@ -102,7 +106,7 @@ async function descriptions(folders: readonly string[]): Promise<readonly Descri
       const path = join(folder, name);
       try {
         const text = await readFile(path, 'utf8');
-        found.push(readDescription(name.endsWith('.json') ? JSON.parse(text) : readSimpleYaml(text)));
+        found.push(readDescription(name.endsWith('.json') ? JSON.parse(text) : await readYaml(text)));
       } catch (error) {
         throw badSpec(`the CDI file ${path} cannot be read: ${errorMessage(error)}`);
       }
