@@ -69,6 +69,19 @@ test('a service on bridge publishes ports, and a network of one node is refused'
   await expect(manager(`${CREATE} --network mine ${WEB_IMAGE}`)).rejects.toThrow('--scope swarm');
 });
 
+test('prune leaves configurations and what services use, and a container can leave a pruned network', async () => {
+  await manager(`create --name left --network mine ${WEB_IMAGE}`);
+  expect(await manager('network ls -f dangling=true -f driver=bridge --format {{.Name}}')).toBe('mine');
+  await manager('network create --config-only --subnet 192.0.2.0/24 spare');
+  expect(await manager('network prune -f')).toBe('Deleted Networks:\nmine');
+  expect(await manager('network inspect spare')).toContain('192.0.2.0/24');
+  await expect(manager('network connect host left')).rejects.toThrow('connected to host network');
+  await manager('network disconnect mine left');
+  await manager('start left');
+  await manager('exec -d left sleep 100');
+  expect(await manager('inspect -f {{.ExecIDs}} left')).toMatch(/^\[\w{64}\]$/);
+});
+
 test('an instance goes with its last task', async () => {
   await cluster.remove('shop_web', 'direct', 'plain');
   await eventually('only the configuration is left', 5_000, async () => {

@@ -6,6 +6,9 @@ import { alreadyConnected, notConnected, sharesNoNetwork } from './errors.ts';
 /** @throws SkeinError `already-connected`, `no-own-network` */
 export function withNetwork(networking: ContainerNetworking, network: ContainerNetwork): NamedNetworks {
   const { mode, networks } = named(networking);
+  if (network.target === 'host' || network.target === 'none') {
+    throw sharesNoNetwork(network.target);
+  }
   if (networks.some(({ target }) => target === network.target)) {
     throw alreadyConnected(network.target);
   }

@@ -56,7 +56,7 @@ export function writeUserNetwork(
     IPAM: {
       Driver: spec.ipam.driver,
       Options: mapOrNothing(spec.ipam.options) ?? null,
-      Config: subnets.map(({ subnet, range, gateway }) => {
+      Config: (configOnly === true ? spec.ipam.configs : subnets).map(({ subnet, range, gateway }) => {
         const auxiliary = spec.ipam.configs.find((config) => config.subnet === subnet)?.auxAddresses ?? {};
         return compact({
           Subnet: subnet,

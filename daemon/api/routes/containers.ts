@@ -4,6 +4,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { Random } from '../../../shared/random.ts';
 import type { WaitCondition } from '../../../worker/plain_container/api.ts';
 import type { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
+import type { ExecSessions } from '../../../worker/runtime/exec/exec_sessions.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { StopWish } from '../../../worker/plain_container/ending.ts';
 import type { ImageStore } from '../../../worker/image/api.ts';
@@ -31,6 +32,7 @@ const CONDITIONS: readonly WaitCondition[] = ['not-running', 'next-exit', 'remov
 export interface ContainerBackend extends ContainerSource, ImageUsageSource {
   readonly userNetworks: UserNetworks;
   readonly images: ImageStore;
+  readonly execs: ExecSessions;
   readonly living: LivingContainers;
   host(): HostFacts;
 }
@@ -65,6 +67,7 @@ export function containerRoutes(
     const view = shown(request).view();
     const { securityOptions, cgroupVersion, runtime } = backend.host();
     const image = images.find(view.record.imageId);
+    const execs = backend.execs.of(view.taskId ?? view.record.id).filter(({ state }) => state !== 'exited');
     return {
       ...writeContainer(view, image?.config, {
         appArmor: securityOptions.includes('name=apparmor'),
@@ -73,6 +76,7 @@ export function containerRoutes(
         subnetsOf: (networkId) =>
           (backend.userNetworks.get(networkId) ?? backend.userNetworks.find(networkId))?.subnets ?? [],
       }),
+      ...(execs.length > 0 && { ExecIDs: execs.map(({ id }) => id) }),
       ...(new Query(request).boolean('size') &&
         (await containerSize(backend, view, await backend.imageUsage()))),
     };

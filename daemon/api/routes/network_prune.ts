@@ -15,8 +15,9 @@ export function networkPruneRoutes(
   app.post('/networks/prune', async (request, reply) => {
     const isChosen = networkPruneTest(new Query(request).filters(), systemClock.now());
     const deleted: string[] = [];
-    for (const { id, spec, createdAt } of userNetworks.list()) {
-      const isWanted = isChosen({ labels: spec.labels, createdAt });
+    for (const { id, spec, createdAt, configOnly } of userNetworks.list()) {
+      // A service may need a configuration for its next task.
+      const isWanted = configOnly !== true && isChosen({ labels: spec.labels, createdAt });
       if (isWanted && (await isRemoved(() => userNetworks.remove(id)))) {
         deleted.push(spec.name);
       }
@@ -41,7 +42,10 @@ async function isRemoved(remove: () => Promise<unknown>): Promise<boolean> {
     await remove();
     return true;
   } catch (error) {
-    if (error instanceof SkeinError && ['denied', 'conflict', 'not-found'].includes(error.kind)) {
+    if (
+      error instanceof SkeinError &&
+      (error.code === 'in-use' || ['denied', 'conflict', 'not-found'].includes(error.kind))
+    ) {
       return false;
     }
     throw error;

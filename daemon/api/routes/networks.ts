@@ -9,12 +9,18 @@ import type { Task } from '../../../shared/model/task.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import type { Filters } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { networkNames } from '../../../worker/plain_container/api.ts';
 import type { ConfigUse, UserNetwork } from '../../../worker/user_network/api.ts';
 import { CONFIG_DRIVER, withConfiguration } from '../../../worker/user_network/config_network.ts';
-import { networkNameTaken, networkNotFound, notOfSwarm } from '../../../worker/user_network/errors.ts';
+import {
+  badNetwork,
+  networkNameTaken,
+  networkNotFound,
+  notOfSwarm,
+} from '../../../worker/user_network/errors.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { hasLabel } from '../filters/filter_values.ts';
+import { hasLabel, isTrue } from '../filters/filter_values.ts';
 import { type ContainerSource, findPlainContainer } from '../find_container.ts';
 import { readEndpoint } from '../json/container_network.ts';
 import {
@@ -59,7 +65,7 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
           .map((view) => writeNetworkView(view, nodeId));
     // A manager has listed the networks of the instances already.
     const defined = (controlAvailable ? userNetworks.list() : userNetworks.all()).filter((network) =>
-      matches(userWords(network), filters),
+      matches({ ...userWords(network), isUnused: userNetworks.membersOf(network.id).length === 0 }, filters),
     );
     const local = PREDEFINED_NETWORKS.filter((name) => matches(predefinedWords(name), filters));
     return [
@@ -121,6 +127,9 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
       const network = await backend.node.control().createNetwork({ spec: swarmSpec(spec, use) }, context);
       return reply.code(201).send({ Id: network.id, Warning: swarmWarning(network.spec) });
     }
+    if (spec.name.trim() === '') {
+      throw badNetwork('the network needs a name');
+    }
     if (isPredefined(spec.name) || (await hasClusterNetwork(backend, spec.name, context))) {
       throw networkNameTaken(spec.name);
     }
@@ -161,7 +170,10 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
   app.post('/networks/:id/disconnect', async (request, reply) => {
     const json = body(request, 'NetworkDisconnectRequest');
     const container = findPlainContainer(backend, json.string('Container'));
-    await container.disconnect(await requireNetwork(backend, parameter(request, 'id'), callContext(reply)));
+    const ref = parameter(request, 'id');
+    // The network of a stopped container may be gone.
+    const isNamed = networkNames(container.record.config.networking).includes(ref);
+    await container.disconnect(isNamed ? ref : await requireNetwork(backend, ref, callContext(reply)));
     return reply.code(200).send();
   });
 }
@@ -274,6 +286,7 @@ interface NetworkWords {
   readonly scope: string;
   readonly type: string;
   readonly labels?: Labels;
+  readonly isUnused?: boolean;
 }
 
 function userWords({ id, spec }: UserNetwork): NetworkWords {
@@ -298,6 +311,7 @@ function matches(words: NetworkWords, filters: Filters): boolean {
     among('id', (value) => words.id.startsWith(value)) &&
     among('driver', (value) => words.driver === value) &&
     among('scope', (value) => words.scope === value) &&
+    among('dangling', (value) => isTrue('dangling', value) === (words.isUnused === true)) &&
     among('type', (value) => words.type === value) &&
     (filters['label'] ?? []).every((value) => hasLabel(words.labels ?? {}, value))
   );
