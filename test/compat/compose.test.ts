@@ -8,13 +8,15 @@ import { dockerWithPlugins } from '../support/docker_client.ts';
 
 const PROJECT = readFileSync(new URL('compose/shop.yml', import.meta.url));
 const SEPARATE = { path: '/usr/bin/docker-compose', version: 'of this machine' };
+/** It starts slowly, so only the long run takes it. */
+const takesSeparate = process.env['SKEIN_LONG_TESTS'] === '1' && existsSync(SEPARATE.path);
 
 useCluster({ managers: 1, swarm: false });
 const docker = useDocker('h1');
 
 describe.each([
   { name: 'docker compose', client: dockerWithPlugins(), words: 'compose -f -' },
-  { name: 'docker-compose', client: existsSync(SEPARATE.path) ? SEPARATE : undefined, words: '-f -' },
+  { name: 'docker-compose', client: takesSeparate ? SEPARATE : undefined, words: '-f -' },
 ])('$name', ({ client, words }) => {
   const program = useDocker('h1', client);
   const compose = (line: string) => program(`${words} -p shop ${line}`, PROJECT);
