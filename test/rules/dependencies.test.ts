@@ -8,7 +8,6 @@ const DECLARATION = /(?:readonly |constructor\(\s*)(\w+)\??: (?:\w*Dependencies|
 const OTHER_NAMES: readonly string[] = [
   'worker/plain_container/containers.ts',
   'worker/plain_container/health_watch.ts',
-  'worker/plain_container/plain_container.ts',
   'worker/plain_container/written_record.ts',
 ];
 

@@ -31,7 +31,7 @@ export interface PlainContainerDependencies
 }
 
 export class ContainerLife {
-  protected readonly on: PlainContainerDependencies;
+  protected readonly dependencies: PlainContainerDependencies;
   /** Directory for what it writes to its root. */
   readonly writable: string;
   protected readonly written: WrittenRecord;
@@ -51,17 +51,19 @@ export class ContainerLife {
     dependencies: PlainContainerDependencies,
     options: { readonly record: ContainerRecord; readonly writable: string },
   ) {
-    this.on = dependencies;
+    this.dependencies = dependencies;
     this.writable = options.writable;
     this.status = options.record.startedAt === 0 ? 'created' : 'exited';
     const failed = (what: string) => (error: unknown) =>
-      this.on.log.warn({ container: this.id, error: errorMessage(error) }, what);
+      this.dependencies.log.warn({ container: this.id, error: errorMessage(error) }, what);
     const { save, discard } = dependencies;
     const onError = failed('the record of a container could not be written');
     this.written = new WrittenRecord({ save, discard, onError }, options.record);
     this.work = new WorkQueue(failed('work on a container failed'));
     this.health = new HealthWatch(dependencies);
-    this.consoles = new Consoles(() => new ContainerConsole(this.on.runtime.bundleDirectory(this.id)));
+    this.consoles = new Consoles(
+      () => new ContainerConsole(this.dependencies.runtime.bundleDirectory(this.id)),
+    );
     this.context = {
       runtime: dependencies.runtime,
       consoles: this.consoles,
@@ -86,7 +88,7 @@ export class ContainerLife {
 
   /** At the daemon's start: takes up what lives, notes an end that came meanwhile, and starts again what is to be. */
   async takeUp(): Promise<void> {
-    const info = this.on.runtime.get(this.id);
+    const info = this.dependencies.runtime.get(this.id);
     if (info?.phase === 'running') {
       this.status = 'running';
       this.health.start(this.record);
@@ -94,9 +96,9 @@ export class ContainerLife {
     }
     if (info?.phase === 'created' || this.record.startedAt > this.record.finishedAt) {
       this.status = 'running';
-      await this.work.run(() => this.ended(exitOf(this.on, this.id), 'daemon'));
+      await this.work.run(() => this.ended(exitOf(this.dependencies, this.id), 'daemon'));
     } else if (info !== undefined && !info.cleaned) {
-      await this.on.runtime.clean(this.id);
+      await this.dependencies.runtime.clean(this.id);
     }
     if (this.record.startedAt > 0 && startsWithDaemon(this.record.config.restart, this.record)) {
       this.scheduleRestart(0);
@@ -137,11 +139,11 @@ export class ContainerLife {
     if (this.status !== 'running') {
       throw notRunning(this.id);
     }
-    const stopSignal = this.on.runtime.get(this.id)?.stopSignal ?? '';
+    const stopSignal = this.dependencies.runtime.get(this.id)?.stopSignal ?? '';
     if (number === SIGKILL || number === signalNumber(stopSignal || 'TERM')) {
       this.written.happened({ stoppedByUser: true });
     }
-    await this.on.runtime.kill(this.id, signal);
+    await this.dependencies.runtime.kill(this.id, signal);
     if (number === SIGKILL) {
       this.consoles.closeStalled();
       await this.work.run(() => this.awaitEnd());
@@ -183,7 +185,7 @@ export class ContainerLife {
   /** The runtime has seen an end; when its turn comes, that may be an earlier run's. */
   noteExit(): void {
     this.work.later(async () => {
-      const exit = this.on.runtime.get(this.id)?.exit;
+      const exit = this.dependencies.runtime.get(this.id)?.exit;
       if (exit !== undefined) {
         await this.ended(exit, 'now');
       }
@@ -195,7 +197,7 @@ export class ContainerLife {
     this.work.later(async () => {
       if (this.status === 'running') {
         await this.endRun({});
-        await this.ended({ ...exitOf(this.on, this.id), error: reason }, 'now');
+        await this.ended({ ...exitOf(this.dependencies, this.id), error: reason }, 'now');
       }
     });
   }
@@ -221,19 +223,19 @@ export class ContainerLife {
     const launching = new ChildAbort(this.watching.signal);
     this.launching = launching;
     try {
-      const run = await prepareRun(this.on, this.record, {
+      const run = await prepareRun(this.dependencies, this.record, {
         writable: this.writable,
         signal: launching.signal,
       });
       this.consoles.connect();
       await this.written.change({
         run,
-        startedAt: this.on.clock.now(),
+        startedAt: this.dependencies.clock.now(),
         exitCode: 0,
         oomKilled: false,
         error: '',
       });
-      await this.on.runtime.startContainer(this.id);
+      await this.dependencies.runtime.startContainer(this.id);
       this.status = 'running';
       this.emit('start');
       this.consoles.connect();
@@ -247,7 +249,7 @@ export class ContainerLife {
   }
 
   private async launchFailed(cause: unknown): Promise<void> {
-    await freeRun(this.on, this.record, { wasStopped: false });
+    await freeRun(this.dependencies, this.record, { wasStopped: false });
     if (this.watching.signal.aborted) {
       return;
     }
@@ -287,13 +289,13 @@ export class ContainerLife {
   private endRun(wish: StopWish): Promise<void> {
     this.health.stop();
     const onKill = (): void => this.consoles.closeStalled();
-    return endRun(this.on, this.record, { ...wish, onKill, signal: this.watching.signal });
+    return endRun(this.dependencies, this.record, { ...wish, onKill, signal: this.watching.signal });
   }
 
   private async killNow(): Promise<void> {
     if (this.status === 'running') {
       this.written.happened({ stoppedByUser: true });
-      await this.on.runtime.kill(this.id, 'KILL');
+      await this.dependencies.runtime.kill(this.id, 'KILL');
       this.consoles.closeStalled();
     }
   }
@@ -303,8 +305,8 @@ export class ContainerLife {
     if (this.status !== 'running') {
       return;
     }
-    await mustEnd(this.on, this.id, this.watching.signal);
-    await this.ended(exitOf(this.on, this.id), seen);
+    await mustEnd(this.dependencies, this.id, this.watching.signal);
+    await this.ended(exitOf(this.dependencies, this.id), seen);
   }
 
   protected async ended(exit: ContainerExit, seen: Seen): Promise<void> {
@@ -313,7 +315,7 @@ export class ContainerLife {
     }
     this.health.stop();
     const { stoppedByUser, startedAt, config } = this.record;
-    await freeRun(this.on, this.record, { wasStopped: stoppedByUser || seen === 'machine' });
+    await freeRun(this.dependencies, this.record, { wasStopped: stoppedByUser || seen === 'machine' });
     this.written.happened({
       finishedAt: Math.max(exit.at, startedAt + 1),
       exitCode: exit.code,
@@ -323,7 +325,7 @@ export class ContainerLife {
     const run = { ...this.record, ranMs: exit.at - startedAt, lastDelayMs: this.lastDelayMs };
     const delay = seen === 'now' ? restartDelay(config.restart, run) : undefined;
     this.status = delay === undefined ? 'exited' : 'restarting';
-    emitEnd(this.on.runtime, this.id, { ...exit, startedAt });
+    emitEnd(this.dependencies.runtime, this.id, { ...exit, startedAt });
     this.waiters.settle('ended', this.result());
     if (delay !== undefined) {
       this.scheduleRestart(delay);
@@ -338,7 +340,7 @@ export class ContainerLife {
     }
     this.status = 'restarting';
     this.lastDelayMs = delayMs;
-    this.restartTimer = this.on.clock.after(delayMs, () => this.work.later(() => this.again()));
+    this.restartTimer = this.dependencies.clock.after(delayMs, () => this.work.later(() => this.again()));
   }
 
   private async again(): Promise<void> {
@@ -366,9 +368,9 @@ export class ContainerLife {
     this.status = 'removing';
     const { id } = this;
     try {
-      await this.on.runtime.remove(id);
+      await this.dependencies.runtime.remove(id);
       await this.written.discard();
-      await giveBack(this.on, id, volumes);
+      await giveBack(this.dependencies, id, volumes);
     } catch (error) {
       this.status = 'exited';
       throw error;
@@ -377,12 +379,12 @@ export class ContainerLife {
     this.consoles.giveUp();
     // Readers get it when the container is out of the list.
     this.emit('destroy');
-    this.on.onRemoved(id);
+    this.dependencies.onRemoved(id);
     this.waiters.settle('removed', this.result());
   }
 
   private emit(action: string): void {
-    this.on.runtime.emit(this.id, action);
+    this.dependencies.runtime.emit(this.id, action);
   }
 
   private result(): WaitResult {

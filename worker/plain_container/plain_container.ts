@@ -20,7 +20,7 @@ import { type ContainerUpdate, updateContainer } from './update.ts';
 export class PlainContainer extends ContainerLife {
   /** How it is attached to networks; undefined when nothing of it lives. */
   attachRequest(): AttachRequest | undefined {
-    return livingAttachRequest(this.on, this.record);
+    return livingAttachRequest(this.dependencies, this.record);
   }
 
   update(update: ContainerUpdate, planOf: (record: ContainerRecord) => DesiredContainer): Promise<void> {
@@ -42,12 +42,18 @@ export class PlainContainer extends ContainerLife {
 
   /** What `logs --details` says of each line. */
   get logDetails(): string {
-    return this.on.runtime.get(this.id)?.logDetails ?? '';
+    return this.dependencies.runtime.get(this.id)?.logDetails ?? '';
   }
 
   /** Its lines, those of earlier runs first. @throws SkeinError `no-log` */
   log(options: LogReadOptions, signal: AbortSignal): AsyncIterable<LogLine> {
-    return readContainerLog(this.on.runtime, this.record, this.wait('not-running', signal), options, signal);
+    return readContainerLog(
+      this.dependencies.runtime,
+      this.record,
+      this.wait('not-running', signal),
+      options,
+      signal,
+    );
   }
 
   resize(size: { readonly height: number; readonly width: number }): void {
@@ -58,18 +64,18 @@ export class PlainContainer extends ContainerLife {
     await renameContainer(this.context, name, requireFree);
     await this.work.run(async () => {
       if (isUp(this.context.status())) {
-        await attachToNetworks(this.on, this.record, this.watching.signal);
+        await attachToNetworks(this.dependencies, this.record, this.watching.signal);
       }
     });
   }
 
   connect(network: ContainerNetwork): Promise<void> {
-    return this.work.run(() => connectNetwork(this.on, this.written, network, this.connecting));
+    return this.work.run(() => connectNetwork(this.dependencies, this.written, network, this.connecting));
   }
 
   /** @param target as its configuration names the network */
   disconnect(target: string): Promise<void> {
-    return this.work.run(() => disconnectNetwork(this.on, this.written, target, this.connecting));
+    return this.work.run(() => disconnectNetwork(this.dependencies, this.written, target, this.connecting));
   }
 
   /**
@@ -79,7 +85,7 @@ export class PlainContainer extends ContainerLife {
    */
   whileStopped(work: (signal: AbortSignal) => Promise<void>): Promise<boolean> {
     return this.work.run(async () => {
-      const info = this.on.runtime.get(this.id);
+      const info = this.dependencies.runtime.get(this.id);
       if (this.context.status() === 'running' && info?.exit !== undefined) {
         await this.ended(info.exit, 'now');
       }
