@@ -14,7 +14,10 @@ const LETTERS = Buffer.from('etaoin shrdlu\n.,');
 const zip = promisify(gzip);
 
 /** @param megabytes of files, before compression */
-export async function makeLayer(number: number, megabytes: number): Promise<PackedLayer> {
+export async function makeLayer(
+  number: number,
+  megabytes: number,
+): Promise<PackedLayer & { readonly plain: Buffer }> {
   const random = seededRandom(number);
   const bytes = createCipheriv('aes-128-ctr', Buffer.alloc(16, number), Buffer.alloc(16));
   const parts: Buffer[] = [];
@@ -26,10 +29,22 @@ export async function makeLayer(number: number, megabytes: number): Promise<Pack
     left -= size;
   }
   const plain = Buffer.concat([...parts, ARCHIVE_END]);
-  return { diffId: digestOf(plain), zipped: await zip(plain) };
+  return { plain, diffId: digestOf(plain), zipped: await zip(plain) };
 }
 
 function content(bytes: Cipher, size: number, isText: boolean): Buffer {
   const raw = bytes.update(Buffer.alloc(size));
-  return isText ? Buffer.from(raw.map((byte) => LETTERS[byte & 15] ?? 0)) : raw;
+  for (let at = 0; isText && at < size; at += 1) {
+    raw[at] = LETTERS[(raw[at] ?? 0) & 15] ?? 0;
+  }
+  return raw;
+}
+
+export function tarOf(files: readonly (readonly [string, Buffer])[]): Buffer {
+  const parts = files.flatMap(([name, data]) => [
+    writeHeader(tarEntry({ type: 'file', name, size: data.length })),
+    data,
+    padding(data.length),
+  ]);
+  return Buffer.concat([...parts, ARCHIVE_END]);
 }

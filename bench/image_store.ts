@@ -2,7 +2,7 @@
 // Build, then as root: node dist/bench/image_store.js [--images 1000] [--rounds 5]
 import { readFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../worker/tar/writer.ts';
+import { tarOf } from './big_image.ts';
 import { say } from './contender.ts';
 import { Engine } from './engine.ts';
 import { Lab, labOptions } from './lab.ts';
@@ -20,15 +20,6 @@ const { values } = parseArgs({
   options: { images: { type: 'string', default: '1000' }, rounds: { type: 'string', default: '5' } },
 });
 const lab = new Lab(labOptions());
-
-function tarOf(files: readonly (readonly [string, Buffer])[]): Buffer {
-  const parts = files.flatMap(([name, data]) => [
-    writeHeader(tarEntry({ type: 'file', name, size: data.length })),
-    data,
-    padding(data.length),
-  ]);
-  return Buffer.concat([...parts, ARCHIVE_END]);
-}
 
 /** The versions of one program, for `docker load`. */
 function archiveOf(program: number): Buffer {

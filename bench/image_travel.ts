@@ -1,14 +1,14 @@
 // An image on one node reaches five others: through the cluster, and from Debian's registry on that node, in turn. The time runs
 // from the creation of a service until its five tasks run.
 // Build, then as root: node dist/bench/image_travel.js [--megabytes 300] [--rounds 3] [--from manager|worker] [--mbit 1000]
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { makeLayer } from './big_image.ts';
-import { IMAGE, importWebImage, PROJECT, run, say, webArchive } from './contender.ts';
+import { makeLayer, tarOf } from './big_image.ts';
+import { PROJECT, run, say, webArchive } from './contender.ts';
 import { Engine, until } from './engine.ts';
 import { Lab, labOptions } from './lab.ts';
 import { median, seconds, table } from './numbers.ts';
@@ -61,24 +61,34 @@ async function raise(): Promise<void> {
   await registry.start();
 }
 
-/** The same files as `built` on the node, and as `pushed` in its registry. */
-async function makeImages(): Promise<void> {
-  const web = await webArchive(directory);
-  const context = join(directory, 'context');
-  await mkdir(context);
-  const layers = [{ zipped: gzipSync(web) as Buffer, diffId: digestOf(web) }];
-  const lines = [`FROM ${IMAGE}`];
-  for (let number = 1; number <= LAYERS; number += 1) {
-    const layer = await makeLayer(number, Number(values.megabytes) / LAYERS);
-    await writeFile(join(context, `${number}.tar.gz`), layer.zipped);
-    layers.push(layer);
-    lines.push(`ADD ${number}.tar.gz /`);
-  }
-  await writeFile(join(context, 'Dockerfile'), lines.join('\n'));
+/** The same layers as `built` on the node, uncompressed as a build leaves them, and as `pushed` in its registry. */
+async function makeImages(raised: Promise<void>): Promise<void> {
+  const made = Array.from({ length: LAYERS }, (_, at) =>
+    makeLayer(at + 1, Number(values.megabytes) / LAYERS),
+  );
+  const [web, big] = await Promise.all([webArchive(directory), Promise.all(made), raised]);
+  const layers = [{ plain: web, zipped: gzipSync(web), diffId: digestOf(web) }, ...big];
+  const config = { os: 'linux', architecture: 'amd64', config: {} };
+  const json = (value: unknown) => Buffer.from(JSON.stringify(value));
+  const archive = tarOf([
+    ...layers.map(({ plain }, at) => [`${at}.tar`, plain] as const),
+    [
+      'config.json',
+      json({ ...config, rootfs: { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) } }),
+    ],
+    [
+      'manifest.json',
+      json([
+        { Config: 'config.json', RepoTags: ['built:latest'], Layers: layers.map((_, at) => `${at}.tar`) },
+      ]),
+    ],
+  ]);
+  say('storing the image');
   const engine = new Engine(lab.socket(source));
-  await importWebImage(engine, web).finally(() => engine.close());
-  await skein(source, 'build', '-t', 'built', context);
-  await registry.push('bench/pushed', 'latest', layers, { os: 'linux', architecture: 'amd64', config: {} });
+  await Promise.all([
+    engine.call('POST', '/images/load', archive).finally(() => engine.close()),
+    registry.push('bench/pushed', 'latest', layers, config),
+  ]);
 }
 
 /** Bytes that the last host has received. It is a worker, so it relays nothing. */
@@ -105,7 +115,7 @@ async function workingPids(): Promise<readonly number[]> {
 async function spread(image: string): Promise<readonly number[]> {
   const pids = await workingPids();
   const gauges = async () => [performance.now(), await processorMs(pids), await receivedBytes()];
-  await Promise.all([run('sync', ['-f', '/var/lib']), sleep(image === 'built' ? PAUSE_MS : 0)]);
+  await run('sync', ['-f', '/var/lib']);
   const before = await gauges();
   const { ID } = await manager.call<{ ID: string }>('POST', '/services/create', {
     Mode: { Global: {} },
@@ -139,13 +149,13 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 try {
   say('raising six hosts, and making the image');
-  await raise();
-  await makeImages();
+  await makeImages(raise());
   const ways = [
     { name: `from a ${values.from}`, image: 'built', samples: [] as (readonly number[])[] },
     { name: 'from its registry', image: 'bench/pushed', samples: [] as (readonly number[])[] },
   ];
   for (let round = 1; round <= Number(values.rounds); round += 1) {
+    await sleep(round === 1 ? 0 : PAUSE_MS);
     for (const { name, image, samples } of ways) {
       samples.push(await spread(image));
       say(`round ${round}, ${name}: ${seconds(samples.at(-1)?.[0] ?? 0)}`);
