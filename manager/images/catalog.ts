@@ -68,13 +68,15 @@ export class ImageCatalog implements ImageCatalogService {
   async review({ images }: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]> {
     const nodeId = callerOf(context);
     const { view } = this.dependencies.store;
-    const serviceOf = imageNeeds(view);
+    const needOf = imageNeeds(view);
     const isOther = (id: Id): boolean => id !== nodeId && isUp(view.get('node', id));
     return images.map((image) => {
-      const all = image.origin === 'pulled' ? [] : [...(this.keepers.get(image.id) ?? [])];
+      const need = needOf(image);
+      // Thousands of nodes may have what a registry has, and their copies do not matter.
+      const all = image.origin === 'pulled' && !need.isPinned ? [] : [...(this.keepers.get(image.id) ?? [])];
       return {
         id: image.id,
-        service: serviceOf(image),
+        ...need,
         isElsewhere: all.some(([id]) => isOther(id)),
         isMadeElsewhere: all.some(([id, { origin }]) => origin === 'made' && isOther(id)),
       };

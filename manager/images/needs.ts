@@ -20,11 +20,15 @@ export function isLiving(task: Task): task is ContainerTask {
 }
 
 /** @returns a function that names a service which needs the image. Empty: none does. */
-export function imageNeeds(view: ReadView): (image: KeptImage) => string {
+export function imageNeeds(
+  view: ReadView,
+): (image: KeptImage) => { readonly service: string; readonly isPinned: boolean } {
+  const pins = new Set<string>();
   const needs = new Map<string, string>();
   const seen = new Set<string>();
   const note = ({ image, imagePin }: ContainerSpec, service: string): void => {
     if (imagePin !== undefined) {
+      pins.add(imagePin.id);
       needs.set(imagePin.id, service);
     } else if (!seen.has(image)) {
       seen.add(image);
@@ -37,8 +41,11 @@ export function imageNeeds(view: ReadView): (image: KeptImage) => string {
       note(container, spec.name);
     }
   }
-  return ({ id, names }) =>
-    [id, ...names.map(({ name }) => name.slice(name.indexOf('@') + 1))]
-      .map((key) => needs.get(key))
-      .find((service) => service !== undefined) ?? '';
+  return ({ id, names }) => ({
+    isPinned: pins.has(id),
+    service:
+      [id, ...names.map(({ name }) => name.slice(name.indexOf('@') + 1))]
+        .map((key) => needs.get(key))
+        .find((service) => service !== undefined) ?? '',
+  });
 }

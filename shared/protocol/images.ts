@@ -20,6 +20,8 @@ export interface ImageVerdict {
   readonly id: string;
   /** A service that runs the image or could roll back to it. Empty: none. */
   readonly service: string;
+  /** The service has a pin to it, and so would ask no registry, also if the image was pushed later. */
+  readonly isPinned: boolean;
   /** Another node that is up has it. */
   readonly isElsewhere: boolean;
   /** Such a node made it, so its disk policy keeps it. */

@@ -84,9 +84,10 @@ export const imageVerdicts = bytesCodec(
   messages.message('ImageVerdicts'),
   (verdicts: readonly ImageVerdict[]) => ({ verdicts }),
   ({ verdicts }): readonly ImageVerdict[] =>
-    verdicts.map(({ id, service, isElsewhere, isMadeElsewhere }) => ({
+    verdicts.map(({ id, service, isPinned, isElsewhere, isMadeElsewhere }) => ({
       id,
       service,
+      isPinned,
       isElsewhere,
       isMadeElsewhere,
     })),

@@ -102,6 +102,14 @@ describe('a node that fetches', () => {
 });
 
 describe('a pin', () => {
+  it('protects its image also after a push, because its service asks no registry', async () => {
+    const { m1, spec } = await threeNodes();
+    await m1.prepare(spec);
+    const pushed = m1.inventory.unused().map((image) => ({ ...image, origin: 'pulled' as const }));
+    m1.inventory.unused = () => pushed;
+    expect((await m1.guard.prune(() => true)).deleted).toEqual([]);
+  });
+
   it('waits for the upgrade of every node', async () => {
     const { scene, m1 } = await threeNodes();
     await scene.node('w3', []);

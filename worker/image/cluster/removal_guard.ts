@@ -14,6 +14,8 @@ import { isEarlierLeader, type LeaderLink } from './leader_link.ts';
 /** The leader answers from memory. */
 const REVIEW_LIMIT_MS = 5_000;
 
+type Verdicts = ReadonlyMap<string, ImageVerdict>;
+
 export interface RemovalGuardDependencies {
   readonly clock: Clock;
   readonly log: Logger;
@@ -32,14 +34,15 @@ export class RemovalGuard {
   async remove(reference: string, options: RemovalOptions) {
     const { store } = this.dependencies;
     const lost = options.force ? undefined : store.inventory.lostBy(reference, options);
-    if (lost !== undefined && lost.origin !== 'pulled') {
-      const refusal = (why: string) => imageInUse(`unable to delete ${reference} (must be forced) - ${why}`);
-      const verdicts = await this.review([lost]).catch((error: unknown) => {
-        throw refusal(`it may be the last copy that a service needs: ${errorMessage(error)}`);
-      });
-      const { service = '', isElsewhere = false } = verdicts.get(lost.id) ?? {};
-      if (service !== '' && !isElsewhere) {
-        throw refusal(`it is the last copy of an image that service ${service} runs or could roll back to`);
+    if (lost !== undefined) {
+      const verdicts = await this.reviewIfPossible([lost]);
+      const verdict = verdicts?.get(lost.id);
+      if (isIrreplaceable(lost, verdicts) && verdict?.isElsewhere !== true) {
+        const why =
+          verdict === undefined
+            ? 'the leader cannot be asked whether it is the last copy that a service needs'
+            : `it is the last copy of an image that service ${verdict.service} runs or could roll back to`;
+        throw imageInUse(`unable to delete ${reference} (must be forced) - ${why}`);
       }
     }
     return store.remove(reference, options);
@@ -47,26 +50,18 @@ export class RemovalGuard {
 
   /** Keeps what services need and no registry has. Other copies do not count, because their nodes may be pruning too. */
   async prune(isChosen: (image: LocalImage) => boolean) {
-    const { store, log } = this.dependencies;
-    const unused = store.inventory.unused();
-    const unique = unused.filter(({ origin }) => origin !== 'pulled');
-    const spare = await this.unneeded(unique).catch((error: unknown) => {
-      log.warn(
-        { error: errorMessage(error) },
-        'cannot ask what services need: pruning only images from registries',
-      );
-      return [];
-    });
-    return this.pruneAmong([...spare, ...unused.filter(({ origin }) => origin === 'pulled')], isChosen);
+    const unused = this.dependencies.store.inventory.unused();
+    const verdicts = await this.reviewIfPossible(unused);
+    return this.pruneAmong(
+      unused.filter((image) => !isIrreplaceable(image, verdicts)),
+      isChosen,
+    );
   }
 
   /** Keeps everything that services need. @throws SkeinError when the leader cannot be asked */
   async pruneForCluster(isChosen: (image: LocalImage) => boolean) {
-    const { store, leader, clock } = this.dependencies;
-    const unused = store.inventory.unused();
-    const verdicts = await withTimeLimit({ clock, limitMs: REVIEW_LIMIT_MS }, (signal) =>
-      leader.review(unused, signal),
-    );
+    const unused = this.dependencies.store.inventory.unused();
+    const verdicts = await this.review(unused);
     return this.pruneAmong(
       unused.filter(({ id }) => !verdicts.get(id)?.service),
       isChosen,
@@ -78,23 +73,27 @@ export class RemovalGuard {
     return this.dependencies.store.prune((image) => ids.has(image.id) && isChosen(image));
   }
 
-  private async unneeded(images: readonly KeptImage[]): Promise<readonly KeptImage[]> {
-    const verdicts = await this.review(images);
-    return images.filter(({ id }) => !verdicts.get(id)?.service);
+  private review(images: readonly KeptImage[]): Promise<Verdicts> {
+    const { clock, leader } = this.dependencies;
+    return withTimeLimit({ clock, limitMs: REVIEW_LIMIT_MS }, (signal) => leader.review(images, signal));
   }
 
   /** Under a leader of an earlier release no image travels, so none is kept for other nodes. */
-  private async review(images: readonly KeptImage[]): Promise<ReadonlyMap<string, ImageVerdict>> {
-    const { clock, leader } = this.dependencies;
+  private async reviewIfPossible(images: readonly KeptImage[]): Promise<Verdicts | undefined> {
     try {
-      return await withTimeLimit({ clock, limitMs: REVIEW_LIMIT_MS }, (signal) =>
-        leader.review(images, signal),
-      );
+      return await this.review(images);
     } catch (error) {
-      if (isEarlierLeader(error)) {
-        return new Map();
-      }
-      throw error;
+      this.dependencies.log.warn(
+        { error: errorMessage(error) },
+        'cannot ask the leader which images services need',
+      );
+      return isEarlierLeader(error) ? new Map() : undefined;
     }
   }
+}
+
+/** Whether a service may need the image, and would not get it from a registry. @param verdicts undefined without a leader */
+function isIrreplaceable({ id, origin }: KeptImage, verdicts: Verdicts | undefined): boolean {
+  const { service = '', isPinned = false } = verdicts?.get(id) ?? {};
+  return isPinned || (origin !== 'pulled' && (verdicts === undefined || service !== ''));
 }

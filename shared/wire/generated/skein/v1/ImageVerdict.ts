@@ -6,6 +6,7 @@ export interface ImageVerdict {
   'service'?: (string);
   'isElsewhere'?: (boolean);
   'isMadeElsewhere'?: (boolean);
+  'isPinned'?: (boolean);
 }
 
 export interface ImageVerdict__Output {
@@ -13,4 +14,5 @@ export interface ImageVerdict__Output {
   'service': (string);
   'isElsewhere': (boolean);
   'isMadeElsewhere': (boolean);
+  'isPinned': (boolean);
 }
