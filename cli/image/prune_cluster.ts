@@ -9,8 +9,11 @@ import { printable } from '../format/cells.ts';
 
 /** Nodes that work at the same time. Each takes a channel of the manager. */
 const PARALLEL_NODES = 16;
-/** An earlier release lets managers reach only its containers. */
-const FORBIDDEN = 403;
+/** By the status that an earlier release answers with. */
+const UPGRADES: Readonly<Record<number, string>> = {
+  403: 'upgrade this node first',
+  501: 'upgrade the leader and this node first',
+};
 
 export interface Pruned {
   readonly ImagesDeleted?: readonly Removed[] | null;
@@ -68,9 +71,9 @@ async function pruneNode(api: Client, node: SwarmNode, filters: Filters): Promis
       SpaceReclaimed: Number(SpaceReclaimed) || 0,
     };
   } catch (error) {
-    const isEarlier = error instanceof ApiError && error.status === FORBIDDEN;
+    const upgrade = error instanceof ApiError ? UPGRADES[error.status] : undefined;
     const message = error instanceof Error ? error.message : String(error);
-    return { Node: nameOf(node), Error: isEarlier ? 'upgrade this node first' : message };
+    return { Node: nameOf(node), Error: upgrade ?? message };
   }
 }
 
