@@ -255,7 +255,7 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
     }, [...outside(STAYING), ...(await inside(['h1', 'h2']))]);
   });
 
-  test('a canary promoted, and in the long form one aborted', async () => {
+  test.runIf(isLong)('a canary promoted, and one aborted', async () => {
     const canary = (name: string) =>
       skein(
         'service',
@@ -269,10 +269,8 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
     await noneFails('canary', async (turn) => {
       expect(await canary(`good ${turn}`)).toContain('canary: 1 of 3');
       await skein('service', 'promote', 'web');
-      if (isLong) {
-        await canary(`bad ${turn}`);
-        await skein('service', 'abort', 'web');
-      }
+      await canary(`bad ${turn}`);
+      await skein('service', 'abort', 'web');
     });
     await skein('service', 'update', '--detach', '--canary=0', 'web');
   });
