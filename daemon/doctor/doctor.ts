@@ -5,6 +5,7 @@ import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
+import { allTasks } from '../api/task_list.ts';
 import { askNode } from './ask_node.ts';
 import { checkCluster, checkImages, type ClusterState, imagesFor, nameOf } from './cluster_checks.ts';
 import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
@@ -56,7 +57,7 @@ export class Doctor {
       const [nodes, listed, tasks] = await Promise.all([
         control.listNodes({ filters: {} }, context),
         control.listServices({ filters: {}, status: false }, context),
-        control.listTasks({ filters: { 'desired-state': ['running'] } }, context),
+        allTasks(control, { 'desired-state': ['running'] }, context),
       ]);
       return { nodes, services: listed.map(({ service }) => service), tasks };
     });
