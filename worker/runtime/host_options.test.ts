@@ -1,5 +1,5 @@
 // What containers see of the host when they ask for more of it than services can. Real containers; needs root.
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -114,17 +114,19 @@ describe.each(names)('containers of %s', (name) => {
         reservations: { nanoCpus: 0, memoryBytes: 0, generic: [] },
       };
       await runtime.create(host.container('limited', 'true', { host: { cgroupParent }, limits, resources }));
+      const pathOf = (controller: string, file: string) =>
+        join(facts.controllerPaths.get(controller) ?? '', cgroupParent, 'limited', file);
       const read = (controller: string, file: string) =>
-        readFileSync(
-          join(facts.controllerPaths.get(controller) ?? '', cgroupParent, 'limited', file),
-          'utf8',
-        ).trim();
+        readFileSync(pathOf(controller, file), 'utf8').trim();
+      // New kernels ignore writes to this file. So the runtime must have had the effect that a write by hand has.
+      const softLimit = read('memory', 'memory.soft_limit_in_bytes');
+      writeFileSync(pathOf('memory', 'memory.soft_limit_in_bytes'), '8388608');
       expect([
         ...['cpu.shares', 'cpu.cfs_period_us', 'cpu.cfs_quota_us'].map((file) => read('cpu', file)),
         ...['cpuset.cpus', 'cpuset.mems'].map((file) => read('cpuset', file)),
         read('memory', 'memory.soft_limit_in_bytes'),
         read('blkio', 'blkio.throttle.read_bps_device'),
-      ]).toEqual(['512', '50000', '25000', '0', '0', '8388608', '7:0 1048576']);
+      ]).toEqual(['512', '50000', '25000', '0', '0', softLimit, '7:0 1048576']);
       expect(read('memory', 'memory.oom_control')).toContain('oom_kill_disable 1');
       await runtime.remove('limited');
     },
