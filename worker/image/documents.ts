@@ -38,27 +38,23 @@ export interface ParsedConfig extends Platform {
   readonly createdAt: number;
   readonly diffIds: readonly string[];
   readonly config: ImageConfig;
-  readonly history: readonly {
-    readonly createdAt: number;
-    readonly createdBy: string;
-    readonly comment: string;
-    readonly empty: boolean;
-  }[];
 }
 
 type Json = Readonly<Record<string, unknown>>;
 
+function isObject(value: unknown): value is Json {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
 function object(value: unknown, what: string): Json {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isObject(value)) {
     throw damaged(what, 'it is not a JSON object');
   }
-  return Object.fromEntries(Object.entries(value));
+  return value;
 }
 
 function maybeObject(value: unknown): Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? Object.fromEntries(Object.entries(value))
-    : {};
+  return isObject(value) ? value : {};
 }
 
 function text(value: unknown): string {
@@ -161,7 +157,6 @@ export function parseImageConfig(bytes: Buffer, what: string): ParsedConfig {
   if (diffIds.length > MAX_LAYERS) {
     throw damaged(what, `it has more than ${MAX_LAYERS} layers`);
   }
-  const history = Array.isArray(json['history']) ? json['history'].map(maybeObject) : [];
   return {
     ...parsePlatformFields(json),
     author: text(json['author']),
@@ -169,13 +164,18 @@ export function parseImageConfig(bytes: Buffer, what: string): ParsedConfig {
     createdAt: Date.parse(text(json['created'])) || 0,
     diffIds: diffIds.map((digest) => checkDigest(digest, what)),
     config: parseRunConfig(maybeObject(json['config'])),
-    history: history.map((item) => ({
-      createdAt: Date.parse(text(item['created'])) || 0,
-      createdBy: text(item['created_by']),
-      comment: text(item['comment']),
-      empty: item['empty_layer'] === true,
-    })),
   };
+}
+
+/** The steps in an image's config. They are its longest part and seldom read, so `ParsedConfig` does not keep them. */
+export function parseHistory(bytes: Buffer, what: string) {
+  const { history } = parseJson(bytes, what);
+  return (Array.isArray(history) ? history : []).map(maybeObject).map((item) => ({
+    createdAt: Date.parse(text(item['created'])) || 0,
+    createdBy: text(item['created_by']),
+    comment: text(item['comment']),
+    empty: item['empty_layer'] === true,
+  }));
 }
 
 function parseRunConfig(json: Json): ImageConfig {

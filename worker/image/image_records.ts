@@ -265,7 +265,7 @@ export class ImageRecords {
 
   async history(text: string): Promise<readonly HistoryStep[]> {
     const { id } = this.mustLookUp(text);
-    return historyOf(this.describe(id), this.configOf(id), this.recordOf(id), this.content);
+    return historyOf(this.describe(id), this.recordOf(id), this.content);
   }
 
   /** Removes an image whose config is lost. Its layers stay while a container holds them. */
