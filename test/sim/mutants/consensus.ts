@@ -61,7 +61,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'commits without a majority',
     rules: ['state-machine-safety', 'leader-completeness'],
-    seed: 4,
+    seed: 8,
     breakIt: () =>
       afterStep((state) => {
         if (state.role === 'leader') {
@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 1,
+    seed: 16,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {
