@@ -34,6 +34,7 @@ import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts
 import { BackupMaker } from './backup/service.ts';
 import { isRevoked } from './ca/server.ts';
 import { Switchboard } from './channels/switchboard.ts';
+import { guardEarlierLeader } from './control/earlier_leader.ts';
 import { hostLives } from './host_probe.ts';
 import { ManagerMetrics } from './metrics/manager_metrics.ts';
 import { raftStarting } from './raft/errors.ts';
@@ -136,7 +137,10 @@ export class RunningManager {
     this.cluster = new RpcServer({ listener: this.listener, clock, log });
     this.local = new RpcServer({ listener: new UnixListener({}, { path: config.socket }), clock, log });
     const manager: ManagerService = { getState: async () => this.state() };
-    const atLeaderControl = atLeader(controlMethods, control);
+    const atLeaderControl = guardEarlierLeader(atLeader(controlMethods, control), {
+      store,
+      leaderNodeId: () => this.state().leaderNodeId,
+    });
     const atLeaderLogs = atLeader(logMethods, logs);
     const atLeaderMembership = atLeader(raftMembershipMethods, membership);
     for (const server of [this.cluster, this.local]) {

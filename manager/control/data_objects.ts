@@ -97,9 +97,7 @@ export class DataCalls<T extends DataTable> {
           throw nameTaken(`${table} ${other.spec.name} already exists`);
         }
       }
-      if (request.spec.templating !== undefined) {
-        requireFeature(tx, 'data-templates', `a template in a ${table}`);
-      }
+      checkTemplateRelease(tx, table, request.spec);
       tx.create(table, { id, meta: NO_META, spec: request.spec });
       return id;
     });
@@ -194,4 +192,14 @@ function hasSameContent(stored: ConfigSpec, sent: ConfigSpec): boolean {
     sent.data.length === 0 ||
     (Buffer.compare(stored.data, sent.data) === 0 && stored.templating?.name === sent.templating?.name)
   );
+}
+
+export function checkTemplateRelease(
+  view: ReadView,
+  table: DataTable,
+  spec: Tables[DataTable]['spec'],
+): void {
+  if (spec.templating !== undefined) {
+    requireFeature(view, 'data-templates', `a template in a ${table}`);
+  }
 }

@@ -65,7 +65,7 @@ export class NetworkCalls {
     validateNetworkSpec(request.spec);
     const id = newId(this.calls.random);
     return this.calls.writeObject(context, 'network', (tx) => {
-      checkRelease(tx, request.spec);
+      checkNetworkRelease(tx, request.spec);
       checkBesideOthers(tx, request.spec);
       checkBesideNodes(tx, request.spec);
       const meta = { version: 0, createdAt: 0, updatedAt: 0 };
@@ -83,7 +83,7 @@ export class NetworkCalls {
   }
 }
 
-function checkRelease(view: ReadView, { driver }: NetworkSpec): void {
+export function checkNetworkRelease(view: ReadView, { driver }: NetworkSpec): void {
   const part = `a network of the swarm with driver ${driver}`;
   const problem = driver === 'overlay' ? undefined : upgradeProblem(view.all('node'), 'local-networks', part);
   if (problem !== undefined) {

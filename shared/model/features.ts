@@ -61,3 +61,11 @@ export function managerUpgradeProblem(
     'manager',
   );
 }
+
+/** False for a node that has not described itself yet. */
+export function isEarlierRelease(node: Node): boolean {
+  return (
+    node.description !== undefined &&
+    FEATURES.some((feature) => upgradeProblem([node], feature, '') !== undefined)
+  );
+}

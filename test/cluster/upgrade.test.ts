@@ -5,7 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster } from './support/cluster.ts';
+import { Cluster, WEB_IMAGE } from './support/cluster.ts';
+import { NPM_ENV } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { type Host, lab, projectRoot } from './support/lab.ts';
 import { service } from './support/services.ts';
@@ -35,7 +36,7 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     old = mkdtempSync(join(tmpdir(), 'skt-first-release-'));
     execFileSync('sh', ['-c', `git archive ${FIRST_RELEASE} | tar -x -C "${old}"`], { cwd: projectRoot });
     // With the packages of its time.
-    execFileSync('deploy/prepare.sh', { cwd: old, stdio: 'ignore' });
+    execFileSync('deploy/prepare.sh', { cwd: old, stdio: 'ignore', env: { ...process.env, ...NPM_ENV } });
     process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
     await cluster.raise();
     delete process.env['SKEIN_LAB_PROGRAM'];
@@ -57,6 +58,25 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
   const containersOf = async (service: string) =>
     (await cluster.running(service)).map((task) => task.ID).sort();
 
+  /** What the first release would drop or misread is refused, with the advice to upgrade. */
+  const expectRefusals = async (host: Host, taskId: string): Promise<void> => {
+    const create = (name: string, over: object) =>
+      ['POST', '/services/create', { ...service(name, {}), ...over }] as const;
+    const task = { ContainerSpec: { Image: WEB_IMAGE } };
+    const requests = {
+      job: create('job', { Mode: { ReplicatedJob: {} }, UpdateConfig: undefined }),
+      autoscale: create('scaled', { Labels: { 'skein.replicas-max': '4' } }),
+      logs: create('logged', { TaskTemplate: { ...task, LogDriver: { Name: 'journald' } } }),
+      template: ['POST', '/configs/create', { Name: 'filled', Data: 'YQ==', Templating: { Name: 'golang' } }],
+      network: ['POST', '/networks/create', { Name: 'lan', Driver: 'bridge', Scope: 'swarm' }],
+      explain: ['GET', `/skein/tasks/${taskId}/explain`, undefined],
+    } as const;
+    for (const [what, [method, path, body]] of Object.entries(requests)) {
+      const { status, text } = await cluster.on(host).ask(method, path, body);
+      expect.soft(`${status} ${text}`, what).toMatch(/^[45]\d\d .*upgrade/);
+    }
+  };
+
   it('mixed managers serve, and containers run on', async () => {
     await cluster.on('h1').createService(service('kept', { replicas: 3 }));
     await cluster.whole('kept', 3);
@@ -69,6 +89,9 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
       const name = `made-${turn}`;
       await cluster.on(host).createService(service(name, { replicas: 3 }));
       await cluster.whole(name, 3, 20_000, host);
+      if (turn === 0) {
+        await expectRefusals(host, before[0] ?? '');
+      }
     }
     expect(await containersOf('kept')).toEqual(before);
     await cluster.remove('kept', 'made-0', 'made-1', 'made-2');

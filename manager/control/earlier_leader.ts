@@ -1,0 +1,62 @@
+// A leader of an earlier release drops or misreads what it does not know. So the manager that forwards a request to it
+// checks the request first, against its own copy of the store.
+import { isEarlierRelease } from '../../shared/model/features.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import type { ControlService } from '../../shared/protocol/control.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import type { ReadView } from '../store/api.ts';
+import { judgeChange } from './changed_parts.ts';
+import { checkTemplateRelease } from './data_objects.ts';
+import { checkNetworkRelease } from './networks.ts';
+import { tryResolve } from './reference.ts';
+import { clusterChecks, serviceChecks } from './service_checks.ts';
+
+export interface EarlierLeaderDependencies {
+  readonly store: { readonly view: ReadView };
+  /** Empty while there is none. */
+  readonly leaderNodeId: () => Id;
+}
+
+export function guardEarlierLeader(
+  control: ControlService,
+  { store, leaderNodeId }: EarlierLeaderDependencies,
+): ControlService {
+  const checked =
+    <Request, Answer>(
+      call: (request: Request, context: CallContext) => Promise<Answer>,
+      check: (view: ReadView, request: Request) => unknown,
+    ) =>
+    async (request: Request, context: CallContext): Promise<Answer> => {
+      const leader = store.view.get('node', leaderNodeId());
+      if (leader !== undefined && isEarlierRelease(leader)) {
+        check(store.view, request);
+      }
+      return await call(request, context);
+    };
+  return {
+    ...control,
+    createService: checked(control.createService, (view, { spec }) =>
+      judgeChange(serviceChecks(view), [], spec),
+    ),
+    updateService: checked(control.updateService, (view, { ref, spec, rollback }) => {
+      const stored = tryResolve(view, 'service', ref);
+      if (stored !== undefined && rollback === 'none') {
+        judgeChange(serviceChecks(view), [stored.spec, stored.previousSpec ?? stored.spec], spec);
+      }
+    }),
+    updateCluster: checked(control.updateCluster, (view, { spec }) =>
+      judgeChange(
+        clusterChecks(view),
+        [...view.all('cluster')].map((cluster) => cluster.spec),
+        spec,
+      ),
+    ),
+    createNetwork: checked(control.createNetwork, (view, { spec }) => checkNetworkRelease(view, spec)),
+    createSecret: checked(control.createSecret, (view, { spec }) =>
+      checkTemplateRelease(view, 'secret', spec),
+    ),
+    createConfig: checked(control.createConfig, (view, { spec }) =>
+      checkTemplateRelease(view, 'config', spec),
+    ),
+  };
+}
