@@ -82,13 +82,14 @@ export class Daemon implements Startable {
       { clock, log: apiLog, backend },
       { sockets: socket.descriptors, hosts: hosts.filter((one) => one.startsWith('tcp://')), tls },
     );
+    // Before the API answers, because scripts take the first answer as the sign to read it.
+    await mkdir(dirname(options.pidfile), { recursive: true, mode: 0o711 });
+    await writeFile(options.pidfile, `${process.pid}\n`, { mode: 0o644 });
     this.survivors = [parts.node, parts.containers];
     for (const part of [...parts.beforeApi, metrics, ...metricsPort, api, ...parts.afterApi]) {
       await part.start();
       this.started.push(part);
     }
-    await mkdir(dirname(options.pidfile), { recursive: true, mode: 0o711 });
-    await writeFile(options.pidfile, `${process.pid}\n`, { mode: 0o644 });
     const { balancer } = parts;
     log.info({ version: SKEIN_VERSION, runtime: host.programs.name, balancer }, 'skeind is ready');
   }
