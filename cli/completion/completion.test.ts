@@ -34,8 +34,11 @@ const words = async (line: string) =>
 
 it.each([
   ['serv', ['service']],
-  ['service r', ['rm', 'rollback']],
-  ['service create --replicas', ['--replicas', '--replicas-max-per-node']],
+  ['service r', ['rebalance', 'rm', 'rollback', 'run', 'runs']],
+  [
+    'service create --replicas',
+    ['--replicas', '--replicas-max', '--replicas-max-per-node', '--replicas-min'],
+  ],
   ['service rm w', ['web', 'worker']],
   ['service rm web d', ['db']],
   ['service scale ', ['db', 'web', 'worker']],

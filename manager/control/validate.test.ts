@@ -210,7 +210,7 @@ describe('network specs', () => {
     });
   test.each<readonly [string, NetworkSpec]>([
     ['operation is not permitted on predefined host network', spec({ name: 'host' })],
-    ["network driver 'bridge' cannot span the swarm", spec({ driver: 'bridge' })],
+    ["network driver 'weave' cannot span the swarm", spec({ driver: 'weave' })],
     ['invalid subnet 10.1.0.0', ipam({ subnet: '10.1.0.0' })],
     ['invalid subnet 10.1.0.1/24: it should be 10.1.0.0/24', ipam({ subnet: '10.1.0.1/24' })],
     ['subnet 10.1.0.0/30 is too small', ipam({ subnet: '10.1.0.0/30' })],

@@ -13,6 +13,8 @@ import { apiBed } from '../support/api_bed.ts';
 const WRONG = /not implemented|not supported|already exists|conflicts with|in use by/;
 /** Writes a file into the folder of the test. */
 const WRITES = /^skein swarm backup/;
+/** The headline of a screen. */
+const OUTPUT = /^skein \w+:/;
 
 const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'))];
 
@@ -27,7 +29,7 @@ function commandsIn(page: string): readonly string[] {
       .map((line) => line.replace(/ +(?:#|<) .*$/, ''))
       // The daemon is the test's own, also where a page names another host.
       .map((line) => line.replace(/ -H \S+/, ''))
-      .filter((line) => !WRITES.test(line))
+      .filter((line) => !WRITES.test(line) && !OUTPUT.test(line))
   );
 }
 

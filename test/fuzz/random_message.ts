@@ -8,6 +8,7 @@ const MAX_DEPTH = 6;
 /** Most fields are required, and a message has up to a hundred of them. */
 const PRESENCE = 0.999;
 const ID = 'a'.repeat(25);
+const DIGEST_FIELDS = ['KeptImage.id', 'ImageLocation.id', 'FetchImageRequest.part'];
 const TEXTS = [
   'a'.repeat(25),
   '10.0.0.0/24',
@@ -53,7 +54,7 @@ function fieldOf(protos: Protos, owner: Described, field: Field, random: Random,
       return delimited(field.number, messageOf(protos, type, random, depth + 1));
     }
     case 'TYPE_STRING':
-      return delimited(field.number, Buffer.from(/id$/i.test(field.name) ? ID : pick(random, TEXTS)));
+      return delimited(field.number, Buffer.from(textOf(owner, field, random)));
     case 'TYPE_BYTES':
       return delimited(field.number, Buffer.from(random.bytes(randomInt(random, 0, 40))));
     case 'TYPE_ENUM': {
@@ -70,6 +71,13 @@ function fieldOf(protos: Protos, owner: Described, field: Field, random: Random,
     default:
       return Buffer.concat([varint(field.number * 8), varint(pick(random, NUMBERS))]);
   }
+}
+
+function textOf(owner: Described, field: Field, random: Random): string {
+  if (DIGEST_FIELDS.includes(`${owner.name}.${field.name}`)) {
+    return `sha256:${'a'.repeat(64)}`;
+  }
+  return /id$/i.test(field.name) ? ID : pick(random, TEXTS);
 }
 
 function delimited(number: number, bytes: Buffer): Buffer {
