@@ -53,9 +53,13 @@ export class SlotChecks {
       return;
     }
     const { monitorMs = 0 } = service.spec.update ?? {};
+    // An older task needs no proof. It stays when a second update replaces the first one's new task.
     const follows = place.some(
       (other) =>
-        serves(other) && (other.specVersion === task.specVersion || now >= other.meta.updatedAt + monitorMs),
+        serves(other) &&
+        (other.specVersion === task.specVersion ||
+          other.meta.createdAt < task.meta.createdAt ||
+          now >= other.meta.updatedAt + monitorMs),
     );
     if (!follows) {
       const others = place.map(({ id, status }) => `${id.slice(0, 6)} ${status.state}`).join(', ');
