@@ -18,6 +18,7 @@ import { scaled, service, withContainer } from './support/services.ts';
 const SEED = Number(process.env['SKEIN_CHAOS_SEED'] ?? Date.now() % 100_000);
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const ORDERS = isLong ? 200 : 30;
+const ORDERS_PER_ROUND = ORDERS / 5;
 /** How long the disorder may last at most, however slow the machine. */
 const DISORDER_MS = isLong ? 240_000 : 90_000;
 const PAUSE_MS = 60;
@@ -120,10 +121,13 @@ async function trouble(random: Random): Promise<number> {
 }
 
 /** Again and again until enough orders were carried out, in the long form twice at the least. */
-async function troubles(random: Random, isEnough: () => boolean): Promise<number> {
+async function troubles(random: Random, isEnough: () => boolean, done: () => number): Promise<number> {
   let count = 0;
   for (let round = 0; round < (isLong ? 2 : 1) || !isEnough(); round += 1) {
     count += await trouble(random);
+    // An order waits for a daemon that restarts. Without this, a slow machine would carry out hardly any.
+    const due = (round + 1) * ORDERS_PER_ROUND;
+    await eventually('orders are carried out', DISORDER_MS, async () => done() >= due || isEnough());
   }
   return count;
 }
@@ -145,7 +149,7 @@ describe(`disorder with seed ${SEED}`, { retry: 0, timeout: TEST_LIMIT_MS }, () 
     let done = 0;
     const isEnough = (): boolean => done >= ORDERS || performance.now() > end;
     let troubled = true;
-    const trials = troubles(seededRandom(SEED + 1), isEnough).finally(() => {
+    const trials = troubles(seededRandom(SEED + 1), isEnough, () => done).finally(() => {
       troubled = false;
     });
     const users = useContainers(seededRandom(SEED + 2), () => isEnough() && !troubled);
