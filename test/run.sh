@@ -87,13 +87,13 @@ reported() {
 }
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
-# It plays 500 histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
+# start_simulator N plays N histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   set -m
   chrt --idle 0 timeout --kill-after=30 3000 sh -c '
     npx vitest run --config test/sim.config.ts --reporter=dot --reporter=json --outputFile.json="$1/sim.1.json"
     echo $? >"$1/sim.status"
-    npm run --silent sim -- --seeds 500' sh "$reports" >"$reports/sim.log" 2>&1 </dev/null &
+    npm run --silent sim -- --seeds "$2"' sh "$reports" "$1" >"$reports/sim.log" 2>&1 </dev/null &
   simulator=$!
   set +m
 }
@@ -120,10 +120,11 @@ gate scripts scripts_parse
 gate types npm run --silent types
 gate 'generated code' generated_code_is_current
 suite unit 900 --config vitest.config.ts
-start_simulator
 if [ "${1:-}" = quick ]; then
+  start_simulator 150
   await_simulator
 else
+  start_simulator 500
   lab_used=1
   suite cluster 2400 --config test/cluster.config.ts
   await_simulator
