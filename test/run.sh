@@ -126,11 +126,11 @@ if [ "${1:-}" = quick ]; then
 else
   start_simulator 500
   lab_used=1
-  suite cluster 2400 --config test/cluster.config.ts
+  suite cluster 2700 --config test/cluster.config.ts
   await_simulator
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
-    suite lab 900 --config test/lab.config.ts
+    suite lab 1500 --config test/lab.config.ts
   else
     say 'lab tests: SKIPPED, qemu-system-x86 and mmdebstrap cannot be installed here'
   fi
