@@ -1,8 +1,7 @@
 // Loads the .proto files and makes a codec for each message, typed by the generated declarations. The other files
 // here translate messages to the model.
-import { fileURLToPath } from 'node:url';
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
 import type { MessageTypeDefinition, PackageDefinition } from '@grpc/proto-loader';
 import { assert, errorMessage, SkeinError } from '../errors.ts';
@@ -74,7 +73,7 @@ const LOADER_OPTIONS = { longs: Number, enums: String, defaults: true, oneofs: t
 
 /** The `proto` folder beside `shared`, or beside `dist` when this file runs compiled. */
 function protoFolder(): string {
-  const here = dirname(fileURLToPath(import.meta.url));
+  const here = import.meta.dirname;
   const folders = [join(here, '../../proto'), join(here, '../../../proto')];
   const found = folders.find((folder) => existsSync(join(folder, 'objects.proto')));
   if (found === undefined) {

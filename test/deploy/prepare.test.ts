@@ -8,7 +8,8 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 
 const PREPARE = new URL('../../deploy/prepare.sh', import.meta.url).pathname;
-const SOURCES = 'shared manager worker daemon cli ui bench deploy/lab-vm proto test/support'.split(' ');
+const SOURCES =
+  'shared manager worker daemon cli ui bench deploy/build deploy/lab-vm proto test/support'.split(' ');
 const FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 const STAND_INS = {
   id: 'echo 0',
