@@ -21,6 +21,7 @@ import { cachedSteps, imagesInUse, namesToRemove, type RemovalOptions, sparedIma
 import type { Clock } from '../../shared/clock.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
 import { explainFullDisk } from './disk_room.ts';
+import { grantHolds, type HoldWish } from './hold_wishes.ts';
 import { IndexWriter } from './index_writer.ts';
 import { keptImage, tagOrigin, withFreshNotes, withNames } from './origins.ts';
 
@@ -50,6 +51,7 @@ export class ImageRecords {
   private index: ImageIndex = EMPTY_INDEX;
   /** Changes of the index take turns with the deletion of unneeded parts. */
   private readonly changes = new WorkQueue();
+  private readonly wishes = new Set<HoldWish>();
   /** Running additions. Their blobs are not in the index yet, so nothing may be swept meanwhile. */
   private adding = 0;
 
@@ -165,26 +167,30 @@ export class ImageRecords {
     return config && keptImage(this.index, id, config);
   }
 
-  async hold(imageId: string, holder: string): Promise<{ readonly lowerDirs: readonly string[] }> {
-    return this.changes.run(async () => {
+  hold(imageId: string, holder: string): Promise<{ readonly lowerDirs: readonly string[] }> {
+    return this.grant({ holder, imageId }, () => {
       const record = this.index.images[imageId];
       if (record === undefined) {
         throw imageNotFound(imageId);
-      }
-      if (this.index.holds[holder] !== imageId) {
-        await this.replace({ ...this.index, holds: { ...this.index.holds, [holder]: imageId } });
       }
       return { lowerDirs: this.layers.stack(record.layers.map((layer) => layer.diffId)) };
     });
   }
 
-  async release(holder: string): Promise<void> {
-    await this.changes.run(async () => {
-      const { [holder]: held, ...holds } = this.index.holds;
-      if (held !== undefined) {
+  release(holder: string): Promise<void> {
+    return this.grant({ holder, imageId: undefined }, () => undefined);
+  }
+
+  private grant<T>(wish: HoldWish, answer: () => T): Promise<T> {
+    this.wishes.add(wish);
+    return this.changes.run(async () => {
+      this.wishes.delete(wish);
+      if (this.index.holds[wish.holder] !== wish.imageId) {
+        const { holds, released } = grantHolds(this.index, [wish, ...this.wishes]);
         await this.replace({ ...this.index, holds });
-        await this.dropLeaving([held]);
+        await this.dropLeaving(released);
       }
+      return answer();
     });
   }
 

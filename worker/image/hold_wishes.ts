@@ -1,0 +1,36 @@
+// The holds and releases of images that wait for their turn. One write of the index serves all of them, because a hundred
+// containers that start together would otherwise write it a hundred times.
+import type { ImageIndex } from './index_file.ts';
+
+export interface HoldWish {
+  readonly holder: string;
+  /** Undefined: a release. */
+  readonly imageId: string | undefined;
+}
+
+/**
+ * Of several wishes of one holder only the first counts, because its caller must see it come true.
+ * @returns the new holds, and the images that lost one
+ */
+export function grantHolds(
+  index: Pick<ImageIndex, 'holds'> & { readonly images: object },
+  wishes: Iterable<HoldWish>,
+): { readonly holds: ImageIndex['holds']; readonly released: readonly string[] } {
+  const holds = new Map(Object.entries(index.holds));
+  const seen = new Set<string>();
+  const released: string[] = [];
+  for (const { holder, imageId } of wishes) {
+    const held = holds.get(holder);
+    if (seen.has(holder)) {
+      continue;
+    }
+    seen.add(holder);
+    if (imageId === undefined && held !== undefined) {
+      holds.delete(holder);
+      released.push(held);
+    } else if (imageId !== undefined && imageId in index.images) {
+      holds.set(holder, imageId);
+    }
+  }
+  return { holds: Object.fromEntries(holds), released };
+}
