@@ -11,9 +11,9 @@ const FILE_MODE = 0o600;
  */
 export async function writeDurably(path: string, content: string | Uint8Array): Promise<void> {
   const next = `${path}.next`;
+  const create = () => open(next, 'wx', FILE_MODE);
   // An interrupted write may have left a file with another mode.
-  await rm(next, { force: true });
-  const file = await open(next, 'wx', FILE_MODE);
+  const file = await create().catch(() => rm(next, { force: true }).then(create));
   try {
     await file.writeFile(content);
     await file.sync();

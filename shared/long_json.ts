@@ -35,12 +35,18 @@ export function writeLongJson(value: unknown): string {
   if (typeof value === 'bigint') {
     return String(value);
   }
+  if (!hasBigint(value)) {
+    return JSON.stringify(value);
+  }
   if (Array.isArray(value)) {
     return `[${value.map((item) => writeLongJson(item ?? null)).join(',')}]`;
   }
-  if (typeof value === 'object' && value !== null) {
-    const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-    return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${writeLongJson(field)}`).join(',')}}`;
-  }
-  return JSON.stringify(value);
+  const fields = Object.entries(Object(value)).filter(([, field]) => field !== undefined);
+  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${writeLongJson(field)}`).join(',')}}`;
+}
+
+function hasBigint(value: unknown): boolean {
+  return typeof value === 'object' && value !== null
+    ? Object.values(value).some(hasBigint)
+    : typeof value === 'bigint';
 }

@@ -247,7 +247,9 @@ export class TaskManager implements Startable {
   }
 
   private noteStatus(task: ContainerTask): void {
-    this.persist(task);
+    if (!isPassing(task)) {
+      this.persist(task);
+    }
     for (const listener of this.statusListeners) {
       listener({ taskId: task.id, status: task.status });
     }
@@ -306,4 +308,9 @@ function subscribe<T>(listeners: Set<T>, listener: T): () => void {
 
 function isAlive(info: ContainerInfo | undefined): boolean {
   return info !== undefined && info.exit === undefined;
+}
+
+/** A restarted daemon does the same with a task in such a state as with one that is only assigned. */
+function isPassing({ status: { state }, desiredState }: ContainerTask): boolean {
+  return state === 'accepted' || state === 'preparing' || (state === 'ready' && desiredState === 'running');
 }

@@ -214,7 +214,9 @@ export class ContainerLife {
     }
     this.restartTimer?.cancel();
     this.lastDelayMs = 0;
-    await this.written.change({ stoppedByUser: false, restartCount: 0, error: '' });
+    if (this.record.stoppedByUser || this.record.restartCount > 0 || this.record.error !== '') {
+      await this.written.change({ stoppedByUser: false, restartCount: 0, error: '' });
+    }
     await this.launch();
     return true;
   }

@@ -127,6 +127,17 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('containers by %s', (n
     }
   });
 
+  it('get the system call filter of their own capabilities, also when it was compiled before', async () => {
+    const runtime = await host.runtime(name);
+    const script = 'busybox unshare -U busybox true 2>/dev/null && echo allowed || echo refused';
+    const texts: string[] = [];
+    for (const [at, capabilityAdd] of [[], ['CAP_SYS_ADMIN'], [], ['CAP_SYS_ADMIN']].entries()) {
+      const { text } = await host.run(runtime, host.container(`f${at}`, script, { spec: { capabilityAdd } }));
+      texts.push(text.trim());
+    }
+    expect(texts).toEqual(['refused', 'allowed', 'refused', 'allowed']);
+  });
+
   it('leave nothing behind if their program is missing', async () => {
     const runtime = await host.runtime(name);
     const desired = host.container('a6', '', { spec: { command: ['/bin/nothing'] } });

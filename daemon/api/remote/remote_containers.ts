@@ -1,5 +1,6 @@
 // Finds the node of a task's container that runs on another node. Only managers can do it, because it asks the leader
 // for the tasks. Knows nothing of HTTP.
+import { BoundedMap } from '../../../shared/bounded_map.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId, taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -20,8 +21,8 @@ export interface RemoteBackend extends ContainerSource {
 
 export class RemoteContainers {
   private readonly backend: RemoteBackend;
-  /** The node of each command, by the command's id. The oldest is forgotten first. */
-  private readonly commands = new Map<string, Id>();
+  /** The node of each command, by the command's id. */
+  private readonly commands = new BoundedMap<string, Id>(COMMANDS_MAX);
 
   constructor(backend: RemoteBackend) {
     this.backend = backend;
@@ -59,10 +60,6 @@ export class RemoteContainers {
   }
 
   noteCommand(id: string, nodeId: Id): void {
-    const [oldest] = this.commands.keys();
-    if (oldest !== undefined && this.commands.size >= COMMANDS_MAX) {
-      this.commands.delete(oldest);
-    }
     this.commands.set(id, nodeId);
   }
 

@@ -22,7 +22,8 @@ import { LOG_FILE } from '../logs/log_segments.ts';
 import type { OciRuntime } from '../conmon/oci_runtime.ts';
 import { identifyProcess } from '../host/process_identity.ts';
 import { startError } from '../conmon/start_error.ts';
-import { ensureDirectory, mountRoot, readAccountFile, resolveInRoot, unmountIfMounted } from './rootfs.ts';
+import { ImageAccounts } from './image_accounts.ts';
+import { ensureDirectory, mountRoot, resolveInRoot, unmountIfMounted } from './rootfs.ts';
 import type { UserRemap } from '../remap/user_remap.ts';
 
 /** Files that nobody needs after a container has ended. Its log and its state file stay. */
@@ -53,6 +54,7 @@ export class ContainerBundles {
   private readonly paths: BundlePaths;
   /** One at a time, because each may wait for the disk on one of the few threads that all file calls share. */
   private readonly unmounts = new Semaphore(1);
+  private readonly accounts = new ImageAccounts();
 
   constructor(
     dependencies: {
@@ -130,7 +132,12 @@ export class ContainerBundles {
       containerFiles(this.run(desired.id)),
       networkOf === undefined ? undefined : containerFiles(this.run(networkOf)),
     );
-    const user = await readUser(desired, rootPath);
+    const accounts = await this.accounts.read(desired, rootPath);
+    const user = resolveUser(
+      (desired.spec.user ?? '') || desired.image.user,
+      desired.spec.groups,
+      ...accounts,
+    );
     const { spec, warnings } = buildConfig({
       ...{ desired, user, files, rootPath, host: this.host },
       cgroupsPath: state.cgroupsPath,
@@ -143,15 +150,18 @@ export class ContainerBundles {
       await written;
       config = await this.remap.apply(desired, spec, join(this.paths.stages, desired.id));
     }
-    await Promise.all([
-      written,
-      writeFile(join(bundle, 'config.json'), writeLongJson(config), { mode: 0o600 }),
-    ]);
-    const keep = desired.keep?.() ?? [];
-    const pid = await createWithMonitor(
-      { clock: this.clock, conmon: this.programs.conmon },
-      this.monitorRequest(desired, state, keep),
-    ).catch((error: unknown) => Promise.reject(startError(error, commandOf(desired)[0] ?? '')));
+    const { pid, keep } = await this.oci.create(desired.id, config, async (final) => {
+      await Promise.all([
+        written,
+        writeFile(join(bundle, 'config.json'), writeLongJson(final), { mode: 0o600 }),
+      ]);
+      const keep = desired.keep?.() ?? [];
+      const pid = await createWithMonitor(
+        { clock: this.clock, conmon: this.programs.conmon },
+        this.monitorRequest(desired, state, keep),
+      ).catch((error: unknown) => Promise.reject(startError(error, commandOf(desired)[0] ?? '')));
+      return { pid, keep };
+    });
     const monitorPid = await readPid(join(this.run(desired.id), 'conmon.pid'));
     const [init, monitor] = await Promise.all([identifyProcess(pid), identifyProcess(monitorPid)]);
     return { state: { ...state, phase: 'created', init, monitor, kept: keep.length }, warnings };
@@ -208,14 +218,6 @@ export class ContainerBundles {
       keep,
     };
   }
-}
-
-async function readUser(desired: DesiredContainer, rootPath: string) {
-  const [passwd, group] = await Promise.all([
-    readAccountFile(rootPath, '/etc/passwd'),
-    readAccountFile(rootPath, '/etc/group'),
-  ]);
-  return resolveUser((desired.spec.user ?? '') || desired.image.user, desired.spec.groups, passwd, group);
 }
 
 /** Mounts files without recursion, because crun 1.8 fails otherwise. */

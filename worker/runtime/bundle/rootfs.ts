@@ -37,10 +37,12 @@ export async function mountRoot(
   const merged = join(bundle, 'merged');
   const [upper, work] =
     writable === undefined ? ['upper', 'work'] : [`${writable}/upper`, `${writable}/work`];
-  for (const directory of [upper, work, 'merged']) {
-    await mkdir(resolve(bundle, directory), { recursive: true, mode: 0o755 });
+  const [newWork] = await Promise.all(
+    [work, upper, 'merged'].map((name) => mkdir(resolve(bundle, name), { recursive: true, mode: 0o755 })),
+  );
+  if (newWork === undefined) {
+    await rm(resolve(bundle, work, VOLATILE_MARK), { recursive: true, force: true });
   }
-  await rm(resolve(bundle, work, VOLATILE_MARK), { recursive: true, force: true });
   if (lowerDirs.length === 0) {
     // overlayfs wants a lower directory. An image without layers has none.
     await mkdir(join(bundle, NO_LAYER), { recursive: true, mode: 0o755 });

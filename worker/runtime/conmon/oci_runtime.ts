@@ -8,6 +8,8 @@ import { type SpawnedProcess, spawnProcess } from '../../kernel/spawn.ts';
 import type { ExecResult, ProbeCommand } from '../api.ts';
 import { runtimeFailed } from '../errors.ts';
 import type { RuntimePrograms } from '../host/host_facts.ts';
+import type { OciSpec } from '../spec/oci_spec.ts';
+import { CrunShortcuts } from './crun_shortcuts.ts';
 
 /** One call takes 5 to 20 ms. A machine under full load may need a thousand times that, but not more. */
 const CALL_TIMEOUT_MS = 30_000;
@@ -28,6 +30,7 @@ export class OciRuntime {
   private readonly madeBy: (id: string) => string | undefined;
   private readonly clock: Clock;
   private readonly stateRoot: string;
+  private readonly crun: CrunShortcuts;
 
   /** @param options.stateRoot the directory of the program's own state (`--root`), on a tmpfs */
   constructor(
@@ -43,6 +46,7 @@ export class OciRuntime {
     this.programs = dependencies.programs;
     this.madeBy = dependencies.madeBy;
     this.stateRoot = options.stateRoot;
+    this.crun = new CrunShortcuts(options);
   }
 
   /** The command line for conmon, which adds the verb and its arguments. */
@@ -54,7 +58,15 @@ export class OciRuntime {
       : { file: hideUnified.unshare, args: ['-m', hideUnified.shell, '-c', HIDE_UNIFIED, path, ...global] };
   }
 
+  /** @param create has conmon create the container with the config that it is given */
+  create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
+    return this.programsOf(id).name === 'crun' ? this.crun.create(id, config, create) : create(config);
+  }
+
   async start(id: string): Promise<void> {
+    if (await this.crun.start(id)) {
+      return;
+    }
     // `start` touches no cgroup, so crun does not mind their layout.
     await this.expect(id, 'start', {
       file: this.programsOf(id).path,
@@ -73,6 +85,7 @@ export class OciRuntime {
 
   /** Kills what still runs in the container and deletes it. A missing container is no error. */
   async delete(id: string): Promise<void> {
+    this.crun.forget(id);
     const line = {
       file: this.programsOf(id).path,
       args: ['--root', this.stateRoot, 'delete', '--force', id],

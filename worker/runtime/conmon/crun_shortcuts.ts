@@ -1,0 +1,84 @@
+// Saves two of crun's steps for each container: compiling its system call filter, and the process of `crun start`. Both
+// use files in crun's state directory. Where a file is not as expected, crun does the step itself.
+import { constants } from 'node:fs';
+import { open, readFile, stat, unlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { BoundedMap } from '../../../shared/bounded_map.ts';
+import { writeLongJson } from '../../../shared/long_json.ts';
+import type { OciSpec } from '../spec/oci_spec.ts';
+
+/** crun(1): a compiled filter in base 64, which stands for the rules of the config. */
+const FILTER_ANNOTATION = 'run.oci.seccomp_bpf_data';
+/** A filter depends on the profile and the capabilities. A node has a handful, of 20 kB each with their rules. */
+const FILTERS_MAX = 32;
+
+export class CrunShortcuts {
+  private readonly stateRoot: string;
+  /** What crun compiled, by the text of the rules. */
+  private readonly filters = new BoundedMap<string, string>(FILTERS_MAX);
+  /** Created containers without hooks. Only `crun start` runs those. */
+  private readonly waiting = new Set<string>();
+
+  constructor({ stateRoot }: { readonly stateRoot: string }) {
+    this.stateRoot = stateRoot;
+  }
+
+  /** @param create has crun create the container with the config that it is given */
+  async create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
+    const rules = sharedRules(config);
+    const filter = rules === undefined ? undefined : this.filters.get(rules);
+    const created = await create(
+      filter === undefined ? config : { ...config, annotations: { [FILTER_ANNOTATION]: filter } },
+    );
+    if (rules !== undefined && filter === undefined) {
+      await this.learnFilter(id, rules).catch(() => undefined);
+    }
+    if (config.hooks === undefined) {
+      this.waiting.add(id);
+    }
+    return created;
+  }
+
+  /**
+   * A created container waits for one byte on a named pipe. crun takes it for running once the pipe's name is gone.
+   * @returns false if `crun start` must do it
+   */
+  async start(id: string): Promise<boolean> {
+    if (!this.waiting.delete(id)) {
+      return false;
+    }
+    const path = join(this.stateRoot, id, 'exec.fifo');
+    const pipe = await open(path, constants.O_WRONLY | constants.O_NONBLOCK).catch(() => undefined);
+    if (pipe === undefined) {
+      return false;
+    }
+    try {
+      await unlink(path);
+      await pipe.write(new Uint8Array(1));
+    } finally {
+      await pipe.close();
+    }
+    return true;
+  }
+
+  forget(id: string): void {
+    this.waiting.delete(id);
+  }
+
+  /** The container's program does not run yet, so it cannot have changed the file. */
+  private async learnFilter(id: string, rules: string): Promise<void> {
+    const path = join(this.stateRoot, id, 'seccomp.bpf');
+    const { nlink, size } = await stat(path);
+    // A second name is in the cache that later builds of crun keep themselves.
+    if (nlink === 1 && size > 0) {
+      this.filters.set(rules, await readFile(path, 'base64'));
+    }
+  }
+}
+
+/** Undefined for a container with annotations, because they can change or replace its filter. */
+function sharedRules({ annotations, linux }: OciSpec): string | undefined {
+  return linux.seccomp === undefined || Object.keys(annotations).length > 0
+    ? undefined
+    : writeLongJson(linux.seccomp);
+}
