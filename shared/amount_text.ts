@@ -1,4 +1,4 @@
-// Amounts as sentences for people show them. Pure.
+// Amounts as people read and write them. Pure.
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
@@ -11,4 +11,11 @@ export function bytesText(bytes: number): string {
 /** `1 node`, `3 nodes` */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Reads `512m` or `1.5GiB`; undefined for any other text, and for less than a byte. */
+export function bytesOf(text: string): number | undefined {
+  const [, digits = '', unit = ''] = /^(\d{1,12}(?:\.\d{1,3})?) ?([kmgt]?)(?:i?b)?$/i.exec(text) ?? [];
+  const bytes = Math.floor(Number(digits) * 1024 ** ' kmgt'.indexOf(unit.toLowerCase() || ' '));
+  return bytes >= 1 && Number.isSafeInteger(bytes) ? bytes : undefined;
 }

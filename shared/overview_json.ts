@@ -63,6 +63,7 @@ export interface TaskSummary {
   readonly Error?: string;
   readonly ExitCode?: number;
   readonly Unhealthy?: true;
+  readonly Unready?: true;
   /** An update has to replace it. */
   readonly Outdated?: true;
   readonly Reserved?: Amounts;

@@ -32,6 +32,9 @@ export function buildSpec(flags: Flags, changed: (name: FlagName) => boolean, re
     Mode: serviceMode(flags),
     EndpointSpec: { Mode: 'vip' },
   };
+  if (flags['container-label'].length > 0) {
+    setPath(spec, 'TaskTemplate.ContainerSpec.Labels', toMap(flags['container-label']));
+  }
   applyScalars(spec, flags, (name) => Object.hasOwn(flags, name) && changed(name as FlagName));
   applyAutoscale(spec, flags);
   const lists: Readonly<Record<string, unknown>> = {
@@ -61,7 +64,6 @@ export function buildSpec(flags: Flags, changed: (name: FlagName) => boolean, re
 function containerLists(flags: Flags, resolved: Resolved): Record<string, unknown> {
   const fields = {
     Args: resolved.command,
-    Labels: toMap(flags['container-label']),
     Env: lastOfEachName(resolveEnvironment([...resolved.fileLines, ...flags.env], resolved.env)),
     Groups: flags.group,
     Mounts: flags.mount,

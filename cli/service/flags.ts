@@ -1,7 +1,7 @@
 // The flags that service create and service update share: each is one value of the spec, set when given.
 import { bytes, cpus, duration, float, integer, text, toggle, unserved, unsigned } from '../flags/flag.ts';
 import { DRY_RUN } from './dry_run_flag.ts';
-import { POLICY_FLAGS } from './policy_labels.ts';
+import { CONTAINER_FLAGS, POLICY_FLAGS } from './policy_labels.ts';
 import { AUTOSCALE_FLAGS } from './autoscale.ts';
 
 const TIME = '(ns|us|ms|s|m|h)';
@@ -24,6 +24,7 @@ function policyFlags<P extends 'update' | 'rollback'>(prefix: P, noun: string) {
 
 export const SHARED_FLAGS = {
   ...POLICY_FLAGS,
+  ...CONTAINER_FLAGS,
   ...policyFlags('update', 'update'),
   ...policyFlags('rollback', 'rollback'),
   'credential-spec': unserved(

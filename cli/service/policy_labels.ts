@@ -1,6 +1,6 @@
-// Flags that Docker does not have. Each is stored as a label of the service, so that stack files can set it and updates by the
-// docker command keep it.
-import { list, text, unsigned } from '../flags/flag.ts';
+// Flags that Docker does not have. Each is stored as a label, so that stack files can set it and updates by the docker command
+// keep it. A flag whose change must replace the tasks is a label of the container, any other one of the service.
+import { list, text, toggle, unsigned } from '../flags/flag.ts';
 
 export const POLICY_FLAGS = {
   canary: unsigned('Update this many tasks, then wait for promote or abort (default 0 = do not wait)'),
@@ -17,7 +17,7 @@ export const POLICY_FLAGS = {
   ),
 };
 
-const LABELS: Readonly<Record<keyof typeof POLICY_FLAGS, string>> = {
+export const POLICY_LABELS: Readonly<Record<keyof typeof POLICY_FLAGS, string>> = {
   canary: 'skein.update.canary',
   'depends-on': 'skein.depends-on',
   rebalance: 'skein.rebalance',
@@ -28,18 +28,41 @@ const LABELS: Readonly<Record<keyof typeof POLICY_FLAGS, string>> = {
   'update-deadline': 'skein.update.deadline',
 };
 
-/** An empty value removes the label, and the labels of its options. */
-export function applyPolicies(spec: Record<string, unknown>, flags: Readonly<Record<string, unknown>>): void {
-  for (const [flag, label] of Object.entries(LABELS)) {
-    const values = [flags[flag] ?? []].flat();
-    if (values.length > 0) {
-      const value = values.join(',');
-      const present = Object.entries(spec['Labels'] ?? {});
-      spec['Labels'] = Object.fromEntries(
-        value === ''
-          ? present.filter(([key]) => !`${key}.`.startsWith(`${label}.`))
-          : [...present, [label, value]],
-      );
-    }
-  }
+export const CONTAINER_FLAGS = {
+  device: list('Add a host device to the containers, if the swarm allows it'),
+  ipc: text('IPC namespace to use, if the swarm allows it ("host", "private")'),
+  pid: text('PID namespace to use, if the swarm allows it ("host", "private")'),
+  privileged: toggle('Give extended privileges to the containers, if the swarm allows it'),
+  'ready-cmd': text('Command that must succeed for a task to get traffic. A failure restarts nothing'),
+  'ready-interval': text('Time between readiness checks (ms|s|m|h) (default 5s)', undefined, 'duration'),
+  'ready-retries': unsigned('Consecutive failures that take a task out of the balancing (default 3)'),
+  'ready-timeout': text(
+    'Maximum time for one readiness check (ms|s|m|h) (default 5s)',
+    undefined,
+    'duration',
+  ),
+  'shm-size': text('Size of /dev/shm, if the swarm allows it', undefined, 'bytes'),
+};
+
+export const CONTAINER_LABELS: Readonly<Record<keyof typeof CONTAINER_FLAGS, string>> = {
+  device: 'skein.devices',
+  ipc: 'skein.ipc',
+  pid: 'skein.pid',
+  privileged: 'skein.privileged',
+  'ready-cmd': 'skein.ready',
+  'ready-interval': 'skein.ready.interval',
+  'ready-retries': 'skein.ready.retries',
+  'ready-timeout': 'skein.ready.timeout',
+  'shm-size': 'skein.shm-size',
+};
+
+/** An empty value or a switch that is off removes the label, and the labels of its options. */
+export function withLabel(labels: unknown, label: string, flagValue: unknown): Record<string, unknown> {
+  const value = flagValue === false ? '' : [flagValue].flat().join(',');
+  const present = Object.entries(labels ?? {});
+  return Object.fromEntries(
+    value === ''
+      ? present.filter(([key]) => !`${key}.`.startsWith(`${label}.`))
+      : [...present, [label, value]],
+  );
 }

@@ -3,6 +3,7 @@ import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/
 import { formatDuration } from '../flags/duration.ts';
 import { ago, binarySize, localTime } from '../format/units.ts';
 import { autoscaleLines } from './autoscale.ts';
+import { CONTAINER_LABELS } from './policy_labels.ts';
 
 export function prettyService(service: Service, networks: ReadonlyMap<string, string>): string {
   const { Spec: spec } = service;
@@ -104,6 +105,9 @@ function container(spec: ContainerSpec): string[] {
     ...field('Dir', spec.Dir),
     ...field('User', spec.User),
     ...(spec.Init === undefined ? [] : field('Init', String(spec.Init))),
+    ...Object.entries(CONTAINER_LABELS).flatMap(([flag, label]) =>
+      field(flag.charAt(0).toUpperCase() + flag.slice(1), spec.Labels?.[label]),
+    ),
     ...mounts(spec),
     ...files(
       ' Configs:',

@@ -2,7 +2,7 @@
 // that create and update share the table.
 import { UsageError } from '../errors.ts';
 import { shellWords } from '../opts/resources.ts';
-import { applyPolicies } from './policy_labels.ts';
+import { CONTAINER_LABELS, POLICY_LABELS, withLabel } from './policy_labels.ts';
 
 /** JSON under construction: a copy of a spec that flags are written into. */
 export type Json = { [key: string]: unknown };
@@ -43,6 +43,8 @@ const PATHS: Readonly<Record<string, string>> = {
   ...policyPaths('rollback', 'RollbackConfig'),
 };
 
+const LABEL_PATHS = { Labels: POLICY_LABELS, [`${CONTAINER}.Labels`]: CONTAINER_LABELS };
+
 function policyPaths(prefix: string, section: string): Record<string, string> {
   return {
     [`${prefix}-delay`]: `${section}.Delay`,
@@ -81,7 +83,11 @@ export function applyScalars(
     setPath(spec, `${CONTAINER}.Command`, shellWords(String(flags['entrypoint'])));
   }
   applyHealth(spec, flags, changed);
-  applyPolicies(spec, flags);
+  for (const [path, labels] of Object.entries(LABEL_PATHS)) {
+    for (const [flag, label] of Object.entries(labels).filter(([name]) => changed(name))) {
+      setPath(spec, path, withLabel(getPath(spec, path), label, flags[flag]));
+    }
+  }
   if (changed('credential-spec')) {
     setPath(spec, `${CONTAINER}.Privileges.CredentialSpec`, credentialSpec(String(flags['credential-spec'])));
   }

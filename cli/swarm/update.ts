@@ -4,6 +4,9 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { changeSpec, SPEC_FLAGS } from './flags.ts';
 import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
+import { PRIVILEGE_FLAGS, withPrivileges } from './privileges.ts';
+
+const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS };
 
 export const command = defineCommand({
   usage: 'swarm update [OPTIONS]',
@@ -12,20 +15,19 @@ export const command = defineCommand({
     ['swarm update --task-history-limit 2', 'keep two dead tasks of each slot'],
     ['swarm update --autolock=true', 'restarted managers wait for the key that this prints'],
     ['swarm update --cert-expiry 720h', 'give node certificates thirty days'],
+    ['swarm update --allow-privilege devices', 'let services use --device'],
   ],
-  flags: SPEC_FLAGS,
+  flags: FLAGS,
   args: { min: 0, max: 0 },
   async run({ api, stdout }, { flags, changed }) {
-    const names = Object.keys(SPEC_FLAGS).filter(
-      (name): name is keyof typeof SPEC_FLAGS => name in SPEC_FLAGS,
-    );
+    const names = Object.keys(FLAGS).filter((name): name is keyof typeof FLAGS => name in FLAGS);
     if (!names.some((name) => changed(name))) {
       throw new UsageError('nothing to update: give at least one option');
     }
     const { Version, Spec } = await api.get<Swarm>('/swarm');
     await api.post('/swarm/update', {
       query: { version: Version.Index },
-      body: changeSpec(Spec, flags, changed),
+      body: changeSpec(withPrivileges(Spec, flags), flags, changed),
     });
     stdout.write('Swarm updated.\n');
     if (flags.autolock && Spec.EncryptionConfig?.AutoLockManagers !== true) {

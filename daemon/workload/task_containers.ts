@@ -8,7 +8,7 @@ import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
-import { taskLabels } from '../../worker/agent/task_container.ts';
+import { hostOptionsOf, taskLabels } from '../../worker/agent/task_container.ts';
 import type { ContainerView } from '../../worker/plain_container/api.ts';
 import { Consoles } from '../../worker/plain_container/consoles.ts';
 import { readContainerLog } from '../../worker/plain_container/container_log.ts';
@@ -204,6 +204,7 @@ function viewOf(
       config: {
         spec: { ...container, labels: { ...container.labels, ...taskLabels(task) } },
         resources,
+        host: hostOptionsOf(task),
         stdinOnce: false,
         attach: { stdin: false, stdout: false, stderr: false },
         networking: networks.length === 0 ? { kind: 'bridge' } : { kind: 'overlay', networks },

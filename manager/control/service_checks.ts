@@ -20,6 +20,8 @@ import { jobChecks } from './jobs.ts';
 import { rebalanceCheck } from './moves.ts';
 import { dependencyCheck } from './dependency_checks.ts';
 import { rolloutCheck } from './rollouts.ts';
+import { containerLabelChecks } from './container_label_checks.ts';
+import { policyCheck, privilegeCheck } from './privilege_policy.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -34,6 +36,8 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     rebalanceCheck(view),
     rolloutCheck(view),
     dependencyCheck(view),
+    ...containerLabelChecks(view),
+    privilegeCheck(view),
     cpuLimit(view),
     ...autoscaleChecks(view),
     mountDepth(view),
@@ -103,9 +107,9 @@ const CHECKS: readonly ServiceCheck[] = [
   ),
 ];
 
-/** Checks the default log driver, which tasks get if their service names none. */
+/** Checks the policy about privileges, and the log driver that tasks get if their service names none. */
 export function clusterChecks(view: ReadView): readonly PartCheck<ClusterSpec>[] {
-  return logChecks(view, ({ taskDefaults }) => taskDefaults.logDriver);
+  return [policyCheck(view), ...logChecks<ClusterSpec>(view, ({ taskDefaults }) => taskDefaults.logDriver)];
 }
 
 function logChecks<Spec>(

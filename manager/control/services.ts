@@ -192,7 +192,7 @@ export function countTasks(view: ReadView, service: Service): ServiceStatusCount
   const running = tasks.filter((task) => task.status.state === 'running' && task.desiredState === 'running');
   const completed = tasks.filter((task) => task.status.state === 'complete' && isOfNewestRun(service, task));
   return {
-    runningTasks: running.length,
+    runningTasks: running.filter(({ status }) => !status.unready).length,
     desiredTasks: desiredTasks(service, tasks, completed),
     completedTasks: isJob(mode) ? countPlaces(completed) : completed.length,
   };

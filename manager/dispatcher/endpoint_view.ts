@@ -47,7 +47,7 @@ export function endpointState(task: Task): EndpointState | undefined {
   if (!isPlaced(task)) {
     return undefined;
   }
-  if (isTerminal(task.desiredState) || isUnhealthy(task.status)) {
+  if (isTerminal(task.desiredState) || isUnhealthy(task.status) || task.status.unready) {
     return 'draining';
   }
   return task.status.state === 'running' && task.desiredState === 'running' ? 'serving' : 'starting';

@@ -1,5 +1,6 @@
 // In an update that starts first, the old task of an instance serves until the new one has proved itself. This file decides
 // how long the new task must have run. Pure.
+import { readinessOf } from '../../shared/container/readiness.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { UpdateConfig } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -13,11 +14,12 @@ const FULL_PROOF_MS = 5_000;
 
 /**
  * How long the new task must have run before the old one is told to stop, ms. If more tasks wait for their update, the proof
- * is short, or as long as `--update-delay`, which passes anyway. A task with a health check is healthy once it runs, so it
- * needs no time.
+ * is short, or as long as `--update-delay`, which passes anyway. A task with a health or readiness check has passed it once
+ * it runs, so it needs no time.
  */
 export function proofMs(task: Task, config: UpdateConfig, moreToReplace: boolean): number {
-  const [check = 'NONE'] = containerSpecOf(task).healthcheck?.test ?? [];
+  const { labels, healthcheck } = containerSpecOf(task);
+  const [check = 'NONE'] = (readinessOf(labels) ?? healthcheck)?.test ?? [];
   if (check !== 'NONE') {
     return 0;
   }

@@ -1,7 +1,7 @@
 // Keeps one instance as its service wants it. Ended tasks and tasks of lost nodes are replaced as the restart policy says.
 // A replacement runs when its turn has come. Of two tasks, the better one stays.
 import type { TaskSpec } from '../../shared/model/service.ts';
-import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
+import { isServing, isTerminal, type Task } from '../../shared/model/task.ts';
 import {
   endedByItself,
   type Instance,
@@ -233,8 +233,4 @@ function startWaiting(kept: readonly Task[], instance: Instance, context: HealCo
 
 function isRunning({ status }: Task): boolean {
   return status.state === 'running';
-}
-
-export function isServing(task: Task): boolean {
-  return isRunning(task) && !isUnhealthy(task.status);
 }

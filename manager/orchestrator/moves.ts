@@ -9,9 +9,9 @@ import {
   runningRebalance,
 } from '../../shared/model/move.ts';
 import type { Service, UpdateConfig } from '../../shared/model/service.ts';
-import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
+import { isServing, isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import { proofMs } from './handover.ts';
-import { type HealContext, type Healed, isLost, isServing, shutDown } from './heal.ts';
+import { type HealContext, type Healed, isLost, shutDown } from './heal.ts';
 import { type Instance, isStopped, isUnassigned, isWanted, type NodeLookup } from './instance.ts';
 import { type Decision, merge, removalSteps, type Step } from './plan.ts';
 import { DEFAULT_UPDATE } from './update.ts';
@@ -79,7 +79,7 @@ export function decideMoves(service: Service, healed: readonly Healed[], base: H
 
 function begin({ instance, alive: [task, other] }: Healed, { config, nodes, targetOf }: MoveContext): Step[] {
   const nodeId = task && targetOf(task);
-  if (task === undefined || nodeId === undefined || other !== undefined || !isServing(task)) {
+  if (task === undefined || nodeId === undefined || other !== undefined || !isUp(task)) {
     return [];
   }
   const others = [...instance.tasks, ...instance.leaving].filter((each) => each !== task);
@@ -153,7 +153,7 @@ function settle({ alive, isResting, steps }: Healed, { config, now }: MoveContex
     // The old task has ended meanwhile. Healing makes one that may go to any node.
     return { steps: removalSteps('move failed', [task]) };
   }
-  if (task === undefined || !alive.some(isServing)) {
+  if (task === undefined || !alive.some(isUp)) {
     const isComing =
       task === undefined
         ? isResting === true || steps.length > 0
@@ -180,7 +180,12 @@ function isRefused(task: Task): boolean {
 }
 
 function isArriving(task: Task): boolean {
-  return task.replaces !== undefined && !isServing(task);
+  return task.replaces !== undefined && !isUp(task);
+}
+
+/** Also a task that is not ready. It may stay so for ever, and must not hold up a drain. */
+function isUp({ status }: Task): boolean {
+  return status.state === 'running' && !isUnhealthy(status);
 }
 
 function isAlive(task: Task, nodes: NodeLookup): boolean {

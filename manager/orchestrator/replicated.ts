@@ -37,7 +37,7 @@ function rank(instances: readonly Instance[]): Instance[] {
   const positions = new Map<Instance, number>();
   for (const instance of instances) {
     const running = instance.tasks.find((task) => isWanted(task) && task.status.state === 'running');
-    if (running === undefined) {
+    if (running === undefined || running.status.unready) {
       positions.set(instance, Number.MAX_SAFE_INTEGER);
       continue;
     }

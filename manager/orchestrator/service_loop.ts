@@ -203,6 +203,7 @@ function decides(before: Task, after: Task): boolean {
     (after.replaces !== undefined && state === 'ready') ||
     arrived ||
     sickened ||
+    before.status.unready !== after.status.unready ||
     blocked ||
     before.desiredState !== after.desiredState ||
     before.nodeId !== after.nodeId

@@ -204,7 +204,7 @@ function servingLast(a: Healed, b: Healed): number {
 }
 
 function isServing(healed: Healed): boolean {
-  return healed.alive.some((task) => task.status.state === 'running');
+  return healed.alive.some(({ status }) => status.state === 'running' && !status.unready);
 }
 
 function replaceStep(healed: Healed, config: UpdateConfig, context: HealContext): Step {

@@ -161,5 +161,6 @@ export function startDeadline(
  */
 function isFailure(task: Task): boolean {
   const expected = task.status.state === 'complete' && restartPolicy(task).condition !== 'any';
-  return (isWanted(task) && isUnhealthy(task.status)) || (endedByItself(task) && !expected);
+  const failsCheck = isUnhealthy(task.status) || task.status.unready === true;
+  return (isWanted(task) && failsCheck) || (endedByItself(task) && !expected);
 }

@@ -102,6 +102,7 @@ export function summarizeTask(view: ReadView, task: ContainerTask): TaskSummary 
     ...(status.error !== '' && { Error: status.error.slice(0, MAX_TEXT_CHARACTERS) }),
     ...(hasEnded && status.container !== undefined && { ExitCode: status.container.exitCode }),
     ...(isUnhealthy(status) && { Unhealthy: true }),
+    ...(status.unready && { Unready: true }),
     ...(!hasEnded && !isUpToDate(view, task) && { Outdated: true }),
     ...(nanoCpus + memoryBytes > 0 && { Reserved: { NanoCPUs: nanoCpus, MemoryBytes: memoryBytes } }),
     ...(status.ports.length > 0 && { Ports: status.ports.map(summarizePort) }),

@@ -1,15 +1,27 @@
-// Holds tasks back until the services that they depend on are ready, and knows which tasks to try again after a change.
+// Holds tasks back until the services that they depend on are ready, and until the cluster allows their privileges. Knows
+// which tasks to try again after a change.
+import { policyProblem } from '../../shared/container/host_access.ts';
 import { type Dependency, dependenciesOf, isMet } from '../../shared/model/dependency.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 
-interface Hold extends Dependency {
+/** Stands for the cluster's policy among the names of services. No service has this name. */
+const POLICY = '';
+
+interface Hold extends Pick<Dependency, 'names'> {
   readonly reason: string;
 }
 
-/** The first dependency that keeps the task waiting. */
+/** The first thing that keeps the task waiting. */
 export function holdOf(task: Task, view: ReadView): Hold | undefined {
+  const [cluster] = view.all('cluster');
+  // The control API never checked an automatic rollback, or a spec that an earlier release stored.
+  const denial = policyProblem(containerSpecOf(task), cluster?.spec.labels);
+  if (denial !== undefined) {
+    return { names: [POLICY], reason: `waiting because ${denial}` };
+  }
   const spec = view.get('service', task.serviceId)?.spec;
   for (const dependency of (spec && dependenciesOf(spec)) ?? []) {
     const [other] = dependency.names.flatMap((name) => view.byName('service', name));
@@ -42,12 +54,10 @@ export class StartOrder {
 
   /** The tasks to try again after the change. */
   freedBy(change: StoreChange, view: ReadView): readonly Task[] {
-    if (this.held.size === 0 || (change.table !== 'service' && change.table !== 'task')) {
+    const name = this.held.size === 0 ? undefined : nameOf(change)?.toLowerCase();
+    if (name === undefined) {
       return [];
     }
-    const name = (
-      change.table === 'service' ? change.object.spec.name : change.object.serviceName
-    ).toLowerCase();
     const freed = new Set(this.held.get(name));
     this.held.delete(name);
     // A service that changes or goes may not wait any more.
@@ -60,5 +70,18 @@ export class StartOrder {
       }
     }
     return [...freed].flatMap((id) => view.tasksByService(id));
+  }
+}
+
+function nameOf(change: StoreChange): string | undefined {
+  switch (change.table) {
+    case 'service':
+      return change.object.spec.name;
+    case 'task':
+      return change.object.serviceName;
+    case 'cluster':
+      return POLICY;
+    default:
+      return undefined;
   }
 }

@@ -2,7 +2,7 @@
 import { isDirty } from './dirty_task.ts';
 import { isJob } from './job.ts';
 import type { Service, ServiceSpec } from './service.ts';
-import { isTerminal, isUnhealthy, type Task } from './task.ts';
+import { isServing, isTerminal, type Task } from './task.ts';
 
 export const DEPENDS_ON_LABEL = 'skein.depends-on';
 /** Each is looked up for every placement of the service's tasks. */
@@ -40,7 +40,7 @@ export function isMet({ condition }: Dependency, service: Service, tasks: readon
         isCompleted(service, tasks)
       );
     case 'healthy':
-      return wanted.some(({ status }) => status.state === 'running' && !isUnhealthy(status));
+      return wanted.some(isServing);
     case 'completed':
       return isCompleted(service, tasks);
   }

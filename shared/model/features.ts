@@ -23,6 +23,10 @@ const FEATURES = [
   'moves',
   // Start order, canaries, deadlines of updates, and the history of a service.
   'rollouts',
+  // Privileges of services, and the cluster's policy about them.
+  'privileges',
+  // Readiness checks, and tasks that run without being ready.
+  'readiness',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -45,6 +45,11 @@ export function isUnhealthy({ state, unhealthy }: TaskStatus): boolean {
   return state === 'running' && unhealthy === true;
 }
 
+/** True while the task runs and passes its checks. */
+export function isServing({ status }: Pick<Task, 'status'>): boolean {
+  return status.state === 'running' && !status.unhealthy && !status.unready;
+}
+
 export interface ContainerStatus {
   readonly containerId: string;
   readonly pid: number;
@@ -62,6 +67,8 @@ export interface TaskStatus {
   readonly errorCode?: string;
   /** The task failed its health check. */
   readonly unhealthy?: true;
+  /** The task fails its readiness check. It runs on without new connections, and may recover. */
+  readonly unready?: true;
   readonly container?: ContainerStatus;
   /** Host-mode ports as bound on the node. */
   readonly ports: readonly PortConfig[];

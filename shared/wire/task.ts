@@ -61,6 +61,7 @@ export function encodeTaskStatus(status: TaskStatus): Encoded<TaskStatus__Output
     ports: status.ports.map(encodePort),
     blockedBy: status.blockedBy ?? '',
     unhealthy: status.unhealthy ?? false,
+    unready: status.unready,
     errorCode: status.errorCode ?? '',
   };
 }
@@ -81,6 +82,9 @@ export function decodeTaskStatus(wire: TaskStatus__Output): TaskStatus {
   }
   if (wire.unhealthy ?? isUnhealthyByText(wire)) {
     status.unhealthy = true;
+  }
+  if (wire.unready) {
+    status.unready = true;
   }
   if (wire.errorCode !== '') {
     status.errorCode = wire.errorCode;

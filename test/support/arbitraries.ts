@@ -190,9 +190,10 @@ export const taskStatus: Arbitrary<TaskStatus> = record<TaskStatus>(
     ports: list(port),
     blockedBy: id,
     unhealthy: fc.constant(true),
+    unready: fc.constant(true),
     errorCode: id,
   },
-  ['container', 'blockedBy', 'unhealthy', 'errorCode'],
+  ['container', 'blockedBy', 'unhealthy', 'unready', 'errorCode'],
 );
 
 export const addressClaim: Arbitrary<AddressClaim> = record<AddressClaim>({

@@ -57,7 +57,7 @@ export function taskHealth(task: TaskSummary, node: NodeSummary | undefined): He
     return { tone: 'idle', word: 'stopping' };
   }
   if (task.State === 'running') {
-    return { tone: 'good', word: 'running' };
+    return task.Unready ? { tone: 'busy', word: 'not ready' } : { tone: 'good', word: 'running' };
   }
   if (task.State === 'new' || task.State === 'pending') {
     return { tone: task.Error === undefined ? 'busy' : 'bad', word: 'waiting' };

@@ -1,4 +1,5 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
+import { hostAccessOf } from '../../shared/container/host_access.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
@@ -13,6 +14,7 @@ import type { LocalImage } from '../image/api.ts';
 import type { AttachRequest, Sandbox } from '../network/api.ts';
 import type { DesiredContainer, FilePayload, HostMount } from '../runtime/api.ts';
 import { netSysctls, desiredContainer, shortId } from '../runtime/desired_container.ts';
+import type { HostOptions } from '../runtime/host_options.ts';
 
 /** The secrets and configs of the newest assignments. */
 export interface PayloadSource {
@@ -113,7 +115,15 @@ export function taskContainer(parts: {
     logDriver: withNodeDefault(task.logDriver ?? task.spec.logDriver, defaultLogDriver),
   });
   // No client is attached when it starts, and later ones come and go.
-  return { ...desired, leaveStdinOpen: true };
+  return { ...desired, leaveStdinOpen: true, host: hostOptionsOf(task) };
+}
+
+/** The task's privileges in the form that plain containers have. */
+export function hostOptionsOf(task: ContainerTask): HostOptions {
+  const { cdiNames: ids = [], ...options } = hostAccessOf(task.spec.container.labels);
+  return ids.length === 0
+    ? options
+    : { ...options, deviceRequests: [{ driver: 'cdi', count: 0, ids, capabilities: [], options: {} }] };
 }
 
 function missing(kind: string, name: string): never {

@@ -47,6 +47,10 @@ export interface TaskMachine {
   readonly isDrained: boolean;
   /** The kernel drops new connections. */
   readonly isShut: boolean;
+  /** It has passed its health check, or has none. */
+  readonly isHealthy: boolean;
+  /** It passes its readiness check now, or has none. */
+  readonly isReady: boolean;
   readonly wasStopped: boolean;
   readonly failedReleases: number;
 }
@@ -54,7 +58,7 @@ export interface TaskMachine {
 /** An error as the managers get it. */
 export type Failure = Pick<TaskStatus, 'error' | 'errorCode'>;
 
-export type Report = Failure & Pick<TaskStatus, 'state' | 'message' | 'unhealthy'>;
+export type Report = Failure & Pick<TaskStatus, 'state' | 'message' | 'unhealthy' | 'unready'>;
 
 export type TimerEvent =
   | 'drain-overdue'
@@ -71,10 +75,11 @@ export type TaskEvent =
   /** More of the image has arrived. */
   | { readonly kind: 'progressed'; readonly message: string }
   | { readonly kind: 'prepared' }
-  | { readonly kind: 'started'; readonly checksHealth: boolean }
+  | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
   | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)
   | { readonly kind: 'healthy' }
   | { readonly kind: 'unhealthy' }
+  | { readonly kind: 'readiness'; readonly isReady: boolean }
   | { readonly kind: 'exited'; readonly code: number; readonly oomKilled: boolean; readonly error: string }
   /** The leader says that every node has confirmed the drain. It may say so at any time. */
   | { readonly kind: 'drained' }
@@ -119,6 +124,7 @@ export function endTermsOf({ networks, spec }: ContainerTask): EndTerms {
 export function newMachine(state: TaskState, desired: TaskState, terms: EndTerms): TaskMachine {
   return {
     ...{ stage: 'idle', state, desired, terms, removed: false, outcome: undefined },
+    ...{ isHealthy: true, isReady: true },
     ...{ isDrained: false, isShut: false, wasStopped: false, failedReleases: 0 },
   };
 }

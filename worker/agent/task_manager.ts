@@ -190,7 +190,10 @@ export class TaskManager implements Startable {
 
   private takeUp(task: ContainerTask, info: ContainerInfo | undefined): void {
     const { state } = task.status;
-    const begin = newMachine(state, task.desiredState, endTermsOf(task));
+    const begin = {
+      ...newMachine(state, task.desiredState, endTermsOf(task)),
+      isReady: !task.status.unready,
+    };
     const at = (stage: TaskMachine['stage']): TaskRunner => this.addRunner(task, { ...begin, stage });
     if (isTerminal(state)) {
       const cleaned = info === undefined || info.cleaned;

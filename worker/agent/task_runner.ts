@@ -2,6 +2,7 @@
 // order and all time limits.
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import type { Timer } from '../../shared/clock.ts';
+import { readinessOf } from '../../shared/container/readiness.ts';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { ContainerTask, TaskStatus } from '../../shared/model/task.ts';
@@ -74,9 +75,9 @@ export class TaskRunner {
     this.health = this.findHealth();
     this.shown.resumed();
     if (!reported) {
-      this.dispatch({ kind: 'started', checksHealth: this.health !== undefined });
-    } else if (this.health !== undefined) {
-      this.probe(this.health);
+      this.dispatch(this.startedEvent());
+    } else {
+      this.beginChecks();
     }
     this.assign(this.current);
   }
@@ -138,14 +139,12 @@ export class TaskRunner {
         this.health ??= this.findHealth();
         this.work(
           dependencies.runtime.startContainer(id).then(() => this.shown.started()),
-          { kind: 'started', checksHealth: this.health !== undefined },
+          this.startedEvent(),
           (failure) => ({ kind: 'start-failed', ...failure }),
         );
         break;
       case 'check-health':
-        if (this.health !== undefined) {
-          this.probe(this.health);
-        }
+        this.beginChecks();
         break;
       case 'shut':
         this.work(shutTask(dependencies, id, action.limitMs), { kind: 'shut' });
@@ -191,20 +190,47 @@ export class TaskRunner {
     return healthSettings(spec.container.healthcheck, this.dependencies.images.heldBy(id)?.config);
   }
 
-  private probe(settings: HealthSettings): void {
-    const startedAt =
-      this.dependencies.runtime.get(this.current.id)?.startedAt ?? this.dependencies.clock.now();
+  private findReadiness(): HealthSettings | undefined {
+    const { id, spec } = this.current;
+    const check = readinessOf(spec.container.labels);
+    const settings =
+      check && healthSettings(check, undefined, this.dependencies.images.heldBy(id)?.config.shell);
+    return settings && { ...settings, isReadiness: true };
+  }
+
+  private startedEvent(): TaskEvent {
+    return {
+      kind: 'started',
+      checksHealth: this.health !== undefined,
+      checksReadiness: this.findReadiness() !== undefined,
+    };
+  }
+
+  private beginChecks(): void {
+    this.probe(this.health, 'container is unhealthy', (passes) => ({
+      kind: passes ? 'healthy' : 'unhealthy',
+    }));
+    this.probe(this.findReadiness(), 'container is not ready', (isReady) => ({ kind: 'readiness', isReady }));
+  }
+
+  private probe(
+    settings: HealthSettings | undefined,
+    warning: string,
+    eventOf: (passes: boolean) => TaskEvent,
+  ): void {
+    if (settings === undefined) {
+      return;
+    }
+    const { runtime, clock, log } = this.dependencies;
+    const { id } = this.current;
+    const startedAt = runtime.get(id)?.startedAt ?? clock.now();
     const onChange = (status: string, output: string): void => {
       if (status === 'unhealthy') {
-        this.dependencies.log.warn(
-          { task: this.current.id, output: output.trim() },
-          'container is unhealthy',
-        );
+        log.warn({ task: id, output: output.trim() }, warning);
       }
-      this.dispatch({ kind: status === 'unhealthy' ? 'unhealthy' : 'healthy' });
+      this.dispatch(eventOf(status !== 'unhealthy'));
     };
-    const { signal } = this.probing;
-    this.background(monitorHealth(this.dependencies, this.current.id, settings, startedAt, onChange, signal));
+    this.background(monitorHealth(this.dependencies, id, settings, startedAt, onChange, this.probing.signal));
   }
 
   private stopContainer(): void {
@@ -224,12 +250,17 @@ export class TaskRunner {
     this.dependencies.onForgotten(this.current.id);
   }
 
-  private report({ state, message, error, errorCode, unhealthy }: Report): void {
+  private report({ state, message, error, errorCode, unhealthy, unready }: Report): void {
+    const before = this.current.status;
+    // A change of readiness must not look like a restart.
+    const runsOn = state === 'running' && before.state === 'running' && !unhealthy;
+    const timestamp = runsOn ? before.timestamp : this.dependencies.clock.now();
     const info = this.dependencies.runtime.get(this.current.id);
     const status: TaskStatus = {
-      ...{ state, message, error, ports: this.ports, timestamp: this.dependencies.clock.now() },
+      ...{ state, message, error, ports: this.ports, timestamp },
       ...(errorCode !== undefined && { errorCode }),
       ...(unhealthy && { unhealthy }),
+      ...(unready && { unready }),
       ...(info === undefined
         ? {}
         : { container: { containerId: info.id, pid: info.pid, exitCode: info.exit?.code ?? 0 } }),

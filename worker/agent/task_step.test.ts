@@ -114,6 +114,26 @@ describe('a task', () => {
     expect(life.at(-1)).toContain(`report rejected image-not-found "${error}"`);
   });
 
+  it('runs once it is healthy and ready, and runs on when it is no longer ready', () => {
+    const ready = (isReady: boolean): TaskEvent => ({ kind: 'readiness', isReady });
+    const begin = [...RUNNING.slice(0, 2), { ...STARTED, checksHealth: true, checksReadiness: true }];
+    const life = [
+      ready(true),
+      ready(false),
+      { kind: 'healthy' } as const,
+      ...[true, true, false, true].map(ready),
+    ];
+    expect(transcript('running', [...begin, ...life]).slice(3)).toEqual([
+      'readiness -> report starting [checking]',
+      'readiness -> report starting "readiness check fails" [checking]',
+      'healthy -> - [checking]',
+      'readiness -> report running [running]',
+      'readiness -> - [running]',
+      'readiness -> report running "readiness check fails" [running]',
+      'readiness -> report running [running]',
+    ]);
+  });
+
   it('is running only once it is healthy, and fails when it becomes unhealthy', () => {
     const life: readonly TaskEvent[] = [
       ASSIGNED,

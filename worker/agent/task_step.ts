@@ -41,6 +41,7 @@ const RELEASE_PAUSE_MS = 2_000;
 
 const SHUTDOWN: Report = { state: 'shutdown', message: 'shutdown', error: '' };
 const UNHEALTHY: Report = { state: 'failed', message: 'started', error: UNHEALTHY_ERROR, unhealthy: true };
+const UNREADY_ERROR = 'readiness check fails';
 
 /** The stages that wait for an event. In any other stage the event comes too late and is ignored. */
 const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
@@ -51,6 +52,7 @@ const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
   'start-failed': ['starting'],
   healthy: ['checking'],
   unhealthy: ['checking', 'running'],
+  readiness: ['checking', 'running'],
   'drain-overdue': ['draining'],
   shut: ['shutting'],
   settled: ['settling'],
@@ -83,11 +85,13 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'prepare-failed':
       return failed(machine, { ...failureOf(event), state: 'rejected', message: 'preparing' });
     case 'started':
-      return afterStart(machine, event.checksHealth);
+      return afterStart({ ...machine, isHealthy: !event.checksHealth, isReady: !event.checksReadiness });
     case 'start-failed':
       return failed(machine, { ...failureOf(event), state: 'failed', message: 'starting' });
     case 'healthy':
-      return becomeRunning(machine);
+      return runIfChecked({ ...machine, isHealthy: true });
+    case 'readiness':
+      return afterReadiness(machine, event.isReady);
     case 'unhealthy':
       return failUnhealthy(machine);
     case 'exited':
@@ -188,13 +192,34 @@ function startIfWanted(machine: TaskMachine): Step {
       };
 }
 
-function afterStart(machine: TaskMachine, checksHealth: boolean): Step {
+function afterStart(machine: TaskMachine): Step {
   if (wantsEnd(machine)) {
     return stop(machine, SHUTDOWN);
   }
-  return checksHealth
-    ? { machine: { ...machine, stage: 'checking' }, actions: [{ kind: 'check-health' }] }
-    : becomeRunning(machine);
+  return machine.isHealthy && machine.isReady
+    ? becomeRunning(machine)
+    : { machine: { ...machine, stage: 'checking' }, actions: [{ kind: 'check-health' }] };
+}
+
+function runIfChecked(machine: TaskMachine): Step {
+  return machine.isHealthy && machine.isReady ? becomeRunning(machine) : stay(machine);
+}
+
+/** A task stays `starting` until it is ready for the first time. Later it stays `running`, because states never go back. */
+function afterReadiness(before: TaskMachine, isReady: boolean): Step {
+  const machine = { ...before, isReady };
+  const failing = { kind: 'report', state: machine.state, error: UNREADY_ERROR } as const;
+  if (machine.stage === 'running') {
+    if (isReady === before.isReady) {
+      return stay(machine);
+    }
+    return isReady
+      ? becomeRunning(machine)
+      : { machine, actions: [{ ...failing, message: 'started', unready: true }] };
+  }
+  return isReady && machine.isHealthy
+    ? becomeRunning(machine)
+    : { machine, actions: [isReady ? report('starting', 'starting') : { ...failing, message: 'starting' }] };
 }
 
 function becomeRunning(machine: TaskMachine): Step {

@@ -84,8 +84,8 @@ export interface DesiredContainer {
   readonly isThrowaway?: boolean;
   /** The AppArmor profile that the user named. Absent: the default one. */
   readonly appArmorProfile?: string;
-  /** Absent for tasks, as the next two. */
   readonly host?: HostOptions;
+  /** Absent for tasks, as the next one. */
   readonly limits?: HostLimits;
   readonly joined?: JoinedContainers;
   /** How readily the kernel swaps out its memory, 0 to 100. Absent: the host's setting. */

@@ -1,4 +1,4 @@
-// What a plain container can ask of its host beside what a service's spec has: privileges, namespaces, devices and limits.
+// What a container can ask of its host beside what a service's spec has: privileges, namespaces, devices and limits.
 // An absent field means Docker's default. Records on disk hold these types, so fields are only ever added.
 
 export interface DeviceMapping {

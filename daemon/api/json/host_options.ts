@@ -1,5 +1,6 @@
-// The parts of Docker's HostConfig that plain containers have and services lack: privileges, namespaces and devices.
+// The parts of Docker's HostConfig that a service's spec has no fields for: privileges, namespaces and devices.
 import { posix } from 'node:path';
+import { bytesOf } from '../../../shared/amount_text.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
@@ -102,9 +103,8 @@ function readStorage(host: Fields): HostOptions {
 }
 
 function readSize(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,12}(?:\.\d{1,3})?) ?([kmgt]?)(?:i?b)?$/i.exec(text) ?? [];
-  const bytes = Math.floor(Number(digits) * 1024 ** ' kmgt'.indexOf(unit.toLowerCase() || ' '));
-  if (digits === '' || bytes < 1 || !Number.isSafeInteger(bytes)) {
+  const bytes = bytesOf(text);
+  if (bytes === undefined) {
     throw bad(`invalid size: '${text}'`);
   }
   return bytes;

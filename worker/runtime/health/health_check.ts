@@ -18,6 +18,8 @@ export interface HealthSettings {
   /** Pause between probes during the start period. */
   readonly startIntervalMs: number;
   readonly retries: number;
+  /** A second check beside the health check. Clients do not see its results as the container's health. */
+  readonly isReadiness?: true;
 }
 
 export type HealthStatus = 'starting' | 'healthy' | 'unhealthy';

@@ -39,11 +39,13 @@ export async function monitorHealth(
 ): Promise<void> {
   const { clock, log, runtime } = dependencies;
   const run = runtime.runDirectory(id);
-  const [processFile, pidFile] = [join(run, 'probe.json'), join(run, 'probe.pid')];
+  const name = settings.isReadiness ? 'ready-probe' : 'probe';
+  const [processFile, pidFile] = [join(run, `${name}.json`), join(run, `${name}.pid`)];
+  const shown = settings.isReadiness ? undefined : runtime;
   let state = INITIAL_HEALTH;
   let probes: readonly ProbeResult[] = [];
   const note = (): void =>
-    runtime.noteHealth(id, { status: state.status, failingStreak: state.failingStreak, probes });
+    shown?.noteHealth(id, { status: state.status, failingStreak: state.failingStreak, probes });
   note();
   while (!signal.aborted) {
     await clock.sleep(probeDelay(settings, state, clock.now() - startedAt), signal).catch(() => undefined);
@@ -82,7 +84,7 @@ export async function monitorHealth(
     probes = [...probes, probe].slice(-PROBES_KEPT);
     note();
     if (state.status !== before) {
-      runtime.emit(id, `health_status: ${state.status}`);
+      shown?.emit(id, `health_status: ${state.status}`);
       onChange(state.status, output);
     }
   }

@@ -15,8 +15,10 @@ export interface TaskStatus {
   'blockedBy'?: (string);
   'unhealthy'?: (boolean);
   'errorCode'?: (string);
+  'unready'?: (boolean);
   '_container'?: "container";
   '_unhealthy'?: "unhealthy";
+  '_unready'?: "unready";
 }
 
 export interface TaskStatus__Output {
@@ -29,6 +31,8 @@ export interface TaskStatus__Output {
   'blockedBy': (string);
   'unhealthy'?: (boolean);
   'errorCode': (string);
+  'unready'?: (boolean);
   '_container'?: "container";
   '_unhealthy'?: "unhealthy";
+  '_unready'?: "unready";
 }
