@@ -26,20 +26,23 @@ describe('--node-generic-resource', () => {
   const given = (...resources: readonly string[]) =>
     parseOptions(resources.flatMap((resource) => ['--node-generic-resource', resource]));
 
-  it('says how many of a kind this node has', () => {
+  it('says how many of a kind this node has, or their names', () => {
     const genericResources = [
       { kind: 'gpu', value: 2 },
-      { kind: 'fpga', value: 1 },
+      { kind: 'fpga', value: 'left' },
     ];
-    expect(given('gpu=2', 'fpga=1')).toMatchObject({ kind: 'run', options: { genericResources } });
+    expect(given('gpu=2', 'fpga=left')).toMatchObject({ kind: 'run', options: { genericResources } });
   });
 
   it.each([
-    ['NVIDIA-GPU=UUID1', /^not implemented: --node-generic-resource NVIDIA-GPU=UUID1/],
-    ['gpu', /takes KIND=NUMBER, not 'gpu'/],
-    ['=2', /takes KIND=NUMBER, not '=2'/],
+    ['gpu=a gpu=2', /either a number, or names/],
+    ['gpu=a gpu=a', /names that all differ/],
+    ['gpu=-1', /KIND=NUMBER, not/],
+    ['gpu=a,b', /KIND=NUMBER, not/],
+    ['gpu', /KIND=NUMBER, not 'gpu'/],
+    ['=2', /KIND=NUMBER, not '=2'/],
   ])('refuses %s', (resource, message) => {
-    expect(() => given(resource)).toThrow(message);
+    expect(() => given(...resource.split(' '))).toThrow(message);
   });
 });
 

@@ -67,8 +67,8 @@ Options:
       --log-driver NAME        Log driver of containers that name none (default json-file)
       --log-opt KEY=VALUE      Option of that log driver; may be repeated
       --label KEY=VALUE        Label of this engine, for constraints; may be repeated
-      --node-generic-resource KIND=NUMBER
-                               What else this node has, for services with --generic-resource; may be repeated
+      --node-generic-resource KIND=VALUE
+                               A number or a name of what this node has, for services with --generic-resource; may be repeated
       --cgroup-parent NAME     Parent cgroup of all containers (default skein)
       --runtime NAME           auto, crun or runc (default auto)
       --userns-remap USER      Run containers as the ids that /etc/subuid and /etc/subgid give to USER[:GROUP], to
@@ -127,7 +127,7 @@ export function parseOptions(argv: readonly string[]): Invocation {
       pidfile: absolute('--pidfile', values.pidfile ?? `${execRoot}/skeind.pid`),
       cgroupParent: checkCgroup(values['cgroup-parent'] ?? 'skein'),
       labels: Object.fromEntries((values.label ?? []).map(splitLabel)),
-      genericResources: (values['node-generic-resource'] ?? []).map(readResource),
+      genericResources: readResources(values['node-generic-resource'] ?? []),
       runtime: oneOf('--runtime', values.runtime ?? 'auto', ['auto', 'crun', 'runc']),
       usernsRemap: values['userns-remap'] ?? '',
       balancer: oneOf('--balancer', values.balancer ?? 'auto', ['auto', 'ipvs', 'nft']),
@@ -269,20 +269,25 @@ function splitLabel(label: string): [string, string] {
   return [key, value.join('=')];
 }
 
-/** Docker also takes named resources. skein does not, because it would have to give each task its own. */
+function readResources(texts: readonly string[]): readonly GenericResource[] {
+  const resources = texts.map(readResource);
+  for (const one of resources.filter(({ value }) => typeof value === 'string')) {
+    const others = resources.filter((other) => other !== one && other.kind === one.kind);
+    if (others.some(({ value }) => typeof value === 'number' || value === one.value)) {
+      throw invalid(`--node-generic-resource ${one.kind}: give either a number, or names that all differ`);
+    }
+  }
+  return resources;
+}
+
+/** A name has no comma, because a task gets its names as one list. */
 function readResource(text: string): GenericResource {
-  const [, kind, value = ''] = /^([^=\s]+)=(.+)$/.exec(text) ?? [];
+  const [, kind, count, name = ''] =
+    /^([^=\s]+)=(?:(\d{1,15})|(?!-?[\d.]+$)([^,\s]{1,255}))$/.exec(text) ?? [];
   if (kind === undefined) {
-    throw invalid(`--node-generic-resource takes KIND=NUMBER, not '${text}'`);
+    throw invalid(`--node-generic-resource takes KIND=NAME or KIND=NUMBER, not '${text}'`);
   }
-  if (!/^\d{1,15}$/.test(value)) {
-    throw new SkeinError(
-      'not-implemented',
-      'not-implemented',
-      `not implemented: --node-generic-resource ${text}, a resource with a name: give how many there are (${kind}=1)`,
-    );
-  }
-  return { kind, value: Number(value) };
+  return { kind, value: count === undefined ? name : Number(count) };
 }
 
 function tlsFiles(values: ReturnType<typeof parse>): DaemonOptions['tls'] {

@@ -172,6 +172,7 @@ function localParts(
     network: new TaskNetworks({ plane, networks: userNetworks }),
     volumes,
     database: new TaskDatabase({ log }, { root }),
+    genericResources: description.resources.generic,
     node: () => ({
       id: nodeId,
       hostname: hostname(),

@@ -2,6 +2,7 @@
 // other nodes. A changed service spec is handled by the update.
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import { hasLostNames } from '../../shared/model/named_resources.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { addResources, fitsBeside, noTotals, reservationsOf } from '../../shared/model/resource_math.ts';
 import type { Placement } from '../../shared/model/service.ts';
@@ -53,7 +54,8 @@ export function decideEvictions(
       continue;
     }
     const reserved = reservationsOf(task.spec);
-    const allowed = placementAllows(placementOf(task), node);
+    const allowed =
+      placementAllows(placementOf(task), node) && !hasLostNames(task, node.description.resources.generic);
     if (!allowed || !fitsBeside(node.description.resources, used, reserved)) {
       evictions.push({ taskId: task.id, reason: REASON });
     } else {

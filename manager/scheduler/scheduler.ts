@@ -23,6 +23,7 @@ import { NodeResources } from './node_resources.ts';
 import { type Assignment, blockerOf, confirmNode, placeGroup, type Unplaced } from './placement.ts';
 import { isWaiting, Waiting } from './waiting.ts';
 import { StartOrder } from './start_order.ts';
+import { withNames } from './resource_names.ts';
 
 export interface SchedulerDependencies {
   readonly store: Store;
@@ -231,7 +232,7 @@ function assignAll(tx: WriteTransaction, batch: readonly Assignment[]): Readonly
         ? 'scheduler assigned task to node'
         : 'scheduler confirmed task can run on preassigned node';
     const status = { state: 'assigned', timestamp: tx.now, message, error: '', ports: [] } as const;
-    tx.update('task', { ...stored, nodeId, status });
+    tx.update('task', withNames({ ...stored, nodeId, status }, node, tx));
     placed.add(task.id);
   }
   return placed;

@@ -27,6 +27,10 @@ const FEATURES = [
   'privileges',
   // Readiness checks, and tasks that run without being ready.
   'readiness',
+  // The names of generic resources that a task holds.
+  'named-resources',
+  // Driver options of a service's networks.
+  'endpoint-options',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -4,6 +4,7 @@ import type { LogDriver } from './cluster.ts';
 import type { Endpoint, TaskSpec } from './service.ts';
 import type { NetworkAttachment, PortConfig } from './endpoint.ts';
 import type { Id, Labels, Meta } from './meta.ts';
+import type { GenericResource } from './resources.ts';
 
 /** In the order in which a task moves through them. It never moves back. */
 export const TASK_STATES = [
@@ -102,6 +103,8 @@ interface TaskFields {
   readonly jobIteration?: number;
   /** The task of the same slot that this one was made to move to another node. */
   readonly replaces?: Id;
+  /** The named resources of its node that the scheduler gave to this task alone. */
+  readonly namedResources?: readonly GenericResource[];
 }
 
 /** Runs a container on its node. */

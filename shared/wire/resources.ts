@@ -6,13 +6,13 @@ import type { ResourceRequirements__Output } from './generated/skein/v1/Resource
 import type { ResourceSet__Output } from './generated/skein/v1/ResourceSet.ts';
 import type { Encoded } from './schema.ts';
 
-function encodeGeneric({ kind, value }: GenericResource): Encoded<GenericResource__Output> {
+export function encodeGeneric({ kind, value }: GenericResource): Encoded<GenericResource__Output> {
   return typeof value === 'number'
     ? { kind, count: value, name: undefined }
     : { kind, count: undefined, name: value };
 }
 
-function decodeGeneric(wire: GenericResource__Output): GenericResource {
+export function decodeGeneric(wire: GenericResource__Output): GenericResource {
   if (wire.count !== undefined) {
     return { kind: wire.kind, value: integer(wire.count, 'GenericResource.count') };
   }

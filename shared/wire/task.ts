@@ -17,6 +17,7 @@ import type { Task__Output } from './generated/skein/v1/Task.ts';
 import type { TaskState__Output } from './generated/skein/v1/TaskState.ts';
 import type { TaskStatus__Output } from './generated/skein/v1/TaskStatus.ts';
 import { decodeLogDriver, decodeMeta, encodeLogDriver, encodeMeta } from './meta.ts';
+import { decodeGeneric, encodeGeneric } from './resources.ts';
 import type { Encoded } from './schema.ts';
 import { decodeEndpoint, encodeEndpoint } from './service.ts';
 import { decodeTaskSpec, encodeTaskSpec } from './task_spec.ts';
@@ -115,6 +116,7 @@ export function encodeTask(task: Task): Encoded<Task__Output> {
     endpoint: task.endpoint && encodeEndpoint(task.endpoint),
     logDriver: task.logDriver && encodeLogDriver(task.logDriver),
     replaces: task.replaces,
+    namedResources: task.namedResources?.map(encodeGeneric) ?? [],
     jobIteration: task.jobIteration,
     attachment: task.work === 'address-claim' ? encodeClaim(task.claim) : undefined,
   };
@@ -148,6 +150,9 @@ export function decodeTask(wire: Task__Output): Task {
   }
   if (wire.replaces !== undefined) {
     task.replaces = wire.replaces;
+  }
+  if (wire.namedResources.length > 0) {
+    task.namedResources = wire.namedResources.map(decodeGeneric);
   }
   if (wire.attachment) {
     const { networks } = task.spec;

@@ -224,9 +224,10 @@ const containerTask: Arbitrary<ContainerTask> = record<ContainerTask>(
     endpoint,
     logDriver,
     jobIteration: count,
+    namedResources: fc.constant([{ kind: 'gpu', value: 'GPU-a' }]),
     replaces: id,
   },
-  ['endpoint', 'logDriver', 'jobIteration', 'replaces'],
+  ['endpoint', 'logDriver', 'jobIteration', 'replaces', 'namedResources'],
 );
 
 const addressClaimTask: Arbitrary<AddressClaimTask> = fc

@@ -1,6 +1,9 @@
 // Prepares a task's container: its files, image, network, mounts and bundle. task_step.ts decides when.
+import { SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
+import { lacksNames } from '../../shared/model/named_resources.ts';
+import type { GenericResource } from '../../shared/model/resources.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import { type TemplateNode, expandSpec, templateData } from '../../shared/task_template.ts';
 import type { AgentImages } from '../image/api.ts';
@@ -21,6 +24,8 @@ export interface PrepareDependencies {
   readonly volumes: LocalVolumes;
   readonly payloads: PayloadSource;
   readonly node: () => TemplateNode;
+  /** Of this node. Absent: none. */
+  readonly genericResources?: readonly GenericResource[];
 }
 
 export interface PreparedTask {
@@ -38,6 +43,10 @@ export async function prepareTask(
   onProgress: (message: string) => void,
 ): Promise<PreparedTask> {
   const { images, network, volumes, runtime, payloads } = dependencies;
+  if (lacksNames(task, dependencies.genericResources ?? [])) {
+    const message = 'the task got no names for its generic resources: upgrade every manager to this release';
+    throw new SkeinError('unavailable', 'resource-names-missing', message);
+  }
   const spec = expandSpec(task, dependencies.node());
   await payloads.arrival(spec, signal);
   const files = payloadsOf(spec, payloads, templateData(task, dependencies.node()));

@@ -8,7 +8,7 @@ import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
-import { reservationsOf } from '../../shared/model/resource_math.ts';
+import { resourceVariables } from '../../shared/model/named_resources.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { AttachRequest, Sandbox } from '../network/api.ts';
@@ -94,10 +94,6 @@ export function taskContainer(parts: {
   readonly defaultLogDriver?: LogDriver | undefined;
 }): DesiredContainer {
   const { task, spec, image, defaultLogDriver, ...rest } = parts;
-  // Docker tells a task its reserved resources this way.
-  const reserved = reservationsOf(task.spec).generic.map(
-    ({ kind, value }) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${value}`,
-  );
   const desired = desiredContainer({
     ...rest,
     id: task.id,
@@ -109,7 +105,7 @@ export function taskContainer(parts: {
       createdAt: task.meta.createdAt,
     },
     hostname: hostnameOf(task, spec),
-    spec: { ...spec, env: [...spec.env, ...reserved] },
+    spec: { ...spec, env: [...spec.env, ...resourceVariables(task)] },
     image: image.config,
     resources: task.spec.resources,
     logDriver: withNodeDefault(task.logDriver ?? task.spec.logDriver, defaultLogDriver),

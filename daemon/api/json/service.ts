@@ -1,7 +1,7 @@
 // Services and their specs between the Engine API's JSON and the model.
 import { parseCidr } from '../../../shared/model/cidr.ts';
 import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from '../../../shared/model/endpoint.ts';
-import type { ResourceRequirements, ResourceSet } from '../../../shared/model/resources.ts';
+import type { GenericResource, ResourceRequirements, ResourceSet } from '../../../shared/model/resources.ts';
 import type {
   Placement,
   RestartPolicy,
@@ -221,13 +221,13 @@ export function writeResourceSet(set: ResourceSet): Record<string, unknown> {
   return {
     NanoCPUs: numberOrNothing(set.nanoCpus),
     MemoryBytes: numberOrNothing(set.memoryBytes),
-    GenericResources: listOrNothing(
-      set.generic.map((item) =>
-        typeof item.value === 'number'
-          ? { DiscreteResourceSpec: { Kind: item.kind, Value: item.value } }
-          : { NamedResourceSpec: { Kind: item.kind, Value: item.value } },
-      ),
-    ),
+    GenericResources: listOrNothing(set.generic.map(writeGenericResource)),
+  };
+}
+
+export function writeGenericResource({ kind, value }: GenericResource): Record<string, unknown> {
+  return {
+    [typeof value === 'number' ? 'DiscreteResourceSpec' : 'NamedResourceSpec']: { Kind: kind, Value: value },
   };
 }
 

@@ -1,15 +1,18 @@
 // Tasks in the Engine API's JSON.
 import { taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { assignedResources } from '../../../shared/model/named_resources.ts';
 import type { Network } from '../../../shared/model/network.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
 import { compact, listOrNothing, mapOrNothing, numberOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';
-import { writePort, writeTaskSpec } from './service.ts';
+import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
 
 export function writeTask(task: Task, networks: ReadonlyMap<Id, Network>): Record<string, unknown> {
   const { status } = task;
+  const resources =
+    task.nodeId === '' ? undefined : listOrNothing(assignedResources(task).map(writeGenericResource));
   return compact({
     ID: task.id,
     Version: { Index: task.meta.version },
@@ -20,6 +23,9 @@ export function writeTask(task: Task, networks: ReadonlyMap<Id, Network>): Recor
     ServiceID: task.serviceId,
     Slot: numberOrNothing(task.slot),
     NodeID: textOrNothing(task.nodeId),
+    // Docker's command reads the first name, and the API's description has the second.
+    GenericResources: resources,
+    AssignedGenericResources: resources,
     Status: compact({
       Timestamp: timestamp(status.timestamp),
       State: status.state,

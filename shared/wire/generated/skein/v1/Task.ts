@@ -8,6 +8,7 @@ import type { NetworkAttachment as _skein_v1_NetworkAttachment, NetworkAttachmen
 import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endpoint__Output } from '../../skein/v1/Endpoint.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from '../../skein/v1/LogDriver.ts';
 import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Output as _skein_v1_AttachmentClaim__Output } from '../../skein/v1/AttachmentClaim.ts';
+import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from '../../skein/v1/GenericResource.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Task {
@@ -29,6 +30,7 @@ export interface Task {
   'attachment'?: (_skein_v1_AttachmentClaim | null);
   'jobIteration'?: (number | string | Long);
   'replaces'?: (string);
+  'namedResources'?: (_skein_v1_GenericResource)[];
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
@@ -55,6 +57,7 @@ export interface Task__Output {
   'attachment'?: (_skein_v1_AttachmentClaim__Output | null);
   'jobIteration'?: (number);
   'replaces'?: (string);
+  'namedResources': (_skein_v1_GenericResource__Output)[];
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
