@@ -41,7 +41,7 @@ const REFUSED: readonly (readonly [string, ServiceSpec])[] = [
     mounted({ volume: { noCopy: false, labels: {}, driver: { name: '', options: { type: 'nfs' } } } }),
   ],
   [
-    "not implemented: driver option com.docker.network.endpoint.ifname for a service's network",
+    'network host makes no interface: leave out the driver option',
     inTask({
       networks: [
         { target: 'host', aliases: [], driverOptions: { 'com.docker.network.endpoint.ifname': 'e' } },

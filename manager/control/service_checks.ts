@@ -1,5 +1,6 @@
 // Refuses values of a service that no node could use. The user then gets the error from the command, not from a rejected
 // task.
+import { endpointProblems } from '../../shared/container/endpoint_options.ts';
 import { valueProblems } from '../../shared/container/values.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isImageId, parseReference } from '../../shared/image_reference.ts';
@@ -41,6 +42,14 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     cpuLimit(view),
     ...autoscaleChecks(view),
     mountDepth(view),
+    checkParts(
+      ({ task }) =>
+        task.networks.flatMap((one) =>
+          endpointProblems([one]).length === 0 ? Object.keys(one.driverOptions) : [],
+        ),
+      (name) => upgradeProblem(view.all('node'), 'endpoint-options', `driver option ${name}`),
+      notSupported,
+    ),
     ...logChecks<ServiceSpec>(view, ({ task }) => task.logDriver),
   ];
 }
@@ -94,9 +103,8 @@ const CHECKS: readonly ServiceCheck[] = [
     },
   ),
   checkParts(
-    ({ task }) => task.networks.flatMap(({ driverOptions }) => Object.keys(driverOptions)),
-    (name) => `not implemented: driver option ${name} for a service's network: leave it out`,
-    notSupported,
+    ({ task }) => endpointProblems(task.networks),
+    (problem) => problem,
   ),
   adviseOnParts(
     ({ task }) => task.placement?.preferences ?? [],

@@ -1,5 +1,6 @@
 // The interfaces of address claims. With a claim, a plain container gets an address on an attachable overlay network
 // from the managers. worker/network makes the container's interfaces and answers its DNS queries.
+import type { EndpointOptions } from '../../shared/container/endpoint_options.ts';
 import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
 import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -16,6 +17,7 @@ export interface ContainerNetwork {
   readonly address6?: string;
   /** Of the container's interface; absent: it follows from the address. */
   readonly macAddress?: string;
+  readonly driverOptions?: EndpointOptions;
   /** `CONTAINER:ALIAS`: names that this container alone uses for others. */
   readonly links?: readonly string[];
 }

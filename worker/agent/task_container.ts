@@ -45,7 +45,10 @@ export function attachRequest(task: ContainerTask, spec: ContainerSpec): AttachR
     taskId: task.id,
     taskName: task.name,
     hostname: hostnameOf(task, spec),
-    networks: task.networks,
+    networks: task.networks.map((one) => ({
+      ...one,
+      driverOptions: task.spec.networks.find(({ target }) => target === one.networkId)?.driverOptions ?? {},
+    })),
     hostPorts: (task.endpoint?.ports ?? []).filter((port) => port.mode === 'host'),
     ...(spec.dnsConfig === undefined ? {} : { dns: spec.dnsConfig }),
     sysctls: netSysctls(spec),

@@ -1,4 +1,5 @@
 // The agent's interface to this node's networking. Views and attach requests go in, sandboxes come out.
+import type { EndpointOptions } from '../../shared/container/endpoint_options.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { DnsConfig } from '../../shared/model/container.ts';
 import type { NetworkAttachment, PortConfig } from '../../shared/model/endpoint.ts';
@@ -40,6 +41,7 @@ export interface HostPortConfig extends PortConfig {
 export interface SandboxAttachment extends NetworkAttachment {
   /** Absent: it follows from the address. */
   readonly macAddress?: string;
+  readonly driverOptions?: EndpointOptions;
 }
 
 /** A name that only one container uses for another one of its networks. */

@@ -1,7 +1,7 @@
 // Connects a container with a network, or disconnects it, while it runs or not.
 import type { ContainerNetwork } from '../address_claim/api.ts';
 import type { ContainerRecord } from './api.ts';
-import { type LaunchDependencies, attachRequest, withMac } from './launch.ts';
+import { type LaunchDependencies, attachRequest, withInterface } from './launch.ts';
 import { withNetwork, withoutNetwork } from './network_change.ts';
 import type { WrittenRecord } from './written_record.ts';
 
@@ -32,7 +32,7 @@ export async function connectNetwork(
   if (given === undefined) {
     throw new Error(`invariant broken: no attachment for network ${network.target}`);
   }
-  const attachment = withMac(given, network);
+  const attachment = withInterface(given, network);
   try {
     const plane = await on.network();
     const { bridgeAddresses = [] } = await plane.connect(

@@ -177,14 +177,18 @@ export async function attachToNetworks(
     aliases: withHostname(network.aliases, hostname),
   }));
   const attachments = await on.addresses.attach({ containerId: id, containerName: name, networks }, signal);
-  return attachments.map((attachment, at) => withMac(attachment, networks[at]));
+  return attachments.map((attachment, at) => withInterface(attachment, networks[at]));
 }
 
-/** The address of the interface is this node's affair alone. */
-export function withMac(
+/** Adds the address and the options of the interface, which only this node needs. */
+export function withInterface(
   attachment: NetworkAttachment,
   network: ContainerNetwork | undefined,
 ): SandboxAttachment {
-  const { macAddress } = network ?? {};
-  return macAddress === undefined ? attachment : { ...attachment, macAddress };
+  const { macAddress, driverOptions } = network ?? {};
+  return {
+    ...attachment,
+    ...(macAddress !== undefined && { macAddress }),
+    ...(driverOptions && { driverOptions }),
+  };
 }

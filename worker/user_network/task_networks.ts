@@ -25,7 +25,7 @@ export class TaskNetworks implements TaskPlane {
     for (const attachment of request.networks) {
       const { networkId, local } = attachment;
       const joining = { ...member, aliases: namesOf(request, attachment) };
-      given.push(local === undefined ? attachment : await networks.joinInstance(networkId, local, joining));
+      given.push({ ...attachment, ...(local && (await networks.joinInstance(networkId, local, joining))) });
     }
     return plane.attach({ ...request, networks: given }, signal);
   }

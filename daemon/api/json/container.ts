@@ -168,8 +168,11 @@ function readConfigReference(json: Fields): ConfigReference {
 function readPrivileges(json: Fields): Privileges {
   const seccomp = json.object('Seccomp');
   const appArmor = json.object('AppArmor');
-  if (json.object('CredentialSpec') !== undefined || json.object('SELinuxContext') !== undefined) {
-    throw notImplemented('Privileges.CredentialSpec and SELinuxContext');
+  if (json.object('CredentialSpec') !== undefined) {
+    throw notImplemented('Privileges.CredentialSpec, which only Windows containers have: leave it out');
+  }
+  if (json.object('SELinuxContext') !== undefined) {
+    throw notImplemented('Privileges.SELinuxContext, because skein labels no container: leave it out');
   }
   return {
     // Some clients send false and others nothing. Both must give the same spec.

@@ -65,7 +65,7 @@ function defaultEndpoint(endpoint: Readonly<Record<string, unknown>>): Record<st
 }
 
 function writeEndpoint(
-  { aliases, address: wished, address6: wished6, macAddress, links = [] }: ContainerNetwork,
+  { aliases, address: wished, address6: wished6, macAddress, driverOptions, links = [] }: ContainerNetwork,
   attachment: NetworkAttachment | undefined,
   subnets: readonly Subnet[],
 ): Record<string, unknown> {
@@ -90,7 +90,7 @@ function writeEndpoint(
     GlobalIPv6Address: six.address,
     GlobalIPv6PrefixLen: six.length,
     MacAddress: macAddress ?? (four.address === '' ? '' : taskMac(four.address)),
-    DriverOpts: null,
+    DriverOpts: driverOptions ?? null,
   });
 }
 

@@ -1,5 +1,6 @@
 // Which networks a container joins, and which of its ports the host publishes, from Docker's NetworkMode,
 // EndpointsConfig and PortBindings.
+import { endpointProblems } from '../../../shared/container/endpoint_options.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { formatIp, parseIp } from '../../../shared/model/cidr.ts';
 import type { ContainerNetwork } from '../../../worker/address_claim/api.ts';
@@ -32,6 +33,7 @@ export function readNetworking(json: Fields, host: Fields): ContainerNetworking 
     const target = name === 'default' ? 'bridge' : name;
     networks.set(target, readEndpoint(target, endpoints.section(name)));
   }
+  checkOptions([...networks.values()]);
   const [main] = networks.values();
   if (main !== undefined) {
     networks.set(main.target, withOldFields(main, json.string('MacAddress'), host.strings('Links')));
@@ -94,6 +96,13 @@ function readMac(text: string): string {
   return mac;
 }
 
+function checkOptions(networks: readonly ContainerNetwork[]): void {
+  const [problem] = endpointProblems(networks);
+  if (problem !== undefined) {
+    throw badEndpoint(problem);
+  }
+}
+
 function badEndpoint(message: string): SkeinError {
   return new SkeinError('invalid', 'bad-endpoint', message);
 }
@@ -113,17 +122,11 @@ export function withNetworkNames(
 
 export function readEndpoint(target: string, endpoint: Fields): ContainerNetwork {
   const ipam = endpoint.section('IPAMConfig');
-  for (const name of ['DriverOpts', 'GwPriority']) {
-    const value = endpoint.anything(name);
-    const isEmpty = Array.isArray(value)
-      ? value.length === 0
-      : typeof value === 'object' && value !== null
-        ? Object.keys(value).length === 0
-        : !value;
-    if (!isEmpty) {
-      throw notImplemented(`EndpointsConfig.${target}.${name}`);
-    }
+  if (endpoint.number('GwPriority') !== 0) {
+    throw notImplemented(`EndpointsConfig.${target}.GwPriority`);
   }
+  const driverOptions = endpoint.stringMap('DriverOpts');
+  checkOptions([{ target, aliases: [], driverOptions }]);
   if (ipam.strings('LinkLocalIPs').length > 0) {
     throw notImplemented(`EndpointsConfig.${target}.IPAMConfig.LinkLocalIPs`);
   }
@@ -136,6 +139,7 @@ export function readEndpoint(target: string, endpoint: Fields): ContainerNetwork
     ...(address6 !== '' && { address6 }),
     ...(macAddress !== '' && { macAddress: readMac(macAddress) }),
     ...(links.length > 0 && { links }),
+    ...(Object.keys(driverOptions).length > 0 && { driverOptions }),
   };
 }
 

@@ -1,4 +1,5 @@
 // A task's side of its networks: interfaces, addresses, routes and kernel parameters of its namespace. Pure.
+import { type EndpointOptions, interfaceNameOf } from '../../../shared/container/endpoint_options.ts';
 import type { Request } from '../../kernel/netlink_message.ts';
 import { putAddress, putNeighbour, putRoute, setLink } from '../../kernel/rtnetlink.ts';
 import { GATEWAY_MAC, ipv4Range, ipv4Text } from '../desired/addressing.ts';
@@ -18,6 +19,7 @@ export interface SandboxNetwork {
   readonly mtu: number;
   /** Absent: it follows from the address. */
   readonly macAddress?: string;
+  readonly driverOptions?: EndpointOptions;
   /** Set if no namespace routes the network. On layer 3 there is no gateway either. */
   readonly direct?: 'layer-2' | 'layer-3';
   /** On networks with IPv6. */
@@ -57,9 +59,10 @@ export interface SandboxInterface extends SandboxNetwork {
 export function chooseInterfaces(networks: readonly SandboxNetwork[]): SandboxInterface[] {
   const chosen = defaultOf(networks);
   const chosen6 = defaultOf(networks.filter(({ six }) => six !== undefined));
+  const taken = new Set(networks.flatMap(({ driverOptions }) => interfaceNameOf(driverOptions) ?? []));
   return networks.map((network, position) => ({
     ...network,
-    name: `eth${position}`,
+    name: takeName(network, taken),
     index: FIRST_INDEX + position,
     isDefault: network === chosen,
     isDefault6: network === chosen6,
@@ -80,7 +83,7 @@ export function oneMoreInterface(
   }
   return {
     ...network,
-    name: `eth${position}`,
+    name: takeName(network, new Set(present.map(({ name }) => name))),
     index: FIRST_INDEX + position,
     isDefault: !network.internal && present.every(({ isDefault }) => !isDefault),
     isDefault6:
@@ -88,6 +91,17 @@ export function oneMoreInterface(
       network.six !== undefined &&
       present.every(({ isDefault6 }) => isDefault6 !== true),
   };
+}
+
+/** The name that the user asked for, else the lowest free `ethN`. Adds it to `taken`. */
+function takeName({ driverOptions }: SandboxNetwork, taken: Set<string>): string {
+  let number = 0;
+  while (taken.has(`eth${number}`)) {
+    number += 1;
+  }
+  const name = interfaceNameOf(driverOptions) ?? `eth${number}`;
+  taken.add(name);
+  return name;
 }
 
 /** The interfaces after one has gone. If it carried a default route, another one takes it over. */

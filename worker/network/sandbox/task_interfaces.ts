@@ -1,9 +1,15 @@
 // Connects sandboxes with networks. Chooses the interfaces that a task gets, and adds and removes them one at a time.
 // Knows nothing of name servers and of ports of the host.
+import {
+  disablesIpv6,
+  type EndpointOptions,
+  interfaceSysctls,
+} from '../../../shared/container/endpoint_options.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
 import { deleteLink } from '../../kernel/rtnetlink.ts';
+import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, HostNetworkView, SandboxAttachment } from '../api.ts';
 import { cidrContains, ipv4Of, ipv6Of } from '../desired/addressing.ts';
 import { LOCAL_NETWORK_ID, freeLocalAddress, localAddress6 } from '../desired/local_network.ts';
@@ -28,6 +34,7 @@ interface Attachment {
   readonly address: string;
   readonly address6?: string;
   readonly macAddress?: string;
+  readonly driverOptions?: EndpointOptions;
 }
 
 export interface TaskInterfacesDependencies {
@@ -66,7 +73,16 @@ export class TaskInterfaces {
     present: readonly SandboxInterface[],
     taken: readonly string[],
   ): SandboxInterface[] {
-    return this.networksOf(request, taken).map((network) => oneMoreInterface(present, network));
+    const added = this.networksOf(request, taken).map((network) => oneMoreInterface(present, network));
+    const twice = present.find(({ name }) => added.some((item) => item.name === name));
+    if (twice !== undefined) {
+      throw new SkeinError(
+        'conflict',
+        'interface-name-taken',
+        `the container has an interface ${twice.name} already: choose another name`,
+      );
+    }
+    return added;
   }
 
   /** The ports or the default route of the task have moved, or it has other networks besides. */
@@ -82,7 +98,7 @@ export class TaskInterfaces {
         ? [this.localAttachment(taken)]
         : request.networks.map((one) =>
             one.networkId === LOCAL_NETWORK_ID
-              ? { ...this.localAttachment(taken), ...macOf(one) }
+              ? { ...this.localAttachment(taken), ...wishesOf(one) }
               : attachmentOf(one, request.taskId),
           );
     return withoutIpv6(
@@ -159,7 +175,12 @@ export class TaskInterfaces {
       namespacePath: this.options.pathOf(taskId),
       interfaceName: item.name,
       interfaceIndex: item.index,
-      configure: () => this.configure(taskId, [item]),
+      configure: () => {
+        if (item.driverOptions !== undefined) {
+          writeSysctls(this.options.pathOf(taskId), interfaceSysctls(item.name, item.driverOptions));
+        }
+        this.configure(taskId, [item]);
+      },
     };
   }
 
@@ -175,7 +196,7 @@ export class TaskInterfaces {
       cidrContains(one.subnet, item.address),
     );
     const subnet6 =
-      view === undefined || address6 === undefined
+      view === undefined || address6 === undefined || disablesIpv6(item.driverOptions)
         ? undefined
         : subnets6Of(view).find((one) => cidrContains(one.subnet, address6));
     if (view === undefined || subnet === undefined) {
@@ -215,6 +236,11 @@ function macOf({ macAddress }: Pick<SandboxAttachment, 'macAddress'>): Pick<Atta
   return macAddress === undefined ? {} : { macAddress };
 }
 
+function wishesOf(wanted: SandboxAttachment): Pick<Attachment, 'macAddress' | 'driverOptions'> {
+  const { driverOptions = {} } = wanted;
+  return { ...macOf(wanted), ...(Object.keys(driverOptions).length > 0 && { driverOptions }) };
+}
+
 function attachmentOf(wanted: SandboxAttachment, taskId: Id): Attachment {
   const { networkId, addresses } = wanted;
   const [address] = ipv4Of(addresses);
@@ -222,5 +248,5 @@ function attachmentOf(wanted: SandboxAttachment, taskId: Id): Attachment {
     throw addressMissing(taskId, networkId);
   }
   const [address6] = ipv6Of(addresses);
-  return { networkId, address, ...(address6 !== undefined && { address6 }), ...macOf(wanted) };
+  return { networkId, address, ...(address6 !== undefined && { address6 }), ...wishesOf(wanted) };
 }
