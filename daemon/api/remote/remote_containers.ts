@@ -1,6 +1,7 @@
 // Finds the node of a task's container that runs on another node. Only managers can do it, because it asks the leader
 // for the tasks. Knows nothing of HTTP.
 import { BoundedMap } from '../../../shared/bounded_map.ts';
+import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId, taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -12,6 +13,9 @@ import type { NodeBackend } from '../backend.ts';
 
 /** Commands on other nodes that this daemon remembers. Clients use the id of a new command at once. */
 const COMMANDS_MAX = 10_000;
+/** A command names its container in several requests. The leader is asked once for all within this time. */
+const PLACE_KEPT_MS = 2_000;
+const PLACES_MAX = 1_000;
 /** Least digits of a shortened id. A shorter text is more likely a name. */
 const ID_PREFIX_MIN = 6;
 
@@ -23,6 +27,9 @@ export class RemoteContainers {
   private readonly backend: RemoteBackend;
   /** The node of each command, by the command's id. */
   private readonly commands = new BoundedMap<string, Id>(COMMANDS_MAX);
+  private readonly places = new BoundedMap<string, { readonly nodeId: Id; readonly until: number }>(
+    PLACES_MAX,
+  );
 
   constructor(backend: RemoteBackend) {
     this.backend = backend;
@@ -35,13 +42,22 @@ export class RemoteContainers {
     if (!status.controlAvailable || this.isHere(reference)) {
       return undefined;
     }
+    const known = this.places.get(reference);
+    if (known !== undefined && known.until > systemClock.monotonic()) {
+      return known.nodeId;
+    }
     const tasks = await this.candidates(reference, context);
     const found = tasks.filter((task) => isNamed(task, reference));
     // Earlier tasks of the replica have the same name, so the running one is meant.
     const [task] = found.sort((one, other) => rank(other) - rank(one));
-    return task === undefined || task.nodeId === '' || task.nodeId === status.nodeId
-      ? undefined
-      : task.nodeId;
+    if (task === undefined || task.nodeId === '' || task.nodeId === status.nodeId) {
+      return undefined;
+    }
+    // `web.1` may mean another task at any moment. A task never changes its node.
+    if (reference.endsWith(task.id) || isContainerIdPrefix(reference)) {
+      this.places.set(reference, { nodeId: task.nodeId, until: systemClock.monotonic() + PLACE_KEPT_MS });
+    }
+    return task.nodeId;
   }
 
   /**
