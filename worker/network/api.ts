@@ -36,6 +36,8 @@ export interface HostPortConfig extends PortConfig {
   readonly hostAddresses?: readonly string[];
   /** Any free port from `published` to this one is asked for. */
   readonly publishedLast?: number;
+  /** The number by which it enters its network, because another port has the same number on other addresses. */
+  readonly inner?: number;
 }
 
 export interface SandboxAttachment extends NetworkAttachment {

@@ -23,6 +23,8 @@ export interface BalancedPort {
   readonly target: number;
   /** Addresses of the host that it is published on. Absent: all. */
   readonly hostAddresses?: readonly string[];
+  /** Its number on these addresses. Absent: `published`. */
+  readonly hostPort?: number;
   readonly backends: readonly Backend[];
   /** The same endpoints, for callers by IPv6. */
   readonly backends6: readonly Backend[];

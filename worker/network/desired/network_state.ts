@@ -367,8 +367,9 @@ export function desiredBalance(input: NetworkInput, pieces: readonly DesiredPiec
 function hostPorts(local: LocalAttachment): BalancedPort[] {
   return local.hostPorts.map((port) => ({
     protocol: port.protocol,
-    published: port.published,
+    published: port.inner ?? port.published,
     target: port.target,
+    ...(port.inner !== undefined && { hostPort: port.published }),
     ...(port.hostAddresses !== undefined && { hostAddresses: port.hostAddresses }),
     backends: [{ address: local.address, draining: false }],
     backends6: local.address6 === undefined ? [] : [{ address: local.address6, draining: false }],

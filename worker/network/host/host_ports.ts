@@ -15,6 +15,14 @@ import { portName } from './port_decision.ts';
 /** The kernel's default range of ephemeral ports. Docker takes free host ports from it too. */
 const FIRST_FREE = 32_768;
 const LAST_FREE = 60_999;
+/** Numbers for `HostPortConfig.inner`. Hardly anybody publishes them. */
+const INNER = { first: 61_000, last: 65_535 };
+
+interface Holder {
+  readonly taskId: Id;
+  /** Undefined: all. */
+  readonly addresses: readonly string[] | undefined;
+}
 
 export interface HostPortsDependencies {
   readonly host: Pick<HostSide, 'namespaceFd' | 'hasIpv6'>;
@@ -26,7 +34,7 @@ export class HostPorts {
   private readonly dependencies: HostPortsDependencies;
   private readonly anyAddresses: readonly string[];
   /** By `portName`. */
-  private readonly holders = new Map<string, Id>();
+  private readonly holders = new Map<string, readonly Holder[]>();
 
   constructor(dependencies: HostPortsDependencies) {
     this.dependencies = dependencies;
@@ -36,16 +44,9 @@ export class HostPorts {
   /** All or none. @throws SkeinError `host-port-taken`, or `host-ports-exhausted` */
   claim(taskId: Id, ports: readonly HostPortConfig[]): HostPortConfig[] {
     const meshPorts = this.dependencies.meshPorts();
-    const own = new Set<string>();
+    this.release(taskId);
     try {
-      return ports.map((port) => {
-        const claimed = this.claimOne(taskId, port, meshPorts);
-        if (own.has(portName(claimed))) {
-          throw hostPortTaken(port.protocol, claimed.published, 'the same container');
-        }
-        own.add(portName(claimed));
-        return claimed;
-      });
+      return ports.map((port) => this.claimOne(taskId, port, meshPorts));
     } catch (error) {
       this.release(taskId);
       throw error;
@@ -53,15 +54,23 @@ export class HostPorts {
   }
 
   adopt(taskId: Id, ports: readonly HostPortConfig[]): void {
+    const hold = (name: string, addresses: Holder['addresses']) =>
+      this.holders.set(name, [...(this.holders.get(name) ?? []), { taskId, addresses }]);
     for (const port of ports) {
-      this.holders.set(portName(port), taskId);
+      hold(portName(port), port.hostAddresses);
+      if (port.inner !== undefined) {
+        hold(portName({ ...port, published: port.inner }), undefined);
+      }
     }
   }
 
   release(taskId: Id): void {
-    for (const [key, holder] of this.holders) {
-      if (holder === taskId) {
-        this.holders.delete(key);
+    for (const [name, holders] of this.holders) {
+      const others = holders.filter((holder) => holder.taskId !== taskId);
+      if (others.length === 0) {
+        this.holders.delete(name);
+      } else {
+        this.holders.set(name, others);
       }
     }
   }
@@ -76,9 +85,11 @@ export class HostPorts {
     const isAnyOf = port.published === 0 || publishedLast !== undefined;
     const published = isAnyOf ? this.findFree(protocol, hostAddresses, range, meshPorts) : port.published;
     const name = portName({ protocol, published });
-    const holder = this.holders.get(name);
-    if (holder !== undefined && holder !== taskId) {
-      throw hostPortTaken(protocol, published, `task ${holder}`);
+    const rival = this.holders
+      .get(name)
+      ?.find(({ addresses }) => overlap(addresses, port.hostAddresses))?.taskId;
+    if (rival !== undefined) {
+      throw hostPortTaken(protocol, published, rival === taskId ? 'the same container' : `task ${rival}`);
     }
     if (meshPorts.has(name)) {
       throw hostPortTaken(protocol, published, 'a service that publishes it on every node');
@@ -86,8 +97,10 @@ export class HostPorts {
     if (!this.isFreeOnHost(protocol, hostAddresses, published)) {
       throw hostPortTaken(protocol, published, 'a process of the host');
     }
-    this.holders.set(name, taskId);
-    return { ...port, published };
+    const inner = this.holders.has(name) && { inner: this.findFree(protocol, [], INNER, meshPorts) };
+    const claimed = { ...port, published, ...inner };
+    this.adopt(taskId, [claimed]);
+    return claimed;
   }
 
   private findFree(
@@ -127,4 +140,8 @@ export class HostPorts {
       }
     });
   }
+}
+
+function overlap(one: Holder['addresses'], other: Holder['addresses']): boolean {
+  return one === undefined || other === undefined || one.some((address) => other.includes(address));
 }

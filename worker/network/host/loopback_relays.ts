@@ -14,7 +14,7 @@ export class LoopbackRelays {
   private readonly namespaceFd: number;
   /** By published port, as the next one. */
   private readonly servers = new Map<number, Server>();
-  private targets: ReadonlyMap<number, string> = new Map();
+  private targets: ReadonlyMap<number, HostPort> = new Map();
   /** The published port of each connection. */
   private readonly clients = new Map<Socket, number>();
 
@@ -26,7 +26,7 @@ export class LoopbackRelays {
   /** Listens on those of the ports that name [::1], and on no others. A port that cannot be opened is tried at the next call. */
   follow(ports: readonly HostPort[]): void {
     const wanted = ports.filter(({ protocol, at }) => protocol === 'tcp' && at?.includes('::1'));
-    this.targets = new Map(wanted.map(({ published, to }) => [published, to]));
+    this.targets = new Map(wanted.map((port) => [port.published, port]));
     for (const [port, server] of this.servers) {
       if (!this.targets.has(port)) {
         this.servers.delete(port);
@@ -76,7 +76,8 @@ export class LoopbackRelays {
 
   private connect(port: number): Socket | undefined {
     try {
-      const fd = connectSocket(this.namespaceFd, this.targets.get(port) ?? '', port);
+      const { to = '', inner = port } = this.targets.get(port) ?? {};
+      const fd = connectSocket(this.namespaceFd, to, inner);
       return new Socket({ fd, allowHalfOpen: true }).setNoDelay();
     } catch (error) {
       this.warn(port, error);

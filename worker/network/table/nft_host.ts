@@ -18,6 +18,8 @@ export interface HostPort {
   readonly to6?: string;
   /** Addresses of the host that it is published on. Absent: all. */
   readonly at?: readonly string[];
+  /** Only with `at`: its number at the transfer address. Absent: `published`. */
+  readonly inner?: number;
   /** Set if a service publishes the port on every node; absent: a task of this node does, in host mode. */
   readonly isMesh?: true;
 }
@@ -79,7 +81,10 @@ export function hostTable(
   // Only tables with such ports have their sets and rules.
   const publishAt = shares
     .filter(({ at }) => at.size > 0)
-    .map(({ ip, suffix }) => `dnat ${ip} to ${ip} daddr . meta l4proto . th dport map @at${suffix}`);
+    .map(
+      ({ ip, suffix }) =>
+        `meta l4proto { tcp, udp, sctp } dnat ${ip} to ${ip} daddr . meta l4proto . th dport map @at${suffix}`,
+    );
   const pairs = legPairs(legs);
   return {
     name: TABLE_NAME,
@@ -152,11 +157,11 @@ function portMap(
 
 function addressMap(ports: readonly HostPort[], isSix: boolean): ReadonlyMap<string, string> {
   return new Map(
-    ports.flatMap(({ protocol, published, to, to6, at = [] }) => {
+    ports.flatMap(({ protocol, published, to, to6, at = [], inner = published }) => {
       const target = isSix ? to6 : to;
       return at
         .filter((address) => target !== undefined && address !== '::1' && address.includes(':') === isSix)
-        .map((address) => [`${address} . ${protocol} . ${published}`, target ?? ''] as const);
+        .map((address) => [`${address} . ${protocol} . ${published}`, `${target} . ${inner}`] as const);
     }),
   );
 }
@@ -170,7 +175,11 @@ function setsOf({ type, suffix, callers, ports, at }: Share): (readonly [string,
       : [
           [
             `at${suffix}`,
-            { kind: 'map' as const, type: `${type} . inet_proto . inet_service : ${type}`, elements: at },
+            {
+              kind: 'map' as const,
+              type: `${type} . inet_proto . inet_service : ${type} . inet_service`,
+              elements: at,
+            },
           ] as const,
         ]),
   ];

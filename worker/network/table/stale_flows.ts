@@ -9,7 +9,7 @@ import type { Backend, DesiredBalance } from '../desired/balance.ts';
 import { TRANSFER_RANGE, TRANSFER_RANGE6, type Transfer } from '../desired/transfer.ts';
 import type { NftTable } from './nft_table.ts';
 
-const UDP_PORT = /^udp \. (\d+)$/;
+const UDP_PORT = /\budp \. (\d+)$/;
 const isTransfer = subnetTest([TRANSFER_RANGE, TRANSFER_RANGE6]);
 
 /** UDP ports of a map that lead elsewhere than before, or nowhere any more. All, if the earlier table is unknown. */
@@ -34,7 +34,7 @@ export async function forgetStaleHostFlows(
   now: NftTable,
   addresses: () => readonly string[],
 ): Promise<void> {
-  const ports = new Set([...movedPorts(before, now, 'ports'), ...movedPorts(before, now, 'ports6')]);
+  const ports = new Set(['ports', 'ports6', 'at', 'at6'].flatMap((map) => movedPorts(before, now, map)));
   if (ports.size === 0) {
     return;
   }
@@ -42,12 +42,16 @@ export async function forgetStaleHostFlows(
   const isOwn = (address: string): boolean =>
     address !== '::1' && (own.has(address) || address.startsWith('127.'));
   const isWrong = ({ address, port, target, isTranslated }: DatagramFlow): boolean => {
-    const map = address.includes(':') ? 'ports6' : 'ports';
-    const wanted = now.sets.get(map)?.elements.get(`udp . ${port}`);
+    const [family, key] = [address.includes(':') ? '6' : '', `udp . ${port}`];
+    const [bound, boundBefore] = [now, before ?? now].map((table) =>
+      table.sets.get(`at${family}`)?.elements.get(`${address} . ${key}`),
+    );
+    const wanted = bound?.split(' ')[0] ?? now.sets.get(`ports${family}`)?.elements.get(key);
+    const hasMoved = target !== wanted || bound !== boundBefore;
     return (
       ports.has(port) &&
       // Flows that other programs' rules translated stay.
-      (isTranslated ? isTransfer(target) && target !== wanted : wanted !== undefined && isOwn(address))
+      (isTranslated ? isTransfer(target) && hasMoved : wanted !== undefined && isOwn(address))
     );
   };
   await forgetDatagrams(

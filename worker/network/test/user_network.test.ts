@@ -102,6 +102,29 @@ describe.runIf(process.getuid?.() === 0)('networks of one host', () => {
     );
   });
 
+  it('publish the same port on different addresses of the host', async () => {
+    const { namespace, address } = fabric.host(1);
+    const on = (target: number, ...hostAddresses: string[]) => ({
+      ...({ name: '', protocol: 'tcp', mode: 'host', published: 8070 } as const),
+      ...{ target, hostAddresses },
+    });
+    const other = '04'.repeat(32);
+    const attach = (id: string, ...hostPorts: ReturnType<typeof on>[]) =>
+      plane.attach(requestOf(id, [], { hostPorts }), never);
+    fabric.serve((await attach(THREE, on(80, '127.0.0.1'))).netnsPath, 'first', 80);
+    await expect(attach(other, on(80, address, '127.0.0.1'))).rejects.toThrow(/8070/);
+    const { netnsPath } = await attach(other, on(80, address), on(81, '::1'));
+    fabric.serve(netnsPath, 'second', 80);
+    fabric.serve(netnsPath, 'third', 81);
+    expect(await call(namespace, '127.0.0.1', 8070)).toMatch(/^first /);
+    expect(await call(namespace, '::1', 8070)).toMatch(/^third /);
+    await plane.detach(THREE);
+    expect(await call(fabric.client, address, 8070)).toBe('second 10.77.0.250');
+    expect(await call(namespace, '127.0.0.1', 8070)).toBe('ECONNREFUSED');
+    expect(await checkNetworks(plane)).toEqual({});
+    await plane.detach(other);
+  });
+
   it('keep containers apart without enable_icc', async () => {
     const members = { [ONE]: '172.18.0.2', [TWO]: '172.18.0.3' };
     const apart = { 'com.docker.network.bridge.enable_icc': 'false' };
