@@ -65,6 +65,7 @@ export class Manager implements Startable {
     if (running === undefined) {
       return;
     }
+    running.hosts?.stop();
     // Hand leadership over first, so that the other managers do not have to wait for a time-out.
     await running.raft?.stop();
     await running.leadership?.set(false);

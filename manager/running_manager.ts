@@ -24,6 +24,7 @@ import { caMethods } from '../shared/wire/methods/ca.ts';
 import { channelAnnouncerMethods, channelMethods } from '../shared/wire/methods/channels.ts';
 import { controlMethods } from '../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../shared/wire/methods/dispatcher.ts';
+import { electionMethods } from '../shared/wire/methods/elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from '../shared/wire/methods/figures.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../shared/wire/methods/images.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
@@ -35,7 +36,11 @@ import { BackupMaker } from './backup/service.ts';
 import { isRevoked } from './ca/server.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
-import { hostLives } from './host_probe.ts';
+import type { Dispatcher } from './dispatcher/dispatcher.ts';
+import { clusterWatch } from './hosts/cluster_watch.ts';
+import type { HostWatch } from './hosts/host_watch.ts';
+import { hostLives, sendProbe } from './hosts/probe.ts';
+import { electionService } from './leader/elections.ts';
 import { ManagerMetrics } from './metrics/manager_metrics.ts';
 import { raftStarting } from './raft/errors.ts';
 import { raftProxy } from './raft_proxy.ts';
@@ -81,6 +86,8 @@ export class RunningManager {
   readonly metrics: ManagerMetrics;
   raft: ConsensusNode | undefined;
   leadership: LeaderLoops | undefined;
+  hosts: HostWatch | undefined;
+  private readonly dispatcher: Dispatcher;
   private transport: StreamTransport | undefined;
   private leads = false;
   private readonly dependencies: ManagerDependencies;
@@ -118,6 +125,7 @@ export class RunningManager {
       heard: () => this.transport?.addresses() ?? new Map(),
     });
     this.store = store;
+    this.dispatcher = dispatcher;
     this.createLoops = createLoops;
     this.keeper = new LockKeeper(
       { store, raft, clock, random, log: log.child({ part: 'lock' }), onLock: dependencies.onLock },
@@ -184,6 +192,7 @@ export class RunningManager {
       new Overview({ store, clock, hasLeader: () => this.state().hasQuorum }),
     );
     this.cluster.serve(dispatcherMethods, dispatcher);
+    this.cluster.serve(electionMethods, electionService(raft));
     this.cluster.serve(figureReportMethods, figures);
     this.cluster.serve(raftTransportMethods, this.lateTransport());
     store.watch((event) => {
@@ -237,6 +246,15 @@ export class RunningManager {
       leadership.set(leader).catch(onFatal);
     });
     await this.raft.start();
+    this.hosts = clusterWatch({
+      clock,
+      log: this.dependencies.log.child({ part: 'hosts' }),
+      defer: (callback) => setImmediate(callback),
+      sendProbe,
+      raft: this.raft,
+      dispatcher: this.dispatcher,
+    });
+    this.hosts.start();
     await this.watcher.start();
   }
 

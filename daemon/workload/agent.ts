@@ -13,6 +13,7 @@ import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
 import { Agent } from '../../worker/agent/agent.ts';
 import { ChannelJoiner } from '../../worker/agent/channel_joiner.ts';
+import { ElectionListener } from '../../worker/agent/election_listener.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { LogPublisher } from '../../worker/agent/log_publisher.ts';
 import { TaskDatabase } from '../../worker/agent/task_database.ts';
@@ -90,6 +91,12 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
         log,
         dial: (address) => connections.channels(address),
         accept: parts.acceptChannel,
+      }),
+      elections: new ElectionListener({
+        clock,
+        random,
+        log,
+        dial: (address) => connections.elections(address),
       }),
       figures: new FigureReporter({
         clock,

@@ -4,6 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { CurrentIdentity } from '../../shared/identity/identity.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { DispatcherService } from '../../shared/protocol/dispatcher.ts';
+import type { ElectionService } from '../../shared/protocol/elections.ts';
 import type { FigureReportService } from '../../shared/protocol/figures.ts';
 import type { ImageCatalogService, ImageRelayService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
@@ -11,6 +12,7 @@ import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
+import { electionMethods } from '../../shared/wire/methods/elections.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
@@ -33,6 +35,10 @@ export class ManagerConnections implements ManagerDialer {
 
   logs(address: string): LogService {
     return client(logMethods, this.get(address));
+  }
+
+  elections(address: string): ElectionService {
+    return client(electionMethods, this.get(address));
   }
 
   figures(address: string): FigureReportService {

@@ -160,6 +160,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     const { ready, volumes, ...takes } = checkRegister(await firstOf(iterator, this.clock), peer);
     const leaderState = this.requireLeaderState();
     const session = this.open(peer.nodeId, takes);
+    session.peerAddress = peer.address;
     const onAbort = () => {
       this.spare(session);
       session.queue.close();
@@ -189,6 +190,20 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       throw nodeTooOld(nodeId, hostname);
     }
     session.queue.push({ kind: 'open-channel', channelId, manager });
+  }
+
+  /** While a host is avoided, its replicas get no new connections. */
+  avoidHost(nodeId: Id, isAvoided: boolean): void {
+    this.leaderState?.distribution.avoid(nodeId, isAvoided);
+  }
+
+  /** Probes have shown that the host is gone, so the node is down before its deadline. */
+  loseHost(nodeId: Id): void {
+    if (this.liveness.isExpected(nodeId)) {
+      this.liveness.forget(nodeId);
+      this.leaderState?.awaited.forget(nodeId);
+      this.giveUp(nodeId);
+    }
   }
 
   private notLeader(): SkeinError {
@@ -356,7 +371,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     return period;
   }
 
-  private periodMs(): number {
+  periodMs(): number {
     const ceiling = clusterOf(this.store.view)?.spec.dispatcher.heartbeatPeriodMs ?? 0;
     return heartbeatPeriodMs(this.store.view.count('node'), ceiling > 0 ? ceiling : DEFAULT_CEILING_MS);
   }

@@ -94,6 +94,13 @@ export class Distribution {
     this.resync(session);
   }
 
+  avoid(nodeId: Id, isAvoided: boolean): void {
+    this.views.avoid(nodeId, isAvoided);
+    if (this.views.isDirty) {
+      this.loop.wake();
+    }
+  }
+
   /** The session sends a full set next. */
   resync(session: Session): void {
     session.resync();

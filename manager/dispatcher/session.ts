@@ -19,6 +19,8 @@ const MESSAGE_BURST = 1_000;
 const MESSAGES_PER_SECOND = 200;
 
 export class Session {
+  /** The IP address from which the session comes. */
+  peerAddress = '';
   readonly id: Id;
   readonly nodeId: Id;
   /** The agent follows revisions of views. */

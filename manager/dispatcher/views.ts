@@ -10,6 +10,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import { reviseView, type ViewRevision } from '../../shared/model/view_revision.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
+import { avoiding } from './avoided_hosts.ts';
 import { buildView, endpointState, isUp, recipientsOf } from './endpoint_view.ts';
 
 interface Entry {
@@ -33,6 +34,8 @@ export class Views {
   private readonly store: { readonly view: ReadView };
   private readonly entries = new Map<Id, Entry>();
   private readonly dirty = new Set<Id>();
+  /** Nodes whose hosts do not answer probes. */
+  private readonly avoided = new Set<Id>();
 
   /** Marks every network, so the first pass builds all views. */
   constructor(store: { readonly view: ReadView }) {
@@ -50,6 +53,20 @@ export class Views {
     }
     for (const id of this.entries.keys()) {
       this.dirty.add(id);
+    }
+  }
+
+  avoid(nodeId: Id, isAvoided: boolean): void {
+    if (isAvoided === this.avoided.has(nodeId)) {
+      return;
+    }
+    if (isAvoided) {
+      this.avoided.add(nodeId);
+    } else {
+      this.avoided.delete(nodeId);
+    }
+    for (const networkId of this.networksOf(nodeId)) {
+      this.dirty.add(networkId);
     }
   }
 
@@ -140,7 +157,8 @@ export class Views {
   }
 
   private next(networkId: Id, before: Entry, storeVersion: number): Entry {
-    const content = buildView(this.store.view, networkId);
+    const built = buildView(this.store.view, networkId);
+    const content = built && { ...built, services: built.services.map((one) => avoiding(one, this.avoided)) };
     const recipients = recipientsOf(this.store.view, networkId);
     if (content === undefined) {
       return { view: undefined, recipients, version: before.version, revisions: new Map() };

@@ -6,17 +6,16 @@ import { Announcer } from './announcer.ts';
 import type { RaftNode, RaftStatus } from './api.ts';
 import { Applier } from './applier.ts';
 import { RaftCore } from './core/raft.ts';
-import {
-  DEFAULT_CORE_OPTIONS,
-  type CoreOptions,
-  entryBytes,
-  type Entry,
-  type InitialState,
-  type Member,
-  type Message,
-  type RaftId,
-  type Ready,
-  type Write,
+import { DEFAULT_CORE_OPTIONS, entryBytes } from './core/types.ts';
+import type {
+  CoreOptions,
+  Entry,
+  InitialState,
+  Member,
+  Message,
+  RaftId,
+  Ready,
+  Write,
 } from './core/types.ts';
 import { entryTooLarge, notLeader, proposalDropped, raftStarting, raftStopped } from './errors.ts';
 import { Reachability } from './reachability.ts';
@@ -51,7 +50,7 @@ export class ConsensusNode implements RaftNode {
   private readonly snapshotter: Snapshotter;
   private readonly changes: MembershipChanges;
   private readonly ending = new AbortController();
-  private readonly reachability: Reachability;
+  readonly reachability: Reachability;
   private readonly ticker: Ticker;
   private readonly outgoing: Outgoing;
   private core: RaftCore | undefined;
@@ -261,6 +260,11 @@ export class ConsensusNode implements RaftNode {
 
   onStatus(listener: Parameters<RaftNode['onStatus']>[0]): () => void {
     return this.announcer.onStatus(listener);
+  }
+
+  /** The member's host does not answer probes. This only brings an election forward, so it may be wrong. */
+  reportSilent(raftId: RaftId): void {
+    this.inform((core) => core.reportSilent(raftId));
   }
 
   private onMessages(messages: readonly Message[]): void {

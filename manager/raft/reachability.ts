@@ -18,12 +18,17 @@ export class Reachability {
     this.heardAt.set(raftId, this.clock.monotonic());
   }
 
+  /** Monotonic ms; minus infinity for never. */
+  lastHeard(raftId: RaftId): number {
+    return this.heardAt.get(raftId) ?? Number.NEGATIVE_INFINITY;
+  }
+
   /** The reachable members, always including `self`. */
   active(members: readonly Member[], self: RaftId): readonly RaftId[] {
     const since = this.clock.monotonic() - this.windowMs;
     return members
       .map((member) => member.raftId)
-      .filter((raftId) => raftId === self || (this.heardAt.get(raftId) ?? Number.NEGATIVE_INFINITY) >= since);
+      .filter((raftId) => raftId === self || this.lastHeard(raftId) >= since);
   }
 
   /** Forgets former members. */

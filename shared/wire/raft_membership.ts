@@ -1,4 +1,5 @@
 // Codecs of how managers enter and leave the raft group.
+import type { ElectedLeader } from '../protocol/elections.ts';
 import type { RaftJoinRequest, RaftJoinResponse, RaftMember } from '../protocol/raft.ts';
 import { integer, nonEmpty } from './fields.ts';
 import type { RaftMember__Output } from './generated/skein/v1/RaftMember.ts';
@@ -46,4 +47,10 @@ export const leaveRequest = bytesCodec(
   messages.message('RaftLeaveRequest'),
   (request: { readonly nodeId: string }) => ({ nodeId: request.nodeId }),
   (wire) => ({ nodeId: nonEmpty(wire.nodeId, 'RaftLeaveRequest.node_id') }),
+);
+
+export const electedLeader = bytesCodec(
+  messages.message('ElectedLeader'),
+  (leader: ElectedLeader) => ({ address: leader.address }),
+  (wire): ElectedLeader => ({ address: nonEmpty(wire.address, 'ElectedLeader.address') }),
 );

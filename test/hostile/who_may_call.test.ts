@@ -39,6 +39,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
     ].map((name) => [name, MANAGERS]),
   ),
   Dispatcher: { Session: NODES },
+  Elections: { Watch: NODES },
   FigureReports: { Report: NODES },
   Figures: { Read: MANAGERS },
   ImageCatalog: { Report: NODES, Review: NODES, Locate: NODES, Find: MANAGERS },

@@ -42,6 +42,8 @@ export interface SimulationOptions {
   readonly machinesShare?: number;
   /** Whether jobs, schedules, drains and rebalances are part of the work. By default they are for even seeds. */
   readonly life?: boolean;
+  /** Whether hosts are probed. By default as `life`. */
+  readonly probes?: boolean;
   readonly onLine?: (line: string) => void;
 }
 
@@ -99,6 +101,7 @@ export class Simulation implements FaultHost {
     this.fleet = this.makeFleet();
     this.operator = new Operator({ world: this.world, scope: this.harness, fleet: this.fleet });
     this.world.hasFeatures = options.life ?? options.seed % 2 === 0;
+    this.world.hasProbes = options.probes ?? this.world.hasFeatures;
     this.life = this.world.hasFeatures
       ? new LifeUser({ world: this.world, scope: this.harness, fleet: this.fleet })
       : undefined;

@@ -82,6 +82,8 @@ export class World {
   now = 0;
   /** Whether nodes list the features of this release. */
   hasFeatures = false;
+  /** Whether managers probe hosts and agents follow elections. Otherwise only heartbeats show a dead host. */
+  hasProbes = false;
   events = 0;
   /** Called after each event, when all promises have settled. */
   afterEvent: (scope: Scope) => void = () => undefined;

@@ -24,6 +24,7 @@ import {
   applyAssignments,
 } from './assignment_set.ts';
 import type { ChannelJoiner } from './channel_joiner.ts';
+import type { ElectionListener } from './election_listener.ts';
 import type { FigureReporter } from './figure_reporter.ts';
 import { ManagerBook } from './manager_book.ts';
 import { RetryPause } from './retry_pause.ts';
@@ -68,6 +69,8 @@ export interface AgentDependencies {
   readonly logs: LogSource;
   /** Absent: this node reports no figures. */
   readonly figures?: Pick<FigureReporter, 'serve'>;
+  /** Absent: only missed heartbeats show that the leader is gone. */
+  readonly elections?: Pick<ElectionListener, 'guard'>;
   readonly channels: Pick<ChannelJoiner, 'join' | 'stop'>;
   /** The address claims of plain containers. */
   readonly claims: AddressClaims;
@@ -259,6 +262,7 @@ export class Agent implements Startable {
         }
         this.serveLogs(address, over.signal);
         void this.dependencies.figures?.serve(address, over.signal);
+        void this.dependencies.elections?.guard({ session, address, book: this.book }, over.signal);
       },
       onSession: (message) => this.noteSession(message),
       onAssignments: (message) => this.applyMessage(message),

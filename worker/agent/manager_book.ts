@@ -14,9 +14,11 @@ const NAMED_MAX = 16;
 const SPARED_MS = 2_000;
 /**
  * Error codes of a session whose manager is gone. The first is the agent's own, the second comes from the
- * connection's keepalive.
+ * connection's keepalive, the third from another manager.
  */
-const SILENCE: ReadonlySet<string> = new Set(['manager-silent', 'connection-lost']);
+const SILENCE: ReadonlySet<string> = new Set(['manager-silent', 'connection-lost', 'leader-replaced']);
+/** Error codes that come with the leader's address. */
+const REDIRECTS: ReadonlySet<string> = new Set(['not-leader', 'leader-replaced']);
 /** `host:port`. Named addresses come from the network, so they are checked. */
 const ADDRESS = /^[0-9A-Za-z.:[\]%-]{1,255}:\d{1,5}$/;
 
@@ -67,7 +69,7 @@ export class ManagerBook {
     if (asked !== undefined && error instanceof SkeinError && SILENCE.has(error.code)) {
       this.silent.set(asked, now + SPARED_MS);
     }
-    if (!(error instanceof SkeinError) || error.code !== 'not-leader') {
+    if (!(error instanceof SkeinError) || !REDIRECTS.has(error.code)) {
       return;
     }
     const { leaderAddress: leader = '', managerAddresses: others = '' } = error.data;

@@ -51,7 +51,7 @@ export class DispatcherSession {
   private readonly handlers: SessionHandlers;
   private readonly outbox = new AsyncQueue<AgentMessage>(OUTBOX_MAX);
   private ending: ChildAbort | undefined;
-  private periodMs = PERIOD_MAX_MS;
+  periodMs = PERIOD_MAX_MS;
   private beat: Timer | undefined;
   private silence: Timer | undefined;
   private registered = false;
@@ -76,6 +76,11 @@ export class DispatcherSession {
     this.send({ kind: 'farewell' });
     this.finished = true;
     this.outbox.close();
+  }
+
+  /** Ends the session without a word to the manager. `run` throws the reason. */
+  abandon(reason: SkeinError): void {
+    this.ending?.abort(reason);
   }
 
   /** Runs until the stream ends. @throws always: why it ended */

@@ -75,6 +75,19 @@ export function doubtLeader(state: RaftState): void {
   state.electionElapsed = Math.max(state.electionElapsed, state.electionTimeout - left);
 }
 
+/** The ticks of members are not aligned, so two ticks keep a whole one between two candidates. */
+const TURN_TICKS = 2;
+
+/**
+ * Like `doubtLeader`, for a leader that has been silent for a while already. All members notice that together, so they
+ * stand in the order of their ids and do not split the vote. Members that still hear the leader ignore the pre-vote.
+ */
+export function abandonLeader(state: RaftState): void {
+  const ahead = state.members.voters().filter((id) => id !== state.leader && id < state.id).length;
+  state.leader = NOBODY;
+  state.electionElapsed = Math.max(state.electionElapsed, state.electionTimeout - 1 - TURN_TICKS * ahead);
+}
+
 /** The no-op of the new term commits the entries of earlier terms (Raft paper, section 5.4.2). */
 function lead(state: RaftState): void {
   state.becomeLeader();

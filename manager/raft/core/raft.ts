@@ -20,7 +20,7 @@
 //   5. Call `reportUnreachable` when messages to a member were dropped.
 //   6. Call `compact()` when a snapshot of the applied state is durable.
 import { maybeCommit } from './commit.ts';
-import { campaign, checkQuorum, doubtLeader } from './election.ts';
+import { abandonLeader, campaign, checkQuorum, doubtLeader } from './election.ts';
 import { applyChange, proposeChange } from './reconfigure.ts';
 import { takeRead } from './read_index.ts';
 import { appendOwn, broadcastAppend, broadcastHeartbeat } from './sending.ts';
@@ -163,6 +163,13 @@ export class RaftCore {
     }
     if (state.role === 'follower' && state.leader === id) {
       doubtLeader(state);
+    }
+  }
+
+  /** The host of this member seems dead. If it is the leader, the election comes sooner. */
+  reportSilent(id: RaftId): void {
+    if (this.state.role === 'follower' && this.state.leader === id) {
+      abandonLeader(this.state);
     }
   }
 

@@ -1,6 +1,8 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { ElectedLeader as _skein_v1_ElectedLeader, ElectedLeader__Output as _skein_v1_ElectedLeader__Output } from './skein/v1/ElectedLeader.ts';
+import type { ElectionsClient as _skein_v1_ElectionsClient, ElectionsDefinition as _skein_v1_ElectionsDefinition } from './skein/v1/Elections.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from './skein/v1/Empty.ts';
 import type { RaftAddressChange as _skein_v1_RaftAddressChange, RaftAddressChange__Output as _skein_v1_RaftAddressChange__Output } from './skein/v1/RaftAddressChange.ts';
 import type { RaftAppend as _skein_v1_RaftAppend, RaftAppend__Output as _skein_v1_RaftAppend__Output } from './skein/v1/RaftAppend.ts';
@@ -32,6 +34,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   skein: {
     v1: {
+      ElectedLeader: MessageTypeDefinition<_skein_v1_ElectedLeader, _skein_v1_ElectedLeader__Output>
+      Elections: SubtypeConstructor<typeof grpc.Client, _skein_v1_ElectionsClient> & { service: _skein_v1_ElectionsDefinition }
       Empty: MessageTypeDefinition<_skein_v1_Empty, _skein_v1_Empty__Output>
       RaftAddressChange: MessageTypeDefinition<_skein_v1_RaftAddressChange, _skein_v1_RaftAddressChange__Output>
       RaftAppend: MessageTypeDefinition<_skein_v1_RaftAppend, _skein_v1_RaftAppend__Output>

@@ -11,6 +11,7 @@ import { caMethods } from './ca.ts';
 import { channelAnnouncerMethods, channelMethods } from './channels.ts';
 import { controlMethods } from './control.ts';
 import { dispatcherMethods } from './dispatcher.ts';
+import { electionMethods } from './elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from './figures.ts';
 import { imageCatalogMethods, imageRelayMethods } from './images.ts';
 import { logMethods } from './logs.ts';
@@ -25,6 +26,7 @@ const TABLES = {
   Channels: channelMethods,
   Control: controlMethods,
   Dispatcher: dispatcherMethods,
+  Elections: electionMethods,
   FigureReports: figureReportMethods,
   Figures: figureMethods,
   ImageCatalog: imageCatalogMethods,

@@ -11,7 +11,9 @@ import type { Peer } from '../../../shared/protocol/peer.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import type { Random } from '../../../shared/random.ts';
 import { dispatcherMethods } from '../../../shared/wire/methods/dispatcher.ts';
+import { electionMethods } from '../../../shared/wire/methods/elections.ts';
 import { figureReportMethods } from '../../../shared/wire/methods/figures.ts';
+import { ElectionListener } from '../../../worker/agent/election_listener.ts';
 import { FigureReporter } from '../../../worker/agent/figure_reporter.ts';
 import { NO_VOLUMES } from '../../../worker/agent/test/no_volumes.ts';
 import { Agent } from '../../../worker/agent/agent.ts';
@@ -114,14 +116,16 @@ export class AgentProcess {
   }
 
   private makeAgent(): Agent {
-    const { clock, random, rpc, managers } = this.dependencies;
+    const { clock, random, log, rpc, managers, world } = this.dependencies;
     const { place, nodeId, hostname } = this.options;
     const caller = this.caller();
+    const dial = (address: string) => rpc.client(electionMethods, caller, placeOfAddress(address));
     return new Agent(
       {
         clock,
         random,
-        log: this.dependencies.log,
+        log,
+        ...(world.hasProbes && { elections: new ElectionListener({ clock, random, log, dial }) }),
         dialer: {
           dispatcher: (address): DispatcherService =>
             rpc.client(dispatcherMethods, caller, placeOfAddress(address)),

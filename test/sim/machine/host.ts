@@ -19,6 +19,7 @@ import { SimDisk } from './disk.ts';
 import { Machine } from './executor.ts';
 import { addressOf, ManagerProcess, type MemberRecord } from './manager_process.ts';
 import type { Place } from '../network/network.ts';
+import { probesFrom } from '../network/probes.ts';
 import type { Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
 import { HostTime, Scope, SimClock, Violation, type World } from '../world.ts';
@@ -52,7 +53,7 @@ export interface HostDependencies {
 
 /** The daemon restarts a dead process after this time. */
 const RESTART_MS = 300;
-/** A machine that does not answer within this time counts as dead, as in `manager/host_probe.ts`. */
+/** A machine that does not answer within this time counts as dead, as in `manager/hosts/probe.ts`. */
 const PROBE_MS = 800;
 
 export class Host {
@@ -195,13 +196,16 @@ export class Host {
     this.managerScope = scope;
     const clock = new SimClock(world, scope, this.time);
     const random = world.random(scope.name);
+    const { rpc, hostAt } = this.dependencies;
+    const sendProbe = probesFrom(this.place, rpc.network, clock, (place) => hostAt(place)?.down === false);
     const manager = new ManagerProcess({
       scope,
       clock,
       random,
       log: this.log(scope),
       disk: this.disk,
-      rpc: this.dependencies.rpc,
+      rpc,
+      ...(world.hasProbes && { sendProbe }),
       place: this.place,
       nodeId: this.nodeId,
       clusterId: this.options.clusterId,

@@ -2,6 +2,9 @@
 // Certificates, sockets and TLS are left out, and the simulated network says who calls.
 
 import { decideRole } from '../../../manager/ca/role.ts';
+import { clusterWatch } from '../../../manager/hosts/cluster_watch.ts';
+import type { SendProbe } from '../../../manager/hosts/probe.ts';
+import { electionService } from '../../../manager/leader/elections.ts';
 import { raftProxy } from '../../../manager/raft_proxy.ts';
 import { waitingForLeader } from '../../../manager/leader/leader_wait.ts';
 import { LeaderLoops } from '../../../manager/leader/leader_loops.ts';
@@ -30,6 +33,7 @@ import { type LeaderRoute, toLeader } from '../../../shared/rpc/forward.ts';
 import type { MethodTable } from '../../../shared/rpc/method.ts';
 import { controlMethods } from '../../../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../../../shared/wire/methods/dispatcher.ts';
+import { electionMethods } from '../../../shared/wire/methods/elections.ts';
 import { figureReportMethods } from '../../../shared/wire/methods/figures.ts';
 import { managerMethods } from '../../../shared/wire/methods/manager.ts';
 import { raftTransportMethods } from '../../../shared/wire/methods/raft.ts';
@@ -58,6 +62,8 @@ export interface ManagerDependencies {
   readonly placeOf: (nodeId: string) => Place | undefined;
   /** True when the machine has power and answers. */
   readonly hostLives: (place: Place) => Promise<boolean>;
+  /** Absent: this manager watches no hosts. */
+  readonly sendProbe?: SendProbe;
   readonly makeTransport: () => Transport;
   readonly transfers: Transfers;
   readonly wrap: (store: StateMachine) => StateMachine;
@@ -123,6 +129,7 @@ export class ManagerProcess {
       [raftMembershipMethods, atLeader<RaftMembershipService>(raftMembershipMethods, this.parts.membership)],
       [managerMethods, manager],
       [dispatcherMethods, this.parts.dispatcher],
+      [electionMethods, electionService(raft)],
       [figureReportMethods, this.parts.figures],
       [renewalMethods, atLeader(renewalMethods, { renew: (request) => this.renew(request.nodeId) })],
       [raftTransportMethods, this.lateTransport()],
@@ -192,6 +199,11 @@ export class ManagerProcess {
       leadership.set(leader).catch(onFatal);
     });
     await raft.start();
+    const { sendProbe } = this.dependencies;
+    if (sendProbe !== undefined) {
+      const defer = (callback: () => void) => void clock.after(0, callback);
+      clusterWatch({ clock, log, defer, sendProbe, raft, dispatcher: this.parts.dispatcher }).start();
+    }
   }
 
   /** This node, as other managers see it. */

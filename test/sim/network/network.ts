@@ -25,6 +25,8 @@ export const KEEPALIVE_MS = 4_000;
 
 export class Network {
   readonly weather: Weather = { ...FAIR_WEATHER };
+  /** Machines whose firewall drops probes, and nothing else. */
+  readonly firewalled = new Set<Place>();
   private readonly world: World;
   private readonly random: Random;
   private readonly closed = new Set<string>();

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { systemClock } from '../shared/clock.ts';
-import { hostLives } from './host_probe.ts';
+import { systemClock } from '../../shared/clock.ts';
+import { hostLives } from './probe.ts';
 
 it('a host that refuses a connection is up, a silent one is down', async () => {
   // Nobody listens on 2377 of this loopback address.
