@@ -275,6 +275,28 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
     await skein('service', 'update', '--detach', '--canary=0', 'web');
   });
 
+  test.runIf(isLong)('a config rolled to a new version, and back', async () => {
+    const write = (verb: string, text: string) =>
+      lab.exec('h1', ['sh', '-c', `echo ${text} | skein config ${verb} site -`]);
+    const read = async () => (await skein('exec', 'web.1', 'cat', '/site')).trim();
+    await write('create', 'first');
+    await skein(
+      'service',
+      'update',
+      '--config-add=site',
+      '--update-monitor=1s',
+      '--rollback-monitor=1s',
+      'web',
+    );
+    await noneFails('config roll', async (turn) => {
+      await write('update', `turn${turn}`);
+      await updateCompleted();
+      expect(await read()).toBe(`turn${turn}`);
+      await skein('service', 'rollback', 'web');
+      expect(await read()).toBe('first');
+    });
+  });
+
   test('two nodes drained in order, and the service rebalanced', async () => {
     const drained = ['h3', 'h4'];
     await noneFails('drain in order and rebalance', async () => {

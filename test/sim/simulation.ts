@@ -40,7 +40,7 @@ export interface SimulationOptions {
   readonly size?: FleetSize;
   /** The share of histories in which machines are added and lost for good; 0.4. */
   readonly machinesShare?: number;
-  /** Whether jobs, schedules, drains and rebalances are part of the work. By default they are for even seeds. */
+  /** Whether jobs, schedules, versions, drains and rebalances are part of the work. By default they are for even seeds. */
   readonly life?: boolean;
   /** Whether hosts are probed. By default as `life`. */
   readonly probes?: boolean;
@@ -149,6 +149,7 @@ export class Simulation implements FaultHost {
       workers: this.workers,
       replaced: this.operator.replaced,
       ...this.storeChecks.life.counts,
+      ...this.storeChecks.data.counts,
     };
   }
 

@@ -23,4 +23,7 @@ export interface Stats {
   readonly scheduledRuns: number;
   readonly moves: number;
   readonly rebalances: number;
+  /** Updates that took new versions of a secret or config, and old versions that were removed. */
+  readonly versionRolls: number;
+  readonly prunedVersions: number;
 }

@@ -54,6 +54,8 @@ export type Rule =
   | 'job-once'
   | 'one-run-a-time'
   | 'few-at-a-time'
+  // Checked by `version_checks.ts`.
+  | 'right-version'
   // Seen by clients and operators.
   | 'linearizable'
   | 'no-internal-error'

@@ -10,12 +10,14 @@ import { SlotChecks, startsFirst } from './slot_checks.ts';
 import { sortedJson } from '../sorted_json.ts';
 import { type Rule, Violation, type World } from '../world.ts';
 import { LifeChecks } from './life_checks.ts';
+import { VersionChecks } from './version_checks.ts';
 
 const TABLES = ['cluster', 'node', 'service', 'task', 'network', 'secret', 'config', 'volume'] as const;
 
 export class StoreChecks {
   commits = 0;
   readonly life: LifeChecks;
+  readonly data: VersionChecks;
   readonly slots: SlotChecks;
   private readonly world: World;
   private newest = 0;
@@ -24,6 +26,7 @@ export class StoreChecks {
   constructor(world: World) {
     this.world = world;
     this.life = new LifeChecks(world);
+    this.data = new VersionChecks(world);
     this.slots = new SlotChecks(world);
   }
 
@@ -49,6 +52,7 @@ export class StoreChecks {
         this.commits += 1;
         this.checkInvariants(store.view, event);
         this.life.follow(event.commit.changes);
+        this.data.follow(store.view, event.commit.changes);
         this.slots.follow(store.view, event);
       }
     });

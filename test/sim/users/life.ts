@@ -1,4 +1,5 @@
-// Simulates the user of jobs, schedules, canaries, drains and rebalances. It also ends the containers of jobs, as their programs would.
+// Simulates the user of jobs, schedules, versions, canaries, drains and rebalances. It also ends the containers of jobs,
+// as their programs would.
 import { DEFAULT_UPDATE } from '../../../manager/orchestrator/update.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { openRuns } from '../../../shared/model/job.ts';
@@ -9,6 +10,7 @@ import { serviceSpec, taskSpec } from '../../support/objects.ts';
 import { localContext } from '../machine/agent_process.ts';
 import { Violation, within } from '../world.ts';
 import type { OperatorDependencies } from './operator.ts';
+import { versionCall } from './versions.ts';
 
 const TURN_MS = 300;
 /** Longer than the limit that the real call has. */
@@ -57,9 +59,10 @@ export class LifeUser {
     const { world, scope } = this.dependencies;
     world.schedule(scope, TURN_MS, () => {
       this.endContainers();
-      const call = this.call();
-      if (call !== undefined) {
-        void this.watch(call);
+      for (const call of [this.call(), this.changeVersions()]) {
+        if (call !== undefined) {
+          void this.watch(call);
+        }
       }
       this.start();
     });
@@ -90,6 +93,11 @@ export class LifeUser {
         }
       }
     }
+  }
+
+  private changeVersions(): Promise<unknown> | undefined {
+    const leader = this.stopped ? undefined : this.dependencies.fleet.leader()?.manager;
+    return leader && versionCall(leader.control, leader.parts.store.view, this.random.next());
   }
 
   private call(): Promise<unknown> | undefined {
