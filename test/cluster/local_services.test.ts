@@ -82,6 +82,17 @@ test('prune leaves configurations and what services use, and a container can lea
   expect(await manager('inspect -f {{.ExecIDs}} left')).toMatch(/^\[\w{64}\]$/);
 });
 
+test('driver options name an interface and change its settings, for tasks and plain containers', async () => {
+  const option = 'driver-opt=com.docker.network.endpoint';
+  const settings = `${option}.ifname=in0,${option}.sysctls=net.ipv4.conf.IFNAME.arp_ignore=2`;
+  const read = 'cat /proc/sys/net/ipv4/conf/in0/arp_ignore';
+  await manager(`${CREATE} --name named --network name=shop_inner,${settings} ${WEB_IMAGE}`);
+  await cluster.whole('named', 1);
+  expect(await manager(`exec named.1 ${read}`)).toBe('2');
+  expect(await manager(`run --rm --network name=bridge,${settings} ${WEB_IMAGE} ${read}`)).toBe('2');
+  await cluster.remove('named');
+});
+
 test('an instance goes with its last task', async () => {
   await cluster.remove('shop_web', 'direct', 'plain');
   await eventually('only the configuration is left', 5_000, async () => {

@@ -5,6 +5,9 @@ import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import type { TaskJson } from './support/engine.ts';
 import { always, eventually } from './support/eventually.ts';
 import { SECOND, scaled, service, withContainer } from './support/services.ts';
+import { useDocker } from './support/docker.ts';
+import { lab } from './support/lab.ts';
+import { fetchText } from './support/traffic.ts';
 
 const cluster = useCluster({ managers: 1, workers: 1 });
 
@@ -221,5 +224,52 @@ describe('tasks that fail', () => {
     await cluster.on('h1').updateService('zero', scaled(2));
     await cluster.whole('zero', 2);
     await cluster.remove('zero');
+  });
+});
+
+describe('what a stack file says by labels', () => {
+  const docker = useDocker('h1');
+  const stack = `
+version: '3.8'
+services:
+  web:
+    image: ${WEB_IMAGE}
+    ports: ['8099:80']
+    stop_grace_period: 10ms
+    labels:
+      skein.devices: /dev/zero:/dev/mine:r
+      skein.ready: test ! -e /tmp/busy
+      skein.ready.interval: 100ms
+`;
+
+  test('a device needs the policy, and updates by docker keep both', async () => {
+    const deploy = () => docker('stack deploy --resolve-image never -c - own', stack);
+    await expect(deploy()).rejects.toThrow('--allow-privilege devices');
+    await lab.exec('h1', ['skein', 'swarm', 'update', '--allow-privilege', 'devices']);
+    await docker('swarm update --max-snapshots 1');
+    await deploy();
+    await docker('service update -d --no-resolve-image --update-monitor 10ms --env-add V=2 own_web');
+    await eventually('the new task', 30_000, () =>
+      docker('exec own_web.1 env').then((env) => env.includes('V=2')),
+    );
+    await docker('exec own_web.1 test -c /dev/mine');
+  });
+
+  test('a task gets no request while it is not ready, and is not replaced', async () => {
+    const [task] = await cluster.whole('own_web', 1);
+    const answers = (wanted: boolean) =>
+      eventually(`answers: ${wanted}`, 10_000, () =>
+        fetchText('h1', 8099).then(
+          () => wanted,
+          () => !wanted,
+        ),
+      );
+    await answers(true);
+    await docker('exec own_web.1 touch /tmp/busy');
+    await answers(false);
+    expect(await docker('service ls -f name=own_web --format {{.Replicas}}')).toBe('0/1');
+    await docker('exec own_web.1 rm /tmp/busy');
+    await answers(true);
+    expect(await cluster.running('own_web')).toMatchObject([{ ID: task?.ID }]);
   });
 });

@@ -27,6 +27,8 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
     ['These versions together', 'manager/control', 'MAX_HISTORY_LENGTH', 'bytes', 'The oldest is forgotten.'],
     ['Services in --depends-on', 'shared/model', 'MAX_DEPENDENCIES', 'count', REFUSED],
+    ['Devices of a service', 'shared/container', 'MAX_DEVICES', 'count', REFUSED],
+    ['Sysctls of an endpoint', 'shared/container', 'MAX_SYSCTLS', 'count', REFUSED],
     ['Completions of a job', 'manager/control', 'MAX_COMPLETIONS', 'count', REFUSED],
     ['Runs that a job remembers', 'shared/model', 'RUNS_KEPT', 'count', 'The oldest is forgotten.'],
     ['Overlapping runs of a job', 'shared/model', 'MAX_OPEN_RUNS', 'count', 'The time is skipped.'],
