@@ -23,6 +23,23 @@ export const TASK_MUTANTS: readonly Mutant[] = [
       }),
   },
   {
+    name: 'removes a version of a secret that a service needs',
+    rules: ['right-version'],
+    seed: 2,
+    histories: { life: true },
+    breakIt: () =>
+      patch(Transaction.prototype, 'create', (original) => {
+        return function create<T extends TableName>(this: Transaction, table: T, object: Tables[T]) {
+          const older =
+            table === 'secret' ? [...this.all('secret')].filter(({ versionOf }) => versionOf) : [];
+          for (const { id } of older) {
+            this.remove('secret', id);
+          }
+          return Reflect.apply(original, this, [table, object]);
+        } as Method;
+      }),
+  },
+  {
     name: 'lets a new task run before the old one has stopped',
     rules: ['one-container-a-slot'],
     seed: 1,
