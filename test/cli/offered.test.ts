@@ -83,7 +83,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   login: ['127.0.0.1:1'],
 };
 const NAMES_AN_OBJECT =
-  /(?:demote|history|inspect|logs|promote|ps|pull|push|restore|rm|rmi|rollback|save|search|update)$/;
+  /(?:demote|history|inspect|logs|promote|ps|pull|push|rm|rmi|rollback|save|search|update)$/;
 
 /** Values for flags whose kind does not tell what they take. FILE is a file that exists. */
 const VALUES: Readonly<Record<string, string>> = {
@@ -298,7 +298,9 @@ describe('skein --help lists', () => {
       ...(command === 'swarm ca' && name !== 'rotate' && name !== 'format' ? ['--rotate'] : []),
       ...(COMPANIONS[name] ?? []),
       `--${name}=${value}`,
-      ...(command === 'swarm backup' ? [join(directory, 'backup')] : argumentsOf(command)),
+      ...(['swarm backup', 'swarm restore'].includes(command)
+        ? [join(directory, 'backup')]
+        : argumentsOf(command)),
     ];
     const stderr = await run([...command.split(' '), ...words]);
     expect(stderr).not.toMatch(MISTYPED);
