@@ -47,7 +47,7 @@ export class EtcdGroup implements Group {
           ...['--listen-client-urls', `unix://localhost:${ports[at]}`, '--advertise-client-urls', url(at)],
           ...['--listen-peer-urls', url(MEMBERS + at), '--initial-advertise-peer-urls', url(MEMBERS + at)],
           ...['--initial-cluster', cluster, '--initial-cluster-state', 'new'],
-          ...['--log', 'zap', '--log-level', 'error'],
+          ...['--logger', 'zap', '--log-level', 'error'],
         ]),
     );
     const clients = names.map(
