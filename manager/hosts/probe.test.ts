@@ -1,6 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
-import { hostLives } from './probe.ts';
+import { hostLives, sendProbe } from './probe.ts';
 
 it('a host that refuses a connection is up, a silent one is down', async () => {
   // Nobody listens on 2377 of this loopback address.
@@ -17,4 +17,16 @@ it('reads an answer that came while this process was blocked', async () => {
     // Blocks the event loop.
   }
   expect(await answer).toBe(true);
+});
+
+it.each([
+  ['127.77.1.3', 'answered'],
+  ['127.77.1.3:2377', 'answered'],
+  ['[::ffff:127.77.1.3]:2377', 'answered'],
+  ['127.77.1.3:99999', 'unsent'],
+  ['localhost:2377', 'unsent'],
+  ['', 'unsent'],
+])('a probe of "%s" is %s', async (address, result) => {
+  const probed = new Promise((resolve) => onTestFinished(sendProbe(address, resolve).cancel));
+  expect(await probed).toBe(result);
 });

@@ -94,6 +94,25 @@ describe('an election', () => {
     expect(group.core(3).status()).toMatchObject({ role: 'leader', term: 2 });
   });
 
+  it("comes with the next tick when a majority finds the leader's host silent", () => {
+    const group = lead(new Group(3));
+    group.down.add(1);
+    for (const id of [2, 3]) {
+      group.do(id, (core) => core.reportSilent(1));
+    }
+    group.run(1);
+    expect(group.core(2).status()).toMatchObject({ role: 'leader', term: 2 });
+  });
+
+  it("does not come when one member is wrong about the leader's host", () => {
+    const group = lead(new Group(3));
+    group.do(2, (core) => core.reportSilent(1));
+    group.tick([2], 1);
+    group.deliver();
+    group.run(1);
+    expect(group.core(2).status()).toMatchObject({ role: 'follower', leader: 1, term: 1 });
+  });
+
   it('does not come when only messages to the leader get lost', () => {
     const group = lead(new Group(3));
     for (let time = 0; time < 30; time += 1) {
