@@ -6,17 +6,8 @@ import { Announcer } from './announcer.ts';
 import type { RaftNode, RaftStatus } from './api.ts';
 import { Applier } from './applier.ts';
 import { RaftCore } from './core/raft.ts';
-import { DEFAULT_CORE_OPTIONS, entryBytes } from './core/types.ts';
-import type {
-  CoreOptions,
-  Entry,
-  InitialState,
-  Member,
-  Message,
-  RaftId,
-  Ready,
-  Write,
-} from './core/types.ts';
+import { type CoreOptions, DEFAULT_CORE_OPTIONS, entryBytes } from './core/types.ts';
+import type { Entry, InitialState, Member, Message, RaftId, Ready, Write } from './core/types.ts';
 import { entryTooLarge, notLeader, proposalDropped, raftStarting, raftStopped } from './errors.ts';
 import { Reachability } from './reachability.ts';
 import { IncomingSnapshots } from './incoming_snapshots.ts';
@@ -73,8 +64,9 @@ export class ConsensusNode implements RaftNode {
       this.coreOptions.electionTicks * this.options.tickMs,
     );
     this.incoming = new IncomingSnapshots(dependencies.storage);
-    this.outgoing = new Outgoing(dependencies, (to, delivered) =>
-      this.inform((core) => core.reportSnapshot(to, delivered)),
+    this.outgoing = new Outgoing(
+      { ...dependencies, core: () => this.running(), inform: (work) => this.inform(work) },
+      this.options,
     );
     const breathe = (): Promise<void> => new Promise((resolve) => dependencies.defer(resolve));
     this.persister = new Persister(dependencies.storage, {
@@ -163,6 +155,7 @@ export class ConsensusNode implements RaftNode {
     }
     this.state = state;
     this.ticker.stop();
+    this.outgoing.stop();
     this.ending.abort(error);
     this.proposals.refuseWaiting(error);
     this.proposals.dropPlaced(

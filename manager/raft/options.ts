@@ -39,6 +39,8 @@ export interface LogSettings {
 export interface ConsensusOptions extends LogSettings {
   readonly first: FirstStart;
   readonly tickMs?: number;
+  /** How long entries wait for followers that the majority does not need; 0 for not at all. */
+  readonly holdMs?: number;
   /** From `propose` to its rejection, when no majority confirms the entry. */
   readonly proposalTimeoutMs?: number;
   readonly readTimeoutMs?: number;
@@ -57,6 +59,8 @@ export interface ConsensusOptions extends LogSettings {
 export const DEFAULT_NODE_OPTIONS = {
   /** A lost leader is noticed after 10 to 20 ticks. */
   tickMs: 100,
+  /** A write loses this much when a needed follower fails. */
+  holdMs: 20,
   /** Longer than an election and a slow disk together. Callers have time-outs of their own. */
   proposalTimeoutMs: 30_000,
   readTimeoutMs: 10_000,

@@ -1,12 +1,19 @@
-// Sends the messages of the core. Ordinary messages go to the transport at once. Snapshots go with their data, and
+// Sends the messages of the core. Ordinary messages go to the transport. Snapshots go with their data, and
 // the core learns whether each one arrived.
+import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
+import type { RaftCore } from './core/raft.ts';
 import type { Message, MessageOf, RaftId } from './core/types.ts';
+import { SpareAppends, spareVoters } from './spare_appends.ts';
 import type { RaftStorage } from './storage/storage.ts';
 import type { Transport } from './transport/api.ts';
 
 export interface OutgoingDependencies {
+  readonly clock: Clock;
+  readonly core: () => RaftCore;
+  /** Works with the core, unless the member has stopped. */
+  readonly inform: (work: (core: RaftCore) => void) => void;
   readonly log: Logger;
   readonly storage: RaftStorage;
   readonly transport: Transport;
@@ -14,14 +21,19 @@ export interface OutgoingDependencies {
 
 export class Outgoing {
   private readonly dependencies: OutgoingDependencies;
-  private readonly report: (to: RaftId, delivered: boolean) => void;
+  private readonly appends: SpareAppends;
   /** The index of the snapshot that is on its way to each member. */
   private readonly sending = new Map<RaftId, number>();
 
-  /** @param report is called when the sending of a snapshot has ended */
-  constructor(dependencies: OutgoingDependencies, report: (to: RaftId, delivered: boolean) => void) {
+  constructor(dependencies: OutgoingDependencies, options: { readonly holdMs: number }) {
     this.dependencies = dependencies;
-    this.report = report;
+    const { clock, core, transport } = dependencies;
+    const spare = (leader: RaftId) => spareVoters(core().members(), leader, core().progress());
+    this.appends = new SpareAppends({ clock, spare, send: (messages) => transport.send(messages) }, options);
+  }
+
+  stop(): void {
+    this.appends.stop();
   }
 
   send(messages: readonly Message[]): void {
@@ -29,7 +41,7 @@ export class Outgoing {
       return;
     }
     const snapshots = messages.filter((message) => message.kind === 'snapshot');
-    this.dependencies.transport.send(
+    this.appends.send(
       snapshots.length === 0 ? messages : messages.filter((message) => message.kind !== 'snapshot'),
     );
     for (const message of snapshots) {
@@ -57,6 +69,6 @@ export class Outgoing {
       log.warn({ to, index: snapshot.index, error: errorMessage(error) }, 'snapshot not delivered');
     }
     this.sending.delete(to);
-    this.report(to, delivered);
+    this.dependencies.inform((core) => core.reportSnapshot(to, delivered));
   }
 }

@@ -246,7 +246,12 @@ export class Host {
       }
       this.member = joined;
     }
-    const raft = { ...this.options.raft, forceNewCluster };
+    // Histories without the features send all entries at once, as earlier releases do.
+    const raft = {
+      ...this.options.raft,
+      forceNewCluster,
+      ...(!this.dependencies.world.hasFeatures && { holdMs: 0 }),
+    };
     await manager.start(this.member, address, this.bootstrap, raft);
     this.dependencies.world.log(this.name, `manager runs as ${manager.raft?.status().raftId}`);
   }
