@@ -110,7 +110,6 @@ export class DataCalls<T extends DataTable> {
   ): Promise<DataObject> {
     const { table } = this.noun;
     checkLabels(request.spec);
-    const id = newId(this.calls.random);
     const updated = await this.calls.writeObject(context, table, (tx) => {
       const original = requireOriginal(table, resolve(tx, table, request.ref));
       const newest = newestOf(tx, table, original);
@@ -127,7 +126,7 @@ export class DataCalls<T extends DataTable> {
         this.validate(spec);
         requireFeature(tx, 'data-versions', `changing the data of a ${table}`);
         tx.create<DataTable>(table, {
-          id,
+          id: newId(this.calls.random),
           meta: NO_META,
           spec,
           versionOf: { id: original.id, number: versionNumber(newest) + 1 },
