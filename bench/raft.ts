@@ -1,6 +1,7 @@
 // Committed writes of three skein managers beside three members of etcd, on the same disk in the same run: writes
 // per second and latency for 1, 16 and 256 clients. Build, then: node dist/bench/raft.js [--clients 1,16,256]
 // [--seconds N] [--rounds N] [--value BYTES] [--only skein|etcd] [--directory DIR] [--profile DIR] [--format json]
+// [--warm-up SECONDS]
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import { SkeinGroup } from './raft/skein_group.ts';
 interface Options {
   readonly clients: readonly number[];
   readonly seconds: number;
+  readonly warmUpSeconds: number;
   readonly rounds: number;
   readonly valueBytes: number;
   readonly names: readonly string[];
@@ -49,7 +51,7 @@ async function measure(name: string, round: number, options: Options): Promise<r
   try {
     await group.start(Math.max(...options.clients));
     for (const clients of options.clients) {
-      const result = await load(group, { clients, seconds: options.seconds, valueBytes: options.valueBytes });
+      const result = await load(group, { ...options, clients });
       results.push(result);
       const { writesPerSecond, p50Ms, p99Ms, memberCpuUs, clientCpuUs, machineBusy, ownBusy } = result;
       const cpu = [...memberCpuUs, clientCpuUs].map((us) => us.toFixed(0)).join(' ');
@@ -113,6 +115,7 @@ async function main(): Promise<void> {
     options: {
       clients: { type: 'string', default: '1,16,256' },
       seconds: { type: 'string', default: '5' },
+      'warm-up': { type: 'string', default: '2' },
       rounds: { type: 'string', default: '1' },
       value: { type: 'string', default: '256' },
       only: { type: 'string', default: '' },
@@ -139,6 +142,7 @@ async function main(): Promise<void> {
   const options: Options = {
     clients: values.clients.split(',').map(Number),
     seconds: Number(values.seconds),
+    warmUpSeconds: Number(values['warm-up']),
     rounds: Number(values.rounds),
     valueBytes: Number(values.value),
     names: wanted.filter((name) => name !== 'etcd' || installed),

@@ -8,6 +8,8 @@ import type { Group } from './contender.ts';
 export interface LoadOptions {
   readonly clients: number;
   readonly seconds: number;
+  /** Not measured. With one client, V8 needs tens of seconds to compile what is hot. */
+  readonly warmUpSeconds: number;
   readonly valueBytes: number;
 }
 
@@ -25,8 +27,6 @@ export interface LoadResult {
   readonly ownBusy: number;
 }
 
-/** Caches are filled and the JIT has compiled what is hot. */
-const WARM_UP_SECONDS = 2;
 /** Written one after the other, so that no value is like the last. */
 const VALUES = 64;
 
@@ -34,7 +34,7 @@ export async function load(group: Group, options: LoadOptions): Promise<LoadResu
   const values = Array.from({ length: VALUES }, () =>
     randomBytes(options.valueBytes).toString('hex').slice(0, options.valueBytes),
   );
-  await writeFor(WARM_UP_SECONDS, group, options.clients, values);
+  await writeFor(options.warmUpSeconds, group, options.clients, values);
   const machineBefore = await machineMs();
   const cpuBefore = await Promise.all(group.pids.map(cpuMs));
   const ownBefore = process.cpuUsage();
