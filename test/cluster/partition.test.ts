@@ -39,7 +39,7 @@ async function stateSeenBy(host: Host): Promise<string> {
 /** Every change of leadership that the managers wrote down. */
 async function changesOfLead(): Promise<readonly string[]> {
   const logs = await Promise.all(cluster.hosts.map(logOf));
-  return logs.flat().filter((line) => /this manager (leads|does not lead)/.test(line));
+  return logs.flat().filter((line) => /this manager is (no longer )?the leader/.test(line));
 }
 
 // Never tried again: the second look at a kernel is not the first.
@@ -114,6 +114,7 @@ describe('a follower that is cut off', () => {
     const leader = await cluster.leader();
     const [follower = 'h1', ...others] = cluster.hosts.toSorted((a) => (a === leader ? 1 : -1));
     const before = await changesOfLead();
+    expect(before).not.toEqual([]);
     await Promise.all(others.map((host) => lab.cut(follower, host)));
     await eventually('it misses its leader', 10_000, async () => {
       const answer = await cluster.on(follower).ask('POST', '/swarm/leave');
