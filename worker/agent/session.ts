@@ -19,6 +19,8 @@ const MISSED_BEATS = 3;
 const SILENCE_MIN_MS = 2_000;
 /** Share of the period by which beats are spread, so that a thousand agents do not beat at once. */
 const BEAT_JITTER = 0.1;
+/** A period below this share of the last one is a new setting, and not the leader's jitter. */
+const SHORTENED_SHARE = 0.75;
 /** Limits for the heartbeat period that a manager asks for. */
 const PERIOD_MIN_MS = 100;
 const PERIOD_MAX_MS = 600_000;
@@ -153,7 +155,12 @@ export class DispatcherSession {
   }
 
   private setPeriod(periodMs: number): void {
+    const before = this.periodMs;
     this.periodMs = Math.min(Math.max(periodMs, PERIOD_MIN_MS), PERIOD_MAX_MS);
+    // The leader already counts with the new period, so a beat at the old pace would be late.
+    if (this.beat !== undefined && this.periodMs < before * SHORTENED_SHARE) {
+      this.scheduleBeat();
+    }
   }
 
   private scheduleBeat(): void {
