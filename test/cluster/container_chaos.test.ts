@@ -139,7 +139,8 @@ class Client {
         onAnswer();
       }
     } catch (error) {
-      if (error instanceof EngineError) {
+      // As in Docker, a command that was made and not yet started ends with its daemon.
+      if (error instanceof EngineError && !(signal.aborted && /No such exec/.test(error.message))) {
         throw error;
       }
     }
