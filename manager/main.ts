@@ -5,6 +5,7 @@ import { systemClock } from '../shared/clock.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
 import { giveSmallHeapRoom } from '../shared/heap_room.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
+import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
 import { emptyCoreDumps } from './core_dump.ts';
@@ -29,6 +30,11 @@ function end(
     .stop()
     .catch((error: unknown) => log.error({ error: errorMessage(error) }, 'the manager did not stop cleanly'))
     .finally(() => process.exit(how.code));
+}
+
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 function codeOf(error: unknown): string {
@@ -67,6 +73,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
   try {
     await manager.start();
     report({ event: 'ready', nodeId: manager.nodeId });
+    new StallAlarm({ clock: systemClock, log, processorMs }).start();
   } catch (error) {
     log.error(
       { error: error instanceof Error ? (error.stack ?? error.message) : String(error) },

@@ -8,6 +8,8 @@ export interface Logger {
   warn(fields: object, message: string): void;
   error(fields: object, message: string): void;
   child(bindings: Record<string, unknown>): Logger;
+  /** The fields that all its lines have. */
+  bindings?(): Record<string, unknown>;
 }
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'fatal'] as const;

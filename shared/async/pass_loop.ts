@@ -3,6 +3,7 @@
 import type { Clock, Timer } from '../clock.ts';
 import { errorMessage, SkeinError } from '../errors.ts';
 import type { Logger } from '../log.ts';
+import { namedWork } from './stall_alarm.ts';
 
 export interface PassLoopDependencies {
   readonly clock: Clock;
@@ -27,6 +28,7 @@ export interface PassLoopOptions {
 export class PassLoop {
   private readonly dependencies: PassLoopDependencies;
   private readonly options: PassLoopOptions;
+  private readonly name: string;
   private state: 'idle' | 'scheduled' | 'running' | 'stopped' = 'idle';
   private again = false;
   private gapMs = 0;
@@ -37,6 +39,7 @@ export class PassLoop {
   constructor(dependencies: PassLoopDependencies, options: PassLoopOptions) {
     this.dependencies = dependencies;
     this.options = options;
+    this.name = String(dependencies.log.bindings?.()['part'] ?? 'a control loop');
   }
 
   get stopped(): boolean {
@@ -85,7 +88,7 @@ export class PassLoop {
   private async run(): Promise<void> {
     this.gapMs = this.options.gapMs;
     try {
-      await this.dependencies.pass();
+      await namedWork(this.name, this.dependencies.pass);
     } catch (error) {
       this.gapMs = this.options.retryMs;
       this.again = true;

@@ -5,6 +5,7 @@ import type { Clock } from '../clock.ts';
 import { SkeinError, assert } from '../errors.ts';
 import type { Startable } from '../lifecycle.ts';
 import type { Logger } from '../log.ts';
+import { namedWork } from '../async/stall_alarm.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import { CallScope } from './call_scope.ts';
 import { readAll, writeAll } from './flow.ts';
@@ -247,7 +248,9 @@ function invoker<Service extends object>(implementation: Service, entry: MethodE
   const member: unknown = Reflect.get(implementation, entry.name);
   assert(typeof member === 'function', `the service implements ${entry.name}`);
   return (request, context) =>
-    Reflect.apply(member, implementation, entry.takesRequest ? [request, context] : [context]);
+    namedWork(entry.method.path, () =>
+      Reflect.apply(member, implementation, entry.takesRequest ? [request, context] : [context]),
+    );
 }
 
 function asIterable(value: unknown): AsyncIterable<unknown> {
