@@ -13,6 +13,8 @@ import type { RaftNode, RaftStatus } from '../raft/api.ts';
 const ELECTION_WAIT_MS = 5_000;
 /** Raft may still name a leader that cannot be reached. Look again after this time. */
 const LOST_RETRY_MS = 200;
+/** A leader that was just elected refuses calls until its first commit, which takes about this long. */
+const FIRST_COMMIT_MS = 25;
 /**
  * With these errors the call was certainly not carried out. `raft-starting` comes from a leader that restarted before
  * the others missed it.
@@ -68,6 +70,7 @@ async function retried(
   { raft, clock }: LeaderWaitDependencies,
 ): Promise<unknown> {
   const deadline = clock.monotonic() + ELECTION_WAIT_MS;
+  let retryMs = LOST_RETRY_MS;
   for (;;) {
     const asked = raft.status().leaderId;
     try {
@@ -79,9 +82,11 @@ async function retried(
       }
       const { leaderId } = raft.status();
       if (leaderId !== 0 && leaderId !== asked) {
+        retryMs = FIRST_COMMIT_MS;
         continue;
       }
-      await leaderNamed(raft, clock, error.code === 'no-leader' ? leftMs : Math.min(leftMs, LOST_RETRY_MS));
+      await leaderNamed(raft, clock, error.code === 'no-leader' ? leftMs : Math.min(leftMs, retryMs));
+      retryMs = raft.status().leaderId === asked ? Math.min(2 * retryMs, LOST_RETRY_MS) : FIRST_COMMIT_MS;
     }
   }
 }

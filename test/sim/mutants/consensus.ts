@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 16,
+    seed: 51,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {
