@@ -21,7 +21,6 @@ import {
   nodeUnreachable,
   nodeRemoved,
   notLeader,
-  sessionFlooded,
   sessionReplaced,
 } from './errors.ts';
 import {
@@ -46,13 +45,12 @@ import {
 } from './registration.ts';
 import { Session } from './session.ts';
 import { clusterOf } from './session_info.ts';
+import { receiveStatus } from './status_reports.ts';
 import { StatusWriter } from './status_writer.ts';
 import { AwaitedNodes } from './awaited_nodes.ts';
 
 /** Wait before a failed write of a node's state is retried, ms. */
 const DOWN_RETRY_MS = 500;
-/** Task reports in one message (Swarm's batch). */
-const MAX_UPDATES_PER_MESSAGE = 1_024;
 /** Views in one acknowledgement: more than a node can have networks. */
 const MAX_VIEWS_PER_MESSAGE = 4_096;
 
@@ -311,7 +309,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         leaderState.facts.note(session, { description: message.description });
         return;
       case 'status':
-        this.receiveStatus(leaderState, session, message);
+        receiveStatus(leaderState.statuses, session, message);
         return;
       case 'views-applied':
         if (message.views.length > MAX_VIEWS_PER_MESSAGE) {
@@ -339,26 +337,6 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       case 'farewell':
         this.bidFarewell(session);
         return;
-    }
-  }
-
-  private receiveStatus(
-    leaderState: LeaderState,
-    session: Session,
-    { sequence, updates }: AgentMessage & { readonly kind: 'status' },
-  ): void {
-    if (updates.length > MAX_UPDATES_PER_MESSAGE) {
-      throw badMessage(`more than ${MAX_UPDATES_PER_MESSAGE} reports in one message`);
-    }
-    const isTaken = leaderState.statuses.add(session.nodeId, updates, (error) => {
-      if (error === undefined) {
-        session.queue.push({ kind: 'status-ack', sequence });
-      } else {
-        session.queue.fail(error);
-      }
-    });
-    if (!isTaken) {
-      throw sessionFlooded('too many reports wait to be written');
     }
   }
 
