@@ -1,4 +1,6 @@
 // Estimates the encoded size of a value. It is cheap, so most transactions need not be encoded just to be measured.
+import { isPlain, oncePerSiblings } from '../../shared/model/task_parts.ts';
+import type { RecordedChange } from './codec.ts';
 
 /** Tag, length and the longest varint of a number: the size of a field without its text. */
 const BYTES_PER_FIELD = 12;
@@ -6,7 +8,7 @@ const BYTES_PER_FIELD = 12;
 const BYTES_PER_CHARACTER = 3;
 
 /** A rough upper limit for a plain value, in bytes. Field names count as text, because map keys are text. */
-export function estimateBytes(value: unknown): number {
+function estimateBytes(value: unknown): number {
   if (typeof value === 'string') {
     return BYTES_PER_FIELD + value.length * BYTES_PER_CHARACTER;
   }
@@ -22,4 +24,17 @@ export function estimateBytes(value: unknown): number {
     total += key.length + estimateBytes(Reflect.get(value, key));
   }
   return total;
+}
+
+const estimateSibling = oncePerSiblings((task) =>
+  estimateBytes({ ...task, id: '', name: '', nodeId: '', status: undefined, networks: undefined }),
+);
+
+export function estimateChange(change: RecordedChange): number {
+  if (change.action === 'remove' || change.table !== 'task' || !isPlain(change.object)) {
+    return estimateBytes(change);
+  }
+  const { id, name, nodeId, status, networks } = change.object;
+  const texts = (id.length + name.length + nodeId.length) * BYTES_PER_CHARACTER;
+  return estimateSibling(change.object) + texts + estimateBytes(status) + estimateBytes(networks);
 }

@@ -1,4 +1,7 @@
 // All readers share the objects of the store, so each object is frozen with all its parts when it is written.
+import type { Meta } from '../../shared/model/meta.ts';
+import { isPlain, joinParts, oncePerSiblings } from '../../shared/model/task_parts.ts';
+import type { TableName, Tables } from './api.ts';
 
 /**
  * Freezes a plain value with all its parts, and returns it. Skips parts that are frozen already, so a changed copy
@@ -13,4 +16,22 @@ export function deepFreeze<V>(value: V): V {
     deepFreeze(value[key]);
   }
   return Object.freeze(value);
+}
+
+const freezeSharedPart = oncePerSiblings(deepFreeze);
+
+/** Returns the object with other metadata, frozen with all its parts. */
+export function withMeta<V extends Tables[TableName]>(object: V, meta: Meta): V {
+  if (!('work' in object && isPlain(object))) {
+    return deepFreeze({ ...object, meta });
+  }
+  const task = joinParts(object, object, Object.freeze(meta));
+  freezeSharedPart(task);
+  deepFreeze(task.status);
+  deepFreeze(task.networks);
+  return Object.freeze(task) as V;
+}
+
+export function withVersion<V extends Tables[TableName]>(object: V, version: number): V {
+  return withMeta(object, { version, createdAt: object.meta.createdAt, updatedAt: object.meta.updatedAt });
 }

@@ -5,12 +5,13 @@ import { assert, SkeinError } from '../../shared/errors.ts';
 import { MAX_ENTRY_BYTES, type TableName, type Tables, type WriteTransaction } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
 import { droppedWithGroup, notEncodable, storeBusy, transactionTooLarge } from './errors.ts';
-import { estimateBytes } from './estimate.ts';
+import { estimateChange } from './estimate.ts';
 import { Overlay, type Touched } from './overlay.ts';
 import { type Flight, Pipeline } from './pipeline.ts';
 import type { Source } from './source.ts';
 import type { StoreTime } from './store_time.ts';
-import { Transaction, withMeta } from './transaction.ts';
+import { withVersion } from './freeze.ts';
+import { Transaction } from './transaction.ts';
 
 /**
  * What the store needs from raft. `propose` resolves with the index of the entry when it is committed and applied
@@ -54,7 +55,7 @@ const MAX_BATCH_CHANGES = 1_000;
  * Up to this estimate a transaction is not measured by encoding it. The estimate is never wrong by as much as the
  * remaining space.
  */
-const TRUSTED_ESTIMATE_BYTES = MAX_ENTRY_BYTES / 8;
+const TRUSTED_ESTIMATE_BYTES = MAX_ENTRY_BYTES / 2;
 
 interface Waiting {
   /** Runs the function on the transaction and remembers its result. */
@@ -332,7 +333,7 @@ export class GroupCommit {
 
   /** The size of a transaction as an entry of its own, estimated or measured. Throws when it is too large. */
   private measure(now: number, changes: readonly RecordedChange[]): number {
-    const estimate = estimateBytes(changes);
+    const estimate = changes.reduce((sum, change) => sum + estimateChange(change), 0);
     if (estimate <= TRUSTED_ESTIMATE_BYTES) {
       return estimate;
     }
@@ -391,5 +392,5 @@ function overlayWrite<T extends TableName>(
   version: number,
 ): void {
   const { table, id, after } = touched;
-  overlay.put(table, id, after === undefined ? undefined : withMeta(after, { ...after.meta, version }));
+  overlay.put(table, id, after && withVersion(after, version));
 }

@@ -55,6 +55,29 @@ export const INDEXES: TableIndexes = {
   volume: { name: (volume) => [volume.spec.name] },
 };
 
+/** A cheap test that spares most updates of tasks the comparison of keys. False if the keys may differ. */
+export function keepsKeys(index: IndexName, before: Tables[TableName], after: Tables[TableName]): boolean {
+  if (!('work' in before && 'work' in after) || before.work !== after.work) {
+    return false;
+  }
+  switch (index) {
+    case 'name':
+      return before.name === after.name;
+    case 'service':
+    case 'slot':
+      return before.serviceId === after.serviceId && before.slot === after.slot;
+    case 'node':
+      return before.nodeId === after.nodeId;
+    case 'desiredState':
+      return before.desiredState === after.desiredState;
+    case 'network':
+      return before.networks === after.networks;
+    case 'secret':
+    case 'config':
+      return before.spec === after.spec;
+  }
+}
+
 function namesOfData({ spec, versionOf }: Config): readonly string[] {
   return [versionOf === undefined ? spec.name : versionsKey(versionOf.id)];
 }

@@ -2,7 +2,7 @@
 import { assert } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { TableName, Tables } from './api.ts';
-import { INDEXES, INDEX_NAMES, type IndexName, keysOf } from './indexes.ts';
+import { INDEXES, INDEX_NAMES, type IndexName, keepsKeys, keysOf } from './indexes.ts';
 import { SortedIds } from './sorted_ids.ts';
 import type { Source } from './source.ts';
 
@@ -79,6 +79,9 @@ class Table<T extends TableName> {
       }
     }
     for (const [index, entries] of this.indexes) {
+      if (previous !== undefined && object !== undefined && keepsKeys(index, previous, object)) {
+        continue;
+      }
       const before = previous === undefined ? [] : keysOf(this.name, index, previous);
       const after = object === undefined ? [] : keysOf(this.name, index, object);
       reindex(entries, id, before, after);

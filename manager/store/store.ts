@@ -20,7 +20,7 @@ import { GroupCommit, type Proposer } from './group_commit.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
 import { StoreTime } from './store_time.ts';
-import { withMeta } from './transaction.ts';
+import { withMeta } from './freeze.ts';
 import { View } from './view.ts';
 
 export interface StoreDependencies {
@@ -132,8 +132,9 @@ function applyWrite<T extends TableName>(
 ): StoreChange {
   const { action, table } = change;
   const previous = state.get(table, change.object.id);
-  const fits = (previous === undefined) === (action === 'create');
-  assert(fits, `the log has a ${action} of ${table} ${change.object.id}, which does not fit the state`);
+  if ((previous === undefined) !== (action === 'create')) {
+    assert(false, `the log has a ${action} of ${table} ${change.object.id}, which does not fit the state`);
+  }
   const createdAt = previous?.meta.createdAt ?? time;
   const object: Tables[T] = withMeta(change.object, { version, createdAt, updatedAt: time });
   state.put(table, object.id, object);

@@ -4,7 +4,7 @@ import { assert } from '../../shared/errors.ts';
 import type { Id, Meta } from '../../shared/model/meta.ts';
 import type { TableName, Tables, WriteTransaction } from './api.ts';
 import { noSuchObject, objectExists, outOfSequence } from './errors.ts';
-import { deepFreeze } from './freeze.ts';
+import { withMeta } from './freeze.ts';
 import { Overlay } from './overlay.ts';
 import type { Source } from './source.ts';
 import { View } from './view.ts';
@@ -43,7 +43,11 @@ export class Transaction extends View implements WriteTransaction {
     if (stored.meta.version !== object.meta.version) {
       throw outOfSequence(table, object.id);
     }
-    this.put(table, object, { ...stored.meta, updatedAt: this.now });
+    this.put(table, object, {
+      version: stored.meta.version,
+      createdAt: stored.meta.createdAt,
+      updatedAt: this.now,
+    });
   }
 
   remove(table: TableName, id: Id): void {
@@ -66,9 +70,4 @@ export class Transaction extends View implements WriteTransaction {
   private assertOpen(): void {
     assert(this.open, 'a transaction was written to after its function had returned');
   }
-}
-
-/** Returns the object with other metadata, frozen with all its parts. */
-export function withMeta<V extends { readonly meta: Meta }>(object: V, meta: Meta): V {
-  return deepFreeze({ ...object, meta });
 }

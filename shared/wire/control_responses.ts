@@ -3,7 +3,6 @@ import type { Network } from '../model/network.ts';
 import type { Node } from '../model/node.ts';
 import type { Config, Secret } from '../model/secret.ts';
 import type { Service } from '../model/service.ts';
-import type { Task } from '../model/task.ts';
 import type { ClusterEvent, ListedService, ManagerState } from '../protocol/control.ts';
 import { decodeTime, encodeTime, enumCodec, integer, nonEmpty, required } from './fields.ts';
 import type { EventAction__Output } from './generated/skein/v1/EventAction.ts';
@@ -16,19 +15,12 @@ import type { Encoded } from './schema.ts';
 import { bytesCodec } from './schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from './secret.ts';
 import { decodeService, encodeService } from './service.ts';
-import { decodeTask, encodeTask } from './task.ts';
 import { decodeRebalance, encodeRebalance } from './move.ts';
 
 export const nodeList = bytesCodec(
   messages.message('ListNodesResponse'),
   (nodes: readonly Node[]) => ({ nodes: nodes.map(encodeNode) }),
   (wire): readonly Node[] => wire.nodes.map(decodeNode),
-);
-
-export const taskList = bytesCodec(
-  messages.message('ListTasksResponse'),
-  (tasks: readonly Task[]) => ({ tasks: tasks.map(encodeTask) }),
-  (wire): readonly Task[] => wire.tasks.map(decodeTask),
 );
 
 export const networkList = bytesCodec(

@@ -3,7 +3,6 @@
 import type { Id } from '../model/meta.ts';
 import type { ModelObjects, TableName } from '../model/objects.ts';
 import { decodeTime, encodeTime, enumCodec, malformed, nonEmpty } from './fields.ts';
-import type { StoreBatch__Output } from './generated/skein/v1/StoreBatch.ts';
 import type { StoreChange__Output } from './generated/skein/v1/StoreChange.ts';
 import type { StoreTable__Output } from './generated/skein/v1/StoreTable.ts';
 import { messages } from './messages.ts';
@@ -11,6 +10,9 @@ import type { TableObject } from './objects.ts';
 import { fromStoreObject, toStoreObject } from './objects.ts';
 import type { Encoded } from './schema.ts';
 import { bytesCodec } from './schema.ts';
+import { FieldReader } from './field_reader.ts';
+import { FieldWriter } from './field_writer.ts';
+import { readTask, writeTask } from './task_bytes.ts';
 
 /** One change of a batch; an update carries the whole new object. */
 export type BatchChange =
@@ -68,18 +70,13 @@ function decodeChange(wire: StoreChange__Output): BatchChange {
   throw malformed('StoreChange.variant', 'is missing');
 }
 
-function encodeBatch(batch: ChangeBatch): Encoded<StoreBatch__Output> {
-  return { timestampUs: encodeTime(batch.timestampMs), changes: batch.changes.map(encodeChange) };
-}
+// Field numbers of store.proto and objects.proto. The messages around a task are framed by hand, for `task_bytes.ts`.
+const BATCH = { timestamp: 1, changes: 2 };
+const CHANGE = { create: 1, update: 2 };
+const OBJECT = { task: 4 };
 
-function decodeBatch(wire: StoreBatch__Output): ChangeBatch {
-  return {
-    timestampMs: decodeTime(wire.timestampUs, 'StoreBatch.timestamp'),
-    changes: wire.changes.map(decodeChange),
-  };
-}
-
-const batchBytes = bytesCodec(messages.message('StoreBatch'), encodeBatch, decodeBatch);
+const batchMessage = messages.message('StoreBatch');
+const changeBytes = bytesCodec(messages.message('StoreChange'), encodeChange, decodeChange);
 
 const recordBytes = bytesCodec(
   messages.message('StoreObject'),
@@ -87,10 +84,60 @@ const recordBytes = bytesCodec(
   fromStoreObject,
 );
 
+function encodeBatch(batch: ChangeBatch): Uint8Array {
+  const writer = new FieldWriter();
+  writer.integer(BATCH.timestamp, encodeTime(batch.timestampMs));
+  for (const change of batch.changes) {
+    const start = writer.open(BATCH.changes);
+    if (change.action !== 'remove' && change.table === 'task') {
+      const object = writer.open(CHANGE[change.action]);
+      writeTask(writer, OBJECT.task, change.object);
+      writer.close(object);
+    } else {
+      writer.fields(changeBytes.encode(change));
+    }
+    writer.close(start);
+  }
+  return writer.take();
+}
+
+function decodeBatch(bytes: Uint8Array): ChangeBatch {
+  const reader = new FieldReader(bytes);
+  const timestampUs = reader.integer(BATCH.timestamp);
+  const changes: FieldReader[] = [];
+  while (reader.has(BATCH.changes)) {
+    changes.push(reader.message(BATCH.changes));
+  }
+  const unusual = reader.isDone ? undefined : batchMessage.decode(bytes);
+  return {
+    timestampMs: decodeTime(unusual?.timestampUs ?? timestampUs, 'StoreBatch.timestamp'),
+    changes: unusual?.changes.map(decodeChange) ?? changes.map(readChange),
+  };
+}
+
+function readChange(reader: FieldReader): BatchChange {
+  const action = reader.has(CHANGE.create) ? 'create' : 'update';
+  const object = reader.message(CHANGE[action]);
+  const task = object.message(OBJECT.task);
+  return reader.isDone && object.isDone
+    ? { action, table: 'task', object: readTask(task) }
+    : changeBytes.decode(reader.bytes);
+}
+
+function encodeRecord(record: TableObject): Uint8Array {
+  if (record.table !== 'task') {
+    return recordBytes.encode(record);
+  }
+  const writer = new FieldWriter();
+  writeTask(writer, OBJECT.task, record.object);
+  return writer.take();
+}
+
+function decodeRecord(bytes: Uint8Array): TableObject {
+  const reader = new FieldReader(bytes);
+  const task = reader.message(OBJECT.task);
+  return reader.isDone ? { table: 'task', object: readTask(task) } : recordBytes.decode(bytes);
+}
+
 /** What the store asks of a byte format; decoding throws `malformed-message`. */
-export const storeCodec = {
-  encodeBatch: (batch: ChangeBatch): Uint8Array => batchBytes.encode(batch),
-  decodeBatch: (bytes: Uint8Array): ChangeBatch => batchBytes.decode(bytes),
-  encodeRecord: (record: TableObject): Uint8Array => recordBytes.encode(record),
-  decodeRecord: (bytes: Uint8Array): TableObject => recordBytes.decode(bytes),
-};
+export const storeCodec = { encodeBatch, decodeBatch, encodeRecord, decodeRecord };

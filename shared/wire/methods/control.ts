@@ -30,12 +30,12 @@ import {
   secretList,
   serviceList,
   serviceResponse,
-  taskList,
   unlockKeyResponse,
 } from '../control_responses.ts';
 import { emptyResponse } from '../empty.ts';
 import { objectBytes } from '../objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
+import { taskList } from '../task_bytes.ts';
 
 /** Long enough for an election and a commit on a slow disk, shorter than a person's patience. */
 const CONTROL_TIMEOUT_MS = 20_000;

@@ -1,0 +1,105 @@
+// Writes Protocol Buffers fields straight into a buffer, for the few messages that a manager writes by the hundred
+// thousand. It knows no schema.
+
+const FIRST_BYTES = 1_024;
+/** A tag and a varint of 64 bits. */
+const MAX_HEAD_BYTES = 15;
+/** Up to this length a loop copies a text faster than a call into Node does. Its length also fits one byte. */
+const SHORT_TEXT = 40;
+
+export class FieldWriter {
+  private buffer = Buffer.allocUnsafe(FIRST_BYTES);
+  private at = 0;
+
+  /** An `int64`, `uint64`, `bool` or enum. Zero is written too. */
+  integer(field: number, value: number): void {
+    this.reserve(MAX_HEAD_BYTES);
+    this.varint(field << 3);
+    if (value >= 0 && Number.isSafeInteger(value)) {
+      this.varint(value);
+      return;
+    }
+    let rest = BigInt.asUintN(64, BigInt(Math.trunc(value)));
+    for (; rest > 0x7fn; rest >>= 7n) {
+      this.buffer[this.at++] = Number(rest & 0x7fn) | 0x80;
+    }
+    this.buffer[this.at++] = Number(rest);
+  }
+
+  text(field: number, value: string): void {
+    const start = this.open(field);
+    this.reserve(value.length * 3);
+    this.at += this.copyAscii(value) ? value.length : this.buffer.write(value, start);
+    this.close(start);
+  }
+
+  /** A message that is encoded already. */
+  message(field: number, bytes: Uint8Array): void {
+    const start = this.open(field);
+    this.fields(bytes);
+    this.close(start);
+  }
+
+  /** Fields that are encoded already. */
+  fields(bytes: Uint8Array): void {
+    this.reserve(bytes.length);
+    this.buffer.set(bytes, this.at);
+    this.at += bytes.length;
+  }
+
+  /** Begins a nested message. Pass the result to `close`. */
+  open(field: number): number {
+    this.reserve(MAX_HEAD_BYTES);
+    this.varint((field << 3) | 2);
+    this.at += 1;
+    return this.at;
+  }
+
+  /** `open` left one byte for the length. A longer length moves the content. */
+  close(start: number): void {
+    const length = this.at - start;
+    if (length > 0x7f) {
+      const more = Math.floor((31 - Math.clz32(length)) / 7);
+      this.reserve(more);
+      this.buffer.copyWithin(start + more, start, this.at);
+    }
+    this.at = start - 1;
+    this.varint(length);
+    this.at += length;
+  }
+
+  /** A copy of what was written, without spare room. */
+  take(): Buffer {
+    return Buffer.from(this.buffer.subarray(0, this.at));
+  }
+
+  private copyAscii(value: string): boolean {
+    if (value.length > SHORT_TEXT) {
+      return false;
+    }
+    const { buffer, at } = this;
+    let seen = 0;
+    for (let index = 0; index < value.length; index += 1) {
+      const code = value.charCodeAt(index);
+      buffer[at + index] = code;
+      seen |= code;
+    }
+    return seen < 0x80;
+  }
+
+  private varint(value: number): void {
+    let rest = value;
+    for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) {
+      this.buffer[this.at++] = (rest & 0x7f) | 0x80;
+    }
+    this.buffer[this.at++] = rest;
+  }
+
+  private reserve(bytes: number): void {
+    if (this.at + bytes > this.buffer.length) {
+      const larger = Buffer.allocUnsafe((this.at + bytes) * 2);
+      this.buffer.copy(larger, 0, 0, this.at);
+      this.buffer = larger;
+    }
+  }
+}
