@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { SkeinError } from '../../shared/errors.ts';
-import type { Filters } from '../../shared/protocol/control.ts';
+import type { Filters, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { Fields } from './json/fields.ts';
 
@@ -51,6 +51,19 @@ export class Query {
       throw new SkeinError('invalid', 'bad-time', `invalid time '${text}' of ${name}: it takes Unix seconds`);
     }
     return seconds * 1000;
+  }
+
+  /** skein's own parameters `after` and `limit`. */
+  page(): Page {
+    const [after, limit] = [this.string('after'), this.string('limit')];
+    if (limit !== '' && !/^[1-9]\d{0,8}$/.test(limit)) {
+      throw new SkeinError(
+        'invalid',
+        'bad-limit',
+        `invalid limit '${limit}': use a number from 1 to 999999999`,
+      );
+    }
+    return { ...(after !== '' && { after }), ...(limit !== '' && { limit: Number(limit) }) };
   }
 
   /** The version of the object that the client changed. */

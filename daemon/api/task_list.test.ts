@@ -1,6 +1,7 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { apiBed } from '../../test/support/api_bed.ts';
-import { task } from '../../test/support/objects.ts';
+import { node, service, task } from '../../test/support/objects.ts';
+import { allNodes } from './paged_lists.ts';
 
 it('a long list of tasks is streamed whole, and a short one is not', async () => {
   const bed = await apiBed();
@@ -13,4 +14,32 @@ it('a long list of tasks is streamed whole, and a short one is not', async () =>
   };
   expect(await listed('/tasks')).toEqual([ids, false]);
   expect(await listed('/tasks?filters={"id":["t10"]}')).toEqual([ids.slice(0, 1_000), true]);
+  expect(await listed('/tasks?after=t10599&limit=3')).toEqual([ids.slice(600, 603), true]);
+  expect(await listed('/tasks?after=t10009&limit=1100')).toEqual([ids.slice(10, 1_110), false]);
+  expect(await listed('/tasks?after=t11199')).toEqual([[], true]);
+  expect((await bed.app.inject('/tasks?limit=0')).statusCode).toBe(400);
+});
+
+it('nodes and services of several pages are listed once each', async () => {
+  const bed = await apiBed();
+  onTestFinished(() => bed.close());
+  const ids = Array.from({ length: 500 }, (_, at) => `paged${1_000 + at}`);
+  await bed.store.update((tx) => {
+    for (const id of ids) {
+      tx.create('node', node({ id }));
+      tx.create('service', service({ id }));
+    }
+  });
+  for (const path of ['/nodes', '/services']) {
+    const answer = await bed.app.inject(`${path}?filters={"id":["paged"]}`);
+    expect(answer.json<{ ID: string }[]>().map(({ ID }) => ID)).toEqual(ids);
+  }
+});
+
+it('a leader that ignores pages is asked at most twice', async () => {
+  const nodes = Array.from({ length: 250 }, (_, at) => node({ id: `n${1_000 + at}` }));
+  const context = { peer: { kind: 'local' }, signal: new AbortController().signal } as const;
+  const listNodes = vi.fn(async () => nodes);
+  expect(await allNodes({ listNodes }, {}, context, (one) => one)).toEqual(nodes);
+  expect(listNodes).toHaveBeenCalledTimes(2);
 });

@@ -2,10 +2,10 @@
 // still for it.
 import { SkeinError } from '../../shared/errors.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { ControlService, Filters } from '../../shared/protocol/control.ts';
+import type { ControlService, Filters, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 
-/** The leader encodes this many in about 30 ms. */
+/** The leader encodes this many in a few milliseconds. */
 const SHORT_LIST_TASKS = 1_000;
 const TOO_LONG: readonly string[] = ['list-too-long', 'message-too-large'];
 
@@ -19,14 +19,34 @@ export async function taskSlices(
   control: TaskLister,
   filters: Filters,
   context: CallContext,
+  page: Page = {},
 ): Promise<AsyncIterable<readonly Task[]> | Iterable<readonly Task[]>> {
   try {
-    return [await control.listTasks({ filters, most: SHORT_LIST_TASKS }, context)];
+    return [cut(await control.listTasks({ filters, ...page, most: SHORT_LIST_TASKS }, context), page)];
   } catch (error) {
     if (error instanceof SkeinError && TOO_LONG.includes(error.code)) {
-      return control.streamTasks({ filters }, context);
+      return cutSlices(control.streamTasks({ filters, ...page }, context), page);
     }
     throw error;
+  }
+}
+
+/** A leader of an earlier release ignores the page. */
+function cut(tasks: readonly Task[], { after = '', limit }: Page): readonly Task[] {
+  return tasks.filter(({ id }) => id > after).slice(0, limit);
+}
+
+async function* cutSlices(
+  slices: AsyncIterable<readonly Task[]>,
+  page: Page,
+): AsyncGenerator<readonly Task[]> {
+  let limit = page.limit ?? Number.POSITIVE_INFINITY;
+  for await (const slice of slices) {
+    const wanted = cut(slice, { ...page, limit });
+    limit -= wanted.length;
+    if (wanted.length > 0) {
+      yield wanted;
+    }
   }
 }
 

@@ -13,6 +13,7 @@ import type { NodeFacts } from './facts.ts';
 import { type Finding, READ_LOG, type Report, SEVERITIES } from './finding.ts';
 import { checkClocks, checkPorts, type Examined } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
+import { allNodes, allServices } from '../api/paged_lists.ts';
 
 /** Nodes that are examined at the same time. */
 const MAX_NODES_AT_ONCE = 64;
@@ -55,8 +56,8 @@ export class Doctor {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
       const [nodes, listed, tasks] = await Promise.all([
-        control.listNodes({ filters: {} }, context),
-        control.listServices({ filters: {}, status: false }, context),
+        allNodes(control, {}, context, (one) => one),
+        allServices(control, { filters: {}, status: false }, context, (one) => one),
         allTasks(control, { 'desired-state': ['running'] }, context),
       ]);
       return { nodes, services: listed.map(({ service }) => service), tasks };

@@ -8,7 +8,7 @@ import type { Forecast, TaskExplanation } from '../../shared/protocol/advice.ts'
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { CallEnd, whenEnded } from '../../shared/rpc/call_end.ts';
-import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../store/api.ts';
+import type { ReadView, Scanner, Store, TableName, Tables, WriteTransaction } from '../store/api.ts';
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { deadlineExceeded, notFound } from './errors.ts';
@@ -33,7 +33,7 @@ export interface PlacementAdvisor {
 }
 
 export interface ControlDependencies {
-  readonly store: Store;
+  readonly store: Store & Scanner;
   readonly membership: Membership;
   readonly advisor: PlacementAdvisor;
   /** What would happen to the tasks if this service were stored. */
@@ -60,7 +60,7 @@ const REQUEST_TIMEOUT_MS = 20_000;
 export class CallRunner {
   readonly clock: Clock;
   readonly random: Random;
-  readonly store: Store;
+  readonly store: Store & Scanner;
   readonly membership: Membership;
 
   constructor(dependencies: ControlDependencies) {

@@ -2,7 +2,7 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeSpec } from '../../shared/model/node.ts';
 import { isTerminal } from '../../shared/model/task.ts';
-import type { ControlService, ListRequest, Reference } from '../../shared/protocol/control.ts';
+import type { ControlService, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type WriteTransaction } from '../store/api.ts';
 import type { CallRunner } from './call_runner.ts';
@@ -11,6 +11,7 @@ import { compileFilters, type FilterRules, idRule, labelRule } from './filters.t
 import { checkLabels } from './names.ts';
 import { checkDemotion, type RaftMembers } from './quorum.ts';
 import { resolve } from './reference.ts';
+import { joined, slicesOf } from './pages.ts';
 
 const FILTERS: FilterRules<Node> = {
   id: idRule,
@@ -28,9 +29,10 @@ export class NodeCalls {
     this.calls = calls;
   }
 
-  list(request: ListRequest, context: CallContext): Promise<readonly Node[]> {
+  async list(request: ListRequest & Page, context: CallContext): Promise<readonly Node[]> {
     const matches = compileFilters(request.filters, FILTERS);
-    return this.calls.read(context, (view) => [...view.all('node')].filter(matches));
+    const nodes = await this.calls.read(context, () => this.calls.store.scan('node', request));
+    return await joined(slicesOf(nodes, matches, request, this.calls.clock));
   }
 
   get(request: Reference, context: CallContext): Promise<Node> {

@@ -1,6 +1,6 @@
 // The calls on services. Removing a service removes only the object. The orchestrator then ends its tasks.
 import { newId } from '../../shared/ids.ts';
-import { isJob, isOfNewestRun } from '../../shared/model/job.ts';
+import { isOfNewestRun } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { DryRun } from '../../shared/protocol/advice.ts';
@@ -8,6 +8,7 @@ import type {
   ControlService,
   ListedService,
   ListRequest,
+  Page,
   Reference,
   ServiceStatusCounts,
 } from '../../shared/protocol/control.ts';
@@ -33,6 +34,7 @@ import {
 } from './service_cluster_checks.ts';
 import { validateServiceSpec } from './validate_service.ts';
 import { withHistory, withoutHistory } from './rollouts.ts';
+import { joined, slicesOf } from './pages.ts';
 
 const NO_META = { version: 0, createdAt: 0, updatedAt: 0 };
 
@@ -60,17 +62,19 @@ export class ServiceCalls {
     this.forecast = forecast;
   }
 
-  list(
-    request: ListRequest & { readonly status: boolean },
+  async list(
+    request: ListRequest & Page & { readonly status: boolean },
     context: CallContext,
   ): Promise<readonly ListedService[]> {
     const matches = compileFilters(request.filters, FILTERS);
-    return this.calls.read(context, (view) => {
-      const found = [...view.all('service')].filter(matches).map(withoutHistory);
-      return found.map((service) =>
-        request.status ? { service, status: countTasks(view, service) } : { service },
+    const { store, clock } = this.calls;
+    const services = await this.calls.read(context, () => store.scan('service', request));
+    const found = await joined(slicesOf(services, matches, request, clock));
+    return found
+      .map(withoutHistory)
+      .map((service) =>
+        request.status ? { service, status: countTasks(store.view, service) } : { service },
       );
-    });
   }
 
   get(request: Reference & { readonly insertDefaults: boolean }, context: CallContext): Promise<Service> {
@@ -187,29 +191,17 @@ function checkAgainstCluster(view: ReadView, spec: ServiceSpec, serviceId: strin
 
 /** Docker's counts. For a global service, the desired number is that of tasks that should run. */
 export function countTasks(view: ReadView, service: Service): ServiceStatusCounts {
-  const tasks = view.tasksByService(service.id);
   const { mode } = service.spec;
-  const running = tasks.filter((task) => task.status.state === 'running' && task.desiredState === 'running');
-  const completed = tasks.filter((task) => task.status.state === 'complete' && isOfNewestRun(service, task));
-  return {
-    runningTasks: running.filter(({ status }) => !status.unready).length,
-    desiredTasks: desiredTasks(service, tasks, completed),
-    completedTasks: isJob(mode) ? countPlaces(completed) : completed.length,
-  };
-}
-
-function desiredTasks(service: Service, tasks: readonly Task[], completed: readonly Task[]): number {
-  const { mode } = service.spec;
-  switch (mode.kind) {
-    case 'replicated':
-      return mode.replicas;
-    case 'global':
-      return tasks.filter((task) => task.desiredState === 'running').length;
-    case 'replicated-job':
-      return mode.maxConcurrent;
-    case 'global-job':
-      return countPlaces(tasks.filter((task) => isOfNewestRun(service, task))) - countPlaces(completed);
+  const { running, desired, complete } = view.taskCounts(service.id);
+  if (mode.kind === 'replicated' || mode.kind === 'global') {
+    const desiredTasks = mode.kind === 'replicated' ? mode.replicas : desired;
+    return { runningTasks: running, desiredTasks, completedTasks: complete };
   }
+  const run = view.tasksByService(service.id).filter((task) => isOfNewestRun(service, task));
+  const completedTasks = countPlaces(run.filter((task) => task.status.state === 'complete'));
+  const desiredTasks =
+    mode.kind === 'replicated-job' ? mode.maxConcurrent : countPlaces(run) - completedTasks;
+  return { runningTasks: running, desiredTasks, completedTasks };
 }
 
 function countPlaces(tasks: readonly Task[]): number {

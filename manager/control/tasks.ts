@@ -2,18 +2,16 @@
 import { isContainerTask, type Task, type TaskState } from '../../shared/model/task.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
-import type { Filters, ListRequest, Reference } from '../../shared/protocol/control.ts';
+import type { Filters, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import type { ReadView } from '../store/api.ts';
+import type { Range, ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import type { CallRunner } from './call_runner.ts';
 import { withDataNote } from './data_notes.ts';
 import { listTooLong } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
 import { resolve, tryResolve } from './reference.ts';
-
-/** A slice takes a few milliseconds, and fits a message even if each task has 100 KB. */
-const SLICE_TASKS = 128;
+import { joined, slicesOf } from './pages.ts';
 
 export class TaskCalls {
   private readonly calls: CallRunner;
@@ -24,28 +22,29 @@ export class TaskCalls {
     this.volumes = volumes;
   }
 
-  list(
-    { filters, most = Number.POSITIVE_INFINITY }: ListRequest & { readonly most?: number },
+  async list(
+    { most = Number.POSITIVE_INFINITY, ...request }: ListRequest & Page & { readonly most?: number },
     context: CallContext,
   ): Promise<readonly Task[]> {
-    return this.calls.read(context, (view) => {
-      const tasks: Task[] = [];
-      for (const task of matching(view, filters)) {
-        if (tasks.length >= most) {
-          throw listTooLong(most);
-        }
-        tasks.push(withDataNote(task, view, this.volumes));
-      }
-      return tasks;
-    });
+    const limit = Math.min(request.limit ?? Number.POSITIVE_INFINITY, most + 1);
+    const tasks = await joined(this.stream({ ...request, limit }, context));
+    if (tasks.length > most) {
+      throw listTooLong(most);
+    }
+    return tasks;
   }
 
-  /** Tasks are immutable, so the references are a snapshot. Only the encoding takes long. */
-  async *stream({ filters }: ListRequest, context: CallContext): AsyncGenerator<readonly Task[]> {
-    const tasks = await this.calls.read(context, (view) => [...matching(view, filters)]);
-    for (let from = 0; from < tasks.length; from += SLICE_TASKS) {
-      const slice = tasks.slice(from, from + SLICE_TASKS);
-      yield slice.map((task) => withDataNote(task, this.calls.store.view, this.volumes));
+  async *stream(request: ListRequest & Page, context: CallContext): AsyncGenerator<readonly Task[]> {
+    const { store, clock } = this.calls;
+    const filters = lowerCaseStates(request.filters);
+    const slices = await this.calls.read(context, (view) => {
+      const matches = compileFilters(filters, rules(view, filters));
+      const isShown = shownBy(filters);
+      const tasks = store.scan('task', { after: request.after, within: indexFor(view, filters) });
+      return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
+    });
+    for await (const slice of slices) {
+      yield slice.map((task) => withDataNote(task, store.view, this.volumes));
     }
   }
 
@@ -53,17 +52,6 @@ export class TaskCalls {
     return this.calls.read(context, (view) =>
       withDataNote(resolve(view, 'task', request.ref), view, this.volumes),
     );
-  }
-}
-
-function* matching(view: ReadView, asked: Filters): Generator<Task> {
-  const filters = lowerCaseStates(asked);
-  const matches = compileFilters(filters, rules(view, filters));
-  const isShown = shownBy(filters);
-  for (const task of candidates(view, filters)) {
-    if (isShown(task) && matches(task)) {
-      yield task;
-    }
   }
 }
 
@@ -103,27 +91,27 @@ function rules(view: ReadView, filters: Filters): FilterRules<Task> {
 
 /** Tasks exist a little longer than their service, and can still be listed by its id. */
 function serviceId(view: ReadView, ref: string): string {
-  if (view.tasksByService(ref).length > 0) {
+  if (view.taskCounts(ref).all > 0) {
     return ref;
   }
   return tryResolve(view, 'service', ref)?.id ?? resolve(view, 'service', ref).id;
 }
 
 /** Uses an index if a filter allows it, because a cluster has many tasks and a service or node has few. */
-function candidates(view: ReadView, filters: Filters): Iterable<Task> {
-  const [service, ...otherServices] = filters['service'] ?? [];
-  if (service !== undefined && otherServices.length === 0) {
-    return view.tasksByService(serviceId(view, service));
+function indexFor(view: ReadView, filters: Filters): Range['within'] {
+  const [service, node, network, state] = ['service', 'node', 'network', 'desired-state'].map((name) =>
+    filters[name]?.length === 1 ? filters[name][0] : undefined,
+  );
+  if (node !== undefined) {
+    return { index: 'node', key: resolve(view, 'node', node).id };
   }
-  const [node, ...otherNodes] = filters['node'] ?? [];
-  if (node !== undefined && otherNodes.length === 0) {
-    return view.tasksByNode(resolve(view, 'node', node).id);
+  if (service !== undefined) {
+    return { index: 'service', key: serviceId(view, service) };
   }
-  const [network, ...otherNetworks] = filters['network'] ?? [];
-  if (network !== undefined && otherNetworks.length === 0) {
-    return view.tasksByNetwork(network);
+  if (network !== undefined) {
+    return { index: 'network', key: network };
   }
-  return view.all('task');
+  return state === undefined ? undefined : { index: 'desiredState', key: state };
 }
 
 export function isUpToDate(view: ReadView, task: Task): boolean {

@@ -4,6 +4,8 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task, TaskState } from '../../shared/model/task.ts';
+import type { IndexName } from './indexes.ts';
+import type { TaskCounts } from './task_counts.ts';
 
 export type Tables = ModelObjects;
 
@@ -18,6 +20,7 @@ export interface ReadView {
   byName<T extends TableName>(table: T, name: string): readonly Tables[T][];
   byIdPrefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][];
   tasksByService(serviceId: Id): readonly Task[];
+  taskCounts(serviceId: Id): TaskCounts;
   tasksByNode(nodeId: Id): readonly Task[];
   tasksBySlot(serviceId: Id, slot: number): readonly Task[];
   tasksByDesiredState(state: TaskState): readonly Task[];
@@ -66,6 +69,20 @@ export type StoreEvent =
   | { readonly kind: 'commit'; readonly commit: Commit }
   /** A snapshot replaced the state, so everything may have changed. */
   | { readonly kind: 'restored' };
+
+/** A part of a table. */
+export interface Range {
+  /** Only objects with a greater id. */
+  readonly after?: Id | undefined;
+  /** Only objects with this key. */
+  readonly within?: { readonly index: IndexName; readonly key: string } | undefined;
+}
+
+/** What long lists need from the store. */
+export interface Scanner {
+  /** For one iteration over many turns, in the order of ids. It shows the state at its first step. */
+  scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]>;
+}
 
 export interface Store {
   /** The state that this manager has applied. Valid until the next await. */

@@ -14,6 +14,7 @@ import type { ReadView, WriteTransaction } from './api.ts';
 import type { SnapshotRecord } from './codec.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';
 import { ReplicatedStore } from './store.ts';
+import { counted, NO_TASKS } from './task_counts.ts';
 
 const IDS = ['a', 'ab', 'abc', 'b', 'ba', 'c', 'd', 'e'] as const;
 const KEYS = ['k1', 'k2', 'k3'] as const;
@@ -126,6 +127,9 @@ function expectEqual(view: ReadView, model: Model): void {
   expect([...view.all('task')].map((found) => found.id)).toEqual([...model.task.keys()].sort());
   for (const k of KEYS) {
     expect(bare(view.tasksByService(k))).toEqual(bare(tasks.filter((t) => t.serviceId === k)));
+    expect(view.taskCounts(k)).toEqual(
+      view.tasksByService(k).reduce((sum, t) => counted(sum, t, 1), NO_TASKS),
+    );
     expect(bare(view.tasksByNode(k))).toEqual(bare(tasks.filter((t) => t.nodeId === k)));
     expect(bare(view.tasksBySlot(k, 1))).toEqual(
       bare(tasks.filter((t) => t.serviceId === k && t.slot === 1)),

@@ -4,6 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { TableName, Tables } from './api.ts';
 import { type IndexName, keysOf } from './indexes.ts';
 import type { Source } from './source.ts';
+import { counted, NO_TASKS, type TaskCounts } from './task_counts.ts';
 
 /** One changed object: before the writes of this overlay and after them. Undefined means that it does not exist. */
 export type Touched = {
@@ -81,6 +82,10 @@ export class Overlay implements Source {
       count += (object === undefined ? 0 : 1) - (before === undefined ? 0 : 1);
     }
     return count;
+  }
+
+  taskCounts(serviceId: Id): TaskCounts {
+    return this.lookup('task', 'service', serviceId).reduce((sum, task) => counted(sum, task, 1), NO_TASKS);
   }
 
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][] {

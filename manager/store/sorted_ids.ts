@@ -54,9 +54,11 @@ export class SortedIds {
     return true;
   }
 
-  /** A copy of the present ids. */
-  copy(): readonly (readonly Id[])[] {
-    return this.chunks.map((chunk) => chunk.slice());
+  /** A copy of the present ids that are greater than `after`. */
+  copy(after = ''): readonly (readonly Id[])[] {
+    return this.chunks
+      .slice(this.chunkFor(after))
+      .map((chunk, at) => (at === 0 ? chunk.filter((id) => id > after) : chunk.slice()));
   }
 
   /** Visits the ids in order. Faster than the iterator. */

@@ -2,11 +2,13 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { TableName, Tables } from './api.ts';
 import type { IndexName } from './indexes.ts';
+import type { TaskCounts } from './task_counts.ts';
 
 export interface Source {
   get<T extends TableName>(table: T, id: Id): Tables[T] | undefined;
   all<T extends TableName>(table: T): Iterable<Tables[T]>;
   count(table: TableName): number;
+  taskCounts(serviceId: Id): TaskCounts;
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][];
   lookup<T extends TableName>(table: T, index: IndexName, key: string): readonly Tables[T][];
 }

@@ -1,10 +1,11 @@
 // The committed tables: objects by id, sorted ids, and indexes. Only applied raft entries change them.
 import { assert } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { TableName, Tables } from './api.ts';
+import type { Range, TableName, Tables } from './api.ts';
 import { INDEXES, INDEX_NAMES, type IndexName, keepsKeys, keysOf } from './indexes.ts';
 import { SortedIds } from './sorted_ids.ts';
 import type { Source } from './source.ts';
+import { counted, NO_TASKS, type TaskCounts } from './task_counts.ts';
 
 /** The objects of a table at one moment, while the table keeps changing. */
 class FrozenTable<T extends TableName> {
@@ -51,6 +52,19 @@ class Table<T extends TableName> {
     const frozen = new FrozenTable<T>(this.ids.copy(), this.objects);
     this.frozen.push(new WeakRef(frozen));
     return frozen;
+  }
+
+  *scan({ after = '', within }: Range): Generator<Tables[T], void, undefined> {
+    const held = within === undefined ? this.ids : this.indexes.get(within.index)?.get(within.key);
+    const ids = typeof held === 'string' ? [held > after ? [held] : []] : (held?.copy(after) ?? []);
+    const frozen = new FrozenTable<T>(ids, this.objects);
+    const reference = new WeakRef(frozen);
+    this.frozen.push(reference);
+    try {
+      yield* frozen;
+    } finally {
+      this.frozen = this.frozen.filter((other) => other !== reference);
+    }
   }
 
   private keepForFrozen(id: Id, previous: Tables[T]): void {
@@ -186,6 +200,7 @@ function emptyTables(): AllTables {
 
 export class State implements Source {
   private tables: AllTables = emptyTables();
+  private countsByService = new Map<Id, TaskCounts>();
   private newest = 0;
 
   /** The time of the newest write, epoch ms, including removed objects; 0 at first. */
@@ -204,6 +219,15 @@ export class State implements Source {
 
   count(table: TableName): number {
     return this.tables[table].ids.size;
+  }
+
+  taskCounts(serviceId: Id): TaskCounts {
+    return this.countsByService.get(serviceId) ?? NO_TASKS;
+  }
+
+  scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]> {
+    const rows: Table<T> = this.tables[table];
+    return rows.scan(range);
   }
 
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][] {
@@ -228,12 +252,28 @@ export class State implements Source {
     if (object !== undefined && object.meta.updatedAt > this.newest) {
       this.newest = object.meta.updatedAt;
     }
-    return rows.put(id, object);
+    const previous = rows.put(id, object);
+    this.countTask(object, 1);
+    this.countTask(previous, -1);
+    return previous;
+  }
+
+  private countTask(object: Tables[TableName] | undefined, step: 1 | -1): void {
+    if (object === undefined || !('work' in object) || object.serviceId === '') {
+      return;
+    }
+    const counts = counted(this.taskCounts(object.serviceId), object, step);
+    if (counts.all === 0) {
+      this.countsByService.delete(object.serviceId);
+    } else {
+      this.countsByService.set(object.serviceId, counts);
+    }
   }
 
   /** Takes the tables of another state, which must not be used any more. */
   adopt(other: State): void {
     this.tables = other.tables;
+    this.countsByService = other.countsByService;
     this.newest = Math.max(this.newest, other.newest);
   }
 }

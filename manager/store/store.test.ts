@@ -339,3 +339,16 @@ describe('a log that does not fit the state stops the process', () => {
     expect(() => store.apply({ index: 1, term: 1, data: new Uint8Array(0) })).toThrow('invariant broken');
   });
 });
+
+test('a scan shows the state at its first step', async () => {
+  const store = memoryStore();
+  await store.update((tx) => ['a', 'b', 'c'].map((id) => tx.create('task', task({ id }))));
+  const seen: string[] = [];
+  for (const { id } of store.scan('task', { after: 'a' })) {
+    seen.push(id);
+    if (id === 'b') {
+      await store.update((tx) => [tx.remove('task', 'c'), tx.create('task', task({ id: 'd' }))]);
+    }
+  }
+  expect(seen).toEqual(['b', 'c']);
+});

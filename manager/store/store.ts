@@ -7,7 +7,9 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { AppliedEntry, StateMachine } from '../raft/api.ts';
 import type {
   Commit,
+  Range,
   ReadView,
+  Scanner,
   Store,
   StoreChange,
   StoreEvent,
@@ -31,7 +33,7 @@ export interface StoreDependencies {
   readonly defer?: ((callback: () => void) => void) | undefined;
 }
 
-export class ReplicatedStore implements Store, StateMachine {
+export class ReplicatedStore implements Store, Scanner, StateMachine {
   readonly view: ReadView;
   readonly transactions: Tally;
   private readonly codec: StoreCodec;
@@ -52,6 +54,10 @@ export class ReplicatedStore implements Store, StateMachine {
   /** The raft index of the newest entry or snapshot in the tables; 0 at first. */
   get version(): number {
     return this.appliedIndex;
+  }
+
+  scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]> {
+    return this.state.scan(table, range);
   }
 
   now(): number {

@@ -6,6 +6,7 @@ import type { Task, TaskState } from '../../shared/model/task.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
 import { slotKey } from './indexes.ts';
 import type { Source } from './source.ts';
+import type { TaskCounts } from './task_counts.ts';
 
 export class View implements ReadView {
   protected readonly source: Source;
@@ -36,6 +37,10 @@ export class View implements ReadView {
 
   tasksByService(serviceId: Id): readonly Task[] {
     return this.source.lookup('task', 'service', serviceId);
+  }
+
+  taskCounts(serviceId: Id): TaskCounts {
+    return this.source.taskCounts(serviceId);
   }
 
   tasksByNode(nodeId: Id): readonly Task[] {

@@ -17,6 +17,13 @@ import type { Rebalance } from '../model/move.ts';
  */
 export type Filters = Readonly<Record<string, readonly string[]>>;
 
+/** A part of a list, which is in the order of ids. A leader of an earlier release answers with the whole list. */
+export interface Page {
+  /** The last id of the page before. */
+  readonly after?: string;
+  readonly limit?: number;
+}
+
 export interface ListRequest {
   readonly filters: Filters;
 }
@@ -69,7 +76,7 @@ export interface ControlService {
   /** The only call that tells the unlock key; empty without autolock. */
   getUnlockKey(context: CallContext): Promise<{ readonly unlockKey: string }>;
 
-  listNodes(request: ListRequest, context: CallContext): Promise<readonly Node[]>;
+  listNodes(request: ListRequest & Page, context: CallContext): Promise<readonly Node[]>;
   getNode(request: Reference, context: CallContext): Promise<Node>;
   /** Begins a drain in order, or gives it a new deadline. A change of the node's availability ends it. */
   drainNode(request: Reference & { readonly withinMs: number }, context: CallContext): Promise<Node>;
@@ -81,7 +88,7 @@ export interface ControlService {
   removeNode(request: Reference & { readonly force: boolean }, context: CallContext): Promise<void>;
 
   listServices(
-    request: ListRequest & { readonly status: boolean },
+    request: ListRequest & Page & { readonly status: boolean },
     context: CallContext,
   ): Promise<readonly ListedService[]>;
   getService(
@@ -119,11 +126,11 @@ export interface ControlService {
   ): Promise<DryRun>;
 
   listTasks(
-    request: ListRequest & { readonly most?: number },
+    request: ListRequest & Page & { readonly most?: number },
     context: CallContext,
   ): Promise<readonly Task[]>;
   /** The same list in slices, all from one state of the store. */
-  streamTasks(request: ListRequest, context: CallContext): AsyncIterable<readonly Task[]>;
+  streamTasks(request: ListRequest & Page, context: CallContext): AsyncIterable<readonly Task[]>;
   getTask(request: Reference, context: CallContext): Promise<Task>;
   explainTask(request: Reference, context: CallContext): Promise<TaskExplanation>;
 

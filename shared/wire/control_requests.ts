@@ -1,5 +1,5 @@
 // Codecs of what operators ask of the managers.
-import type { ControlService, Filters, ListRequest, Reference } from '../protocol/control.ts';
+import type { ControlService, Filters, ListRequest, Page, Reference } from '../protocol/control.ts';
 import { decodeClusterSpec, encodeClusterSpec } from './cluster.ts';
 import { enumCodec, integer, required, decodeDuration, encodeDuration } from './fields.ts';
 import type { ListRequest__Output } from './generated/skein/v1/ListRequest.ts';
@@ -25,18 +25,32 @@ function decodeFilters(wire: ListRequest__Output['filters']): Filters {
   return Object.fromEntries(Object.entries(wire).map(([name, { values }]) => [name, values]));
 }
 
+function encodePage({ after, limit }: Page) {
+  return { after, limit };
+}
+
+function decodePage(wire: Page | null): Page {
+  const { after, limit } = wire ?? {};
+  return { ...(after !== undefined && { after }), ...(limit !== undefined && { limit }) };
+}
+
 export const listRequest = bytesCodec(
   messages.message('ListRequest'),
-  (request: ListRequest) => ({ filters: encodeFilters(request.filters) }),
-  (wire): ListRequest => ({ filters: decodeFilters(wire.filters) }),
+  (request: ListRequest & Page) => ({ filters: encodeFilters(request.filters), page: encodePage(request) }),
+  (wire): ListRequest & Page => ({ filters: decodeFilters(wire.filters), ...decodePage(wire.page) }),
 );
 
 export const listTasksRequest = bytesCodec(
   messages.message('ListTasksRequest'),
-  ({ filters, most = 0 }: RequestOf<'listTasks'>) => ({ filters: encodeFilters(filters), most }),
-  ({ filters, most }): RequestOf<'listTasks'> => ({
+  ({ filters, most = 0, ...page }: RequestOf<'listTasks'>) => ({
+    filters: encodeFilters(filters),
+    most,
+    page: encodePage(page),
+  }),
+  ({ filters, most, page }): RequestOf<'listTasks'> => ({
     filters: decodeFilters(filters),
     ...(most > 0 && { most }),
+    ...decodePage(page),
   }),
 );
 
@@ -45,8 +59,13 @@ export const listServicesRequest = bytesCodec(
   (request: RequestOf<'listServices'>) => ({
     filters: encodeFilters(request.filters),
     status: request.status,
+    page: encodePage(request),
   }),
-  (wire): RequestOf<'listServices'> => ({ filters: decodeFilters(wire.filters), status: wire.status }),
+  (wire): RequestOf<'listServices'> => ({
+    filters: decodeFilters(wire.filters),
+    status: wire.status,
+    ...decodePage(wire.page),
+  }),
 );
 
 export const reference = bytesCodec(

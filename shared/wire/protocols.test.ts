@@ -88,7 +88,7 @@ const control: Cases<typeof controlMethods> = {
   ],
   rotateNetworkKeys: [nothing, done],
   getUnlockKey: [nothing, record({ unlockKey: values.text })],
-  listNodes: [listRequest, list(model.node)],
+  listNodes: [record({ filters: protocol.filters, after: values.text, limit: fc.nat() }), list(model.node)],
   getNode: [reference, model.node],
   updateNode: [record({ ...update, spec: model.nodeSpec }), model.node],
   removeNode: [record({ ref: values.text, force: fc.boolean() }), done],

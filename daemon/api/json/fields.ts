@@ -3,7 +3,13 @@ export { Fields } from '../../../shared/json_fields.ts';
 
 /** Drops undefined fields, so that absent stays absent in the answer (Go's omitempty). */
 export function compact(value: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(value).filter(([, field]) => field !== undefined));
+  const present: Record<string, unknown> = {};
+  for (const name in value) {
+    if (value[name] !== undefined) {
+      present[name] = value[name];
+    }
+  }
+  return present;
 }
 
 /** undefined for an empty list, so that `compact` leaves it out. */

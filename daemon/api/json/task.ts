@@ -1,57 +1,77 @@
-// Tasks in the Engine API's JSON.
+// Tasks in the Engine API's JSON. They are written as text, so that a long list renders each spec and network once.
 import { taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { assignedResources } from '../../../shared/model/named_resources.ts';
 import type { Network } from '../../../shared/model/network.ts';
 import type { Task } from '../../../shared/model/task.ts';
+import { isPlain, oncePerSiblings } from '../../../shared/model/task_parts.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
-import { compact, listOrNothing, mapOrNothing, numberOrNothing, textOrNothing, timestamp } from './fields.ts';
+import { listOrNothing, numberOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';
 import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
 
-export function writeTask(task: Task, networks: ReadonlyMap<Id, Network>): Record<string, unknown> {
-  const { status } = task;
-  const resources =
-    task.nodeId === '' ? undefined : listOrNothing(assignedResources(task).map(writeGenericResource));
-  return compact({
-    ID: task.id,
-    Version: { Index: task.meta.version },
-    CreatedAt: timestamp(task.meta.createdAt),
-    UpdatedAt: timestamp(task.meta.updatedAt),
-    Labels: mapOrNothing(task.labels) ?? {},
-    Spec: writeTaskSpec(taskSpecOf(task)),
-    ServiceID: task.serviceId,
-    Slot: numberOrNothing(task.slot),
-    NodeID: textOrNothing(task.nodeId),
+/** A member of an object with its leading comma; empty for undefined. */
+function member(name: string, value: unknown): string {
+  return value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`;
+}
+
+function sharedMembers(task: Task): { readonly spec: string; readonly resources: string } {
+  const resources = listOrNothing(assignedResources(task).map(writeGenericResource));
+  const spec = { Labels: task.labels, Spec: writeTaskSpec(taskSpecOf(task)), ServiceID: task.serviceId };
+  return {
+    spec: JSON.stringify(spec).slice(1, -1),
     // Docker's command reads the first name, and the API's description has the second.
-    GenericResources: resources,
-    AssignedGenericResources: resources,
-    Status: compact({
-      Timestamp: timestamp(status.timestamp),
-      State: status.state,
-      Message: textOrNothing(status.message),
-      Err: textOrNothing(status.error),
-      ContainerStatus: status.container && {
-        // Agents report the runtime's id, which clients do not know.
-        ContainerID: containerIdOf(task),
-        PID: status.container.pid,
-        ExitCode: status.container.exitCode,
-      },
-      PortStatus: compact({ Ports: listOrNothing(status.ports.map(writePort)) }),
-    }),
-    DesiredState: isJobDone(task) ? 'complete' : task.desiredState,
-    JobIteration: task.jobIteration === undefined ? undefined : { Index: task.jobIteration },
+    resources: member('GenericResources', resources) + member('AssignedGenericResources', resources),
+  };
+}
+
+const membersOfSiblings = oncePerSiblings(sharedMembers);
+
+export function networkTexts(networks: readonly Network[]): ReadonlyMap<Id, string> {
+  return new Map(networks.map((network) => [network.id, JSON.stringify(writeAttachedNetwork(network))]));
+}
+
+/** @param networks from `networkTexts` */
+export function taskText(task: Task, networks: ReadonlyMap<Id, string>): string {
+  const { meta, jobIteration } = task;
+  const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
+  return (
+    `{"ID":${JSON.stringify(task.id)},"Version":{"Index":${meta.version}}` +
+    `,"CreatedAt":"${timestamp(meta.createdAt)}","UpdatedAt":"${timestamp(meta.updatedAt)}",${spec}` +
+    member('Slot', numberOrNothing(task.slot)) +
+    (task.nodeId === '' ? '' : member('NodeID', task.nodeId) + resources) +
+    `,"Status":${statusText(task)},"DesiredState":"${isJobDone(task) ? 'complete' : task.desiredState}"` +
+    member('JobIteration', jobIteration === undefined ? undefined : { Index: jobIteration }) +
     // Not in Docker: the task that this one moves to another node.
-    Replaces: task.replaces,
-    NetworksAttachments: listOrNothing(
-      task.networks.flatMap((attachment) => {
-        const network = networks.get(attachment.networkId);
-        return network === undefined
-          ? []
-          : [{ Network: writeAttachedNetwork(network), Addresses: attachment.addresses }];
-      }),
-    ),
-  });
+    member('Replaces', task.replaces) +
+    `${attachmentsMember(task, networks)}}`
+  );
+}
+
+function statusText(task: Task): string {
+  const { timestamp: at, state, message, error, container, ports } = task.status;
+  // Agents report the runtime's id, which clients do not know.
+  const shown = container && {
+    ContainerID: containerIdOf(task),
+    PID: container.pid,
+    ExitCode: container.exitCode,
+  };
+  return (
+    `{"Timestamp":"${timestamp(at)}","State":"${state}"` +
+    member('Message', textOrNothing(message)) +
+    member('Err', textOrNothing(error)) +
+    member('ContainerStatus', shown) +
+    `,"PortStatus":${ports.length === 0 ? '{}' : JSON.stringify({ Ports: ports.map(writePort) })}}`
+  );
+}
+
+function attachmentsMember(task: Task, networks: ReadonlyMap<Id, string>): string {
+  const texts = task.networks
+    .filter(({ networkId }) => networks.has(networkId))
+    .map(
+      ({ networkId, addresses }) => `{"Network":${networks.get(networkId)}${member('Addresses', addresses)}}`,
+    );
+  return texts.length === 0 ? '' : `,"NetworksAttachments":[${texts.join(',')}]`;
 }
 
 function isJobDone({ jobIteration, status, desiredState }: Task): boolean {

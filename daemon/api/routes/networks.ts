@@ -39,6 +39,7 @@ import { isForSwarm, swarmSpec, swarmWarning } from '../json/network_scope.ts';
 import { readConfigUse, refuseUnservedNetwork, writeUserNetwork } from '../json/user_network.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import { allTasks } from '../task_list.ts';
+import { allServices } from '../paged_lists.ts';
 
 /** As `network ls` shows ids. */
 const SHORT_ID_LENGTH = 12;
@@ -272,7 +273,7 @@ async function holders(
 ): Promise<{ readonly services: readonly Service[]; readonly tasks: readonly Task[] }> {
   const control = backend.node.control();
   const [services, tasks] = await Promise.all([
-    control.listServices({ filters: {}, status: false }, context),
+    allServices(control, { filters: {}, status: false }, context, (one) => one),
     allTasks(control, { network: [networkId], runtime: ['container', 'attachment'] }, context),
   ]);
   return { services: services.map(({ service }) => service), tasks };

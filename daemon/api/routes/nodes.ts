@@ -3,13 +3,15 @@ import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
 import { readNodeSpec, writeNode } from '../json/node.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
+import { allNodes } from '../paged_lists.ts';
 
 export function nodeRoutes(app: FastifyInstance, backend: ClusterBackend): void {
   app.get('/nodes', async (request, reply) => {
-    const nodes = await backend.node
-      .control()
-      .listNodes({ filters: new Query(request).filters() }, callContext(reply));
-    return nodes.map(writeNode);
+    const filters = new Query(request).filters();
+    const texts = await allNodes(backend.node.control(), filters, callContext(reply), (node) =>
+      JSON.stringify(writeNode(node)),
+    );
+    return reply.type('application/json').send(`[${texts.join(',')}]`);
   });
 
   app.get('/nodes/:id', async (request, reply) =>

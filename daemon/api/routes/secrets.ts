@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
 import { readConfigSpec, readSecretSpec, writeConfig, writeHistory, writeSecret } from '../json/secret.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
+import { allServices } from '../paged_lists.ts';
 
 export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): void {
   app.get('/secrets', async (request, reply) => {
@@ -28,7 +29,7 @@ export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): voi
     return writeHistory(
       'secret',
       versions,
-      await control.listServices({ filters: {}, status: false }, context),
+      await allServices(control, { filters: {}, status: false }, context, (one) => one),
     );
   });
   app.post('/secrets/:id/update', async (request, reply) => {
@@ -69,7 +70,7 @@ export function configRoutes(app: FastifyInstance, backend: ClusterBackend): voi
     return writeHistory(
       'config',
       versions,
-      await control.listServices({ filters: {}, status: false }, context),
+      await allServices(control, { filters: {}, status: false }, context, (one) => one),
     );
   });
   app.post('/configs/:id/update', async (request, reply) => {

@@ -2,13 +2,12 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Random } from '../../../shared/random.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import type { Network } from '../../../shared/model/network.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { readServiceSpec, writeService } from '../json/service.ts';
-import { writeTask } from '../json/task.ts';
+import { networkTexts, taskText } from '../json/task.ts';
 import { randomName } from '../random_name.ts';
 import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
 import { registryAuthHeader } from '../registry_auth.ts';
@@ -18,6 +17,7 @@ import { sendStream } from '../streams/streaming.ts';
 import { taskSlices } from '../task_list.ts';
 import type { ImageBackend } from './images.ts';
 import { specOfVersion } from '../../../shared/model/rollout.ts';
+import { allServices } from '../paged_lists.ts';
 
 /** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
 const NAME_ATTEMPTS = 5;
@@ -31,10 +31,10 @@ export function serviceRoutes(
 ): void {
   app.get('/services', async (request, reply) => {
     const query = new Query(request);
-    const listed = await backend.node
-      .control()
-      .listServices({ filters: query.filters(), status: query.boolean('status') }, callContext(reply));
-    return listed.map(({ service, status }) => writeService(service, status));
+    const asked = { filters: query.filters(), status: query.boolean('status') };
+    return await allServices(backend.node.control(), asked, callContext(reply), ({ service, status }) =>
+      writeService(service, status),
+    );
   });
 
   app.post('/services/create', async (request, reply) => {
@@ -66,21 +66,21 @@ export function serviceRoutes(
 
   app.get('/tasks', async (request, reply) => {
     const context = callContext(reply);
-    const filters = new Query(request).filters();
-    const slices = await taskSlices(backend.node.control(), filters, context);
+    const query = new Query(request);
+    const filters = query.filters();
+    const slices = await taskSlices(backend.node.control(), filters, context, query.page());
     const writer = taskWriter(backend, context);
     const write = (tasks: readonly Task[]) =>
       writer('_up-to-date' in filters ? tasks.map(forProgress) : tasks);
     return Symbol.asyncIterator in slices
       ? sendStream(reply, 'application/json', jsonList(slices, write), log)
-      : write([...slices].flat());
+      : reply.type('application/json').send(`[${await write([...slices].flat())}]`);
   });
 
   app.get('/tasks/:id', async (request, reply) => {
     const context = callContext(reply);
     const task = await backend.node.control().getTask({ ref: parameter(request, 'id') }, context);
-    const [written] = await taskWriter(backend, context)([task]);
-    return written;
+    return reply.type('application/json').send(await taskWriter(backend, context)([task]));
   });
 }
 
@@ -151,15 +151,16 @@ function forProgress(task: Task): Task {
   return task.jobIteration !== undefined && task.slot > 0 ? { ...task, slot: task.slot - 1 } : task;
 }
 
+/** The writer returns the JSON of the tasks, with commas between them. */
 function taskWriter(backend: ClusterBackend, context: CallContext) {
-  let byId: ReadonlyMap<string, Network> | undefined;
-  return async (tasks: readonly Task[]): Promise<unknown[]> => {
+  let byId: ReadonlyMap<string, string> | undefined;
+  return async (tasks: readonly Task[]): Promise<string> => {
     if (byId === undefined && tasks.some((task) => task.networks.length > 0)) {
       const networks = await backend.node.control().listNetworks({ filters: {} }, context);
-      byId = new Map(networks.map((network) => [network.id, network]));
+      byId = networkTexts(networks);
     }
     const networks = byId ?? new Map();
-    return tasks.map((task) => writeTask(task, networks));
+    return tasks.map((task) => taskText(task, networks)).join(',');
   };
 }
 
@@ -171,7 +172,7 @@ async function* jsonList(
   let before = '';
   yield '[';
   for await (const slice of slices) {
-    yield before + JSON.stringify(await write(slice)).slice(1, -1);
+    yield before + (await write(slice));
     before = ',';
   }
   yield ']';

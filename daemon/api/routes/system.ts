@@ -16,6 +16,7 @@ import { callContext } from '../request.ts';
 import type { EventBackend } from './events.ts';
 import { API_VERSION, MIN_API_VERSION } from '../version.ts';
 import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
+import { allNodes } from '../paged_lists.ts';
 
 export interface SystemBackend extends ClusterBackend, EventBackend {
   readonly images: ImageStore;
@@ -177,7 +178,7 @@ async function swarmInfo(backend: SystemBackend, reply: FastifyReply): Promise<R
     const control = backend.node.control();
     const [cluster, nodes] = await Promise.all([
       control.getCluster(context),
-      control.listNodes({ filters: {} }, context),
+      allNodes(control, {}, context, (one) => one),
     ]);
     return {
       ...local,

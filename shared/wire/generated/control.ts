@@ -78,6 +78,7 @@ import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_Node
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from './skein/v1/NodeVerdict.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
+import type { Page as _skein_v1_Page, Page__Output as _skein_v1_Page__Output } from './skein/v1/Page.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
@@ -231,6 +232,7 @@ export interface ProtoGrpcType {
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
       NodeVerdict: MessageTypeDefinition<_skein_v1_NodeVerdict, _skein_v1_NodeVerdict__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
+      Page: MessageTypeDefinition<_skein_v1_Page, _skein_v1_Page__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
       Platform: MessageTypeDefinition<_skein_v1_Platform, _skein_v1_Platform__Output>
