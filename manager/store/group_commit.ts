@@ -148,15 +148,13 @@ export class GroupCommit {
   }
 
   /**
-   * Runs the waiting transactions a little later, so that those submitted together share an entry. While other
-   * groups are on their way, there is time for a whole turn of the event loop. Otherwise callers would only wait
-   * longer, so a microtask is enough.
+   * Runs the waiting transactions at the end of this turn of the event loop, so that calls that arrived together
+   * share an entry. An entry of its own for the first of them would cost far more than this wait.
    */
   private ask(): void {
     if (!this.asked && this.mayRun()) {
       this.asked = true;
-      const later = this.pipeline.last === undefined ? queueMicrotask : this.defer;
-      later(() => {
+      this.defer(() => {
         this.asked = false;
         this.run();
       });

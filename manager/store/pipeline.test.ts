@@ -119,16 +119,16 @@ describe('groups on their way', () => {
     expect(log.slice(-2)).toEqual(['e runs', 'proposed on 0']);
   });
 
-  test('transactions that come while one is on its way share the next entry', async () => {
+  test('transactions that come in one turn share an entry', async () => {
     const turns: (() => void)[] = [];
     const { log, create } = station((turn) => turns.push(turn));
     for (const name of ['a', 'b', 'c']) {
       await create(name);
     }
-    expect(log).toEqual(['a runs', 'proposed on 0']);
+    expect(log).toEqual([]);
     expect(turns).toHaveLength(1);
     turns[0]?.();
-    expect(log.slice(2)).toEqual(['b runs', 'c runs', 'proposed on 0']);
+    expect(log).toEqual(['a runs', 'b runs', 'c runs', 'proposed on 0']);
   });
 
   test('a refusal that depends on a group is reported when that group is applied', async () => {
