@@ -40,5 +40,25 @@ export function nanoseconds(ms: number): number {
 }
 
 export function timestamp(epochMs: number): string {
-  return new Date(epochMs).toISOString();
+  const ms = Math.trunc(epochMs);
+  const minute = Math.floor(ms / MINUTE_MS) * MINUTE_MS;
+  const digits = String(ms - minute).padStart(5, '0');
+  return `${minuteText(minute)}${digits.slice(0, 2)}.${digits.slice(2)}Z`;
+}
+
+const MINUTE_MS = 60_000;
+const MAX_MINUTE_TEXTS = 4_096;
+/** Formatting dates would take a fifth of the time of a long list. */
+const minuteTexts = new Map<number, string>();
+
+function minuteText(epochMs: number): string {
+  let text = minuteTexts.get(epochMs);
+  if (text === undefined) {
+    if (minuteTexts.size === MAX_MINUTE_TEXTS) {
+      minuteTexts.clear();
+    }
+    text = new Date(epochMs).toISOString().slice(0, -'00.000Z'.length);
+    minuteTexts.set(epochMs, text);
+  }
+  return text;
 }
