@@ -3,6 +3,7 @@
 import { isTerminal } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import type { AssignmentChange } from '../../shared/protocol/dispatcher.ts';
+import { taskBytes } from '../../shared/wire/task_bytes.ts';
 
 /** Changes in one increment (Swarm's batch). */
 const MAX_CHANGES_PER_MESSAGE = 100;
@@ -65,8 +66,7 @@ function bytesOf(change: AssignmentChange): number {
     case 'view':
       return bytesOfView(change.item.view);
     case 'task':
-      // A little more than on the wire, because JSON has the names of fields.
-      return Buffer.byteLength(JSON.stringify(change.item.task));
+      return taskBytes.encode(change.item.task).length;
   }
 }
 

@@ -10,7 +10,7 @@ import type { Assignments__Output } from './generated/skein/v1/Assignments.ts';
 import type { ViewRevision__Output } from './generated/skein/v1/ViewRevision.ts';
 import type { Encoded } from './schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from './secret.ts';
-import { decodeTask, encodeTask } from './task.ts';
+import { taskBytes } from './task_bytes.ts';
 import { networkViewFromBytes, networkViewToBytes } from './view.ts';
 
 type Assignments = Extract<DispatcherMessage, { readonly kind: 'assignments' }>;
@@ -39,7 +39,7 @@ const NONE: Encoded<AssignmentItem__Output> = {
 function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
   switch (item.kind) {
     case 'task':
-      return { ...NONE, task: encodeTask(item.task) };
+      return { ...NONE, task: taskBytes.encode(item.task) };
     case 'secret':
       return { ...NONE, secret: encodeSecret(item.secret) };
     case 'config':
@@ -51,7 +51,7 @@ function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
 
 function decodeItem(wire: AssignmentItem__Output): AssignmentItem {
   if (wire.task) {
-    return { kind: 'task', task: decodeTask(wire.task) };
+    return { kind: 'task', task: taskBytes.decode(wire.task) };
   }
   if (wire.secret) {
     return { kind: 'secret', secret: decodeSecret(wire.secret) };

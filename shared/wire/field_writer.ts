@@ -7,6 +7,21 @@ const MAX_HEAD_BYTES = 15;
 /** Up to this length a loop copies a text faster than a call into Node does. Its length also fits one byte. */
 const SHORT_TEXT = 40;
 
+/** A writer is used again unless its message was larger than this. */
+const MAX_KEPT_BYTES = 2 * 1024 * 1024;
+
+let spare: FieldWriter | undefined;
+
+/** The bytes of one message. `write` must not keep the writer. */
+export function written(write: (writer: FieldWriter) => void): Buffer {
+  const writer = spare ?? new FieldWriter();
+  spare = undefined;
+  write(writer);
+  const bytes = writer.take();
+  spare = bytes.length > MAX_KEPT_BYTES ? undefined : writer;
+  return bytes;
+}
+
 export class FieldWriter {
   private buffer = Buffer.allocUnsafe(FIRST_BYTES);
   private at = 0;
@@ -68,9 +83,12 @@ export class FieldWriter {
     this.at += length;
   }
 
-  /** A copy of what was written, without spare room. */
+  /** A copy of what was written, which empties the writer. */
   take(): Buffer {
-    return Buffer.from(this.buffer.subarray(0, this.at));
+    const bytes = Buffer.allocUnsafe(this.at);
+    this.buffer.copy(bytes, 0, 0, this.at);
+    this.at = 0;
+    return bytes;
   }
 
   private copyAscii(value: string): boolean {

@@ -11,7 +11,7 @@ import { fromStoreObject, toStoreObject } from './objects.ts';
 import type { Encoded } from './schema.ts';
 import { bytesCodec } from './schema.ts';
 import { FieldReader } from './field_reader.ts';
-import { FieldWriter } from './field_writer.ts';
+import { type FieldWriter, written } from './field_writer.ts';
 import { readTask, writeTask } from './task_bytes.ts';
 
 /** One change of a batch; an update carries the whole new object. */
@@ -85,7 +85,10 @@ const recordBytes = bytesCodec(
 );
 
 function encodeBatch(batch: ChangeBatch): Uint8Array {
-  const writer = new FieldWriter();
+  return written((writer) => writeBatch(writer, batch));
+}
+
+function writeBatch(writer: FieldWriter, batch: ChangeBatch): void {
   writer.integer(BATCH.timestamp, encodeTime(batch.timestampMs));
   for (const change of batch.changes) {
     const start = writer.open(BATCH.changes);
@@ -98,7 +101,6 @@ function encodeBatch(batch: ChangeBatch): Uint8Array {
     }
     writer.close(start);
   }
-  return writer.take();
 }
 
 function decodeBatch(bytes: Uint8Array): ChangeBatch {
@@ -128,9 +130,7 @@ function encodeRecord(record: TableObject): Uint8Array {
   if (record.table !== 'task') {
     return recordBytes.encode(record);
   }
-  const writer = new FieldWriter();
-  writeTask(writer, OBJECT.task, record.object);
-  return writer.take();
+  return written((writer) => writeTask(writer, OBJECT.task, record.object));
 }
 
 function decodeRecord(bytes: Uint8Array): TableObject {

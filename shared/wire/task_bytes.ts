@@ -6,7 +6,7 @@ import { TASK_STATES, type Task, type TaskState, type TaskStatus, taskStateRank 
 import { isPlain, joinParts, type OwnPart, oncePerSiblings, type SharedPart } from '../model/task_parts.ts';
 import { decodeAttachment, encodeAttachment } from './endpoint.ts';
 import { FieldReader } from './field_reader.ts';
-import { FieldWriter } from './field_writer.ts';
+import { type FieldWriter, written } from './field_writer.ts';
 import { decodeTime, encodeTime } from './fields.ts';
 import { messages } from './messages.ts';
 import { type BytesCodec, bytesCodec } from './schema.ts';
@@ -40,11 +40,16 @@ const sharedBytes = oncePerSiblings(
 );
 
 export function writeTask(writer: FieldWriter, field: number, task: Task): void {
+  const start = writer.open(field);
+  writeFields(writer, task);
+  writer.close(start);
+}
+
+function writeFields(writer: FieldWriter, task: Task): void {
   if (!isPlain(task)) {
-    writer.message(field, anyTask.encode(task));
+    writer.fields(anyTask.encode(task));
     return;
   }
-  const start = writer.open(field);
   writer.text(TASK.id, task.id);
   const meta = writer.open(TASK.meta);
   // The field has no sign, and the store's provisional versions are negative.
@@ -61,7 +66,6 @@ export function writeTask(writer: FieldWriter, field: number, task: Task): void 
     writeAttachment(writer, attachment);
   }
   writer.fields(sharedBytes(task));
-  writer.close(start);
 }
 
 function stateNumber(state: TaskState): number {
@@ -218,15 +222,20 @@ function repeated<T>(
   return values;
 }
 
+/** The message `Task`. */
+export const taskBytes: BytesCodec<Task> = {
+  encode: (task) => written((writer) => writeFields(writer, task)),
+  decode: (bytes) => readTask(new FieldReader(bytes)),
+};
+
 /** The message `ListTasksResponse`. */
 export const taskList: BytesCodec<readonly Task[]> = {
-  encode(tasks) {
-    const writer = new FieldWriter();
-    for (const task of tasks) {
-      writeTask(writer, LIST.tasks, task);
-    }
-    return writer.take();
-  },
+  encode: (tasks) =>
+    written((writer) => {
+      for (const task of tasks) {
+        writeTask(writer, LIST.tasks, task);
+      }
+    }),
   decode(bytes) {
     const reader = new FieldReader(bytes);
     const tasks = repeated(reader, LIST.tasks, () => reader.message(LIST.tasks));

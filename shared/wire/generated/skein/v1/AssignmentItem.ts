@@ -1,11 +1,10 @@
 // Original file: proto/dispatcher.proto
 
-import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from '../../skein/v1/Task.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from '../../skein/v1/Secret.ts';
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from '../../skein/v1/Config.ts';
 
 export interface AssignmentItem {
-  'task'?: (_skein_v1_Task | null);
+  'task'?: (Buffer | Uint8Array | string);
   'secret'?: (_skein_v1_Secret | null);
   'config'?: (_skein_v1_Config | null);
   'view'?: (Buffer | Uint8Array | string);
@@ -13,7 +12,7 @@ export interface AssignmentItem {
 }
 
 export interface AssignmentItem__Output {
-  'task'?: (_skein_v1_Task__Output | null);
+  'task'?: (Buffer);
   'secret'?: (_skein_v1_Secret__Output | null);
   'config'?: (_skein_v1_Config__Output | null);
   'view'?: (Buffer);
