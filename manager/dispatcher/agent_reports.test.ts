@@ -56,6 +56,29 @@ describe('what an agent may report', () => {
   });
 });
 
+it('a passing state is acknowledged at once, and written only if it lasts', async () => {
+  const clock = new VirtualClock();
+  const store = memoryStore({ clock });
+  const ids = ['quick', 'slow'];
+  await store.update((tx) =>
+    ids.map((id) => tx.create('task', placed(id, 'n1', { status: status('assigned') }))),
+  );
+  const writer = new StatusWriter({ store, clock, log: silentLogger });
+  const preparing = { ...status('preparing'), message: 'preparing' };
+  const answers: unknown[] = [];
+  writer.add(
+    'n1',
+    ids.map((taskId) => ({ taskId, status: preparing })),
+    (error) => answers.push(error),
+  );
+  await clock.advance(100);
+  expect([answers, store.version]).toEqual([[undefined], 1]);
+  writer.add('n1', [{ taskId: 'quick', status: status('running') }], () => undefined);
+  await clock.advance(1_000);
+  expect(ids.map((id) => store.view.get('task', id)?.status.state)).toEqual(['running', 'preparing']);
+  await writer.stop();
+});
+
 describe('what a node says of itself', () => {
   it('names the networks around it by CIDRs', () => {
     const telling = (...networks: string[]) => checkDescription({ ...description, networks });

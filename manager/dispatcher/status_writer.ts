@@ -1,15 +1,15 @@
 // Writes the task states that agents report, many in one transaction. It tells each session when its reports are committed,
 // or that they were lost.
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock, Timer } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { TaskStatus } from '../../shared/model/task.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type Store } from '../store/api.ts';
 import { WriteBudget } from '../store/write_budget.ts';
 import { acceptStatus, bearable } from './task_status.ts';
+import { PASSING_MS, PassingStates, type TaskReport } from './passing_states.ts';
 
 /** Reports are collected for this long after a write, ms. Users do not notice it, and disks need about as long. */
 const GAP_MS = 25;
@@ -26,16 +26,16 @@ const MAX_HELD = 1_600;
  */
 const REPEATS = { burst: 500, perSecond: 10 };
 
-interface Report {
-  readonly nodeId: Id;
-  readonly taskId: Id;
-  readonly status: TaskStatus;
+interface Report extends TaskReport {
   /** Called after the commit, with the error if the report was lost. Set on the last report of a message. */
-  readonly done?: (error?: unknown) => void;
+  readonly done?: ((error?: unknown) => void) | undefined;
 }
 
 export class StatusWriter {
   private readonly store: Store;
+  private readonly clock: Clock;
+  private readonly passing = new PassingStates();
+  private passingTimer: Timer | undefined;
   private readonly loop: PassLoop;
   private waiting: Report[] = [];
   /** Number of waiting reports by node. */
@@ -47,6 +47,7 @@ export class StatusWriter {
 
   constructor(dependencies: { readonly store: Store; readonly clock: Clock; readonly log: Logger }) {
     this.store = dependencies.store;
+    this.clock = dependencies.clock;
     this.repeats = new WriteBudget(dependencies.clock, REPEATS);
     this.loop = new PassLoop(
       { clock: dependencies.clock, log: dependencies.log, pass: () => this.writeAll() },
@@ -63,8 +64,8 @@ export class StatusWriter {
     }
     this.waitingOf.set(nodeId, ofNode);
     for (const [index, update] of updates.entries()) {
-      const report = { nodeId, ...bearable(update) };
-      this.waiting.push(index === updates.length - 1 ? { ...report, done } : report);
+      const { taskId, status } = bearable(update);
+      this.waiting.push({ nodeId, taskId, status, done: index === updates.length - 1 ? done : undefined });
     }
     if (updates.length === 0) {
       done();
@@ -76,6 +77,7 @@ export class StatusWriter {
   async stop(): Promise<void> {
     this.over.abort();
     await this.loop.stop();
+    this.passingTimer?.cancel();
     this.waiting = [];
     this.waitingOf.clear();
   }
@@ -100,6 +102,26 @@ export class StatusWriter {
     for (const [nodeId, count] of writes) {
       void this.hold(nodeId, count);
     }
+    await this.writeLasting();
+  }
+
+  /** Writes the passing states that have lasted. One transaction a pass, so that other reports go first. */
+  private async writeLasting(): Promise<void> {
+    const due = this.passing.due(this.clock.monotonic(), MAX_CHANGES_PER_TRANSACTION);
+    if (due.length > 0 && !this.loop.stopped) {
+      await this.commit(due, new Map(), (part, error) => {
+        // The loop retries, unless that would fail too.
+        if (error !== undefined && !isTooLarge(error)) {
+          throw error;
+        }
+        this.passing.forget(part);
+      });
+      this.loop.wake();
+    }
+    this.passingTimer?.cancel();
+    this.passingTimer = this.passing.isEmpty
+      ? undefined
+      : this.clock.after(PASSING_MS, () => this.loop.wake());
   }
 
   /** Holds the node's reports until its budget allows more writes. */
@@ -111,34 +133,55 @@ export class StatusWriter {
     this.loop.wake();
   }
 
-  /** @param repeated receives the tasks whose state was repeated, each with its node */
   private async write(batch: readonly Report[], repeated: Map<Id, Id>): Promise<void> {
-    try {
-      await this.store.update((tx) => {
-        for (const { taskId, nodeId, status } of batch) {
-          const task = tx.get('task', taskId);
-          const accepted = acceptStatus(task, nodeId, status);
-          if (task !== undefined && accepted !== undefined) {
-            tx.update('task', { ...task, status: accepted });
-            if (accepted.state === task.status.state) {
-              repeated.set(taskId, nodeId);
-            }
-          }
+    const now = this.clock.monotonic();
+    const urgent = batch.filter(
+      (report) => !this.passing.keep(report, this.store.view.get('task', report.taskId), now),
+    );
+    const lost = new Map<Id, unknown>();
+    if (urgent.length > 0) {
+      await this.commit(urgent, repeated, (part, error) => {
+        for (const { nodeId } of error === undefined ? [] : part) {
+          lost.set(nodeId, error);
         }
       });
-    } catch (error) {
-      if (error instanceof SkeinError && error.code === 'transaction-too-large' && batch.length > 1) {
-        await this.write(batch.slice(0, batch.length >> 1), repeated);
-        await this.write(batch.slice(batch.length >> 1), repeated);
-        return;
-      }
-      this.settle(batch, error);
-      return;
     }
-    this.settle(batch);
+    this.settle(batch, lost);
   }
 
-  private settle(batch: readonly Report[], error?: unknown): void {
+  /** Splits reports that are too large for one transaction, and calls `ended` for each part. */
+  private async commit(
+    reports: readonly TaskReport[],
+    repeated: Map<Id, Id>,
+    ended: (part: readonly TaskReport[], error: unknown) => void,
+  ): Promise<void> {
+    const error = await this.update(reports, repeated).catch((cause: unknown) => cause);
+    if (isTooLarge(error) && reports.length > 1) {
+      await this.commit(reports.slice(0, reports.length >> 1), repeated, ended);
+      await this.commit(reports.slice(reports.length >> 1), repeated, ended);
+    } else {
+      ended(reports, error);
+    }
+  }
+
+  /** @param repeated receives the tasks whose state was repeated, each with its node */
+  private update(reports: readonly TaskReport[], repeated: Map<Id, Id>): Promise<void> {
+    return this.store.update((tx) => {
+      for (const { taskId, nodeId, status } of reports) {
+        const task = tx.get('task', taskId);
+        const accepted = acceptStatus(task, nodeId, status);
+        if (task !== undefined && accepted !== undefined) {
+          tx.update('task', { ...task, status: accepted });
+          if (accepted.state === task.status.state) {
+            repeated.set(taskId, nodeId);
+          }
+        }
+      }
+    });
+  }
+
+  /** @param lost the error for each node that lost a report */
+  private settle(batch: readonly Report[], lost: ReadonlyMap<Id, unknown>): void {
     for (const { nodeId, done } of batch) {
       const left = (this.waitingOf.get(nodeId) ?? 0) - 1;
       if (left > 0) {
@@ -146,7 +189,11 @@ export class StatusWriter {
       } else {
         this.waitingOf.delete(nodeId);
       }
-      done?.(error);
+      done?.(lost.get(nodeId));
     }
   }
+}
+
+function isTooLarge(error: unknown): boolean {
+  return error instanceof SkeinError && error.code === 'transaction-too-large';
 }

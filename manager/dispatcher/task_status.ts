@@ -56,5 +56,5 @@ export function acceptStatus(task: Task | undefined, nodeId: Id, report: TaskSta
   if (isUnhealthy(stored) && report.state === stored.state) {
     return undefined;
   }
-  return same(report, stored) ? undefined : report;
+  return report.state === stored.state && same(report, stored) ? undefined : report;
 }

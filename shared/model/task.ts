@@ -38,6 +38,11 @@ export function isTerminal(state: TaskState): boolean {
   return taskStateRank(state) > taskStateRank('running');
 }
 
+/** The node has begun and has nothing more to tell. The leader stores such a status only if it lasts. */
+export function isPassingStatus({ state, message, error }: TaskStatus): boolean {
+  return (state === 'accepted' || state === 'preparing') && message === state && error === '';
+}
+
 /** Docker's error of a task that failed its health check. */
 export const UNHEALTHY_ERROR = 'unhealthy container';
 

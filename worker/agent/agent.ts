@@ -246,7 +246,7 @@ export class Agent implements Startable {
         this.dependencies.log.info({ manager: address, session: sessionId }, 'session with the leader');
         this.current = session;
         this.assignments = { ...this.assignments, sequence: -1 };
-        this.statuses.reset();
+        this.statuses.reset(this.dependencies.tasks.statuses());
         this.sendApplied();
         if (this.encryption !== undefined) {
           session.send({ kind: 'encryption', encryption: this.encryption });

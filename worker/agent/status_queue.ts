@@ -1,6 +1,7 @@
 // Queues the states of tasks for the managers. Messages are numbered, and kept until they are acknowledged. The next
 // session sends the unacknowledged ones again. A long queue keeps only the newest state of each task.
 import type { AgentMessage, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
+import { isPassingStatus } from '../../shared/model/task.ts';
 
 /** A longer queue keeps only the newest update of each task. A node runs some hundred tasks. */
 const PENDING_MAX = 2_000;
@@ -27,9 +28,17 @@ export class StatusQueue {
     }
   }
 
-  /** Begins a new session. Unacknowledged updates are sent again, numbered from 1. */
-  reset(): void {
-    this.pending = newestPerTask([...this.inFlight.flatMap((message) => message.updates), ...this.pending]);
+  /**
+   * Begins a new session. Unacknowledged updates are sent again, numbered from 1.
+   * @param present the states of all tasks. Passing ones are sent too, because the last leader may not have stored them.
+   */
+  reset(present: readonly StatusUpdate[] = []): void {
+    const passing = present.filter(({ status }) => isPassingStatus(status));
+    this.pending = newestPerTask([
+      ...passing,
+      ...this.inFlight.flatMap((message) => message.updates),
+      ...this.pending,
+    ]);
     this.inFlight = [];
     this.sequence = 0;
   }
