@@ -160,11 +160,15 @@ function settle({ alive, isResting, steps }: Healed, { config, now }: MoveContex
         : !(isUnassigned(task) && task.status.error !== '');
     return { steps: [], isBusy: config.order === 'stop-first' && isComing };
   }
-  const untilMs =
-    task.replaces === undefined
-      ? 0
-      : task.meta.updatedAt + Math.max(config.delayMs, proofMs(task, config, true));
+  const untilMs = afterMoveMs(task, config);
   return now < untilMs ? { steps: [], isBusy: true, wakeAtMs: untilMs } : { steps: [] };
+}
+
+/** Until when a task that has moved holds a place of `parallelism`, epoch ms. */
+export function afterMoveMs(task: Task, config: UpdateConfig): number {
+  return task.replaces === undefined
+    ? 0
+    : task.meta.updatedAt + Math.max(config.delayMs, proofMs(task, config, true));
 }
 
 function endStep(rebalance: Rebalance, error: string, now: number): Step {

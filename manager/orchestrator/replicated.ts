@@ -1,4 +1,5 @@
 // Chooses the slots that a replicated service keeps, gives up and fills.
+import type { Service } from '../../shared/model/service.ts';
 import { type Instance, isWanted } from './instance.ts';
 
 export interface SlotChoice {
@@ -17,7 +18,10 @@ export const MAX_NEW_SLOTS = 5_000;
  */
 export function chooseSlots(instances: Iterable<Instance>, replicas: number): SlotChoice {
   const occupied = [...instances].filter(({ tasks }) => tasks.length > 0);
-  const ranked = rank(occupied.sort((a, b) => a.slot - b.slot));
+  const ranked = rank(
+    occupied.sort((a, b) => a.slot - b.slot),
+    servingNode,
+  );
   const keep = ranked.slice(0, replicas).sort((a, b) => a.slot - b.slot);
   const drop = ranked.slice(replicas);
   const taken = new Set(keep.map((instance) => instance.slot));
@@ -31,19 +35,39 @@ export function chooseSlots(instances: Iterable<Instance>, replicas: number): Sl
   return { keep, drop, missing };
 }
 
-/** Best first: running instances before others, then by position among the service's running tasks on the same node. */
-function rank(instances: readonly Instance[]): Instance[] {
+/** Keeps every occupied slot, and fills those of `free` that are still free. */
+export function keepSlots(instances: ReadonlyMap<string, Instance>, free: readonly number[]): SlotChoice {
+  const keep = [...instances.values()]
+    .filter(({ tasks }) => tasks.length > 0)
+    .sort((a, b) => a.slot - b.slot);
+  return { keep, drop: [], missing: free.filter((slot) => !instances.get(String(slot))?.tasks.length) };
+}
+
+export function replicasOf(service: Service | undefined): number {
+  return service?.spec.mode.kind === 'replicated' ? service.spec.mode.replicas : 0;
+}
+
+/** The node of the instance's task that runs and is ready. */
+export function servingNode({ tasks }: Instance): string | undefined {
+  const running = tasks.find((task) => isWanted(task) && task.status.state === 'running');
+  return running?.status.unready ? undefined : running?.nodeId;
+}
+
+/** Best first: running slots before others, then by position among the service's running tasks on the same node. */
+export function rank<T>(ascending: readonly T[], nodeOf: (slot: T) => string | undefined): T[] {
   const onNode = new Map<string, number>();
-  const positions = new Map<Instance, number>();
-  for (const instance of instances) {
-    const running = instance.tasks.find((task) => isWanted(task) && task.status.state === 'running');
-    if (running === undefined || running.status.unready) {
-      positions.set(instance, Number.MAX_SAFE_INTEGER);
+  const byPosition: T[][] = [];
+  const idle: T[] = [];
+  for (const slot of ascending) {
+    const nodeId = nodeOf(slot);
+    if (nodeId === undefined) {
+      idle.push(slot);
       continue;
     }
-    const position = onNode.get(running.nodeId) ?? 0;
-    onNode.set(running.nodeId, position + 1);
-    positions.set(instance, position);
+    const position = onNode.get(nodeId) ?? 0;
+    onNode.set(nodeId, position + 1);
+    byPosition[position] ??= [];
+    byPosition[position].push(slot);
   }
-  return [...instances].sort((a, b) => (positions.get(a) ?? 0) - (positions.get(b) ?? 0) || a.slot - b.slot);
+  return byPosition.flat().concat(idle);
 }

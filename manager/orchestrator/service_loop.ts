@@ -11,10 +11,12 @@ import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { applySteps } from './apply.ts';
 import { isUnassigned } from './instance.ts';
-import { applyLasting, Rests } from './large_service.ts';
+import { applyLasting } from './lasting_steps.ts';
 import { matters } from './node_change.ts';
 import { printStep } from './plan.ts';
+import { replicasOf } from './replicated.ts';
 import { NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
+import { SlotCensus } from './slot_census.ts';
 import { historyLimit } from './task_reaper.ts';
 
 export interface LoopDependencies {
@@ -30,6 +32,8 @@ const PASS_GAP_MS = 5;
 const PASS_RETRY_MS = 1_000;
 /** Services planned at once: enough that their transactions ride in one raft entry, few enough to keep memory flat. */
 const SERVICES_AT_ONCE = 64;
+/** A service with more replicas gets a census. A whole plan for this many takes a millisecond or two. */
+const WHOLE_PLAN_REPLICAS = 200;
 
 export class ServiceLoop implements Startable {
   private readonly dependencies: LoopDependencies;
@@ -37,14 +41,10 @@ export class ServiceLoop implements Startable {
   private readonly dirty = new Set<Id>();
   private readonly memories = new Map<Id, ServiceMemory>();
   private readonly timers = new Map<Id, Timer>();
-  private readonly rests: Rests;
+  private readonly censuses = new Map<Id, SlotCensus>();
 
   constructor(dependencies: LoopDependencies) {
     this.dependencies = dependencies;
-    this.rests = new Rests(dependencies, (id) => {
-      this.dirty.add(id);
-      this.loop.wake();
-    });
     this.loop = new WatchLoop(
       dependencies,
       {
@@ -66,12 +66,12 @@ export class ServiceLoop implements Startable {
       timer.cancel();
     }
     this.timers.clear();
-    this.rests.stop();
     await this.loop.stop();
   }
 
   private noteAll(): void {
     const { view } = this.dependencies.store;
+    this.censuses.clear();
     for (const service of view.all('service')) {
       this.dirty.add(service.id);
     }
@@ -85,14 +85,13 @@ export class ServiceLoop implements Startable {
       this.dirty.add(change.object.id);
     } else if (change.table === 'task') {
       const { object: task } = change;
+      this.censuses.get(task.serviceId)?.note(task.slot);
       if (
         change.action !== 'update' ||
         decides(change.previous, task) ||
         (isExplained(change.previous, task) && this.awaitsReason(task))
       ) {
-        if (!this.rests.defers(change)) {
-          this.dirty.add(task.serviceId);
-        }
+        this.dirty.add(task.serviceId);
       }
     } else if (change.table === 'node') {
       if (change.action !== 'update' || matters(change.previous, change.object)) {
@@ -109,6 +108,7 @@ export class ServiceLoop implements Startable {
   private noteNode(nodeId: Id): void {
     const { view } = this.dependencies.store;
     for (const task of view.tasksByNode(nodeId)) {
+      this.censuses.get(task.serviceId)?.note(task.slot);
       this.dirty.add(task.serviceId);
     }
     for (const service of view.all('service')) {
@@ -142,6 +142,11 @@ export class ServiceLoop implements Startable {
   /** Plans from the applied state first, and opens a transaction only when the plan has steps. */
   private async reconcile(id: Id): Promise<void> {
     const { store, random, log } = this.dependencies;
+    const census = this.censusOf(id);
+    if (census?.survey(store.view, store.now(), this.memoryOf(id)) === false) {
+      this.planAgain(id);
+      return;
+    }
     let plan = this.plan(id, store.view, store.now());
     if (plan.steps.length > 0) {
       const outcome = await store.update((tx) => {
@@ -154,14 +159,41 @@ export class ServiceLoop implements Startable {
       log.debug({ service: id, steps, planned: plan.steps.length }, 'service reconciled');
       if (outcome.applied < plan.steps.length) {
         await applyLasting(this.dependencies, outcome.service, plan.steps.slice(outcome.applied));
-        this.dirty.add(id);
-        this.loop.wake();
+        this.planAgain(id);
       }
     }
     this.remember(id, plan);
+    if (plan.steps.length === 0 && store.view.get('service', id) === undefined) {
+      this.censuses.delete(id);
+    } else if (census?.settle(store.view, store.now(), plan.memory)) {
+      this.planAgain(id);
+    }
+  }
+
+  private planAgain(id: Id): void {
+    this.dirty.add(id);
+    this.loop.wake();
+  }
+
+  private memoryOf(id: Id): ServiceMemory {
+    return this.memories.get(id) ?? NO_MEMORY;
+  }
+
+  /** A service keeps its census when it shrinks, and after its removal until no slot is left. */
+  private censusOf(id: Id): SlotCensus | undefined {
+    const { view } = this.dependencies.store;
+    const service = view.get('service', id);
+    if (service !== undefined && replicasOf(service) > WHOLE_PLAN_REPLICAS && !this.censuses.has(id)) {
+      this.censuses.set(id, new SlotCensus(service, view.tasksByService(id)));
+    }
+    return this.censuses.get(id);
   }
 
   private plan(id: Id, view: ReadView, now: number): ServicePlan {
+    const census = this.censuses.get(id);
+    if (census !== undefined) {
+      return census.plan(view, now, this.memoryOf(id));
+    }
     return planService({
       service: view.get('service', id),
       tasks: view.tasksByService(id),
@@ -169,7 +201,7 @@ export class ServiceLoop implements Startable {
       allNodes: () => view.all('node'),
       now,
       historyLimit: historyLimit(view),
-      memory: this.memories.get(id) ?? NO_MEMORY,
+      memory: this.memoryOf(id),
     });
   }
 
@@ -185,8 +217,7 @@ export class ServiceLoop implements Startable {
       const { clock, store } = this.dependencies;
       const timer = clock.after(Math.max(0, plan.wakeAtMs - store.now()), () => {
         this.timers.delete(id);
-        this.dirty.add(id);
-        this.loop.wake();
+        this.planAgain(id);
       });
       this.timers.set(id, timer);
     }

@@ -12,15 +12,23 @@ import { planJob } from './job_plan.ts';
 import { decideMoves, withoutMove } from './moves.ts';
 import { type Change, type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
-import { chooseSlots } from './replicated.ts';
-import { decideUpdate, updateConfig } from './update.ts';
+import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
+import { decideUpdate, type Unseen, updateConfig } from './update.ts';
 import type { UpdateRun } from './update_run.ts';
+
+/** What a plan of some slots must know about the rest of a replicated service. The service has no surplus slot. */
+export interface Part {
+  /** The free slots to fill. */
+  readonly missing: readonly number[];
+  readonly unseen: Unseen;
+}
 
 export interface ServiceSnapshot {
   /** Undefined when the service was removed. */
   readonly service: Service | undefined;
-  /** All tasks of the service. */
+  /** All tasks of the service, or with `part` all tasks of some slots. */
   readonly tasks: readonly Task[];
+  readonly part?: Part;
   readonly node: NodeLookup;
   /** All nodes; walked for global services only. */
   readonly allNodes: () => Iterable<Node>;
@@ -56,22 +64,18 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const instances = groupInstances(tasks, global);
   const rejections = noteRejections(snapshot.memory.rejections, instances.values());
   const contextOf = (mayCreate: boolean): HealContext => ({
-    nodes: snapshot.node,
-    now: snapshot.now,
-    taskSpec: service.spec.task,
-    isDirty: (task) => isDirty(service, task, snapshot.node),
+    ...healContext(service, snapshot.node, snapshot.now, rejections),
     mayCreate,
-    rejections,
   });
   const places = global
     ? globalPlaces(service, instances, snapshot, contextOf)
-    : replicatedPlaces(service, instances, contextOf);
+    : replicatedPlaces(service, instances, snapshot.part, contextOf);
   const healed = places.keep.map(({ instance, context }) =>
     healInstance(withoutMove(instance, snapshot.node), context),
   );
   const moves = decideMoves(service, healed, contextOf(true));
   const handovers = decideHandovers(healed, updateConfig(service), snapshot.now);
-  const update = decideUpdate(service, healed, contextOf(true), snapshot.memory.run);
+  const update = decideUpdate(service, healed, contextOf(true), snapshot.memory.run, snapshot.part?.unseen);
   const isRollBack = update.steps.some(({ changes }) => changes.some(({ kind }) => kind === 'roll-back'));
   // On a rollback, plan nothing else: other steps would still use the spec that failed.
   const others = isRollBack ? [] : [...healed, handovers, places, moves];
@@ -84,6 +88,22 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   return wakeAtMs === undefined ? { steps, memory } : { steps, memory, wakeAtMs };
 }
 
+export function healContext(
+  service: Service,
+  nodes: NodeLookup,
+  now: number,
+  rejections: Rejections,
+): HealContext {
+  return {
+    nodes,
+    now,
+    taskSpec: service.spec.task,
+    isDirty: (task) => isDirty(service, task, nodes),
+    mayCreate: true,
+    rejections,
+  };
+}
+
 interface Places {
   readonly keep: readonly { readonly instance: Instance; readonly context: HealContext }[];
   readonly steps: readonly Step[];
@@ -94,10 +114,13 @@ type ContextOf = (mayCreate: boolean) => HealContext;
 function replicatedPlaces(
   service: Service,
   instances: ReadonlyMap<string, Instance>,
+  part: Part | undefined,
   contextOf: ContextOf,
 ): Places {
-  const replicas = service.spec.mode.kind === 'replicated' ? service.spec.mode.replicas : 0;
-  const { keep, drop, missing } = chooseSlots(instances.values(), replicas);
+  const { keep, drop, missing } =
+    part === undefined
+      ? chooseSlots(instances.values(), replicasOf(service))
+      : keepSlots(instances, part.missing);
   const context = contextOf(true);
   const steps = drop.flatMap((instance) => removalSteps('scale down', instance.tasks));
   for (const slot of missing) {

@@ -29,12 +29,19 @@ export interface UpdateDecision extends Decision {
   readonly run: UpdateRun | undefined;
 }
 
-/** @param healed every instance that the service keeps, as left by `healInstance`. */
+/** Counts the instances that a plan does not look at. None of them is being replaced, or is next in line. */
+export interface Unseen {
+  readonly all: number;
+  readonly outdated: number;
+}
+
+/** @param healed the instances that the service keeps, as left by `healInstance`, except for `unseen` */
 export function decideUpdate(
   service: Service,
   healed: readonly Healed[],
   context: HealContext,
   before: UpdateRun | undefined,
+  unseen: Unseen = { all: 0, outdated: 0 },
 ): UpdateDecision {
   const progress = progressOf(service, before);
   if (progress === 'paused') {
@@ -46,14 +53,13 @@ export function decideUpdate(
   }
   const config = updateConfig(service);
   const changing = healed.filter((one) => mustChange(one) || one.isRenewed === true).length;
-  const started = currentRun(service, healed, changing, context.now, progress, before);
+  const started = currentRun(service, healed, changing + unseen.outdated, context.now, progress, before);
   const run = observe(started, service, healed, config, context.now);
   const failure = failureChange(service, run, config, progress, context.now);
   if (failure !== undefined) {
     return { steps: [{ reason: 'update failed', changes: [failure] }], run };
   }
-  const outdated = healed.filter((one) => one.dirty || isOfEarlierRun(one, run));
-  return proceed(service, healed, outdated, config, progress, run, context);
+  return proceed(service, healed, unseen, config, progress, run, context);
 }
 
 /** How the service is updated now: a rollback has settings of its own. */
@@ -97,7 +103,7 @@ function failureChange(
 function proceed(
   service: Service,
   healed: readonly Healed[],
-  outdated: readonly Healed[],
+  unseen: Unseen,
   config: UpdateConfig,
   progress: Progress,
   run: UpdateRun,
@@ -112,7 +118,9 @@ function proceed(
   const limit = config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism;
   const renewed = healed.filter((one) => one.isRenewed === true);
   const free = Math.max(0, limit - busy.count - renewed.length);
-  const current = healed.length - outdated.length;
+  const outdated = healed.filter((one) => one.dirty || isOfEarlierRun(one, run));
+  const all = healed.length + unseen.all;
+  const current = all - outdated.length - unseen.outdated;
   const due = [...outdated].sort(servingLast).slice(0, canaryRoom(service, current));
   const chosen = due.slice(0, free);
   const blocked = healed.filter((one) => one.blocked !== undefined);
@@ -128,14 +136,16 @@ function proceed(
   if (due.length + blocked.length + renewed.length + busy.unsettled > 0) {
     return withWake({ steps, run: next }, earlier(busy.wakeAtMs, said.wakeAtMs));
   }
+  if (unseen.outdated > 0 && canaryRoom(service, current) > 0) {
+    // The outdated instances that were chosen for this plan have changed meanwhile.
+    return { steps, run: next, wakeAtMs: context.now };
+  }
   const endsAtMs = monitoredUntil(healed, run, config);
   if (context.now < endsAtMs) {
     return withWake({ steps, run: next }, endsAtMs);
   }
   const last =
-    outdated.length > 0
-      ? canaryStatus(service, current, healed.length, context.now)
-      : completion(service, context.now);
+    current < all ? canaryStatus(service, current, all, context.now) : completion(service, context.now);
   return {
     steps: [{ reason: 'update ends', changes: [{ kind: 'update-status', status: last }] }],
     run: undefined,
