@@ -27,6 +27,8 @@ export class Overlay implements Source {
   private readonly writes: Writes = {};
   /** The changed objects, in the order of the first write. */
   private readonly order: { readonly table: TableName; readonly id: Id }[] = [];
+  /** The written ids by table and index, then by key. Built by the first lookup after a write. */
+  private indexes: Map<string, Map<string, Id[]>> | undefined;
 
   constructor(parent: Source) {
     this.parent = parent;
@@ -57,6 +59,7 @@ export class Overlay implements Source {
       this.order.push({ table, id });
     }
     writes.set(id, object);
+    this.indexes = undefined;
   }
 
   /**
@@ -89,20 +92,44 @@ export class Overlay implements Source {
   }
 
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][] {
-    return this.select(table, this.parent.prefix(table, prefix), (object) => object.id.startsWith(prefix));
+    return this.select(table, this.parent.prefix(table, prefix), (writes) =>
+      [...writes.keys()].filter((id) => id.startsWith(prefix)),
+    );
   }
 
   lookup<T extends TableName>(table: T, index: IndexName, key: string): readonly Tables[T][] {
-    return this.select(table, this.parent.lookup(table, index, key), (object) =>
-      keysOf(table, index, object).includes(key),
+    return this.select(
+      table,
+      this.parent.lookup(table, index, key),
+      () => this.indexOf(table, index).get(key) ?? [],
     );
+  }
+
+  private indexOf<T extends TableName>(table: T, index: IndexName): ReadonlyMap<string, readonly Id[]> {
+    this.indexes ??= new Map();
+    const known = this.indexes.get(`${table} ${index}`);
+    if (known !== undefined) {
+      return known;
+    }
+    const byKey = new Map<string, Id[]>();
+    for (const [id, object] of this.written(table) ?? []) {
+      for (const key of object === undefined ? [] : keysOf(table, index, object)) {
+        const ids = byKey.get(key) ?? [];
+        byKey.set(key, ids);
+        if (ids.at(-1) !== id) {
+          ids.push(id);
+        }
+      }
+    }
+    this.indexes.set(`${table} ${index}`, byKey);
+    return byKey;
   }
 
   /** Applies the writes of this overlay to a result of the parent. */
   private select<T extends TableName>(
     table: T,
     found: readonly Tables[T][],
-    matches: (object: Tables[T]) => boolean,
+    matching: (writes: ReadonlyMap<Id, unknown>) => readonly Id[],
   ): readonly Tables[T][] {
     const writes = this.written(table);
     if (writes === undefined) {
@@ -110,8 +137,9 @@ export class Overlay implements Source {
     }
     const result = found.filter((object) => !writes.has(object.id));
     const kept = result.length;
-    for (const object of writes.values()) {
-      if (object !== undefined && matches(object)) {
+    for (const id of matching(writes)) {
+      const object = writes.get(id);
+      if (object !== undefined) {
         result.push(object);
       }
     }
