@@ -122,6 +122,9 @@ export class Scheduler implements Startable {
       assignments.push(...plan.assignments);
       unplaced.push(...plan.unplaced);
     }
+    if (this.waiting.hasDue(this.resources.epoch)) {
+      this.loop.wake();
+    }
     if (assignments.length + unplaced.length === 0) {
       return;
     }

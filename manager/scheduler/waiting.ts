@@ -10,6 +10,8 @@ interface WaitingGroup {
 }
 
 const RUNNING = taskStateRank('running');
+/** Placing and writing this many takes about 15 ms. */
+const TASKS_PER_PASS = 400;
 
 /** True for a task that has its addresses, should run, and has no node yet. */
 export function isWaiting(task: Task): boolean {
@@ -19,8 +21,11 @@ export function isWaiting(task: Task): boolean {
 export class Waiting {
   private readonly groups = new Map<string, WaitingGroup>();
   private readonly groupOf = new Map<Id, string>();
+  /** The tasks that the present round has yet to try, by group. The next round begins when none is left. */
+  private readonly round = new Map<WaitingGroup, Id[]>();
 
   clear(): void {
+    this.round.clear();
     this.groups.clear();
     this.groupOf.clear();
   }
@@ -70,18 +75,37 @@ export class Waiting {
         return true;
       }
     }
-    return false;
+    return this.round.size > 0;
   }
 
-  /** The groups worth a try, marked as tried at this epoch. */
+  /** The next tasks worth a try, by group. `hasDue` tells whether more are left. */
   takeDue(epoch: number): readonly (readonly Task[])[] {
+    if (this.round.size === 0) {
+      this.beginRound(epoch);
+    }
     const due: Task[][] = [];
+    let room = TASKS_PER_PASS;
+    for (const [group, ids] of this.round) {
+      // A small group is never split, because its tasks with data choose their nodes first.
+      const taken = ids.splice(0, TASKS_PER_PASS);
+      room -= taken.length;
+      due.push(taken.flatMap((id) => group.tasks.get(id) ?? []));
+      if (ids.length === 0) {
+        this.round.delete(group);
+      }
+      if (room <= 0) {
+        break;
+      }
+    }
+    return due.filter((tasks) => tasks.length > 0);
+  }
+
+  private beginRound(epoch: number): void {
     for (const group of this.groups.values()) {
       if (group.triedAtEpoch !== epoch) {
         group.triedAtEpoch = epoch;
-        due.push([...group.tasks.values()]);
+        this.round.set(group, [...group.tasks.keys()]);
       }
     }
-    return due;
   }
 }
