@@ -62,6 +62,11 @@ export class WatchLoop implements Startable {
     this.loop.wake();
   }
 
+  /** Called in a pass: the gap after it is at least this long. */
+  rest(gapMs: number): void {
+    this.loop.rest(gapMs);
+  }
+
   private note(event: StoreEvent): void {
     if (event.kind === 'restored') {
       this.work.noteAll();
