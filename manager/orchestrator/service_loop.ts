@@ -24,6 +24,8 @@ export interface LoopDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** Tests lower it, so that small services get a census too. */
+  readonly wholePlanReplicas?: number;
 }
 
 /** Rest between two passes, ms, so that one pass handles the status reports of a whole batch. */
@@ -181,9 +183,10 @@ export class ServiceLoop implements Startable {
 
   /** A service keeps its census when it shrinks, and after its removal until no slot is left. */
   private censusOf(id: Id): SlotCensus | undefined {
-    const { view } = this.dependencies.store;
+    const { store, wholePlanReplicas = WHOLE_PLAN_REPLICAS } = this.dependencies;
+    const { view } = store;
     const service = view.get('service', id);
-    if (service !== undefined && replicasOf(service) > WHOLE_PLAN_REPLICAS && !this.censuses.has(id)) {
+    if (service !== undefined && replicasOf(service) > wholePlanReplicas && !this.censuses.has(id)) {
       this.censuses.set(id, new SlotCensus(service, view.tasksByService(id)));
     }
     return this.censuses.get(id);

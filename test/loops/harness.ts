@@ -1,6 +1,7 @@
 // For tests: the real scheduler and orchestrator with a store in memory and a virtual clock. The allocator and the agents
 // are simulated. They do at once what the store asks.
 import { Orchestrator } from '../../manager/orchestrator/orchestrator.ts';
+import type { LoopDependencies } from '../../manager/orchestrator/service_loop.ts';
 import { Scheduler } from '../../manager/scheduler/scheduler.ts';
 import type { ReplicatedStore } from '../../manager/store/store.ts';
 import { VolumePlaces } from '../../manager/store/volume_places.ts';
@@ -44,6 +45,8 @@ export function policy(over: Partial<UpdateConfig>): UpdateConfig {
   };
 }
 
+type LoopOptions = Pick<LoopDependencies, 'wholePlanReplicas'>;
+
 const SETTLE_MS = 50;
 
 export class Loops {
@@ -55,8 +58,10 @@ export class Loops {
   private orchestrator: Orchestrator;
   private readonly busy = new Set<string>();
   private readonly random = seededRandom(7);
+  private readonly options: LoopOptions;
 
-  constructor() {
+  constructor(options: LoopOptions = {}) {
+    this.options = options;
     this.scheduler = this.newScheduler();
     this.orchestrator = this.newOrchestrator();
     this.store.watch(() => this.agents());
@@ -236,7 +241,13 @@ export class Loops {
   }
 
   private newOrchestrator(): Orchestrator {
-    return new Orchestrator({ store: this.store, clock: this.clock, random: this.random, log: silentLogger });
+    return new Orchestrator({
+      ...this.options,
+      store: this.store,
+      clock: this.clock,
+      random: this.random,
+      log: silentLogger,
+    });
   }
 
   /** All agents and the simulated allocator check all tasks once. */

@@ -1,0 +1,112 @@
+// Random histories of one service that has a census. Each of its plans is compared with the plan from all tasks.
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+import { printStep } from '../../manager/orchestrator/plan.ts';
+import { planService, type ServicePlan } from '../../manager/orchestrator/service_plan.ts';
+import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
+import { Loops, policy } from './harness.ts';
+
+const RUNS = process.env['SKEIN_LONG_TESTS'] === '1' ? 150 : 20;
+
+const nodeId = fc.constantFrom('n1', 'n2', 'n3');
+const update = fc.record({
+  parallelism: fc.nat(3),
+  delayMs: fc.constantFrom(0, 500),
+  order: fc.constantFrom('stop-first', 'start-first'),
+  failureAction: fc.constantFrom('pause', 'continue', 'rollback'),
+  maxFailureRatio: fc.constantFrom(0, 0.3),
+});
+const event = fc.oneof(
+  fc.record({ kind: fc.constant('scale'), replicas: fc.nat(10) }),
+  fc.record({ kind: fc.constant('update'), update, version: fc.nat(3) }),
+  fc.record({ kind: fc.constantFrom('down', 'ready', 'drain'), nodeId }),
+  fc.record({ kind: fc.constantFrom('fail', 'sicken'), nth: fc.nat(5) }),
+  fc.record({ kind: fc.constant('starts'), state: fc.constantFrom('running', 'failed', 'rejected') }),
+  fc.record({ kind: fc.constant('leader') }),
+);
+type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
+
+async function perform(loops: Loops, one: Event): Promise<unknown> {
+  switch (one.kind) {
+    case 'scale':
+      return await loops.change('web', { mode: { kind: 'replicated', replicas: one.replicas } });
+    case 'update':
+      return loops.change('web', { task: Loops.version(one.version), update: policy(one.update) });
+    case 'down':
+    case 'ready':
+      return loops.setNode(one.nodeId, { state: one.kind });
+    case 'drain':
+      return loops.store.update((tx) => {
+        const node = tx.get('node', one.nodeId);
+        return (
+          node &&
+          tx.update('node', {
+            ...node,
+            drainDeadline: tx.now + 20_000,
+            spec: { ...node.spec, availability: 'pause' },
+          })
+        );
+      });
+    case 'fail':
+      return loops.end(loops.running('web')[one.nth]?.id ?? '', 'failed');
+    case 'sicken':
+      return loops.sicken(loops.running('web')[one.nth]?.id ?? '');
+    case 'starts':
+      loops.behaviour = { ...loops.behaviour, start: () => one.state };
+      return;
+    case 'leader':
+      return loops.changeLeader();
+  }
+}
+
+/** A census removes tasks before it does anything else. */
+function decided({ steps, memory, wakeAtMs }: ServicePlan): object {
+  const removals = steps.filter(({ reason }) => reason === 'scale down' || reason === 'service removed');
+  return removals.length > 0
+    ? removals.map(printStep).sort()
+    : { steps: steps.map(printStep), memory, wakeAtMs };
+}
+
+async function compare(history: readonly (readonly [Event, number])[]): Promise<void> {
+  const loops = new Loops({ wholePlanReplicas: 0 });
+  loops.behaviour = { ...loops.behaviour, startMs: 200, stopMs: 300 };
+  const pairs: [object, object][] = [];
+  const { plan } = SlotCensus.prototype;
+  const spy = vi.spyOn(SlotCensus.prototype, 'plan');
+  spy.mockImplementation(function both(this: SlotCensus, view, now, memory) {
+    const partial = plan.call(this, view, now, memory);
+    if (view === loops.store.view) {
+      const [service, tasks] = [view.get('service', 'web'), view.tasksByService('web')];
+      const node = (id: string) => view.get('node', id);
+      pairs.push([
+        decided(partial),
+        decided(planService({ service, tasks, node, allNodes: () => [], now, memory })),
+      ]);
+    }
+    return partial;
+  });
+  try {
+    await loops.start(3);
+    await loops.create('web', { mode: { kind: 'replicated', replicas: 8 } });
+    for (const [one, waitMs] of history) {
+      await perform(loops, one);
+      await loops.clock.advance(waitMs);
+    }
+    await loops.remove('web');
+  } finally {
+    await loops.stop();
+    spy.mockRestore();
+  }
+  expect(pairs).not.toEqual([]);
+  for (const [partial, whole] of pairs) {
+    expect(partial).toEqual(whole);
+  }
+}
+
+it('a plan of the chosen slots decides the same as a plan of all tasks', { timeout: 120_000 }, async () => {
+  const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000)), {
+    minLength: 4,
+    maxLength: 10,
+  });
+  await fc.assert(fc.asyncProperty(history, compare), { numRuns: RUNS, seed: 1, endOnFailure: true });
+});
