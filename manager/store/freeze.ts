@@ -18,16 +18,23 @@ export function deepFreeze<V>(value: V): V {
   return Object.freeze(value);
 }
 
+/**
+ * V8 gives each frozen result of a spread a hidden class of its own. That costs memory, and every read of a field is
+ * many times slower. Results of `Object.assign` share their class.
+ */
+function frozenCopy<V>(value: V): V {
+  return Object.isFrozen(value) ? value : deepFreeze(Object.assign({}, value));
+}
+
 const freezeSharedPart = oncePerSiblings(deepFreeze);
 
 /** Returns the object with other metadata, frozen with all its parts. */
 export function withMeta<V extends Tables[TableName]>(object: V, meta: Meta): V {
   if (!('work' in object && isPlain(object))) {
-    return deepFreeze({ ...object, meta });
+    return frozenCopy({ ...object, meta, ...('status' in object && { status: frozenCopy(object.status) }) });
   }
-  const task = joinParts(object, object, Object.freeze(meta));
+  const task = joinParts(object, object, Object.freeze(meta), frozenCopy(object.status));
   freezeSharedPart(task);
-  deepFreeze(task.status);
   deepFreeze(task.networks);
   return Object.freeze(task) as V;
 }

@@ -49,8 +49,8 @@ const MAX_IN_FLIGHT = 4;
  * their next calls come together too, and this manager is idle in between.
  */
 const MAX_GROUP_TRANSACTIONS = 64;
-/** Changes in one entry. Computing and applying it then holds the event loop for some 10 ms at most. */
-const MAX_BATCH_CHANGES = 1_000;
+/** An entry and a turn of the event loop take no further transaction after this many changes, some 10 ms. */
+const MAX_BATCH_CHANGES = 400;
 /**
  * Up to this estimate a transaction is not measured by encoding it. The estimate is never wrong by as much as the
  * remaining space.
@@ -167,10 +167,11 @@ export class GroupCommit {
 
   /** Never throws. Each failure goes to its callers. */
   private run(): void {
-    while (this.mayRun()) {
+    for (let changes = 0; changes < MAX_BATCH_CHANGES && this.mayRun(); ) {
       const overlay = new Overlay(this.pipeline.base);
       const group = this.collect(overlay);
       const below = this.pipeline.last;
+      changes += group.changes;
       if (group.executed.length > 0) {
         void this.commit(group, overlay);
       } else if (below !== undefined) {
@@ -180,6 +181,7 @@ export class GroupCommit {
         void this.confirm(group);
       }
     }
+    this.ask();
   }
 
   /** Proposes the group at once, in the order of the calls. Never rejects. */

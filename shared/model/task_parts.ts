@@ -32,7 +32,12 @@ export function areSiblings(a: SharedPart, b: SharedPart): boolean {
 }
 
 /** Names every field, because that is several times faster than a spread and gives all tasks one layout in memory. */
-export function joinParts(shared: SharedPart, own: OwnPart, meta = own.meta): ContainerTask {
+export function joinParts(
+  shared: SharedPart,
+  own: OwnPart,
+  meta = own.meta,
+  status = own.status,
+): ContainerTask {
   const task: { -readonly [K in keyof ContainerTask]: ContainerTask[K] } = {
     id: own.id,
     work: 'container',
@@ -46,7 +51,7 @@ export function joinParts(shared: SharedPart, own: OwnPart, meta = own.meta): Co
     spec: shared.spec,
     specVersion: shared.specVersion,
     desiredState: own.desiredState,
-    status: own.status,
+    status,
     networks: own.networks,
   };
   // A new optional field of tasks does not compile until it is listed here. Add it to `areSiblings` too.
