@@ -3,7 +3,7 @@
 // once if raft cannot reach the node's manager either.
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
-import type { Liveness } from './heartbeat.ts';
+import type { Liveness } from './liveness.ts';
 
 export interface AwaitedNodesDependencies {
   readonly liveness: Pick<Liveness, 'expect'>;

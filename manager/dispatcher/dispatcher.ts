@@ -27,10 +27,10 @@ import {
   DEFAULT_CEILING_MS,
   heartbeatPeriodMs,
   jittered,
-  Liveness,
   MISSED_PERIODS,
   restartGraceMs,
 } from './heartbeat.ts';
+import { Liveness } from './liveness.ts';
 import { NodeFacts } from './node_facts.ts';
 import { writeDown, writeLeaving, writeReady, writeUnknown } from './node_writer.ts';
 import { Orphans } from './orphans.ts';
@@ -226,6 +226,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       { id: newId(this.dependencies.random), nodeId, ...takes },
     );
     this.sessions.set(nodeId, session);
+    this.liveness.noteArrival();
     session.queue.push({
       kind: 'registered',
       sessionId: session.id,

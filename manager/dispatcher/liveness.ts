@@ -1,0 +1,134 @@
+// Keeps a deadline for each node, and tells who missed it. Silence counts only while the leader could have heard the node:
+// not while the leader stands still, and not while a crowd of nodes waits to be admitted.
+import type { Clock, Timer } from '../../shared/clock.ts';
+import type { Id } from '../../shared/model/meta.ts';
+
+const TICK_MS = 250;
+/** A tick that comes this late shows that the leader stood still. */
+const STALL_MS = 250;
+/** After a stall of this length, agents may have given their sessions up: they wait 2 s at least, and a tick hides some. */
+const LONG_STALL_MS = 1_500;
+/** An agent without a session is back within this time: a try that times out, its longest pause, and a registration. */
+const RETURN_MS = 15_000;
+/** So many registrations within CROWD_WINDOW_MS show that more nodes may be waiting for their turn. */
+const CROWD_SIZE = 100;
+const CROWD_WINDOW_MS = 10_000;
+/** Stalls and crowds that never end delay a verdict by no more than this, besides the time of the stalls. */
+const LONGEST_DELAY_MS = 120_000;
+
+interface Watch {
+  deadline: number;
+  /** The node has no time at all, because its host did not answer. A crowd does not explain that. */
+  isProven: boolean;
+  timer: Timer;
+}
+
+/** Extending a deadline needs no new timer, because the timer checks the deadline when it fires. */
+export class Liveness {
+  private readonly clock: Clock;
+  private readonly onLost: (nodeId: Id) => void;
+  private readonly watches = new Map<Id, Watch>();
+  /** Runs while a node is watched. */
+  private tick: Timer | undefined;
+  /** When this process was last seen to run, monotonic ms. All other times here are those of `awakeMs`. */
+  private seenAt = 0;
+  private stalledMs = 0;
+  private stallExcusesUntil = Number.NEGATIVE_INFINITY;
+  private crowdExcusesUntil = Number.NEGATIVE_INFINITY;
+  /** Times of the latest registrations, oldest first. */
+  private readonly arrivals: number[] = [];
+
+  constructor(dependencies: { readonly clock: Clock; readonly onLost: (nodeId: Id) => void }) {
+    this.clock = dependencies.clock;
+    this.onLost = dependencies.onLost;
+  }
+
+  /** The node must send something within this time. */
+  expect(nodeId: Id, withinMs: number): void {
+    const deadline = this.awakeMs() + withinMs;
+    const isProven = withinMs === 0;
+    const watch = this.watches.get(nodeId);
+    if (watch !== undefined && deadline >= watch.deadline && !isProven) {
+      watch.deadline = deadline;
+      watch.isProven = false;
+      return;
+    }
+    watch?.timer.cancel();
+    const timer = this.clock.after(withinMs, () => this.look(nodeId));
+    this.watches.set(nodeId, { deadline, isProven, timer });
+    this.tick ??= this.nextTick();
+  }
+
+  /** A node has registered. */
+  noteArrival(): void {
+    const now = this.awakeMs();
+    const first = this.arrivals.push(now) >= CROWD_SIZE ? this.arrivals.shift() : undefined;
+    if (first !== undefined && now - first <= CROWD_WINDOW_MS) {
+      this.crowdExcusesUntil = now + RETURN_MS;
+    }
+  }
+
+  /** True while the node has time left. */
+  isExpected(nodeId: Id): boolean {
+    return this.watches.has(nodeId);
+  }
+
+  forget(nodeId: Id): void {
+    this.watches.get(nodeId)?.timer.cancel();
+    this.watches.delete(nodeId);
+    if (this.watches.size === 0) {
+      this.tick?.cancel();
+      this.tick = undefined;
+    }
+  }
+
+  clear(): void {
+    for (const nodeId of [...this.watches.keys()]) {
+      this.forget(nodeId);
+    }
+  }
+
+  /** A time that stands still when this process does. */
+  private awakeMs(): number {
+    const now = this.clock.monotonic();
+    const gapMs = now - this.seenAt;
+    this.seenAt = now;
+    if (this.tick !== undefined && gapMs > TICK_MS + STALL_MS) {
+      // A tick's time counts, so that a leader that stalls all the time still finds dead nodes.
+      const stallMs = gapMs - TICK_MS;
+      this.stalledMs += stallMs;
+      if (stallMs >= LONG_STALL_MS) {
+        this.stallExcusesUntil = now - this.stalledMs + RETURN_MS;
+      }
+    }
+    return now - this.stalledMs;
+  }
+
+  private nextTick(): Timer {
+    return this.clock.after(TICK_MS, () => {
+      this.awakeMs();
+      this.tick = this.nextTick();
+    });
+  }
+
+  private look(nodeId: Id): void {
+    const watch = this.watches.get(nodeId);
+    if (watch === undefined) {
+      return;
+    }
+    const now = this.awakeMs();
+    const { deadline, isProven } = watch;
+    const excusedUntil = Math.max(
+      deadline,
+      this.stallExcusesUntil,
+      isProven ? deadline : this.crowdExcusesUntil,
+    );
+    const leftMs = Math.min(excusedUntil, deadline + LONGEST_DELAY_MS) - now;
+    if (leftMs > 0) {
+      watch.timer = this.clock.after(Math.ceil(leftMs), () => this.look(nodeId));
+      return;
+    }
+    this.forget(nodeId);
+    this.onLost(nodeId);
+  }
+}
