@@ -7,6 +7,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, TASK_STATES } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
+import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
 import type { Store, StoreChange, StoreEvent } from '../store/api.ts';
 import { rejectionOf } from './address_claims.ts';
@@ -55,6 +56,8 @@ export class Distribution {
   private readonly dirty = new Set<Session>();
   /** Sessions that need the facts about the cluster. */
   private readonly uninformed = new Set<Session>();
+  /** Undefined when they must be read from the store again. */
+  private managers: readonly ManagerPeer[] | undefined;
   private drainsTouched = true;
   private backlogTimer: Timer | undefined;
 
@@ -136,6 +139,7 @@ export class Distribution {
   private follow(event: StoreEvent): void {
     if (event.kind === 'restored') {
       this.views.markAll();
+      this.managers = undefined;
       for (const session of this.sessions.values()) {
         session.resync();
         this.dirty.add(session);
@@ -203,7 +207,8 @@ export class Distribution {
     } else {
       this.dependencies.onNode(node);
     }
-    if (change.action === 'remove' || before?.managerStatus?.address !== node.managerStatus?.address) {
+    if (before?.managerStatus?.address !== node.managerStatus?.address) {
+      this.managers = undefined;
       this.informAll();
       return;
     }
@@ -261,11 +266,11 @@ export class Distribution {
     if (this.uninformed.size === 0 || cluster === undefined) {
       return;
     }
-    const managers = managersOf(this.store.view);
+    this.managers ??= managersOf(this.store.view);
     for (const session of this.uninformed) {
       const node = this.store.view.get('node', session.nodeId);
       if (session.isReady && node !== undefined) {
-        session.tell(sessionInfo(node, cluster, managers));
+        session.tell(sessionInfo(node, cluster, this.managers));
         this.uninformed.delete(session);
       }
     }

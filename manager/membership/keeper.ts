@@ -1,4 +1,4 @@
-// Applies the membership plan whenever a node or raft's status changes. Runs on the leader. A demoted manager
+// Applies the membership plan whenever a manager's node or raft's status changes. Runs on the leader. A demoted manager
 // leaves raft first, and only then gets its worker certificate.
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -6,7 +6,7 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { ManagerStatus } from '../../shared/model/node.ts';
 import type { RaftNode } from '../raft/api.ts';
-import type { Store } from '../store/api.ts';
+import type { Store, StoreChange } from '../store/api.ts';
 import { planMembership, type MembershipPlan } from './plan.ts';
 
 export interface MembershipKeeperDependencies {
@@ -39,7 +39,7 @@ export class MembershipKeeper implements Startable {
     this.unsubscribe = [
       raft.onStatus(() => this.wake()),
       store.watch((event) => {
-        if (event.kind === 'restored' || event.commit.changes.some((change) => change.table === 'node')) {
+        if (event.kind === 'restored' || event.commit.changes.some((change) => this.concerns(change))) {
           this.wake();
         }
       }),
@@ -55,6 +55,18 @@ export class MembershipKeeper implements Startable {
     }
     this.unsubscribe = [];
     await this.running;
+  }
+
+  /** A plan reads all nodes, so the changes of workers must not ask for one. */
+  private concerns(change: StoreChange): boolean {
+    if (change.table !== 'node') {
+      return false;
+    }
+    const { id, managerStatus } = change.object;
+    return (
+      managerStatus !== undefined ||
+      this.dependencies.raft.status().members.some(({ nodeId }) => nodeId === id)
+    );
   }
 
   private wake(): void {
