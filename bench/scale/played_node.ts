@@ -12,6 +12,7 @@ import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
+import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
@@ -29,7 +30,10 @@ export class PlayedNode {
   constructor(number: number, identity: Identity, address: string) {
     this.number = number;
     const trust = { kind: 'member', identity: new CurrentIdentity(identity) } as const;
-    this.connection = new RpcConnection({ clock }, { target: { kind: 'tcp', address, trust } });
+    this.connection = new RpcConnection(
+      { clock, watchPeerHost },
+      { target: { kind: 'tcp', address, trust } },
+    );
   }
 
   async play(signal: AbortSignal): Promise<void> {

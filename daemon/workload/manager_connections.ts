@@ -17,6 +17,7 @@ import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
+import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
 
 /** More managers than a cluster should have, and the addresses of some that moved. */
 const MAX_CONNECTIONS = 16;
@@ -78,7 +79,8 @@ export class ManagerConnections implements ManagerDialer {
     }
     const { clock, identity } = this.dependencies;
     const connection = new RpcConnection(
-      { clock },
+      // A session has heartbeats to notice a manager that hangs. A channel has only the pings.
+      purpose === '' ? { clock, watchPeerHost } : { clock },
       { target: { kind: 'tcp', address, trust: { kind: 'member', identity } }, isBulk: purpose !== '' },
     );
     this.connections.set(key, connection);

@@ -1,5 +1,6 @@
 // A connection to one address. It connects when first needed, and again after a loss. When nothing answers, calls
 // fail fast with a clear error. A new certificate does not disturb running calls.
+import type { Socket } from 'node:net';
 import { ChannelCredentials, Client, connectivityState } from '@grpc/grpc-js';
 import { type Clock, systemClock } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
@@ -17,6 +18,7 @@ import {
   MAX_FORMER_CLIENTS,
   MAX_ANSWER_BYTES,
   MAX_MESSAGE_BYTES,
+  PATIENT_KEEPALIVE_MS,
 } from './limits.ts';
 
 /** `address` is `host:port`. `path` is a unix socket, whose file mode decides who may use it. */
@@ -26,6 +28,8 @@ export type RpcTarget =
 
 export interface RpcConnectionDependencies {
   readonly clock: Clock;
+  /** Makes a socket fail when the server's host is gone. With it, a server that stands still keeps the connection. */
+  readonly watchPeerHost?: (socket: Socket) => void;
 }
 
 export interface RpcConnectionOptions {
@@ -180,8 +184,13 @@ export class RpcConnection {
       });
       return new ClientLink(client);
     }
-    const credentials = new TrustCredentials({ clock: this.clock }, { trust: this.target.trust });
-    const client = new Client(`dns:${this.target.address}`, credentials, { ...CHANNEL_OPTIONS, ...window });
+    const credentials = new TrustCredentials(this.dependencies, { trust: this.target.trust });
+    const patience = this.dependencies.watchPeerHost && PATIENT_OPTIONS;
+    const client = new Client(`dns:${this.target.address}`, credentials, {
+      ...CHANNEL_OPTIONS,
+      ...patience,
+      ...window,
+    });
     return new ClientLink(client, credentials);
   }
 }
@@ -206,6 +215,11 @@ const CHANNEL_OPTIONS = {
   'grpc.keepalive_time_ms': KEEPALIVE_PERIOD_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
   'grpc.keepalive_permit_without_calls': 1,
+} as const;
+
+const PATIENT_OPTIONS = {
+  'grpc.keepalive_time_ms': PATIENT_KEEPALIVE_MS,
+  'grpc.keepalive_timeout_ms': PATIENT_KEEPALIVE_MS,
 } as const;
 
 /** The time `timeoutMs` from now. It uses the system clock because grpc-js does. */

@@ -2,17 +2,18 @@
 // root, cluster and role, never by host name. Each new connection uses the present identity.
 import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { type TLSSocket, connect } from 'node:tls';
+import { type SecureContext, type TLSSocket, connect, createSecureContext } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
 import type { Clock } from '../clock.ts';
 import { SkeinError, errorMessage } from '../errors.ts';
 import { parseCertificates, readFacts, verifyCertificate } from '../identity/certificate.ts';
 import { certificateRefused } from '../identity/errors.ts';
-import type { CurrentIdentity } from '../identity/identity.ts';
+import type { CurrentIdentity, Identity } from '../identity/identity.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeRole } from '../model/node.ts';
 import { HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 import { peerChain } from './peer_chain.ts';
+import { TLS_SETTINGS } from './tls_settings.ts';
 
 /** How the two ends trust each other. */
 export type Trust =
@@ -28,6 +29,9 @@ export type Trust =
   /** A joining node that asks for the root, to check it against its token. */
   | { readonly kind: 'unverified' };
 
+/** Cached, because reading a certificate and its key costs as much as a handshake. */
+const contexts = new WeakMap<Identity, SecureContext>();
+
 export class TrustCredentials extends ChannelCredentials {
   /** Why the newest connection attempt failed in TLS, in words of certificates. */
   lastFailure: SkeinError | undefined;
@@ -35,10 +39,15 @@ export class TrustCredentials extends ChannelCredentials {
   serverCertificate: X509Certificate | undefined;
   private readonly trust: Trust;
   private readonly clock: Clock;
+  private readonly watchPeerHost: ((socket: Socket) => void) | undefined;
 
-  constructor(dependencies: { readonly clock: Clock }, options: { readonly trust: Trust }) {
+  constructor(
+    dependencies: { readonly clock: Clock; readonly watchPeerHost?: (socket: Socket) => void },
+    options: { readonly trust: Trust },
+  ) {
     super();
     this.clock = dependencies.clock;
+    this.watchPeerHost = dependencies.watchPeerHost;
     this.trust = options.trust;
   }
 
@@ -58,6 +67,7 @@ export class TrustCredentials extends ChannelCredentials {
       },
       connect: async (socket: Socket) => {
         try {
+          this.watchPeerHost?.(socket);
           return { socket: await this.handshake(socket), secure: true };
         } catch (error) {
           this.lastFailure = asTlsError(error);
@@ -73,11 +83,10 @@ export class TrustCredentials extends ChannelCredentials {
     return new Promise((resolve, reject) => {
       const secured = connect({
         socket,
-        ...this.ownCertificate(),
+        secureContext: this.secureContext(),
         // `verify` checks the certificate. Host names and addresses do not matter.
         rejectUnauthorized: false,
         ALPNProtocols: ['h2'],
-        minVersion: 'TLSv1.2',
       });
       const fail = (error: unknown) => {
         timer.cancel();
@@ -105,12 +114,16 @@ export class TrustCredentials extends ChannelCredentials {
     });
   }
 
-  private ownCertificate(): { readonly cert?: string; readonly key?: string } {
+  private secureContext(): SecureContext {
     if (this.trust.kind !== 'member') {
-      return {};
+      return createSecureContext(TLS_SETTINGS);
     }
     const identity = this.trust.identity.get();
-    return { cert: identity.certificateChainPem, key: identity.keyPem };
+    const context =
+      contexts.get(identity) ??
+      createSecureContext({ ...TLS_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
+    contexts.set(identity, context);
+    return context;
   }
 
   private verify(socket: TLSSocket): void {

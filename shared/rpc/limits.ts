@@ -53,9 +53,21 @@ export const STRANGER_LIFE_MS = 30_000;
 export const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** When there are too many handshakes, one of this age gives way. */
 export const HANDSHAKE_GRACE_MS = 1_000;
+/** Handshakes that run at a time. With the registration that follows, each costs a turn of the event loop 3 ms. */
+export const MAX_RUNNING_HANDSHAKES = 8;
+/** A slower handshake goes on without its place. So distant or hostile callers still leave 160 places a second. */
+export const HANDSHAKE_PLACE_MS = 50;
+/** A caller that got no place within this time is cut, because it would give up before it is served. */
+export const HANDSHAKE_WAIT_MS = 3_500;
+/** What a caller may send before its handshake begins: one TLS record. */
+export const MAX_HELLO_BYTES = 17 * 1024;
 /** A silent peer is noticed after both times together, at the latest. */
 export const KEEPALIVE_PERIOD_MS = 2_000;
 export const KEEPALIVE_TIMEOUT_MS = 2_000;
+/** A server with many connections stretches both times, so that it sends no more pings than this. */
+export const MAX_PINGS_PER_SECOND = 200;
+/** Both times for a client whose kernel watches the server's host. Its pings only have to find a process that hangs. */
+export const PATIENT_KEEPALIVE_MS = 30_000;
 /** A manager that does not answer within this is taken as unreachable. */
 export const CONNECT_TIMEOUT_MS = 5_000;
 /** Pause before connecting again, growing from the first to the last. */

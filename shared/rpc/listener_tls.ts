@@ -2,8 +2,8 @@
 // when it connects, and again at every call.
 import type { X509Certificate } from 'node:crypto';
 import { constants } from 'node:crypto';
-import type { Socket } from 'node:net';
-import { type Server, type TLSSocket, createServer } from 'node:tls';
+import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
+import { type TLSSocket, createServer } from 'node:tls';
 import type { Clock, Timer } from '../clock.ts';
 import { SkeinError, assert } from '../errors.ts';
 import {
@@ -17,6 +17,7 @@ import type { CurrentIdentity, Identity } from '../identity/identity.ts';
 import type { Logger } from '../log.ts';
 import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
+import { Admission } from './admission.ts';
 import { Crowd } from './crowd.ts';
 import {
   HANDSHAKE_GRACE_MS,
@@ -32,6 +33,7 @@ import {
 import { listenError } from './listen_error.ts';
 import { type AcceptedConnection, type RpcListener, connectionKey } from './listener.ts';
 import { peerChain } from './peer_chain.ts';
+import { TLS_SETTINGS } from './tls_settings.ts';
 
 export interface TlsListenerDependencies {
   readonly identity: CurrentIdentity;
@@ -91,18 +93,22 @@ export class TlsListener implements RpcListener {
   }
 
   async start(accept: Accept): Promise<void> {
-    const { identity } = this.dependencies;
-    const server = createServer({
+    const { identity, clock } = this.dependencies;
+    const tls = createServer({
       ...secureContextOptions(identity.get()),
       requestCert: true,
       rejectUnauthorized: false,
       ALPNProtocols: ['h2'],
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
+    const admission = new Admission({ clock, begin: (socket) => tls.emit('connection', socket) });
+    const server = createTcpServer((socket) => this.onArrival(socket, admission));
     server.maxConnections = MAX_CONNECTIONS;
-    server.on('connection', (socket: Socket) => this.onArrival(socket));
-    server.on('secureConnection', (socket) => this.onConnection(socket, accept));
-    server.on('tlsClientError', (error, socket) => {
+    tls.on('secureConnection', (socket) => {
+      admission.release(connectionKey(socket));
+      this.onConnection(socket, accept);
+    });
+    tls.on('tlsClientError', (error, socket) => {
       this.dependencies.log.debug({ error: error.message }, 'TLS handshake failed');
       socket.destroy();
     });
@@ -116,7 +122,7 @@ export class TlsListener implements RpcListener {
     assert(typeof bound === 'object' && bound !== null, 'a TCP server has an address');
     this.boundAddress = `${bound.family === 'IPv6' ? `[${bound.address}]` : bound.address}:${bound.port}`;
     this.unsubscribe = identity.onChange((changed) => {
-      server.setSecureContext(secureContextOptions(changed));
+      tls.setSecureContext(secureContextOptions(changed));
       this.recheck();
     });
     this.scheduleRecheck();
@@ -199,8 +205,11 @@ export class TlsListener implements RpcListener {
   }
 
   /** A silent connection takes one of half the places, so members always find the other half. */
-  private onArrival(socket: Socket): void {
-    if (!this.handshakes.admit(connectionKey(socket), socket, socket.remoteAddress ?? '')) {
+  private onArrival(socket: Socket, admission: Admission): void {
+    const key = connectionKey(socket);
+    if (this.handshakes.admit(key, socket, socket.remoteAddress ?? '')) {
+      admission.add(key, socket);
+    } else {
       socket.destroy();
     }
   }
@@ -293,7 +302,7 @@ function secureContextOptions(identity: Identity) {
     cert: identity.certificateChainPem,
     key: identity.keyPem,
     ca: identity.rootPem,
-    minVersion: 'TLSv1.2',
+    ...TLS_SETTINGS,
     // A resumed session would not present its certificate again.
     secureOptions: constants.SSL_OP_NO_TICKET,
   } as const;

@@ -104,7 +104,7 @@ export class RpcServer implements Startable {
       return;
     }
     const connection: ServerConnection = new ServerConnection(
-      { clock },
+      { clock, connectionCount: () => this.connections.size },
       {
         socket,
         keepalive: !listener.isLocal,

@@ -10,8 +10,9 @@ import { ServerConnection } from './server_connection.ts';
 class HandClock implements Clock {
   private readonly waiting = new Map<() => void, number>();
 
+  stalledMs = 0;
   now = () => systemClock.now();
-  monotonic = () => systemClock.monotonic();
+  monotonic = () => systemClock.monotonic() + this.stalledMs;
   sleep = (delayMs: number, signal?: AbortSignal) => systemClock.sleep(delayMs, signal);
 
   get delays(): readonly number[] {
@@ -32,15 +33,21 @@ class HandClock implements Clock {
 }
 
 let clock: HandClock;
+let connections: number;
 let server: Server;
 let client: ClientHttp2Session;
 
 beforeEach(async () => {
   clock = new HandClock();
+  connections = 1;
   const accepted = new Promise<void>((resolve) => {
     server = createServer((socket) => {
       const hooks = { onCall: () => undefined, onClosed: () => undefined };
-      new ServerConnection({ clock }, { socket, keepalive: true, maxCalls: 1 }, hooks);
+      new ServerConnection(
+        { clock, connectionCount: () => connections },
+        { socket, keepalive: true, maxCalls: 1 },
+        hooks,
+      );
       resolve();
     });
   });
@@ -64,6 +71,19 @@ it('an answer that arrived while the process was blocked counts', async () => {
   clock.fire();
   await expect.poll(() => clock.delays).toEqual([KEEPALIVE_PERIOD_MS]);
   expect(client.closed).toBe(false);
+});
+
+it('a peer gets its time again after this process stood still', () => {
+  clock.fire();
+  clock.stalledMs = 10_000;
+  clock.fire();
+  expect(clock.delays).toEqual([KEEPALIVE_TIMEOUT_MS]);
+});
+
+it('a server with many connections is more patient', () => {
+  connections = 5_000;
+  clock.fire();
+  expect(clock.delays).toEqual([25_000]);
 });
 
 it('a silent peer is cut', async () => {

@@ -7,7 +7,13 @@ import {
 } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../clock.ts';
-import { BULK_WINDOW_BYTES, KEEPALIVE_PERIOD_MS, KEEPALIVE_TIMEOUT_MS, MAX_HEADER_BYTES } from './limits.ts';
+import {
+  BULK_WINDOW_BYTES,
+  KEEPALIVE_PERIOD_MS,
+  KEEPALIVE_TIMEOUT_MS,
+  MAX_HEADER_BYTES,
+  MAX_PINGS_PER_SECOND,
+} from './limits.ts';
 
 /** More than a turn of the event loop. */
 const LAST_LOOK_MS = 100;
@@ -28,16 +34,18 @@ export interface ServerConnectionOptions {
 
 export class ServerConnection {
   private readonly clock: Clock;
+  private readonly connectionCount: () => number;
   private readonly session: ServerHttp2Session;
   private timer: Timer | undefined;
   private isWide = false;
 
   constructor(
-    dependencies: { readonly clock: Clock },
+    dependencies: { readonly clock: Clock; readonly connectionCount: () => number },
     options: ServerConnectionOptions,
     hooks: ServerConnectionHooks,
   ) {
     this.clock = dependencies.clock;
+    this.connectionCount = dependencies.connectionCount;
     this.session = performServerHandshake(options.socket, {
       settings: { maxConcurrentStreams: options.maxCalls, maxHeaderListSize: MAX_HEADER_BYTES },
       // Streams, windows and the quota of callers limit the memory. Node's own limit would refuse normal streams.
@@ -80,8 +88,12 @@ export class ServerConnection {
     this.session.destroy();
   }
 
+  private stretched(ms: number): number {
+    return Math.max(ms, (1_000 * this.connectionCount()) / MAX_PINGS_PER_SECOND);
+  }
+
   private pingLater(): void {
-    this.timer = this.clock.after(KEEPALIVE_PERIOD_MS, () => this.ping());
+    this.timer = this.clock.after(this.stretched(KEEPALIVE_PERIOD_MS), () => this.ping());
   }
 
   private ping(): void {
@@ -89,9 +101,12 @@ export class ServerConnection {
     if (session.closed || session.destroyed) {
       return;
     }
-    this.timer = this.clock.after(KEEPALIVE_TIMEOUT_MS, () => {
-      // If this process was blocked, the answer may have arrived and is read now.
-      this.timer = this.clock.after(LAST_LOOK_MS, () => session.destroy());
+    const timeoutMs = this.stretched(KEEPALIVE_TIMEOUT_MS);
+    const dueAt = this.clock.monotonic() + timeoutMs;
+    this.timer = this.clock.after(timeoutMs, () => {
+      // If this process stood still, the answer may be unread, or the ping unsent.
+      const hasStalled = this.clock.monotonic() - dueAt > LAST_LOOK_MS;
+      this.timer = this.clock.after(hasStalled ? timeoutMs : LAST_LOOK_MS, () => session.destroy());
     });
     const sent = session.ping((error) => {
       this.timer?.cancel();

@@ -1,0 +1,94 @@
+// Lets a few TLS handshakes run at a time. Thousands at once would hold up the event loop until all of them time out, and
+// the established connections with them. A caller waits here at almost no cost, and addresses take turns.
+import type { Socket } from 'node:net';
+import type { Clock, Timer } from '../clock.ts';
+import {
+  HANDSHAKE_PLACE_MS,
+  HANDSHAKE_TIMEOUT_MS,
+  HANDSHAKE_WAIT_MS,
+  MAX_HELLO_BYTES,
+  MAX_RUNNING_HANDSHAKES,
+} from './limits.ts';
+
+export interface AdmissionDependencies {
+  readonly clock: Clock;
+  /** Begins the handshake. All that the caller has sent can be read from the socket. */
+  readonly begin: (socket: Socket) => void;
+}
+
+/** Begins the handshake of a waiting caller. */
+type Turn = () => void;
+
+export class Admission {
+  private readonly dependencies: AdmissionDependencies;
+  /** Callers that have spoken, by address. The first address is next. */
+  private readonly waiting = new Map<string, Set<Turn>>();
+  /** Running handshakes by connection key, each with the timer that frees its place. */
+  private readonly running = new Map<string, Timer>();
+
+  constructor(dependencies: AdmissionDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** The socket is read while it waits, so a caller that is silent or has given up takes no place. */
+  add(key: string, socket: Socket): void {
+    const { clock, begin } = this.dependencies;
+    const address = socket.remoteAddress ?? '';
+    const cut = () => void socket.destroy();
+    let timer = clock.after(HANDSHAKE_TIMEOUT_MS, cut);
+    let hello = Buffer.alloc(0);
+    const leave = () => {
+      timer.cancel();
+      socket.off('data', read).off('close', leave).off('end', cut);
+      const turns = this.waiting.get(address);
+      if (turns?.delete(turn) === true && turns.size === 0) {
+        this.waiting.delete(address);
+      }
+    };
+    const turn = () => {
+      leave();
+      if (!socket.destroyed) {
+        this.running.set(
+          key,
+          clock.after(HANDSHAKE_PLACE_MS, () => this.release(key)),
+        );
+        socket.once('close', () => this.release(key));
+        socket.pause().unshift(hello);
+        hello = Buffer.alloc(0);
+        begin(socket);
+      }
+    };
+    const read = (bytes: Buffer) => {
+      const isFirst = hello.length === 0;
+      hello = Buffer.concat([hello, bytes]);
+      if (hello.length > MAX_HELLO_BYTES) {
+        cut();
+      } else if (isFirst) {
+        timer.cancel();
+        timer = clock.after(HANDSHAKE_WAIT_MS, cut);
+        this.waiting.set(address, (this.waiting.get(address) ?? new Set()).add(turn));
+        this.fillPlaces();
+      }
+    };
+    socket.on('error', cut).on('end', cut).on('close', leave).on('data', read);
+  }
+
+  /** The handshake is over, so the next caller gets its place. */
+  release(key: string): void {
+    this.running.get(key)?.cancel();
+    this.running.delete(key);
+    this.fillPlaces();
+  }
+
+  private fillPlaces(): void {
+    for (const [address, turns] of this.waiting) {
+      if (this.running.size >= MAX_RUNNING_HANDSHAKES) {
+        return;
+      }
+      this.waiting.delete(address);
+      this.waiting.set(address, turns);
+      const [turn] = turns;
+      turn?.();
+    }
+  }
+}

@@ -1,0 +1,25 @@
+// Lets the kernel find out that the host at the other end of a TCP connection is gone. That host's kernel answers, so it
+// costs the process there nothing, and a process that stands still keeps its connections.
+import type { Socket } from 'node:net';
+import { check, raw } from './libc.ts';
+
+const IPPROTO_TCP = 6;
+const TCP_KEEPINTVL = 5;
+const TCP_USER_TIMEOUT = 18;
+const IDLE_MS = 2_000;
+const PROBE_PERIOD_S = 1;
+/** The connection fails when data or probes are not acknowledged for this long. */
+const UNANSWERED_MS = 4_000;
+
+/** @param socket connected, and not yet wrapped by TLS */
+export function watchPeerHost(socket: Socket): void {
+  // Node has no public way to these options, or to the descriptor.
+  const fd = (socket as { _handle?: { fd: number } | null })._handle?.fd ?? -1;
+  const set = (name: number, value: number) => {
+    const bytes = new Uint8Array(Int32Array.of(value).buffer);
+    check(raw.setsockopt(fd, IPPROTO_TCP, name, bytes, bytes.length), 'setsockopt', 'TCP keepalive');
+  };
+  socket.setKeepAlive(true, IDLE_MS);
+  set(TCP_KEEPINTVL, PROBE_PERIOD_S);
+  set(TCP_USER_TIMEOUT, UNANSWERED_MS);
+}
