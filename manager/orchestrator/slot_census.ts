@@ -9,7 +9,8 @@ import type { ReadView } from '../store/api.ts';
 import { groupInstances } from './instance.ts';
 import { earlier, removalSteps } from './plan.ts';
 import { healContext, NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
-import { choosePart, type FactsContext, factsOf, type SlotFacts, surplusSlots } from './slot_choice.ts';
+import { choosePart, type FactsContext, factsOf, surplusSlots } from './slot_choice.ts';
+import { SlotTable } from './slot_table.ts';
 import { progressOf } from './update_run.ts';
 
 /** Slots read in one turn of the event loop. They take about 10 ms. */
@@ -19,8 +20,7 @@ export class SlotCensus {
   /** As of the last survey, or the last one before the service was removed. */
   private service: Service;
   private run: ServiceMemory['run'];
-  /** By slot; undefined for a free one. */
-  private readonly facts: (SlotFacts | undefined)[] = [];
+  private readonly table = new SlotTable();
   private readonly changed = new Set<number>();
   private planned: readonly number[] = [];
 
@@ -45,14 +45,13 @@ export class SlotCensus {
       memory.run?.startedAtMs !== this.run?.startedAtMs || memory.run?.specVersion !== this.run?.specVersion;
     this.service = service;
     this.run = memory.run;
-    for (const one of this.facts) {
-      if (one === undefined) {
-        continue;
-      }
-      const isExpired = one.wakeAtMs !== undefined && one.wakeAtMs <= now;
-      if (isAllChanged || isExpired || (isOtherRun && one.doneAtMs !== undefined)) {
-        this.note(one.slot);
-      }
+    const stale = [
+      ...(isAllChanged ? this.table.find('occupied') : []),
+      ...(isOtherRun ? this.table.find('done') : []),
+      ...this.table.find('expiring').filter(({ wakeAtMs = now }) => wakeAtMs <= now),
+    ];
+    for (const { slot } of stale) {
+      this.note(slot);
     }
     const context = this.context(view, now, memory);
     let left = SLOTS_PER_TURN;
@@ -77,8 +76,7 @@ export class SlotCensus {
     }
     const tasksOf = (slots: readonly number[]): Task[] =>
       slots.flatMap((slot) => view.tasksBySlot(this.service.id, slot));
-    const occupied = this.facts.filter((one) => one !== undefined);
-    const surplus = surplusSlots(service, occupied);
+    const surplus = surplusSlots(service, this.table);
     if (service === undefined) {
       return { steps: removalSteps('service removed', tasksOf(surplus)), memory: NO_MEMORY };
     }
@@ -90,15 +88,15 @@ export class SlotCensus {
     const progress = progressOf(service, memory.run);
     if (memory.run === undefined && (progress === 'updating' || progress === 'rollback_started')) {
       // A new leader finds out once which slots the update has replaced.
-      this.planned = occupied.map(({ slot }) => slot);
+      this.planned = this.table.find('occupied').map(({ slot }) => slot);
       return planService({ ...snapshot, tasks: view.tasksByService(service.id) });
     }
-    const part = choosePart(service, occupied, memory.run);
+    const part = choosePart(service, this.table, memory.run);
     this.planned = part.slots;
     const plan = planService({ ...snapshot, part, tasks: tasksOf([...part.slots, ...part.missing]) });
     const seen = new Set(part.slots);
     const unseen = [...memory.rejections].filter(
-      ([key]) => this.facts[Number(key)] && !seen.has(Number(key)),
+      ([key]) => this.table.has(Number(key)) && !seen.has(Number(key)),
     );
     const wakeAtMs = earlier(plan.wakeAtMs, part.wakeAtMs);
     return {
@@ -114,7 +112,7 @@ export class SlotCensus {
     for (const slot of this.planned.filter((one) => !this.changed.has(one))) {
       this.read(slot, view, context, false);
     }
-    return this.facts.some((one) => one?.isDue);
+    return this.table.count('due') > 0;
   }
 
   private context(view: ReadView, now: number, { run, rejections }: ServiceMemory): FactsContext {
@@ -130,11 +128,7 @@ export class SlotCensus {
 
   private read(slot: number, view: ReadView, context: FactsContext, isChanged: boolean): void {
     const [instance] = groupInstances(view.tasksBySlot(this.service.id, slot), false).values();
-    // An array with gaps would be slow to walk.
-    while (this.facts.length < slot) {
-      this.facts.push(undefined);
-    }
-    this.facts[slot] = instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined;
+    this.table.set(slot, instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined);
   }
 }
 

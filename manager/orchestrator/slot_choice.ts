@@ -12,30 +12,12 @@ import { earlier } from './plan.ts';
 import { noteRejections } from './rejections.ts';
 import { rank, replicasOf, servingNode } from './replicated.ts';
 import type { Part } from './service_plan.ts';
+import type { SlotFacts, SlotTable } from './slot_table.ts';
 import { DEFAULT_UPDATE, updateConfig } from './update.ts';
 import { progressOf, type UpdateRun } from './update_run.ts';
 
 /** The steps of more slots would not fit into the plan's transaction. */
 const SLICE = MAX_CHANGES_PER_TRANSACTION;
-
-export interface SlotFacts {
-  readonly slot: number;
-  /** Undefined when no task of the slot runs and is ready. */
-  readonly nodeId: Id | undefined;
-  /** The slot needs a step, or has news for the leader's memory. */
-  readonly isDue: boolean;
-  readonly isOutdated: boolean;
-  /** The slot takes part in an update now. */
-  readonly isUpdating: boolean;
-  /** The slot moves, waits for a move, or has just moved. */
-  readonly isMoving: boolean;
-  /** A slot that does not serve can hold moves back. */
-  readonly isServing: boolean;
-  /** See `UpdateRun`. */
-  readonly doneAtMs: number | undefined;
-  /** When these facts expire even if nothing changes, epoch ms. */
-  readonly wakeAtMs: number | undefined;
-}
 
 export interface FactsContext extends HealContext {
   readonly service: Service;
@@ -81,67 +63,55 @@ export interface Choice extends Part {
   readonly wakeAtMs: number | undefined;
 }
 
-/** @param occupied in the order of slots */
-export function choosePart(
-  service: Service,
-  occupied: readonly SlotFacts[],
-  run: UpdateRun | undefined,
-): Choice {
-  const isMoving = occupied.some((one) => one.isMoving);
-  const outdated = occupied.filter((one) => one.isOutdated);
+export function choosePart(service: Service, table: SlotTable, run: UpdateRun | undefined): Choice {
   const progress = progressOf(service, run);
-  const isUpdating = progress === 'none' ? outdated.length > 0 : progress !== 'paused';
-  const due = occupied.filter((one) => one.isDue);
-  const calm = outdated.filter((one) => !one.isDue);
+  const isUpdating = progress === 'none' ? table.count('outdated') > 0 : progress !== 'paused';
   const next = Math.min(updateConfig(service).parallelism || SLICE, SLICE);
   const chosen = new Set([
     // An update counts the slots that healing renews, so it must see them all.
-    ...(isUpdating ? due : due.slice(0, SLICE)),
-    ...occupied.filter((one) => one.isUpdating || one.isMoving || (isMoving && !one.isServing)),
-    ...outdated.slice(0, 1),
-    ...calm.filter((one) => one.nodeId === undefined).slice(0, next),
-    ...calm.slice(0, next),
-    ...lastDone(occupied),
+    ...table.find('due', isUpdating ? undefined : SLICE),
+    ...table.find('updatingOrMoving'),
+    ...(table.count('moving') > 0 ? table.find('notServing') : []),
+    ...table.find('outdated', 1),
+    ...table.find('calmAndIdle', next),
+    ...table.find('calm', next),
+    ...lastDone(table.find('done')),
   ]);
+  const occupied = table.count('occupied');
   return {
     slots: [...chosen].map(({ slot }) => slot),
-    missing: missingSlots(occupied, Math.min(replicasOf(service) - occupied.length, SLICE)),
+    missing: table.free(Math.min(replicasOf(service) - occupied, SLICE)),
     unseen: {
-      all: occupied.length - chosen.size,
-      outdated: outdated.length - [...chosen].filter((one) => one.isOutdated).length,
+      all: occupied - chosen.size,
+      outdated: table.count('outdated') - [...chosen].filter((one) => one.isOutdated).length,
     },
-    wakeAtMs: occupied.reduce<number | undefined>(
-      (first, one) => (one.wakeAtMs === undefined || chosen.has(one) ? first : earlier(first, one.wakeAtMs)),
-      undefined,
-    ),
+    wakeAtMs: table
+      .find('expiring')
+      .reduce<number | undefined>(
+        (first, one) => (chosen.has(one) ? first : earlier(first, one.wakeAtMs)),
+        undefined,
+      ),
   };
 }
 
 /** The next slots to give up. The worst go first, which leaves the rank of the others as it is. */
-export function surplusSlots(service: Service | undefined, occupied: readonly SlotFacts[]): number[] {
+export function surplusSlots(service: Service | undefined, table: SlotTable): number[] {
   const replicas = replicasOf(service);
-  if (occupied.length <= replicas) {
+  if (table.count('occupied') <= replicas) {
     return [];
   }
-  const surplus = replicas === 0 ? occupied : rank(occupied, ({ nodeId }) => nodeId).slice(replicas);
+  const surplus =
+    replicas === 0
+      ? table.find('occupied', SLICE)
+      : rank(table.find('occupied'), ({ nodeId }) => nodeId).slice(replicas);
   return surplus.slice(-SLICE).map(({ slot }) => slot);
 }
 
 /** An update ends when this slot has been watched long enough. */
-function lastDone(occupied: readonly SlotFacts[]): SlotFacts[] {
+function lastDone(done: readonly SlotFacts[]): SlotFacts[] {
   let last: SlotFacts | undefined;
-  for (const one of occupied) {
+  for (const one of done) {
     last = (one.doneAtMs ?? 0) > (last?.doneAtMs ?? 0) ? one : last;
   }
   return last === undefined ? [] : [last];
-}
-
-function missingSlots(occupied: readonly SlotFacts[], count: number): number[] {
-  const missing: number[] = [];
-  for (let slot = 1; missing.length < count; slot += 1) {
-    if (occupied[slot - 1 - missing.length]?.slot !== slot) {
-      missing.push(slot);
-    }
-  }
-  return missing;
 }
