@@ -22,6 +22,7 @@ export class Drains {
   private readonly waiting = new Map<Id, Drain>();
   /** Drained tasks that still run, with their nodes. A new session is told again. */
   private readonly drained = new Map<Id, Id>();
+  private readonly drainedByNode = new Map<Id, Set<Id>>();
 
   constructor(questions: DrainQuestions) {
     this.questions = questions;
@@ -31,7 +32,7 @@ export class Drains {
   follow(taskId: Id, task: Task | undefined): void {
     if (task === undefined || !isPlaced(task) || !isTerminal(task.desiredState)) {
       this.waiting.delete(taskId);
-      this.drained.delete(taskId);
+      this.forgetDrained(taskId);
     } else if (!this.waiting.has(taskId) && !this.drained.has(taskId)) {
       const overlays = task.networks.filter(({ addresses }) => addresses.length > 0);
       const needs = new Map(overlays.map(({ networkId }) => [networkId, undefined]));
@@ -57,6 +58,7 @@ export class Drains {
       if (needs.size === 0) {
         this.waiting.delete(taskId);
         this.drained.set(taskId, nodeId);
+        this.drainedByNode.set(nodeId, (this.drainedByNode.get(nodeId) ?? new Set()).add(taskId));
         done.push({ taskId, nodeId });
       }
     }
@@ -69,6 +71,18 @@ export class Drains {
 
   /** The drained tasks that a new session of the node must know. */
   drainedOn(nodeId: Id): readonly Id[] {
-    return [...this.drained].filter(([, holder]) => holder === nodeId).map(([taskId]) => taskId);
+    return [...(this.drainedByNode.get(nodeId) ?? [])];
+  }
+
+  private forgetDrained(taskId: Id): void {
+    const nodeId = this.drained.get(taskId);
+    if (nodeId === undefined) {
+      return;
+    }
+    this.drained.delete(taskId);
+    const ofNode = this.drainedByNode.get(nodeId);
+    if (ofNode?.delete(taskId) === true && ofNode.size === 0) {
+      this.drainedByNode.delete(nodeId);
+    }
   }
 }
