@@ -34,6 +34,7 @@ export type ViewContent = Omit<NetworkView, 'version'>;
  */
 const IDLE_MESH_NODES_MAX = 50;
 const ASSIGNED_RANK = taskStateRank('assigned');
+const builtEndpoints = new WeakMap<Network, WeakMap<Task, ViewEndpoint>>();
 
 /** True for a task that has a node and has not ended. */
 export function isPlaced(task: Task): boolean {
@@ -85,7 +86,11 @@ export function recipientsOf(view: ReadView, networkId: Id): ReadonlySet<Id> {
 }
 
 /** Undefined for a network that is no overlay, is not allocated yet, or is encrypted and has no keys yet. */
-export function buildView(view: ReadView, networkId: Id): ViewContent | undefined {
+export function buildView(
+  view: ReadView,
+  networkId: Id,
+  recipients = recipientsOf(view, networkId),
+): ViewContent | undefined {
   const network = view.get('network', networkId);
   if (network?.vni === undefined || network.subnets.length === 0) {
     return undefined;
@@ -94,7 +99,7 @@ export function buildView(view: ReadView, networkId: Id): ViewContent | undefine
   if (encryption === undefined && isEncrypted(network.spec.driverOptions)) {
     return undefined;
   }
-  const nodes = viewNodes(view, recipientsOf(view, networkId), encryption !== undefined);
+  const nodes = viewNodes(view, recipients, encryption !== undefined);
   return {
     networkId,
     name: network.spec.name,
@@ -221,24 +226,39 @@ function viewEndpoints(
 ): readonly ViewEndpoint[] {
   const endpoints: ViewEndpoint[] = [];
   for (const task of tasks) {
-    const state = endpointState(task);
-    const addresses = addressesOf(task, network.id);
-    if (state === undefined || addresses.length === 0) {
-      continue;
+    const endpoint = endpointOf(view, network, task);
+    const ports = ownPorts(task, published);
+    if (endpoint !== undefined) {
+      endpoints.push(ports === undefined ? endpoint : { ...endpoint, ports });
     }
-    endpoints.push({
-      taskId: task.id,
-      taskName: task.name,
-      slot: task.slot,
-      nodeId: task.nodeId,
-      addresses,
-      state,
-      // The ingress network answers no names.
-      aliases: network.spec.ingress ? [] : hostnamesOf(view, task),
-      ...ownPorts(task, published),
-    });
   }
   return endpoints.sort((a, b) => (a.taskId < b.taskId ? -1 : 1));
+}
+
+/** A task that has not changed keeps its endpoint object. So two views are compared by identity, not field by field. */
+function endpointOf(view: ReadView, network: Network, task: Task): ViewEndpoint | undefined {
+  const byTask = builtEndpoints.get(network) ?? new WeakMap<Task, ViewEndpoint>();
+  const known = byTask.get(task);
+  if (known !== undefined) {
+    return known;
+  }
+  const state = endpointState(task);
+  const addresses = addressesOf(task, network.id);
+  if (state === undefined || addresses.length === 0) {
+    return undefined;
+  }
+  const endpoint = {
+    taskId: task.id,
+    taskName: task.name,
+    slot: task.slot,
+    nodeId: task.nodeId,
+    addresses,
+    state,
+    // The ingress network answers no names.
+    aliases: network.spec.ingress ? [] : hostnamesOf(view, task),
+  };
+  builtEndpoints.set(network, byTask.set(task, endpoint));
+  return endpoint;
 }
 
 function addressesOf(task: Task, networkId: Id): readonly string[] {
@@ -247,9 +267,9 @@ function addressesOf(task: Task, networkId: Id): readonly string[] {
 }
 
 /** Set for tasks from before an update, because they still listen on their old ports. */
-function ownPorts(task: Task, published: readonly PortConfig[]): Pick<ViewEndpoint, 'ports'> {
-  const ports = meshPorts(task.endpoint);
-  return published.length === 0 || ports.length === 0 || same(ports, published) ? {} : { ports };
+function ownPorts(task: Task, published: readonly PortConfig[]): ViewEndpoint['ports'] {
+  const ports = published.length === 0 ? [] : meshPorts(task.endpoint);
+  return ports.length === 0 || same(ports, published) ? undefined : ports;
 }
 
 function virtualIpsOn(

@@ -6,18 +6,10 @@ import type { Task } from '../../shared/model/task.ts';
 import { expandText } from '../../shared/task_template.ts';
 import type { ReadView } from '../store/api.ts';
 
-/** Cached, because a view is built at each change and most of its tasks have not changed. */
-const known = new WeakMap<Task, readonly string[]>();
-
 /** One name or none. A container without a hostname uses its short id, which nodes know. */
 export function hostnamesOf(view: ReadView, task: Task): readonly string[] {
   const { hostname = '' } = containerSpecOf(task);
-  if (hostname === '') {
-    return [];
-  }
-  const names = known.get(task) ?? [expanded(view, task, hostname)].filter((name) => name !== '');
-  known.set(task, names);
-  return names;
+  return hostname === '' ? [] : [expanded(view, task, hostname)].filter((name) => name !== '');
 }
 
 function expanded(view: ReadView, task: Task, hostname: string): string {

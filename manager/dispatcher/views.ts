@@ -157,9 +157,9 @@ export class Views {
   }
 
   private next(networkId: Id, before: Entry, storeVersion: number): Entry {
-    const built = buildView(this.store.view, networkId);
-    const content = built && { ...built, services: built.services.map((one) => avoiding(one, this.avoided)) };
     const recipients = recipientsOf(this.store.view, networkId);
+    const built = buildView(this.store.view, networkId, recipients);
+    const content = built && { ...built, services: built.services.map((one) => avoiding(one, this.avoided)) };
     if (content === undefined) {
       return { view: undefined, recipients, version: before.version, revisions: new Map() };
     }
