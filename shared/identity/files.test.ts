@@ -110,3 +110,22 @@ it('a sealed identity has no readable key, and opens only with the same lock', a
   await saveIdentity(directory, identity);
   expect(await load()).toEqual(identity);
 });
+
+it('a save succeeds while another process loads the files', async () => {
+  await saveIdentity(directory, identity);
+  for (let round = 0; round < 10; round += 1) {
+    const next = await cluster.identity('worker');
+    let isSaving = true;
+    const read = async () => {
+      while (isSaving) {
+        // A load that falls between two writes may fail. The watcher repeats it.
+        await load().catch(() => undefined);
+      }
+    };
+    const save = saveIdentity(directory, next).finally(() => {
+      isSaving = false;
+    });
+    await Promise.all([save, read(), read()]);
+    expect(await load()).toEqual(next);
+  }
+});

@@ -81,7 +81,7 @@ export async function saveIdentity(directory: string, identity: Identity, lock?:
   await writeDurably(join(directory, NEXT_KEY_FILE), key);
   await writeDurably(join(directory, ROOT_FILE), identity.rootPem);
   await writeDurably(join(directory, CERTIFICATE_FILE), identity.certificateChainPem);
-  await rename(join(directory, NEXT_KEY_FILE), join(directory, KEY_FILE));
+  await takeNextKey(directory);
   await syncDirectory(directory);
 }
 
@@ -102,10 +102,25 @@ async function matchingKey(
     return keyPem;
   }
   if (nextKeyPem !== undefined && fits(leaf, nextKeyPem)) {
-    await rename(join(directory, NEXT_KEY_FILE), join(directory, KEY_FILE));
+    await takeNextKey(directory);
     return nextKeyPem;
   }
   return undefined;
+}
+
+/** skeind and its manager both load these files. A load in the middle of a save may have renamed the key already. */
+async function takeNextKey(directory: string): Promise<void> {
+  try {
+    await rename(join(directory, NEXT_KEY_FILE), join(directory, KEY_FILE));
+  } catch (error) {
+    if (!isMissing(error)) {
+      throw error;
+    }
+  }
+}
+
+function isMissing(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }
 
 function fits(leaf: X509Certificate, keyPem: string): boolean {
@@ -169,7 +184,7 @@ async function readBytesIfThere(file: string): Promise<Buffer | undefined> {
   try {
     return await readFile(file);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
+    if (isMissing(error)) {
       return undefined;
     }
     throw identityUnreadable(file, errorMessage(error), error);
