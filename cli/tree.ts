@@ -49,7 +49,7 @@ const SWARM: Group = {
   summary: 'Manage Swarm',
   entries: {
     backup: leaf('Back the swarm up into a sealed file', () => import('./swarm/backup.ts')),
-    ca: leaf('Display the root CA', () => import('./swarm/ca.ts')),
+    ca: leaf('Display and rotate the root CA', () => import('./swarm/ca.ts')),
     init: leaf('Initialize a swarm', () => import('./swarm/init.ts')),
     join: leaf('Join a swarm as a node and/or manager', () => import('./swarm/join.ts')),
     'join-token': leaf('Manage join tokens', () => import('./swarm/join_token.ts')),

@@ -10,6 +10,8 @@ import { storeCodec } from '../shared/wire/store.ts';
 import { Allocator } from './allocator/allocator.ts';
 import { Autoscaler } from './autoscaler/autoscaler.ts';
 import { probesByNode } from './autoscaler/scaled_services.ts';
+import { prepareRoot } from './ca/prepare_root.ts';
+import { RootRotator } from './ca/root_rotator.ts';
 import { CaServer } from './ca/server.ts';
 import { ControlApi } from './control/control_api.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
@@ -79,6 +81,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     clock,
     random,
     makeToken: (digest) => makeJoinToken(digest, random),
+    prepareRoot: (cluster) => prepareRoot({ clock, random }, cluster),
     volumes,
   });
   const served = (part: string) => ({
@@ -102,6 +105,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new Orchestrator(loop('orchestrator')),
     new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, advisor })),
+    new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),
     new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
   ];

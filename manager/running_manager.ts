@@ -62,7 +62,7 @@ import { openDataKey } from './raft/storage/key.ts';
 import { RaftStorage } from './raft/storage/storage.ts';
 import { StreamTransport } from './raft/transport/transport.ts';
 import { requireFreeDisk } from './free_disk.ts';
-import type { ReadView } from './store/api.ts';
+import type { ReadView, StoreChange } from './store/api.ts';
 import type { ReplicatedStore } from './store/store.ts';
 
 export interface ManagerDependencies {
@@ -199,6 +199,10 @@ export class RunningManager {
       if (event.kind === 'restored' || event.commit.changes.some((change) => change.table === 'cluster')) {
         this.listener.recheck();
       }
+      // A rotation goes on when the daemon has reported its new roots, so unwatched files cannot wait.
+      if (event.kind !== 'restored' && event.commit.changes.some((change) => this.isOwnNewRoot(change))) {
+        this.watcher.changed();
+      }
     });
   }
 
@@ -260,6 +264,15 @@ export class RunningManager {
 
   get leader(): boolean {
     return this.leads;
+  }
+
+  private isOwnNewRoot(change: StoreChange): boolean {
+    return (
+      change.table === 'node' &&
+      change.action === 'update' &&
+      change.object.id === this.identity.get().nodeId &&
+      change.object.description?.trustRootPem !== change.previous.description?.trustRootPem
+    );
   }
 
   private lateTransport(): RaftTransportService {

@@ -5,6 +5,7 @@ import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
 import { capital, humanDuration, naturalOrder } from '../format/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
+import { isRotated } from '../swarm/rotation.ts';
 
 const COLUMNS = {
   headers: {
@@ -54,8 +55,8 @@ export const command = defineCommand({
 
 function nodeRow(node: SwarmNode, info: Info | undefined, now: number): RowFields {
   const { Description: description } = node;
-  const root = info?.Swarm?.Cluster?.TLSInfo?.TrustRoot;
-  const own = description?.TLSInfo?.TrustRoot;
+  const root = info?.Swarm?.Cluster?.TLSInfo;
+  const own = description?.TLSInfo;
   return {
     ID: node.ID,
     Self: node.ID === info?.Swarm?.NodeID,
@@ -65,7 +66,11 @@ function nodeRow(node: SwarmNode, info: Info | undefined, now: number): RowField
     ManagerStatus: managerStatus(node, now),
     EngineVersion: description?.Engine?.EngineVersion ?? '',
     TLSStatus:
-      own === undefined || root === undefined ? 'Unknown' : own === root ? 'Ready' : 'Needs Rotation',
+      own?.TrustRoot === undefined || root?.TrustRoot === undefined
+        ? 'Unknown'
+        : isRotated(own, root)
+          ? 'Ready'
+          : 'Needs Rotation',
   };
 }
 

@@ -51,6 +51,7 @@ export async function followMoves<L extends Look>(
   context: Context,
   quiet: boolean,
   look: () => Promise<L>,
+  afterInterrupt = 'Use --cancel to end it.',
 ): Promise<L | undefined> {
   const signal = context.interrupt.signal();
   const said = new Map<string, string>();
@@ -74,6 +75,6 @@ export async function followMoves<L extends Look>(
     }
     await context.sleep(POLL_MS, signal);
   }
-  context.stderr.write('Operation continuing in background. Use --cancel to end it.\n');
+  context.stderr.write(`Operation continuing in background. ${afterInterrupt}\n`);
   return undefined;
 }

@@ -1,16 +1,22 @@
 // skein swarm ca: shows the root certificate, or asks for a new root.
-import type { Swarm } from '../client/types.ts';
+import type { Swarm, SwarmNode } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
+import type { Context } from '../context.ts';
 import { CliError, UsageError } from '../errors.ts';
-import { duration, text, toggle, unserved } from '../flags/flag.ts';
+import { text, toggle, unserved } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
 import { readTextFile } from '../opts/text_file.ts';
+import { followMoves } from '../progress/moves.ts';
 import { SPEC_FLAGS } from './flags.ts';
+import { awaitedNodes, namesOf, rotationProgress } from './rotation.ts';
 
 export const command = defineCommand({
   usage: 'swarm ca [OPTIONS]',
-  summary: 'Display the root CA',
-  examples: [['swarm ca', 'print the root certificate of the swarm']],
+  summary: 'Display and rotate the root CA',
+  examples: [
+    ['swarm ca', 'print the root certificate of the swarm'],
+    ['swarm ca --rotate', 'replace it with a new one, on every node'],
+  ],
   flags: {
     'ca-cert': unserved(
       text('Path to the PEM-formatted root CA certificate to use for the new cluster', undefined, 'pem-file'),
@@ -18,35 +24,26 @@ export const command = defineCommand({
     'ca-key': unserved(
       text('Path to the PEM-formatted root CA key to use for the new cluster', undefined, 'pem-file'),
     ),
-    'cert-expiry': unserved(
-      duration('Validity period for node certificates (ns|us|ms|s|m|h) (default 2160h0m0s)'),
-    ),
-    detach: unserved(toggle('Exit immediately instead of waiting for the root rotation to converge', 'd')),
-    'external-ca': unserved(SPEC_FLAGS['external-ca']),
+    'cert-expiry': SPEC_FLAGS['cert-expiry'],
+    detach: toggle('Exit immediately instead of waiting for the root rotation to converge', 'd'),
+    'external-ca': SPEC_FLAGS['external-ca'],
     format: OBJECT_FORMAT,
-    quiet: unserved(toggle('Suppress progress output', 'q')),
-    rotate: unserved(
-      toggle('Rotate the swarm CA - if no certificate or key are provided, new ones will be generated'),
-    ),
+    quiet: toggle('Suppress progress output', 'q'),
+    rotate: toggle('Rotate the swarm CA - if no certificate or key are provided, new ones will be generated'),
   },
   args: { min: 0, max: 0 },
-  async run({ api, stdout }, { flags, changed }) {
-    const { Version, Spec, TLSInfo } = await api.get<Swarm>('/swarm');
+  async run(context, { flags, changed }) {
+    const { api } = context;
+    const swarm = await api.get<Swarm>('/swarm');
     if (!flags.rotate) {
       if (changed('ca-cert') || changed('ca-key') || changed('cert-expiry') || changed('external-ca')) {
         throw new UsageError('these flags require --rotate');
       }
-      if (TLSInfo?.TrustRoot === undefined) {
-        throw new CliError('No CA information available');
-      }
-      const root = TLSInfo.TrustRoot.trimEnd();
-      if (flags.format === undefined) {
-        stdout.write(`${root}\n`);
-      } else {
-        objectPrinter(stdout, flags.format)({ TrustRoot: root });
-      }
+      printRoot(context, swarm, flags.format);
+      await noteRotation(context, swarm);
       return 0;
     }
+    const { Version, Spec } = swarm;
     const [certificate, key] = await Promise.all([readPem(flags['ca-cert']), readPem(flags['ca-key'])]);
     const expiry = flags['cert-expiry'];
     const CAConfig = {
@@ -58,9 +55,46 @@ export const command = defineCommand({
       ...(changed('external-ca') && { ExternalCAs: flags['external-ca'] }),
     };
     await api.post('/swarm/update', { query: { version: Version.Index }, body: { ...Spec, CAConfig } });
+    // With --format the output is for a program.
+    const rotated = flags.detach
+      ? undefined
+      : await follow(context, flags.quiet || flags.format !== undefined);
+    if (rotated !== undefined && !flags.quiet) {
+      printRoot(context, rotated, flags.format);
+    }
     return 0;
   },
 });
+
+function printRoot({ stdout }: Context, { TLSInfo }: Swarm, format: string | undefined): void {
+  if (TLSInfo?.TrustRoot === undefined) {
+    throw new CliError('No CA information available');
+  }
+  const root = TLSInfo.TrustRoot.trimEnd();
+  if (format === undefined) {
+    stdout.write(`${root}\n`);
+  } else {
+    objectPrinter(stdout, format)({ TrustRoot: root });
+  }
+}
+
+async function noteRotation({ api, stderr }: Context, swarm: Swarm): Promise<void> {
+  if (swarm.RootRotationInProgress === true) {
+    const awaited = awaitedNodes(swarm, await api.get<readonly SwarmNode[]>('/nodes'));
+    const names = namesOf(awaited).replace(/\p{Cc}+/gu, ' ');
+    stderr.write(`This root is being replaced.${names === '' ? '' : ` The rotation waits for ${names}.`}\n`);
+  }
+}
+
+/** @returns the swarm with its new root; undefined after Ctrl-C */
+async function follow(context: Context, quiet: boolean): Promise<Swarm | undefined> {
+  const look = async () => {
+    const swarm = await context.api.get<Swarm>('/swarm');
+    return { swarm, ...rotationProgress(swarm, await context.api.get<readonly SwarmNode[]>('/nodes')) };
+  };
+  return (await followMoves(context, quiet, look, '"skein swarm ca" names the nodes that it waits for.'))
+    ?.swarm;
+}
 
 async function readPem(path: string | undefined): Promise<string | undefined> {
   return path === undefined ? undefined : await readTextFile(path, 'PEM file');

@@ -124,11 +124,7 @@ function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: n
     case 'api':
       return found('The certificate of --tlscert', 'Replace the file, then restart.', RESTART);
     case 'root':
-      return found(
-        "The cluster's root certificate",
-        'Move the services to a new cluster.',
-        'skein swarm ca | openssl x509 -noout -dates',
-      );
+      return found("The cluster's root certificate", 'Replace it on a manager.', 'skein swarm ca --rotate');
     case 'node':
       return left > 0
         ? found("The node's certificate", 'Its renewal is overdue, and the log says why.', READ_LOG)

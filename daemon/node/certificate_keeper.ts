@@ -1,4 +1,4 @@
-// Renews this node's certificate: before it expires, and at once when the node's role should change.
+// Renews this node's certificate: before it expires, and at once when the node's role or its roots should change.
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { CurrentIdentity, Identity } from '../../shared/identity/identity.ts';
@@ -31,10 +31,10 @@ export interface CertificateKeeperDependencies {
 const RETRY_FIRST_MS = 500;
 const RETRY_LAST_MS = 60_000;
 /**
- * The longest wait while the role should change. The managers refuse the new role until raft has removed this
- * manager, which may happen at any moment.
+ * The longest wait while the role or the roots should change. The managers refuse the new role until raft has
+ * removed this manager, which may happen at any moment.
  */
-const RETRY_ROLE_LAST_MS = 5_000;
+const RETRY_URGENT_LAST_MS = 5_000;
 /**
  * A manager that has just joined is in the list of managers within a second of its first session. If it is not there
  * after this time, raft removed it before this process began.
@@ -46,6 +46,8 @@ export class CertificateKeeper {
   private timer: Timer | undefined;
   private retryMs = RETRY_FIRST_MS;
   private desiredRole: NodeRole | undefined;
+  /** Empty until a session has named them. */
+  private desiredRoots = '';
   /** The role that this node took up last. Undefined after a failed attempt. */
   private taken: NodeRole | undefined;
   /**
@@ -95,6 +97,16 @@ export class CertificateKeeper {
     }
   }
 
+  /** Takes the roots that the managers want this node to trust. A renewal brings them, with a certificate that fits. */
+  noteDesiredRoots(rootPem: string): void {
+    const isNews = rootPem !== this.desiredRoots;
+    this.desiredRoots = rootPem;
+    if (isNews && this.awaitsRoots) {
+      this.retryMs = RETRY_FIRST_MS;
+      this.plan(0);
+    }
+  }
+
   /**
    * Only the list shows that raft has removed this manager. A demotion may be reversed before that, and then the
    * manager must stay.
@@ -132,7 +144,15 @@ export class CertificateKeeper {
 
   private planNext(identity: Identity): void {
     const { clock, renewals } = this.dependencies;
-    this.plan(this.awaitsRole ? RETRY_FIRST_MS : renewals.renewAt(identity) - clock.now());
+    this.plan(this.isUrgent ? RETRY_FIRST_MS : renewals.renewAt(identity) - clock.now());
+  }
+
+  private get isUrgent(): boolean {
+    return this.awaitsRole || this.awaitsRoots;
+  }
+
+  private get awaitsRoots(): boolean {
+    return this.desiredRoots !== '' && this.desiredRoots !== this.dependencies.identity.get().rootPem;
   }
 
   private get awaitsRole(): boolean {
@@ -167,7 +187,7 @@ export class CertificateKeeper {
     }
     log.warn({ error: errorMessage(failure), retryMs: this.retryMs }, 'cannot renew the certificate yet');
     this.plan(this.retryMs);
-    this.retryMs = Math.min(this.retryMs * 2, this.awaitsRole ? RETRY_ROLE_LAST_MS : RETRY_LAST_MS);
+    this.retryMs = Math.min(this.retryMs * 2, this.isUrgent ? RETRY_URGENT_LAST_MS : RETRY_LAST_MS);
   }
 
   private async renewOnce(): Promise<void> {

@@ -18,6 +18,7 @@ import { addressesOf, type NodeState, type StateFile } from './state_file.ts';
 export interface SessionNews {
   readonly desiredRole: NodeRole;
   readonly managers: readonly ManagerPeer[];
+  readonly rootCertPem: string;
 }
 
 export interface AgentHandle extends Startable {
@@ -160,7 +161,7 @@ export class Membership implements Startable {
     return managers.some(({ nodeId }) => nodeId === this.nodeId);
   }
 
-  private follow({ managers, desiredRole }: SessionNews): void {
+  private follow({ managers, desiredRole, rootCertPem }: SessionNews): void {
     if (managers.length > 0 && JSON.stringify(managers) !== JSON.stringify(this.current.managers)) {
       this.setState({ ...this.current, managers }).catch((error: unknown) => {
         this.dependencies.log.warn({ error: errorMessage(error) }, 'cannot save the list of managers');
@@ -169,5 +170,6 @@ export class Membership implements Startable {
     // An empty list means nothing, because the leader has not stored the first managers yet.
     const listed = managers.length === 0 || this.lists(managers);
     this.keeper.noteDesiredRole(desiredRole, listed);
+    this.keeper.noteDesiredRoots(rootCertPem);
   }
 }

@@ -59,7 +59,7 @@ function nodeIn(directory: string): SwarmNode {
         connection: () => ({ state: 'disconnected', error: '' }),
         checkNetworks: async () => [],
         onSession: (listener) => {
-          listener({ desiredRole: 'manager', managers: [] });
+          listener({ desiredRole: 'manager', managers: [], rootCertPem: '' });
           return () => undefined;
         },
       }),

@@ -45,7 +45,7 @@ beforeEach(async () => {
   const agent: AgentHandle = {
     onSession: (listener) => {
       // Another role would make the node renew its certificate while the played manager writes it.
-      listener({ desiredRole: role, managers: [] });
+      listener({ desiredRole: role, managers: [], rootCertPem: '' });
       return () => undefined;
     },
     connection: () => ({ state: 'disconnected', error: '' }),

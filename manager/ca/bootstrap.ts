@@ -127,7 +127,7 @@ export async function firstManager(
     role,
     certificateChainPem: issued.chainPem,
     keyPem,
-    rootPem: cluster.rootCa.certPem,
+    rootPem: issued.rootPem,
   } as const;
   const availability = options.availability ?? 'active';
   return { node: joinedNode(nodeId, role, availability, options.address, issued), identity };

@@ -1,5 +1,5 @@
 // Issues a node certificate from the cluster's root and settings. The caller decides whether the node may have one.
-import type { Cluster } from '../../shared/model/cluster.ts';
+import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { NodeCertificate } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
 import { type NodeCertificateParameters, signNodeCertificate } from '../../shared/identity/signing.ts';
@@ -13,6 +13,8 @@ export interface CertificateRequest extends Omit<NodeCertificateParameters, 'clu
 
 export interface IssuedCertificate {
   readonly chainPem: string;
+  /** The roots that belong to this certificate. */
+  readonly rootPem: string;
   readonly facts: NodeCertificate;
 }
 
@@ -24,9 +26,11 @@ export async function issueNodeCertificate(
 ): Promise<IssuedCertificate> {
   const lifeMs = Math.max(cluster.spec.ca.nodeCertExpiryMs, MIN_CERTIFICATE_LIFE_MS);
   const parameters = { ...request, lifeMs, clusterId: cluster.id };
-  const signed = await signNodeCertificate(cluster.rootCa, csrPem, parameters, random);
+  const { rootCa } = cluster;
+  const signed = await signNodeCertificate(rootCa.rotation ?? rootCa, csrPem, parameters, random);
   return {
-    chainPem: signed.certificatePem,
+    chainPem: signed.certificatePem + (rootCa.rotation?.crossSignedPem ?? ''),
+    rootPem: trustedRoots(rootCa),
     facts: { role: request.role, issuedAt: request.now, expiresAt: signed.notAfter, serial: signed.serial },
   };
 }

@@ -35,6 +35,6 @@ export async function certifyOneself(
   const csrPem = await createRequest(keyPem);
   const { notBefore } = factsOf(held);
   const request = { csrPem, nodeId, role: held.role, now, notBefore };
-  const { chainPem } = await issueNodeCertificate(cluster, request, random);
-  return { ...held, certificateChainPem: chainPem, keyPem, rootPem: cluster.rootCa.certPem };
+  const { chainPem, rootPem } = await issueNodeCertificate(cluster, request, random);
+  return { ...held, certificateChainPem: chainPem, keyPem, rootPem };
 }

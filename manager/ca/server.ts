@@ -4,7 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
 import { roleOfToken } from '../../shared/identity/token.ts';
 import type { Logger } from '../../shared/log.ts';
-import type { Cluster } from '../../shared/model/cluster.ts';
+import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeRole } from '../../shared/model/node.ts';
 import type {
@@ -37,7 +37,7 @@ const MAX_CONCURRENT_REQUESTS = 64;
  * that cannot change its role yet renews every 5 s, after some quicker tries, and is never refused.
  */
 const RENEWALS = { burst: 20, perSecond: 0.25 };
-/** How often a renewal is tried when the role changes between signing and commit. */
+/** How often a renewal is tried when the role or the root changes between signing and commit. */
 const MAX_RENEWAL_TRIES = 3;
 
 export interface CaServerDependencies {
@@ -103,7 +103,7 @@ export class CaServer implements CaService {
       tx.create('node', node);
     });
     log.info({ nodeId, role, address }, 'node joined');
-    return response(nodeId, role, issued, cluster);
+    return response(nodeId, role, issued);
   }
 
   private async renewAlone(csrPem: string, nodeId: Id): Promise<IssueCertificateResponse> {
@@ -137,7 +137,10 @@ export class CaServer implements CaService {
       const issued = await issueNodeCertificate(cluster, { csrPem, nodeId, role, now }, random);
       const signedRole = role;
       const committed = await store.update((tx) => {
-        if (roleOfRenewal(tx, nodeId, now) !== signedRole) {
+        if (
+          roleOfRenewal(tx, nodeId, now) !== signedRole ||
+          trustedRoots(theCluster(tx).rootCa) !== issued.rootPem
+        ) {
           return false;
         }
         tx.update('node', { ...liveNode(tx, nodeId), role: signedRole, certificate: issued.facts });
@@ -145,7 +148,7 @@ export class CaServer implements CaService {
       });
       if (committed) {
         log.info({ nodeId, role, expiresAt: issued.facts.expiresAt }, 'certificate renewed');
-        return response(nodeId, role, issued, cluster);
+        return response(nodeId, role, issued);
       }
     }
     throw roleChanging(nodeId, role);
@@ -193,11 +196,6 @@ function roleOfRenewal(view: ReadView, nodeId: Id, now: number): NodeRole {
   return decision.role;
 }
 
-function response(
-  nodeId: Id,
-  role: NodeRole,
-  issued: IssuedCertificate,
-  cluster: Cluster,
-): IssueCertificateResponse {
-  return { nodeId, role, certificateChainPem: issued.chainPem, rootCertPem: cluster.rootCa.certPem };
+function response(nodeId: Id, role: NodeRole, issued: IssuedCertificate): IssueCertificateResponse {
+  return { nodeId, role, certificateChainPem: issued.chainPem, rootCertPem: issued.rootPem };
 }

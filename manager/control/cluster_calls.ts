@@ -2,12 +2,13 @@
 // returned.
 import { logDriverMistake } from '../../shared/log_driver.ts';
 import type { Cluster, ClusterSpec } from '../../shared/model/cluster.ts';
+import { upgradeProblem } from '../../shared/model/features.ts';
 import { same } from '../../shared/model/same.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { judgeChange } from './changed_parts.ts';
-import type { CallRunner } from './call_runner.ts';
+import type { CallRunner, ControlDependencies } from './call_runner.ts';
 import { invalid, notFound, notSupported, outOfSequence, precondition } from './errors.ts';
 import { checkLabels } from './names.ts';
 import { clusterChecks } from './service_checks.ts';
@@ -15,40 +16,38 @@ import { clusterChecks } from './service_checks.ts';
 /** Swarm's limit, ms. With a shorter one, nodes would renew their certificates all the time. */
 const MIN_CERT_EXPIRY_MS = 3_600_000;
 
+type UpdateRequest = Parameters<ControlService['updateCluster']>[0];
+
+interface Makers {
+  readonly token: (rootDigest: string) => string;
+  readonly unlockKey: () => string;
+  readonly root: ControlDependencies['prepareRoot'];
+}
+
 export class ClusterCalls {
   private readonly calls: CallRunner;
-  private readonly makeToken: (rootDigest: string) => string;
-  private readonly makeUnlockKey: () => string;
+  private readonly make: Makers;
 
-  constructor(
-    calls: CallRunner,
-    make: { readonly token: (rootDigest: string) => string; readonly unlockKey: () => string },
-  ) {
+  constructor(calls: CallRunner, make: Makers) {
     this.calls = calls;
-    this.makeToken = make.token;
-    this.makeUnlockKey = make.unlockKey;
+    this.make = make;
   }
 
   get(context: CallContext): Promise<Cluster> {
     return this.calls.read(context, (view) => visible(theCluster(view)));
   }
 
-  async update(
-    request: Parameters<ControlService['updateCluster']>[0],
-    context: CallContext,
-  ): Promise<Cluster> {
+  async update(request: UpdateRequest, context: CallContext): Promise<Cluster> {
+    // A transaction cannot wait for signatures. The version proves that the cluster has not changed meanwhile.
+    const present = await this.calls.read(context, (view) => checkedCluster(view, request));
+    const asked = { ...present, spec: request.spec };
+    const prepared = changesRoot(present.spec, request) ? await this.make.root(asked) : asked;
     const updated = await this.calls.writeObject(context, 'cluster', (tx) => {
-      const cluster = theCluster(tx);
-      if (cluster.meta.version !== request.version) {
-        throw outOfSequence('cluster', cluster.id);
-      }
-      validateClusterSpec(cluster.spec, request.spec);
-      // The API returns no warnings for this call.
-      judgeChange(clusterChecks(tx), [cluster.spec], request.spec);
+      const cluster = checkedCluster(tx, request);
       tx.update('cluster', {
         ...cluster,
-        spec: request.spec,
-        rootCa: this.rotated(cluster, request),
+        spec: prepared.spec,
+        rootCa: this.rotated(prepared, request),
         unlockKey: this.unlockKey(cluster, request),
       });
       return cluster.id;
@@ -84,7 +83,7 @@ export class ClusterCalls {
     if (!request.spec.encryption.autoLockManagers) {
       return '';
     }
-    return cluster.unlockKey === '' || request.rotateUnlockKey ? this.makeUnlockKey() : cluster.unlockKey;
+    return cluster.unlockKey === '' || request.rotateUnlockKey ? this.make.unlockKey() : cluster.unlockKey;
   }
 
   private rotated(
@@ -96,8 +95,8 @@ export class ClusterCalls {
     return {
       ...rootCa,
       joinTokens: {
-        worker: request.rotateWorkerToken ? this.makeToken(rootCa.digest) : worker,
-        manager: request.rotateManagerToken ? this.makeToken(rootCa.digest) : manager,
+        worker: request.rotateWorkerToken ? this.make.token(rootCa.digest) : worker,
+        manager: request.rotateManagerToken ? this.make.token(rootCa.digest) : manager,
       },
     };
   }
@@ -110,9 +109,43 @@ function theCluster(view: ReadView): Cluster {
   throw notFound('cluster', 'default');
 }
 
+/** The cluster, if it can take this update. */
+function checkedCluster(view: ReadView, request: UpdateRequest): Cluster {
+  const cluster = theCluster(view);
+  if (cluster.meta.version !== request.version) {
+    throw outOfSequence('cluster', cluster.id);
+  }
+  validateClusterSpec(cluster.spec, request.spec);
+  checkClusterChange(view, request);
+  return cluster;
+}
+
+/** Refuses what a node of an earlier release would drop, and parts that cannot work. */
+export function checkClusterChange(view: ReadView, request: UpdateRequest): void {
+  const stored = [...view.all('cluster')].map(({ spec }) => spec);
+  // The API returns no warnings for this call.
+  judgeChange(clusterChecks(view), stored, request.spec);
+  const problem = stored.some((spec) => changesRoot(spec, request))
+    ? upgradeProblem(view.all('node'), 'root-rotation', 'a change of the certificate authority')
+    : undefined;
+  if (problem !== undefined) {
+    throw notSupported(problem);
+  }
+}
+
+function changesRoot(stored: ClusterSpec, { spec }: UpdateRequest): boolean {
+  return spec.ca.forceRotate !== stored.ca.forceRotate;
+}
+
 function visible(cluster: Cluster): Cluster {
   const { networkKeys: _, ...rest } = cluster;
-  return { ...rest, rootCa: { ...cluster.rootCa, keyPem: '' }, unlockKey: '' };
+  const { rotation } = cluster.rootCa;
+  const rootCa = {
+    ...cluster.rootCa,
+    keyPem: '',
+    ...(rotation && { rotation: { ...rotation, keyPem: '' } }),
+  };
+  return { ...rest, rootCa, unlockKey: '' };
 }
 
 function validateClusterSpec(stored: ClusterSpec, spec: ClusterSpec): void {
@@ -134,9 +167,6 @@ function validateClusterSpec(stored: ClusterSpec, spec: ClusterSpec): void {
   const mistake = logDriver && logDriverMistake(logDriver);
   if (mistake !== undefined && !same(logDriver, stored.taskDefaults.logDriver)) {
     throw invalid(mistake);
-  }
-  if (spec.ca.forceRotate !== stored.ca.forceRotate) {
-    throw notSupported('rotation of the root certificate is not implemented');
   }
 }
 

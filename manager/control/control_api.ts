@@ -61,6 +61,7 @@ export class ControlApi implements ControlService {
     const { random } = dependencies;
     const cluster = new ClusterCalls(runner, {
       token: dependencies.makeToken,
+      root: dependencies.prepareRoot,
       unlockKey: () => makeUnlockKey(random),
     });
     this.getCluster = (context) => cluster.get(context);

@@ -6,10 +6,11 @@ import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { judgeChange } from './changed_parts.ts';
+import { checkClusterChange } from './cluster_calls.ts';
 import { checkTemplateRelease } from './data_objects.ts';
 import { checkNetworkRelease } from './networks.ts';
 import { tryResolve } from './reference.ts';
-import { clusterChecks, serviceChecks } from './service_checks.ts';
+import { serviceChecks } from './service_checks.ts';
 
 export interface EarlierLeaderDependencies {
   readonly store: { readonly view: ReadView };
@@ -44,13 +45,7 @@ export function guardEarlierLeader(
         judgeChange(serviceChecks(view), [stored.spec, stored.previousSpec ?? stored.spec], spec);
       }
     }),
-    updateCluster: checked(control.updateCluster, (view, { spec }) =>
-      judgeChange(
-        clusterChecks(view),
-        [...view.all('cluster')].map((cluster) => cluster.spec),
-        spec,
-      ),
-    ),
+    updateCluster: checked(control.updateCluster, checkClusterChange),
     createNetwork: checked(control.createNetwork, (view, { spec }) => checkNetworkRelease(view, spec)),
     createSecret: checked(control.createSecret, (view, { spec }) =>
       checkTemplateRelease(view, 'secret', spec),

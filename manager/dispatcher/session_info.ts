@@ -1,5 +1,5 @@
 // Reads from the store what a session tells its agent about the cluster and the node.
-import type { Cluster } from '../../shared/model/cluster.ts';
+import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { DispatcherMessage, ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { ReadView } from '../store/api.ts';
@@ -28,7 +28,7 @@ export function sessionInfo(
     availability: node.spec.availability,
     overlayIndex: node.overlayIndex ?? 0,
     dataPathPort: cluster.dataPathPort,
-    rootCertPem: cluster.rootCa.certPem,
+    rootCertPem: trustedRoots(cluster.rootCa),
   };
 }
 

@@ -4,7 +4,7 @@ import { type X509Certificate, createPrivateKey } from 'node:crypto';
 import { mkdir, readFile, rename, rm, chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { certificateRefused, identityLocked, identityMissing, identityUnreadable } from './errors.ts';
-import { parseCertificates, verifyCertificate } from './certificate.ts';
+import { isSignedBy, parseCertificates, verifyCertificate } from './certificate.ts';
 import { syncDirectory, writeDurably } from '../durable_file.ts';
 import { SkeinError, errorMessage } from '../errors.ts';
 import type { Identity } from './identity.ts';
@@ -64,8 +64,21 @@ export async function loadIdentity(
     role: facts.role,
     certificateChainPem: chainPem,
     keyPem: key,
-    rootPem,
+    rootPem: rootOfUnfinishedSave(chain, roots) ?? rootPem,
   };
+}
+
+/**
+ * A save may have ended after it wrote the next root, and before it wrote the certificate from that root. The node must
+ * not report the next root then, or the rotation would end without it.
+ */
+function rootOfUnfinishedSave(
+  [leaf]: readonly X509Certificate[],
+  [present, next]: readonly X509Certificate[],
+): string | undefined {
+  return leaf !== undefined && next !== undefined && !isSignedBy(leaf, next)
+    ? present?.toString()
+    : undefined;
 }
 
 /**

@@ -20,7 +20,7 @@ import type { Id } from '../model/meta.ts';
 import type { NodeRole } from '../model/node.ts';
 import type { Random } from '../random.ts';
 import { ROLE_UNITS } from './certificate.ts';
-import { KEY_ALGORITHM, SIGNATURE_ALGORITHM, createKey, importKey } from './keys.ts';
+import { KEY_ALGORITHM, SIGNATURE_ALGORITHM, createKey, importKey, importRootKey } from './keys.ts';
 
 /** Certificates are valid from this long before their issue, so that nodes with slow clocks accept them. */
 export const BACKDATE_MS = 60 * 60_000;
@@ -101,7 +101,7 @@ export async function signNodeCertificate(
     issuer: issuer.subjectName,
     notBefore: new Date(notBefore),
     notAfter: new Date(notAfter),
-    signingKey: (await importKey(root.keyPem)).privateKey,
+    signingKey: (await importRootKey(root.keyPem)).privateKey,
     signingAlgorithm: SIGNATURE_ALGORITHM,
     publicKey,
     extensions: [
@@ -113,12 +113,45 @@ export async function signNodeCertificate(
         { type: 'dns', value: parameters.nodeId },
       ]),
       await SubjectKeyIdentifierExtension.create(publicKey),
-      await AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+      ...authorityKeyOf(issuer),
     ],
   });
   const certificatePem = `${certificate.toString('pem')}\n`;
   const issued = new NodeCertificate(certificatePem);
   return { certificatePem, notAfter: Date.parse(issued.validTo), serial: issued.serialNumber };
+}
+
+/**
+ * Signs the name and key of the next root with the present one. A node that knows only the present root then accepts
+ * certificates of the next.
+ */
+export async function crossSign(root: RootPair, nextCertPem: string, random: Random): Promise<string> {
+  const issuer = new X509Certificate(root.certPem);
+  const next = new X509Certificate(nextCertPem);
+  const certificate = await X509CertificateGenerator.create({
+    serialNumber: newSerial(random),
+    subject: next.subjectName,
+    issuer: issuer.subjectName,
+    notBefore: next.notBefore,
+    notAfter: next.notAfter,
+    signingKey: (await importRootKey(root.keyPem)).privateKey,
+    signingAlgorithm: SIGNATURE_ALGORITHM,
+    publicKey: next.publicKey,
+    extensions: [
+      new BasicConstraintsExtension(true, 0, true),
+      new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
+      ...next.getExtensions(SubjectKeyIdentifierExtension),
+      ...authorityKeyOf(issuer),
+    ],
+  });
+  return `${certificate.toString('pem')}\n`;
+}
+
+/** Copies the issuer's own key id, because tools compute it in different ways. */
+function authorityKeyOf(issuer: X509Certificate): readonly AuthorityKeyIdentifierExtension[] {
+  return issuer
+    .getExtensions(SubjectKeyIdentifierExtension)
+    .map(({ keyId }) => new AuthorityKeyIdentifierExtension(keyId));
 }
 
 /** The public key of a request that was signed with the private key belonging to it. */

@@ -69,7 +69,8 @@ export class IdentityWatcher implements Startable {
     });
   }
 
-  private changed(): void {
+  /** Reads the files soon. */
+  changed(): void {
     this.timer?.cancel();
     this.timer = this.dependencies.clock.after(SETTLE_MS, () => {
       this.reading = this.reading.then(() => this.read());

@@ -22,6 +22,14 @@ export interface LogDriver {
   readonly options: Readonly<Record<string, string>>;
 }
 
+/** The root that replaces the present one as soon as every node has a certificate from it. */
+export interface RootRotation {
+  readonly certPem: string;
+  readonly keyPem: string;
+  /** The name and key of the new root, signed by the present root. */
+  readonly crossSignedPem: string;
+}
+
 export interface RootCa {
   readonly certPem: string;
   /** PKCS#8 PEM of the root key; only managers ever hold a Cluster object. */
@@ -29,6 +37,15 @@ export interface RootCa {
   /** `sha256:<hex>` of the root certificate's PEM, the digest that join tokens carry. */
   readonly digest: string;
   readonly joinTokens: { readonly worker: string; readonly manager: string };
+  readonly rotation?: RootRotation;
+}
+
+/**
+ * What every node should trust now, PEM. The last certificate names the issuer of node certificates. The cross-signed
+ * certificate stands for the new root, so no two rotations have the same text.
+ */
+export function trustedRoots({ certPem, rotation }: RootCa): string {
+  return certPem + (rotation?.crossSignedPem ?? '');
 }
 
 /** A certificate that is refused although it has not expired: its node was removed. */

@@ -31,6 +31,8 @@ const FEATURES = [
   'named-resources',
   // Driver options of a service's networks.
   'endpoint-options',
+  // Rotation of the root certificate.
+  'root-rotation',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -36,7 +36,7 @@ export interface NodeDescription {
     readonly labels: Readonly<Record<string, string>>;
     readonly plugins: readonly EnginePlugin[];
   };
-  /** Root certificate of the cluster as the node holds it, PEM. */
+  /** The roots that the node trusts, PEM: see `trustedRoots`. */
   readonly trustRootPem: string;
   /**
    * CIDRs of the node's own routes, without default routes. Its tasks may need these networks, so overlay networks

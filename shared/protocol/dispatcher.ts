@@ -101,6 +101,7 @@ export type DispatcherMessage =
       readonly availability: NodeAvailability;
       readonly overlayIndex: number;
       readonly dataPathPort: number;
+      /** The roots that the node should trust: a difference makes it renew. */
       readonly rootCertPem: string;
     }
   /**

@@ -1,5 +1,5 @@
 // Codec of the cluster object: its settings, root certificate and join tokens.
-import type { Cluster, ClusterSpec, RootCa } from '../model/cluster.ts';
+import type { Cluster, ClusterSpec, RootCa, RootRotation } from '../model/cluster.ts';
 import {
   decodeDuration,
   decodeTime,
@@ -87,6 +87,7 @@ function encodeRootCa(root: RootCa): Encoded<RootCa__Output> {
     keyPem: root.keyPem,
     digest: root.digest,
     joinTokens: { worker: root.joinTokens.worker, manager: root.joinTokens.manager },
+    rotation: root.rotation && rotationFields(root.rotation),
   };
 }
 
@@ -97,7 +98,12 @@ function decodeRootCa(wire: RootCa__Output): RootCa {
     keyPem: wire.keyPem,
     digest: wire.digest,
     joinTokens: { worker, manager },
+    ...(wire.rotation ? { rotation: rotationFields(wire.rotation) } : {}),
   };
+}
+
+function rotationFields({ certPem, keyPem, crossSignedPem }: RootRotation): RootRotation {
+  return { certPem, keyPem, crossSignedPem };
 }
 
 export function encodeCluster(cluster: Cluster): Encoded<Cluster__Output> {

@@ -238,7 +238,6 @@ describe.each(dockerClients())('docker $version', (client) => {
           '{{.Swarm.Cluster.Spec.Orchestration.TaskHistoryRetentionLimit}} {{.Swarm.Cluster.Spec.CAConfig.NodeCertExpiry}} {{.Swarm.Cluster.Spec.Dispatcher.HeartbeatPeriod}}',
         ]),
       ).toBe('2 48h0m0s 2s');
-      expect(await face.docker.fails(['swarm', 'ca', '--rotate', '--detach'])).toMatch(/not implemented/);
       expect(await face.docker.ok(['swarm', 'ca'])).toContain('-----BEGIN CERTIFICATE-----');
     });
 

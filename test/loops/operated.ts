@@ -24,6 +24,7 @@ export class OperatedLoops extends Loops {
     membership: { readBarrier: async () => undefined, status: () => ({ members: [], active: [] }) },
     forecast: (service, view) => forecast(service, new Advisor(this.common).sources(view), this.clock.now()),
     makeToken: () => '',
+    prepareRoot: async (cluster) => cluster,
   });
 
   override async start(nodes: number, historyLimit?: number): Promise<void> {

@@ -1,6 +1,6 @@
 // fast-check arbitraries for the model's objects: any value that the types allow and the wire can carry.
 import fc from 'fast-check';
-import type { Cluster, ClusterSpec } from '../../shared/model/cluster.ts';
+import type { Cluster, ClusterSpec, RootRotation } from '../../shared/model/cluster.ts';
 import type { AddressClaim } from '../../shared/model/address_claim.ts';
 import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
 import type { Meta } from '../../shared/model/meta.ts';
@@ -269,12 +269,16 @@ export const cluster: Arbitrary<Cluster> = record<Cluster>(
     id,
     meta,
     spec: clusterSpec,
-    rootCa: record<Cluster['rootCa']>({
-      certPem: text,
-      keyPem: text,
-      digest: text,
-      joinTokens: record<Cluster['rootCa']['joinTokens']>({ worker: text, manager: text }),
-    }),
+    rootCa: record<Cluster['rootCa']>(
+      {
+        certPem: text,
+        keyPem: text,
+        digest: text,
+        joinTokens: record<Cluster['rootCa']['joinTokens']>({ worker: text, manager: text }),
+        rotation: record<RootRotation>({ certPem: text, keyPem: text, crossSignedPem: text }),
+      },
+      ['rotation'],
+    ),
     revoked: list(fc.record({ nodeId: id, expiresAt: time }, { noNullPrototype: true })),
     defaultAddressPool: texts,
     subnetSize: amount,

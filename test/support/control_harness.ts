@@ -41,6 +41,7 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
       readBarrier: () => raft.barrier(),
       status: () => ({ members: raft.members, active: raft.active }),
     },
+    prepareRoot: async (present) => present,
     makeToken: (digest) => {
       tokens += 1;
       return `token-${digest}-${tokens}`;

@@ -71,7 +71,10 @@ export function writeNode(node: Node): Record<string, unknown> {
 const TLS_INFO_CACHE_SIZE = 2;
 const tlsInfos = new Map<string, Record<string, unknown>>();
 
-/** The root a node trusts: PEM, and its issuer's name and public key as DER in base64. */
+/**
+ * The root that a node trusts as PEM, and the name and public key of its certificate's issuer as DER in base64. During a
+ * rotation Docker's clients expect the old root and the new issuer.
+ */
 export function writeTlsInfo(rootPem: string): Record<string, unknown> {
   const known = tlsInfos.get(rootPem);
   if (known !== undefined) {
@@ -91,10 +94,11 @@ export function writeTlsInfo(rootPem: string): Record<string, unknown> {
 /** The text comes from the node. A broken one must not spoil the list of all nodes. */
 function readTlsInfo(rootPem: string): Record<string, unknown> {
   try {
-    const certificate = new X509Certificate(rootPem);
+    const [root = '', issuer = root] = rootPem.split(/(?=-----BEGIN )/);
+    const certificate = new X509Certificate(issuer);
     return {
-      TrustRoot: rootPem,
-      CertIssuerSubject: Buffer.from(certificate.issuerName.toArrayBuffer()).toString('base64'),
+      TrustRoot: root,
+      CertIssuerSubject: Buffer.from(certificate.subjectName.toArrayBuffer()).toString('base64'),
       CertIssuerPublicKey: Buffer.from(certificate.publicKey.rawData).toString('base64'),
     };
   } catch {

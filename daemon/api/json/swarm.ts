@@ -1,7 +1,7 @@
 // The cluster, and the requests that make, join and change one, between the Engine API's JSON and the model.
 import { SkeinError } from '../../../shared/errors.ts';
 import { notImplemented } from '../errors.ts';
-import type { Cluster, ClusterSpec } from '../../../shared/model/cluster.ts';
+import { type Cluster, type ClusterSpec, trustedRoots } from '../../../shared/model/cluster.ts';
 import type { InitRequest, JoinRequest } from '../backend.ts';
 import { compact, type Fields, mapOrNothing, nanoseconds, timestamp } from './fields.ts';
 import { writeTlsInfo } from './node.ts';
@@ -162,8 +162,8 @@ export function writeClusterInfo(cluster: Cluster): Record<string, unknown> {
             },
       EncryptionConfig: { AutoLockManagers: spec.encryption.autoLockManagers },
     },
-    TLSInfo: writeTlsInfo(cluster.rootCa.certPem),
-    RootRotationInProgress: false,
+    TLSInfo: writeTlsInfo(trustedRoots(cluster.rootCa)),
+    RootRotationInProgress: cluster.rootCa.rotation !== undefined,
     DataPathPort: cluster.dataPathPort,
     DefaultAddrPool: cluster.defaultAddressPool,
     SubnetSize: cluster.subnetSize,
