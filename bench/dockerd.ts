@@ -11,7 +11,7 @@ import { listProcesses } from './processes.ts';
 /** A folder with the files of Debian's packages docker.io and containerd. Empty: they are installed. */
 const UNPACKED =
   process.env['SKEIN_BENCH_DOCKER'] ??
-  (existsSync('/usr/sbin/dockerd') ? '' : '/var/cache/skein-test/dockerd');
+  (existsSync('/usr/sbin/dockerd') ? '' : '/var/cache/skein-test/dockerd-trixie');
 const DOCKERD = `${UNPACKED}/usr/sbin/dockerd`;
 const PROGRAMS = `${UNPACKED}/usr/sbin:${UNPACKED}/usr/bin:${process.env['PATH'] ?? ''}`;
 const READY_LIMIT_MS = 60_000;

@@ -1,19 +1,21 @@
 #!/usr/bin/env bash
-# Builds if need be and runs one bench: ./bench/run.sh any_node|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]
+# Builds if need be and runs one bench: ./bench/run.sh any_node|build|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]
 # The machine should be idle; figures of a busy one say little, ratios of the same run a little more.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-name=${1:?usage: bench/run.sh any_node|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]}
+name=${1:?usage: bench/run.sh any_node|build|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]}
 shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh >&2
+case $name in build | containers | converge | net | pull) ./deploy/dockerd.sh ;; esac
 tools=
 case $name in
-  build) tools=mmdebstrap && ./deploy/dockerd.sh ;;
+  build) tools=mmdebstrap ;;
+  raft) tools=etcd ;;
   net) tools='iperf3 wrk sockperf' ;;
   pull | image_travel) tools=docker-registry ;;
 esac
 for tool in $tools; do
-  command -v "$tool" >/dev/null || { echo "bench: $tool is missing: apt-get install $tool" >&2; exit 1; }
+  command -v "$tool" >/dev/null || { echo "bench: $tool is missing: apt-get install ${tool/etcd/etcd-server}" >&2; exit 1; }
 done
 exec node "dist/bench/$name.js" "$@"
