@@ -1,12 +1,12 @@
-// The nodes from which a new leader still awaits a first message. A silent daemon may be restarting, or looking for the
-// leader. So the leader probes the node's host before it gives the node up. It probes when the node's time is over, or at
-// once if raft cannot reach the node's manager either.
+// The nodes whose message is overdue. A silent daemon may be restarting, looking for the leader, or starved of processor
+// time. So the leader probes the node's host before it gives the node up. A new leader probes when the node's time is
+// over, or at once if raft cannot reach the node's manager either. In a session it probes before the last heartbeat is due.
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Liveness } from './liveness.ts';
 
 export interface AwaitedNodesDependencies {
-  readonly liveness: Pick<Liveness, 'expect'>;
+  readonly liveness: Pick<Liveness, 'expect' | 'isExpected'>;
   /** True when the kernel of the node's host answers, even if its daemon does not. Never rejects. */
   readonly hostLives: (nodeId: Id) => Promise<boolean>;
   /** How long a daemon may be away while its host is alive, ms. */
@@ -15,8 +15,10 @@ export interface AwaitedNodesDependencies {
 
 export class AwaitedNodes {
   private readonly dependencies: AwaitedNodesDependencies;
-  /** The value is true while the node's host is being probed. */
+  /** Nodes that have not registered with this leader. The value is true while the host is being probed. */
   private readonly nodes = new Map<Id, boolean>();
+  /** Nodes that have missed heartbeats, while their hosts are being probed. */
+  private readonly late = new Set<Id>();
 
   constructor(dependencies: AwaitedNodesDependencies) {
     this.dependencies = dependencies;
@@ -49,13 +51,25 @@ export class AwaitedNodes {
     return isAsked !== undefined;
   }
 
-  /** The node has registered, or is not a member any more. */
+  /** The node has missed heartbeats. It keeps its deadline unless its host answers. */
+  async askLate(nodeId: Id): Promise<void> {
+    const { liveness, hostLives, restartGraceMs } = this.dependencies;
+    this.late.add(nodeId);
+    const lives = await hostLives(nodeId);
+    if (this.late.delete(nodeId) && lives && liveness.isExpected(nodeId)) {
+      liveness.expect(nodeId, restartGraceMs());
+    }
+  }
+
+  /** The node was heard, or is not a member any more. */
   forget(nodeId: Id): void {
     this.nodes.delete(nodeId);
+    this.late.delete(nodeId);
   }
 
   clear(): void {
     this.nodes.clear();
+    this.late.clear();
   }
 
   private async settle(nodeId: Id): Promise<void> {

@@ -28,6 +28,7 @@ import {
   heartbeatPeriodMs,
   jittered,
   MISSED_PERIODS,
+  probeLeadMs,
   restartGraceMs,
 } from './heartbeat.ts';
 import { Liveness } from './liveness.ts';
@@ -79,7 +80,11 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.store = dependencies.store;
     this.clock = dependencies.clock;
     this.rate = new RegistrationRate(dependencies.clock);
-    this.liveness = new Liveness({ clock: dependencies.clock, onLost: (nodeId) => this.lose(nodeId) });
+    this.liveness = new Liveness({
+      clock: dependencies.clock,
+      onLate: (nodeId) => void this.leaderState?.awaited.askLate(nodeId),
+      onLost: (nodeId) => this.lose(nodeId),
+    });
   }
 
   /** Marks ready nodes as `unknown`. They must register within three heartbeat periods. */
@@ -344,9 +349,10 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
   /** Extends the node's deadline, and returns the heartbeat period that it should keep. */
   private heard(session: Session): number {
     this.leaderState?.awaited.forget(session.nodeId);
-    const period = jittered(this.periodMs(), this.dependencies.random);
+    const usual = this.periodMs();
+    const period = jittered(usual, this.dependencies.random);
     session.heardAt = this.clock.monotonic();
-    this.liveness.expect(session.nodeId, MISSED_PERIODS * period);
+    this.liveness.expect(session.nodeId, MISSED_PERIODS * period, probeLeadMs(usual));
     return period;
   }
 

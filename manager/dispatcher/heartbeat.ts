@@ -36,6 +36,11 @@ export function restartGraceMs(periodMs: number): number {
   return Math.max(SHORTEST_RESTART_GRACE_MS, MISSED_PERIODS * periodMs);
 }
 
+/** How long before a node's deadline the leader probes its host, ms. 0 where an answer would give the node no more time. */
+export function probeLeadMs(periodMs: number): number {
+  return MISSED_PERIODS * periodMs < SHORTEST_RESTART_GRACE_MS ? periodMs : 0;
+}
+
 export function jittered(periodMs: number, random: Random): number {
   return Math.round(periodMs * (1 + JITTER * (2 * random.next() - 1)));
 }

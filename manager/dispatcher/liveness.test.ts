@@ -15,6 +15,7 @@ function setUp() {
       // Timers fire early, as those do that were set before a stall.
       after: (ms, callback) => clock.after(Math.min(ms, 100), callback),
     },
+    onLate: () => undefined,
     onLost: (nodeId) => lost.push(nodeId),
   });
   const stall = (ms: number) => {

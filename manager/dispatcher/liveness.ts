@@ -20,13 +20,21 @@ interface Watch {
   deadline: number;
   /** The node has no time at all, because its host did not answer. A crowd does not explain that. */
   isProven: boolean;
+  /** `onLate` is called this long before the deadline. 0 when it was called, or is not wanted. */
+  warningMs: number;
   timer: Timer;
+}
+
+export interface LivenessDependencies {
+  readonly clock: Clock;
+  readonly onLate: (nodeId: Id) => void;
+  readonly onLost: (nodeId: Id) => void;
 }
 
 /** Extending a deadline needs no new timer, because the timer checks the deadline when it fires. */
 export class Liveness {
   private readonly clock: Clock;
-  private readonly onLost: (nodeId: Id) => void;
+  private readonly dependencies: LivenessDependencies;
   private readonly watches = new Map<Id, Watch>();
   /** Runs while a node is watched. */
   private tick: Timer | undefined;
@@ -38,24 +46,28 @@ export class Liveness {
   /** Times of the latest registrations, oldest first. */
   private readonly arrivals: number[] = [];
 
-  constructor(dependencies: { readonly clock: Clock; readonly onLost: (nodeId: Id) => void }) {
+  constructor(dependencies: LivenessDependencies) {
     this.clock = dependencies.clock;
-    this.onLost = dependencies.onLost;
+    this.dependencies = dependencies;
   }
 
-  /** The node must send something within this time. */
-  expect(nodeId: Id, withinMs: number): void {
+  /**
+   * The node must send something within this time.
+   * @param warningMs the node counts as late when only this much of its time is left
+   */
+  expect(nodeId: Id, withinMs: number, warningMs = 0): void {
     const deadline = this.awakeMs() + withinMs;
     const isProven = withinMs === 0;
     const watch = this.watches.get(nodeId);
     if (watch !== undefined && deadline >= watch.deadline && !isProven) {
       watch.deadline = deadline;
       watch.isProven = false;
+      watch.warningMs = warningMs;
       return;
     }
     watch?.timer.cancel();
-    const timer = this.clock.after(withinMs, () => this.look(nodeId));
-    this.watches.set(nodeId, { deadline, isProven, timer });
+    const timer = this.clock.after(withinMs - warningMs, () => this.look(nodeId));
+    this.watches.set(nodeId, { deadline, isProven, warningMs, timer });
     this.tick ??= this.nextTick();
   }
 
@@ -125,10 +137,15 @@ export class Liveness {
     );
     const leftMs = Math.min(excusedUntil, deadline + LONGEST_DELAY_MS) - now;
     if (leftMs > 0) {
-      watch.timer = this.clock.after(Math.ceil(leftMs), () => this.look(nodeId));
+      const isLate = leftMs <= watch.warningMs;
+      watch.warningMs = isLate ? 0 : watch.warningMs;
+      watch.timer = this.clock.after(Math.ceil(leftMs - watch.warningMs), () => this.look(nodeId));
+      if (isLate) {
+        this.dependencies.onLate(nodeId);
+      }
       return;
     }
     this.forget(nodeId);
-    this.onLost(nodeId);
+    this.dependencies.onLost(nodeId);
   }
 }

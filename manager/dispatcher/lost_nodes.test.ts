@@ -29,6 +29,17 @@ describe('heartbeats', () => {
     expect(back.has()).toEqual(['task t2', 'view net']);
   });
 
+  it('a daemon that stands still on a living host has fifteen more seconds', async () => {
+    const { connect, view, clock, next, asked } = await afterLeaderChange({ dead: [], probeMs: 800 });
+    await connect('n1', next);
+    await clock.advance(16_000);
+    expect(view.get('node', 'n1')?.status.state).toBe('ready');
+    await clock.advance(3_000);
+    expect(view.get('node', 'n1')?.status.state).toBe('down');
+    expect(asked.filter((address) => address === '192.0.2.1')).toHaveLength(1);
+    await next.stop();
+  });
+
   it('a daemon that closed its stream has ten seconds to restart', async () => {
     const { connect, view, clock } = await setUpCluster(1);
     const agent = await connect('n1');
@@ -112,13 +123,16 @@ describe('heartbeats', () => {
 
   it('a new leader probes the host of a silent node, and a live host gets fifteen seconds more', async () => {
     const { view, clock, connect, next, asked } = await afterLeaderChange({ dead: ['n2'] });
-    await connect('n1', next);
-    await clock.advance(3_500);
+    const agent = await connect('n1', next);
+    for (let beat = 0; beat < 4; beat += 1) {
+      agent.say({ kind: 'heartbeat' });
+      await clock.advance(875);
+    }
     expect(asked).toEqual(['address of n2', 'address of n3']);
     expect(view.get('node', 'n2')?.status.state).toBe('down');
     expect(view.get('node', 'n3')?.status.state).toBe('unknown');
     await clock.advance(15_000);
-    expect(asked).toHaveLength(2);
+    expect(asked.filter((address) => address.startsWith('address'))).toHaveLength(2);
     expect(view.get('node', 'n3')?.status.state).toBe('down');
     await next.stop();
   });
