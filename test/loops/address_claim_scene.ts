@@ -16,7 +16,7 @@ import { seededRandom } from '../../shared/random.ts';
 import { NO_VOLUMES } from '../../worker/agent/test/no_volumes.ts';
 import { Agent } from '../../worker/agent/agent.ts';
 import { NodeClaims } from '../../worker/address_claim/node_claims.ts';
-import type { ContainerNetwork, LostAttachment } from '../../worker/address_claim/api.ts';
+import type { ContainerNetwork, LostAddress } from '../../worker/address_claim/api.ts';
 import { lookupName } from '../../worker/network/dns/zone.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import { description } from '../support/dispatcher_agent.ts';
@@ -31,7 +31,7 @@ const MANAGER = { nodeId: 'm1', address: '10.99.0.7:2377' };
 class Machine {
   readonly file = new ClaimsOnMachine();
   readonly views = new Map<string, NetworkView>();
-  readonly lost: LostAttachment[] = [];
+  readonly lost: LostAddress[] = [];
   claims!: NodeClaims;
   agent!: Agent;
   private readonly scene: Scene;

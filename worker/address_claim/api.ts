@@ -32,7 +32,7 @@ export interface ContainerAttachRequest {
 }
 
 /** A container has lost its address on a network. The managers may have released it while this node was away. */
-export interface LostAttachment {
+export interface LostAddress {
   readonly containerId: Id;
   readonly networkId: Id;
   readonly reason: string;
@@ -65,7 +65,7 @@ export interface ContainerAddresses {
    * Calls the listener when a container has lost an address. Detach the container from the network then, because
    * another one may have the address.
    */
-  onLost(listener: (lost: LostAttachment) => void): () => void;
+  onLost(listener: (lost: LostAddress) => void): () => void;
 }
 
 export type ClaimsMessage = AgentMessage & { readonly kind: 'address-claims' };

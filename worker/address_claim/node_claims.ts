@@ -26,7 +26,7 @@ import type {
   ContainerAddresses,
   ContainerAttachRequest,
   ContainerNetwork,
-  LostAttachment,
+  LostAddress,
 } from './api.ts';
 import type { ClaimStorage } from './claim_file.ts';
 import { claimReleased, claimTimeout, notInASwarm, refused } from './errors.ts';
@@ -59,7 +59,7 @@ export class NodeClaims implements ContainerAddresses, AddressClaims, Startable 
   private readonly log: Logger;
   private readonly file: ClaimStorage;
   private readonly entries = new Map<Id, Entry>();
-  private readonly lostListeners = new Set<(lost: LostAttachment) => void>();
+  private readonly lostListeners = new Set<(lost: LostAddress) => void>();
   private send: ((message: ClaimsMessage) => void) | undefined;
   /** Undefined while the daemon starts and the node is not back in its cluster. */
   private inCluster: boolean | undefined;
@@ -149,7 +149,7 @@ export class NodeClaims implements ContainerAddresses, AddressClaims, Startable 
     );
   }
 
-  onLost(listener: (lost: LostAttachment) => void): () => void {
+  onLost(listener: (lost: LostAddress) => void): () => void {
     this.lostListeners.add(listener);
     return () => this.lostListeners.delete(listener);
   }

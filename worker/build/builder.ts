@@ -12,7 +12,7 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ImageStore, LocalImage } from '../image/api.ts';
-import { explainFullDisk } from '../image/disk_room.ts';
+import { explainFullDisk } from '../image/disk_space.ts';
 import { mountsBelow } from '../kernel/mount_table.ts';
 import type { Containers } from '../plain_container/containers.ts';
 import { unmountIfMounted } from '../runtime/bundle/rootfs.ts';

@@ -7,7 +7,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import { type TarEntry, TarError } from '../tar/entry.ts';
 import { TarReader, type TarVisitor } from '../tar/reader.ts';
 import { decompressed } from './compression.ts';
-import { DiskRoom } from './disk_room.ts';
+import { DiskSpace } from './disk_space.ts';
 import { damaged, unsafeEntry } from './errors.ts';
 
 /** Manifests and configs are small. A larger one is refused before it is read into memory. */
@@ -135,13 +135,13 @@ class MemberWriter {
   readonly files = new Map<string, Member>();
   readonly links = new Map<string, string>();
   private readonly directory: string;
-  private readonly room: DiskRoom;
+  private readonly space: DiskSpace;
   private current: OpenMember | undefined;
   private count = 0;
 
   constructor(directory: string) {
     this.directory = directory;
-    this.room = new DiskRoom(directory);
+    this.space = new DiskSpace(directory);
   }
 
   async write(step: Step): Promise<void> {
@@ -151,7 +151,7 @@ class MemberWriter {
         return;
       case 'data':
         if (this.current !== undefined) {
-          await this.room.take(step.bytes.length);
+          await this.space.take(step.bytes.length);
           this.current.hash.update(step.bytes);
           this.current.sizeBytes += step.bytes.length;
           // writeFile writes the rest of a short write or fails; write alone would lose it on a full disk.

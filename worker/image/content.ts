@@ -6,7 +6,7 @@ import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promis
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { hasErrno } from '../kernel/errors.ts';
-import { DiskRoom } from './disk_room.ts';
+import { DiskSpace } from './disk_space.ts';
 import { damaged } from './errors.ts';
 
 /** Manifests and configs are small. A larger one is refused before it is read into memory. */
@@ -133,11 +133,11 @@ export class ContentStore {
   async writeFile(path: string, source: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<Blob> {
     const hash = createHash('sha256');
     let sizeBytes = 0;
-    const room = new DiskRoom(this.incoming);
+    const space = new DiskSpace(this.incoming);
     const file = await open(path, 'wx', 0o600);
     try {
       for await (const chunk of source) {
-        await room.take(chunk.length);
+        await space.take(chunk.length);
         hash.update(chunk);
         sizeBytes += chunk.length;
         // `write` alone could write a part of the chunk without an error, on a full disk.

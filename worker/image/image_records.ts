@@ -20,7 +20,7 @@ import { type DiskUsage, diskUsage, ownSize, type SizeSources, sharedSizes } fro
 import { cachedSteps, imagesInUse, namesToRemove, type RemovalOptions, sparedImages } from './removal.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
-import { explainFullDisk } from './disk_room.ts';
+import { explainFullDisk } from './disk_space.ts';
 import { grantHolds, type HoldWish } from './hold_wishes.ts';
 import { IndexWriter } from './index_writer.ts';
 import { keptImage, tagOrigin, withFreshNotes, withNames } from './origins.ts';

@@ -2,7 +2,7 @@
 // one. Callers must take turns.
 import { rm, writeFile } from 'node:fs/promises';
 import { writeDurably } from '../../shared/durable_file.ts';
-import { isDiskFull } from './disk_room.ts';
+import { isDiskFull } from './disk_space.ts';
 import type { ImageIndex } from './index_file.ts';
 
 /** The spare file grows in steps, so that most changes do not write it. */

@@ -23,7 +23,7 @@ import { hasErrno } from '../kernel/errors.ts';
 import { FILE_TYPE, lsetxattr, mknod, setFileTime } from '../kernel/files.ts';
 import type { TarEntry, Timestamp } from '../tar/entry.ts';
 import type { TarVisitor } from '../tar/reader.ts';
-import { DiskRoom } from './disk_room.ts';
+import { DiskSpace } from './disk_space.ts';
 import { damaged, unsafeEntry } from './errors.ts';
 import { LayerPaths } from './layer_paths.ts';
 
@@ -52,7 +52,7 @@ interface OpenFile {
 export class LayerFiles implements TarVisitor {
   private readonly paths: LayerPaths;
   private readonly root: string;
-  private readonly room: DiskRoom;
+  private readonly space: DiskSpace;
   private open: OpenFile | undefined;
   private entries = 0;
   /** Paths that the layer hides. A directory that is created there must hide the lower one too. */
@@ -65,7 +65,7 @@ export class LayerFiles implements TarVisitor {
   /** @param root an empty directory */
   constructor(root: string) {
     this.root = textOf(Buffer.from(root));
-    this.room = new DiskRoom(root);
+    this.space = new DiskSpace(root);
     this.paths = new LayerPaths(this.root, (path) => this.makeDirectory(path));
   }
 
@@ -98,7 +98,7 @@ export class LayerFiles implements TarVisitor {
     if (file === undefined) {
       return;
     }
-    this.room.takeSync(bytes.length);
+    this.space.takeSync(bytes.length);
     for (let done = 0; done < bytes.length; ) {
       // Writing without a position is faster, so a position is only given after a hole.
       const position = offset + done === file.written ? null : offset + done;

@@ -5,7 +5,7 @@ import type {
   ContainerAddresses,
   ContainerAttachRequest,
   ContainerNetwork,
-  LostAttachment,
+  LostAddress,
 } from '../address_claim/api.ts';
 import type { UserNetworks } from './user_networks.ts';
 
@@ -88,7 +88,7 @@ export class AllNetworks implements ContainerAddresses {
     return [...own, ...claimed];
   }
 
-  onLost(listener: (lost: LostAttachment) => void): () => void {
+  onLost(listener: (lost: LostAddress) => void): () => void {
     return this.dependencies.cluster.onLost(listener);
   }
 }

@@ -9,7 +9,7 @@ import { damagedArchive } from '../../file_tree/errors.ts';
 import { BadPattern } from '../../file_tree/glob.ts';
 import { IgnoreRules } from '../../file_tree/ignore_rules.ts';
 import { decompressed } from '../../image/compression.ts';
-import { DiskRoom } from '../../image/disk_room.ts';
+import { DiskSpace } from '../../image/disk_space.ts';
 import { resolveInRoot } from '../../runtime/bundle/rootfs.ts';
 import { TarError } from '../../tar/entry.ts';
 import { TarReader } from '../../tar/reader.ts';
@@ -83,10 +83,10 @@ export class BuildContext {
 
   private async store(archive: AsyncIterable<Buffer>): Promise<void> {
     const reader = new TarReader(this.index);
-    const room = new DiskRoom(this.options.directory);
+    const space = new DiskSpace(this.options.directory);
     async function* indexed(): AsyncGenerator<Buffer> {
       for await (const chunk of decompressed(archive, 'the context')) {
-        await room.take(chunk.length);
+        await space.take(chunk.length);
         reader.write(chunk);
         // Decompressors use their memory again.
         yield Buffer.from(chunk);

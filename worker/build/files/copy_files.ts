@@ -13,7 +13,7 @@ import { bytesOf, readable, textOf } from '../../file_tree/names.ts';
 import { type Chunks, TreePacker } from '../../file_tree/tree_packer.ts';
 import { type Owner, TreeWriter, type WriteOptions } from '../../file_tree/tree_writer.ts';
 import { decompressed } from '../../image/compression.ts';
-import { DiskRoom } from '../../image/disk_room.ts';
+import { DiskSpace } from '../../image/disk_space.ts';
 import { openInRoot } from '../../kernel/open_file.ts';
 import { resolveUser } from '../../runtime/spec/accounts.ts';
 import { TarError, type TarEntry } from '../../tar/entry.ts';
@@ -31,7 +31,7 @@ type Archive = Iterable<Buffer> | AsyncIterable<Buffer>;
 /** Where files go, and what changes on the way. */
 interface Destination {
   readonly root: number;
-  readonly room: DiskRoom;
+  readonly space: DiskSpace;
   readonly owner: WriteOptions['owner'];
   readonly mode?: string | undefined;
   readonly hash?: Hash;
@@ -40,7 +40,7 @@ interface Destination {
 export function unpackContext(archive: string, directory: string): Promise<void> {
   const chunks = createReadStream(archive, { highWaterMark: READ_BYTES });
   return withRoot(directory, (root) =>
-    unpack(chunks, { root, room: new DiskRoom(directory), owner: 'caller' }, '/'),
+    unpack(chunks, { root, space: new DiskSpace(directory), owner: 'caller' }, '/'),
   );
 }
 
@@ -59,7 +59,7 @@ export function copyFiles(job: CopyJob): Promise<string> {
     }
     const hash = createHash('sha256');
     const owner = job.owner === undefined ? 'archive' : ownerOf(root, job.owner);
-    const destination: Destination = { root, room: new DiskRoom(job.root), owner, mode: job.mode, hash };
+    const destination: Destination = { root, space: new DiskSpace(job.root), owner, mode: job.mode, hash };
     const parent = isDirectory ? to : posix.dirname(to);
     const nameFor = (path: string): string => posix.basename(isDirectory ? path : to);
     await makeDirectory(destination, parent);
@@ -189,7 +189,7 @@ async function* readArchive(root: number, path: string): AsyncGenerator<Buffer> 
 
 async function unpack(
   archive: Archive,
-  { root, room, owner, mode, hash }: Destination,
+  { root, space, owner, mode, hash }: Destination,
   base: string,
 ): Promise<void> {
   const writer = new TreeWriter(root, base, { keepsKinds: false, owner });
@@ -216,7 +216,7 @@ async function unpack(
       );
     },
     data(bytes, offset) {
-      room.takeSync(bytes.length);
+      space.takeSync(bytes.length);
       hash?.update(bytes);
       writer.data(bytes, offset);
     },

@@ -2,7 +2,7 @@
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { seededRandom } from '../../../shared/random.ts';
-import type { ContainerAddresses, LostAttachment } from '../../address_claim/api.ts';
+import type { ContainerAddresses, LostAddress } from '../../address_claim/api.ts';
 import { fakeImages, fakeNetwork } from '../../agent/test/fake_node.ts';
 import { checkContainer } from '../../runtime/container_check.ts';
 import { AppArmor } from '../../runtime/host/apparmor.ts';
@@ -36,7 +36,7 @@ export class Node {
   readonly runtime: ContainerRuntime;
   readonly containers: Containers;
   readonly volumes: LocalVolumes;
-  private onLost: ((lost: LostAttachment) => void) | undefined;
+  private onLost: ((lost: LostAddress) => void) | undefined;
 
   constructor(host: BusyboxHost, runtime: ContainerRuntime) {
     this.runtime = runtime;

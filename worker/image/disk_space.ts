@@ -10,7 +10,7 @@ const RESERVE_BYTES = 256 * 1024 * 1024;
 const STEP_BYTES = 32 * 1024 * 1024;
 const ADVICE = "Free some with 'skein image prune --all' or 'skein builder prune'";
 
-export class DiskRoom {
+export class DiskSpace {
   private readonly path: string;
   private unasked = 0;
 
