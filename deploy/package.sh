@@ -36,7 +36,8 @@ say "Node.js $NODE_VERSION"
 node_archive=$(npm pack --silent --pack-destination "$work" "$node_package@$NODE_VERSION" | tail -n 1)
 tar -xzf "$work/$node_archive" -C "$work" package/bin/node
 install -m 755 "$work/package/bin/node" "$home/node"
-sed -i '1s|.*|#!/usr/lib/skein/node|' "$home/bin/skein" "$home/bin/skeind"
+sed -i '1s|.*|#!/usr/lib/skein/node --|' "$home/bin/skein"
+sed -i '1s|.*|#!/usr/lib/skein/node|' "$home/bin/skeind"
 chmod 755 "$home/bin/skein" "$home/bin/skeind"
 version=$("$home/node" -p 'require(process.argv[1]).version' "$home/package.json")
 
