@@ -33,6 +33,19 @@ const run = (line: string, answers: Answers = {}) => {
   return skein(line.split(' '), { host: daemon.host });
 };
 
+describe('skein logs', () => {
+  it.each([
+    [{ json: {} }, "web is a service: use 'skein service logs web'\n"],
+    [{ status: 404, json: { message: 'service web not found' } }, ''],
+  ])('points to service logs only if the name is that of a service: %j', async (service, hint) => {
+    const { stderr, code } = await run('logs web', {
+      'GET /containers/web/json': { status: 404, json: { message: 'No such container: web' } },
+      'GET /services/web': service,
+    });
+    expect([stderr, code]).toEqual([`Error response from daemon: No such container: web\n${hint}`, 1]);
+  });
+});
+
 describe('skein ps', () => {
   it('lists the containers of all nodes, and says which nodes are missing', async () => {
     const node = (ID: string, Hostname: string, State: string) => ({

@@ -1,6 +1,7 @@
 // skein logs: what a container has written.
+import { ApiError, type Client } from '../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { EXIT_INTERRUPTED } from '../errors.ts';
+import { CliError, EXIT_INTERRUPTED } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { parseTime } from '../opts/time.ts';
 import { demultiplex } from '../service/frames.ts';
@@ -26,7 +27,7 @@ export const command = defineCommand({
   },
   args: { min: 1, max: 1 },
   async run({ api, stdout, stderr, now, interrupt }, { flags, args: [name = ''] }) {
-    const { Config } = await api.get<InspectedContainer>(containerPath(name, 'json'));
+    const { Config } = await inspect(api, name);
     const signal = interrupt.signal();
     const time = (value: string | undefined) => value && parseTime(value, now());
     try {
@@ -56,3 +57,23 @@ export const command = defineCommand({
     }
   },
 });
+
+/** If the name is that of a service, the error names the command for it. */
+async function inspect(api: Client, name: string): Promise<InspectedContainer> {
+  try {
+    return await api.get<InspectedContainer>(containerPath(name, 'json'));
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404 && (await isService(api, name))) {
+      throw new CliError(`${error.message}\n${name} is a service: use 'skein service logs ${name}'`);
+    }
+    throw error;
+  }
+}
+
+/** False also on a worker, which cannot know. */
+function isService(api: Client, name: string): Promise<boolean> {
+  return api.get(`/services/${encodeURIComponent(name)}`).then(
+    () => true,
+    () => false,
+  );
+}
