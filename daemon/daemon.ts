@@ -1,6 +1,7 @@
 // One run of the daemon: it locks its folders, builds its parts, starts them in order and stops them in reverse.
 import { type FileHandle, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { endsWithin } from '../shared/async/time_limit.ts';
 import { systemClock } from '../shared/clock.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
 import type { Startable } from '../shared/lifecycle.ts';
@@ -96,12 +97,10 @@ export class Daemon implements Startable {
 
   /** For a machine that stops: tells the managers, and ends the node's containers in order. Call it before `stop`. */
   async shutDown(): Promise<void> {
-    const over = new AbortController();
     const ended = Promise.all(this.survivors.map((one) => one.shutDown())).catch((error: unknown) =>
       this.log.error({ error: errorMessage(error) }, 'cannot end all containers of this node'),
     );
-    await Promise.race([ended, clock.sleep(SHUT_DOWN_LIMIT_MS, over.signal).catch(() => undefined)]);
-    over.abort();
+    await endsWithin(clock, SHUT_DOWN_LIMIT_MS, ended);
   }
 
   async stop(): Promise<void> {

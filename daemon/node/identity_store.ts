@@ -1,4 +1,5 @@
 // This node's certificate and key on disk. With autolock a manager's key is sealed. Writes never overlap.
+import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { factsOf } from '../../shared/identity/certificate.ts';
 import { loadIdentity, removeIdentity, saveIdentity } from '../../shared/identity/files.ts';
@@ -9,8 +10,7 @@ export class IdentityStore {
   private readonly clock: Clock;
   private readonly lock: Pick<NodeLock, 'sealing'>;
   private readonly directory: string;
-  /** Writes never overlap. */
-  private saving: Promise<void> = Promise.resolve();
+  private readonly writes = new WorkQueue();
 
   constructor(
     dependencies: { readonly clock: Clock; readonly lock: Pick<NodeLock, 'sealing'> },
@@ -44,12 +44,12 @@ export class IdentityStore {
   }
 
   save(identity: Identity): Promise<void> {
-    return this.inTurn(() => this.write(identity));
+    return this.writes.run(() => this.write(identity));
   }
 
   /** Writes the saved identity again, sealed by the present lock. */
   seal(): Promise<void> {
-    return this.inTurn(async () => this.write(await this.load()));
+    return this.writes.run(async () => this.write(await this.load()));
   }
 
   private load(): Promise<Identity> {
@@ -63,12 +63,6 @@ export class IdentityStore {
       identity,
       identity.role === 'manager' ? this.lock.sealing : undefined,
     );
-  }
-
-  private inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.saving.then(work, work);
-    this.saving = done.catch(() => undefined);
-    return done;
   }
 
   async remove(): Promise<void> {

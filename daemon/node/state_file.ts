@@ -1,6 +1,7 @@
 // What a node remembers of its cluster between two starts, besides its certificate: its addresses and the managers.
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { writeDurably } from '../../shared/durable_file.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
@@ -22,7 +23,7 @@ export function addressesOf(state: NodeState): string[] {
 export class StateFile {
   private readonly path: string;
   /** Writes never overlap, because they share one temporary file. */
-  private saving: Promise<void> = Promise.resolve();
+  private readonly writes = new WorkQueue();
 
   constructor(directory: string) {
     this.path = join(directory, 'node.json');
@@ -44,10 +45,7 @@ export class StateFile {
 
   /** Replaces the file so that a crash leaves the old or the new one. */
   save(state: NodeState): Promise<void> {
-    const write = (): Promise<void> => this.write(state);
-    const saved = this.saving.then(write, write);
-    this.saving = saved.catch(() => undefined);
-    return saved;
+    return this.writes.run(() => this.write(state));
   }
 
   private async write(state: NodeState): Promise<void> {
@@ -56,7 +54,7 @@ export class StateFile {
   }
 
   async remove(): Promise<void> {
-    await this.saving;
+    await this.writes.settled();
     await rm(this.path, { force: true });
   }
 }

@@ -2,6 +2,7 @@
 // the node leaves its cluster, only the networks of plain containers stay.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -44,8 +45,8 @@ export class NodeNetwork implements Startable {
   private readonly options: NodeNetworkOptions;
   private made: LinuxNetworkPlane | undefined;
   private starting: Promise<void> | undefined;
-  /** A plane that is being taken down; the next one begins after it. */
-  private ending: Promise<void> = Promise.resolve();
+  /** Takes planes down. The next plane begins after that. */
+  private readonly endings = new WorkQueue();
 
   constructor(dependencies: NodeNetworkDependencies, options: NodeNetworkOptions) {
     this.dependencies = dependencies;
@@ -85,7 +86,7 @@ export class NodeNetwork implements Startable {
 
   /** The plane, started. */
   async started(): Promise<LinuxNetworkPlane> {
-    await this.ending;
+    await this.endings.settled();
     const { plane } = this;
     this.starting ??= this.begin(plane);
     await this.starting;
@@ -106,16 +107,14 @@ export class NodeNetwork implements Startable {
     this.made = undefined;
     this.starting = undefined;
     const survives = this.dependencies.survivors().length > 0;
-    const end = this.ending.then(() => (survives ? plane.destroyOverlays() : plane.destroyAll()));
-    this.ending = end.catch(() => undefined);
-    await end;
+    await this.endings.run(() => (survives ? plane.destroyOverlays() : plane.destroyAll()));
     if (survives) {
       await this.started();
     }
   }
 
   async stop(): Promise<void> {
-    await this.ending;
+    await this.endings.settled();
     await this.starting?.catch(() => undefined);
     await this.made?.stop();
   }

@@ -1,6 +1,8 @@
 // Checks who may open a session, and what agents send about their node. All of it is untrusted network input.
 import { isIP } from 'node:net';
-import type { Clock, Timer } from '../../shared/clock.ts';
+import { withTimeLimit } from '../../shared/async/time_limit.ts';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
+import type { Clock } from '../../shared/clock.ts';
 import { parseCidr } from '../../shared/model/cidr.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isIncarnation, type NodeEncryption } from '../../shared/model/network_keys.ts';
@@ -46,16 +48,9 @@ export async function firstOf(
   messages: AsyncIterator<AgentMessage>,
   clock: Clock,
 ): Promise<AgentMessage | undefined> {
-  let timer: Timer | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = clock.after(REGISTER_TIMEOUT_MS, () => reject(registerTimeout()));
-  });
-  try {
-    const first = await Promise.race([messages.next(), late]);
-    return first.done === true ? undefined : first.value;
-  } finally {
-    timer?.cancel();
-  }
+  const limit = { clock, limitMs: REGISTER_TIMEOUT_MS, late: registerTimeout };
+  const first = await withTimeLimit(limit, (signal) => untilAborted(messages.next(), signal));
+  return first.done === true ? undefined : first.value;
 }
 
 /** Returns the node's facts and what its agent supports. @throws SkeinError `bad-message` */

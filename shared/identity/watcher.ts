@@ -2,6 +2,7 @@
 // The kernel reports changed files. If it cannot, because containers use all its watches, the files are read
 // regularly.
 import { type FSWatcher, watch } from 'node:fs';
+import { WorkQueue } from '../async/work_queue.ts';
 import type { Clock, Timer } from '../clock.ts';
 import { errorMessage } from '../errors.ts';
 import type { Startable } from '../lifecycle.ts';
@@ -29,7 +30,7 @@ export class IdentityWatcher implements Startable {
   private watcher: FSWatcher | undefined;
   private timer: Timer | undefined;
   private nextLook: Timer | undefined;
-  private reading: Promise<void> = Promise.resolve();
+  private readonly readings = new WorkQueue();
 
   constructor(dependencies: IdentityWatcherDependencies, options: { readonly directory: string }) {
     this.dependencies = dependencies;
@@ -51,7 +52,7 @@ export class IdentityWatcher implements Startable {
     this.watcher?.close();
     this.timer?.cancel();
     this.nextLook?.cancel();
-    await this.reading;
+    await this.readings.settled();
   }
 
   private goUnwatched(error: unknown): void {
@@ -72,9 +73,7 @@ export class IdentityWatcher implements Startable {
   /** Reads the files soon. */
   changed(): void {
     this.timer?.cancel();
-    this.timer = this.dependencies.clock.after(SETTLE_MS, () => {
-      this.reading = this.reading.then(() => this.read());
-    });
+    this.timer = this.dependencies.clock.after(SETTLE_MS, () => this.readings.later(() => this.read()));
   }
 
   private async read(): Promise<void> {

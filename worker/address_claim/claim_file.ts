@@ -2,6 +2,7 @@
 // manager, and claims them again.
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type AddressClaim, claimProblem } from '../../shared/model/address_claim.ts';
@@ -30,7 +31,7 @@ export class ClaimFile implements ClaimStorage {
   private next: readonly HeldClaim[] = [];
   /** The write that will save `next`. Until it begins, all calls share it. */
   private pending: Promise<void> | undefined;
-  private last: Promise<void> = Promise.resolve();
+  private readonly writes = new WorkQueue();
 
   constructor(dependencies: { readonly log: Logger }, options: { readonly path: string }) {
     this.log = dependencies.log;
@@ -54,21 +55,15 @@ export class ClaimFile implements ClaimStorage {
 
   save(held: readonly HeldClaim[]): Promise<void> {
     this.next = held;
-    if (this.pending === undefined) {
-      const write = this.last
-        .catch(() => undefined)
-        .then(() => {
-          this.pending = undefined;
-          return this.write(this.next);
-        });
-      this.pending = write;
-      this.last = write;
-    }
+    this.pending ??= this.writes.run(() => {
+      this.pending = undefined;
+      return this.write(this.next);
+    });
     return this.pending;
   }
 
-  async flush(): Promise<void> {
-    await this.last.catch(() => undefined);
+  flush(): Promise<void> {
+    return this.writes.settled();
   }
 
   private async write(held: readonly HeldClaim[]): Promise<void> {
