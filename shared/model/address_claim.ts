@@ -34,8 +34,6 @@ export const CLAIM_REFUSALS = {
 
 export type ClaimRefusalCode = keyof typeof CLAIM_REFUSALS;
 
-export const REFUSAL_CODES = Object.keys(CLAIM_REFUSALS) as readonly ClaimRefusalCode[];
-
 export function isRefusalCode(text: string): text is ClaimRefusalCode {
   return Object.hasOwn(CLAIM_REFUSALS, text);
 }

@@ -14,7 +14,7 @@ import type {
   LogSubscription,
 } from '../../shared/protocol/logs.ts';
 import type { ClusterEvent, Filters, ListedService } from '../../shared/protocol/control.ts';
-import { REFUSAL_CODES } from '../../shared/model/address_claim.ts';
+import { CLAIM_REFUSALS, isRefusalCode } from '../../shared/model/address_claim.ts';
 import {
   addressClaim,
   config,
@@ -144,7 +144,14 @@ export const dispatcherMessage: fc.Arbitrary<DispatcherMessage> = fc.oneof(
     {
       kind: kind('claims-refused'),
       refusals: list(
-        fc.record({ claimId: id, code: fc.constantFrom(...REFUSAL_CODES), message: text }, plain),
+        fc.record(
+          {
+            claimId: id,
+            code: fc.constantFrom(...Object.keys(CLAIM_REFUSALS).filter(isRefusalCode)),
+            message: text,
+          },
+          plain,
+        ),
       ),
     },
     plain,

@@ -238,9 +238,11 @@ describe('the agent', () => {
     });
     scene.viewApplied('net1', 5);
     await settle();
-    expect(scene.agent.knownManagers()).toEqual([{ nodeId: 'm3', address: 'c:2377' }]);
     expect(scene.applied).toEqual(['identity 7']);
     expect(scene.managers.transcript.at(-1)).toBe('views-applied net1@5');
+    scene.managers.fail();
+    await scene.clock.advance(2_000);
+    expect(scene.managers.transcript).toContain('c:2377 refuses');
     await scene.agent.stop();
     expect(scene.agent.connection().state).toBe('disconnected');
   });

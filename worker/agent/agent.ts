@@ -194,11 +194,6 @@ export class Agent implements Startable {
     return this.state;
   }
 
-  /** The managers that the last session listed, for the API's `/info`. */
-  knownManagers(): readonly ManagerPeer[] {
-    return this.book.managers;
-  }
-
   /** Calls the listener when a session begins, and when role, managers, availability or root certificate change. */
   onSession(listener: (message: SessionMessage) => void): () => void {
     this.sessionListeners.add(listener);
