@@ -4,16 +4,9 @@ import { isProduct, readSources, type SourceFile } from './sources.ts';
 /** A field or first constructor parameter that has the dependencies of a class, or its log. */
 const DECLARATION = /(?:readonly |constructor\(\s*)(\w+)\??: (?:\w*Dependencies|(Logger))\b(?!\[)/g;
 
-/** Files that still use other names. This list may only get shorter. */
-const OTHER_NAMES: readonly string[] = [
-  'worker/plain_container/containers.ts',
-  'worker/plain_container/health_watch.ts',
-  'worker/plain_container/written_record.ts',
-];
-
 function misnamed(files: readonly SourceFile[]): string[] {
   return files
-    .filter((file) => isProduct(file) && !OTHER_NAMES.includes(file.path))
+    .filter(isProduct)
     .flatMap(({ path, text }) =>
       [...text.matchAll(DECLARATION)]
         .filter(([, name, logger]) => name !== (logger === undefined ? 'dependencies' : 'log'))

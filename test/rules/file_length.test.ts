@@ -3,12 +3,9 @@ import { readSources, type SourceFile } from './sources.ts';
 
 const MAX_LINES = 400;
 
-/** Files that are still longer. Split them by subject. This list may only get shorter. */
-const LONG: readonly string[] = ['worker/plain_container/containers.test.ts'];
-
 function tooLong(files: readonly SourceFile[]): string[] {
   return files
-    .filter(({ path }) => !path.startsWith('shared/wire/generated/') && !LONG.includes(path))
+    .filter(({ path }) => !path.startsWith('shared/wire/generated/'))
     .filter(({ text }) => text.trimEnd().split('\n').length > MAX_LINES)
     .map(({ path }) => path);
 }

@@ -60,20 +60,20 @@ export interface ContainersDependencies {
 }
 
 export class Containers implements Startable {
-  private readonly on: ContainersDependencies;
+  private readonly dependencies: ContainersDependencies;
   private readonly records: RecordStore;
   private readonly containers = new Map<string, PlainContainer>();
   private stopHearingLosses: (() => void) | undefined;
   private stopListening: (() => void) | undefined;
 
   constructor(dependencies: ContainersDependencies, options: { readonly root: string }) {
-    this.on = dependencies;
+    this.dependencies = dependencies;
     this.records = new RecordStore({ log: dependencies.log }, options);
   }
 
   /** After the runtime has started. What its restart policy wants is started in the background. */
   async start(): Promise<void> {
-    const { runtime, images, volumes, addresses } = this.on;
+    const { runtime, images, volumes, addresses } = this.dependencies;
     for (const record of await this.records.load()) {
       this.add(record);
     }
@@ -90,13 +90,13 @@ export class Containers implements Startable {
       all.map(({ id, record }) => ({ id, mounts: record.config.spec.mounts })),
     );
     if (this.survivors().length > 0) {
-      await this.on.network();
+      await this.dependencies.network();
     }
     await Promise.all(all.map((container) => container.takeUp()));
     await addresses.retain(new Set(this.survivors().map(({ taskId }) => taskId)));
     for (const container of this.list()) {
       await this.finishChanges(container).catch((error: unknown) =>
-        this.on.log.warn(
+        this.dependencies.log.warn(
           { container: container.id, error: errorMessage(error) },
           'an interrupted change could not be finished',
         ),
@@ -152,15 +152,15 @@ export class Containers implements Startable {
       throw badName(name);
     }
     this.requireRoom(name);
-    const image = this.on.images.find(config.spec.image);
+    const image = this.dependencies.images.find(config.spec.image);
     if (image === undefined) {
       throw imageNotFound(config.spec.image);
     }
     const rootLimit = config.host?.rootLimit;
     const record: ContainerRecord = {
-      id: Buffer.from(this.on.random.bytes(ID_BYTES)).toString('hex'),
+      id: Buffer.from(this.dependencies.random.bytes(ID_BYTES)).toString('hex'),
       name,
-      createdAt: this.on.clock.now(),
+      createdAt: this.dependencies.clock.now(),
       imageId: image.id,
       config: inheritMounts(config, (reference) => this.volumeDonor(reference)),
       stoppedByUser: false,
@@ -175,11 +175,11 @@ export class Containers implements Startable {
     for (const reference of joinedNames(config)) {
       this.requireNeighbour(reference);
     }
-    await this.on.check(planToCheck(record, image.config));
+    await this.dependencies.check(planToCheck(record, image.config));
     try {
-      await this.on.images.hold(image.id, record.id);
+      await this.dependencies.images.hold(image.id, record.id);
       const volumes = config.isBuildStep === true ? [] : image.config.volumes;
-      const mounts = await foreseeMounts(this.on.volumes, record.id, record.config.spec, volumes);
+      const mounts = await foreseeMounts(this.dependencies.volumes, record.id, record.config.spec, volumes);
       if (rootLimit !== undefined && record.project !== undefined) {
         await limitRoot(this.records.writable(record.id), record.project, rootLimit.bytes);
       }
@@ -187,11 +187,11 @@ export class Containers implements Startable {
       this.requireRoom(name);
       const container = this.add({ ...record, mounts });
       await this.records.save(container.record);
-      this.on.runtime.emit(container.id, 'create');
+      this.dependencies.runtime.emit(container.id, 'create');
       return container;
     } catch (error) {
       this.containers.delete(record.id);
-      await giveBack(this.on, record.id, true);
+      await giveBack(this.dependencies, record.id, true);
       await this.records.remove(record.id);
       throw error;
     }
@@ -206,7 +206,7 @@ export class Containers implements Startable {
 
   /** @throws SkeinError `bad-update`, `bad-container-spec`, `limit-unsupported` */
   update(container: PlainContainer, update: ContainerUpdate): Promise<void> {
-    const image = this.on.images.find(container.record.imageId);
+    const image = this.dependencies.images.find(container.record.imageId);
     if (image === undefined) {
       throw imageNotFound(container.record.config.spec.image);
     }
@@ -253,9 +253,11 @@ export class Containers implements Startable {
   /** The last daemon may have been killed in an update, a connect or a disconnect. The record decides. */
   private async finishChanges(container: PlainContainer): Promise<void> {
     const { id, isUpdating, run } = container.record;
-    for (const { networkId } of isUp(container.view().status) ? this.on.addresses.attached(id) : []) {
+    for (const { networkId } of isUp(container.view().status)
+      ? this.dependencies.addresses.attached(id)
+      : []) {
       if (run?.attachments.some((one) => one.networkId === networkId) === false) {
-        await this.on.addresses.release(id, networkId);
+        await this.dependencies.addresses.release(id, networkId);
       }
     }
     if (isUpdating === true) {
@@ -272,7 +274,7 @@ export class Containers implements Startable {
 
   private volumeDonor(reference: string): VolumeDonor {
     const view = this.requireNeighbour(reference);
-    return { view, image: this.on.images.find(view.record.imageId)?.config };
+    return { view, image: this.dependencies.images.find(view.record.imageId)?.config };
   }
 
   /** For create: the docker command takes "not found" for a missing image, and would pull it. */
@@ -289,7 +291,7 @@ export class Containers implements Startable {
     try {
       return this.get(reference).view();
     } catch (error) {
-      const view = this.on.taskContainer?.(reference);
+      const view = this.dependencies.taskContainer?.(reference);
       if (view === undefined) {
         throw error;
       }
@@ -303,7 +305,7 @@ export class Containers implements Startable {
         container
           .stop({}, seen)
           .catch((error: unknown) =>
-            this.on.log.warn(
+            this.dependencies.log.warn(
               { container: container.id, error: errorMessage(error) },
               'a container could not be stopped',
             ),
@@ -331,7 +333,7 @@ export class Containers implements Startable {
   }
 
   private add(record: ContainerRecord): PlainContainer {
-    const { clock, log, runtime, images, volumes, network, addresses } = this.on;
+    const { clock, log, runtime, images, volumes, network, addresses } = this.dependencies;
     const dependencies: PlainContainerDependencies = {
       ...{ clock, log, runtime, images, volumes, network, addresses },
       neighbour: (reference) => this.neighbour(reference),

@@ -8,11 +8,11 @@ import type { ContainerRecord } from './api.ts';
 export type HealthWatchDependencies = HealthDependencies & { readonly images: Pick<ImageStore, 'find'> };
 
 export class HealthWatch {
-  private readonly on: HealthWatchDependencies;
+  private readonly dependencies: HealthWatchDependencies;
   private probing = new AbortController();
 
   constructor(dependencies: HealthWatchDependencies) {
-    this.on = dependencies;
+    this.dependencies = dependencies;
   }
 
   /** The container runs. */
@@ -20,7 +20,7 @@ export class HealthWatch {
     this.stop();
     this.probing = new AbortController();
     const { spec, shell } = record.config;
-    const image = this.on.images.find(record.imageId);
+    const image = this.dependencies.images.find(record.imageId);
     const plan = healthSettings(spec.healthcheck, image?.config, shell);
     if (plan !== undefined) {
       this.watch(record, plan, this.probing.signal);
@@ -33,8 +33,8 @@ export class HealthWatch {
 
   private watch({ id, startedAt }: ContainerRecord, plan: HealthSettings, signal: AbortSignal): void {
     // The runtime keeps the results for those who look at the container.
-    monitorHealth(this.on, id, plan, startedAt, () => undefined, signal).catch((error: unknown) =>
-      this.on.log.warn({ container: id, error: errorMessage(error) }, 'health probes ended'),
+    monitorHealth(this.dependencies, id, plan, startedAt, () => undefined, signal).catch((error: unknown) =>
+      this.dependencies.log.warn({ container: id, error: errorMessage(error) }, 'health probes ended'),
     );
   }
 }

@@ -12,13 +12,13 @@ export interface WrittenRecordDependencies {
 }
 
 export class WrittenRecord {
-  private readonly on: WrittenRecordDependencies;
+  private readonly dependencies: WrittenRecordDependencies;
   private readonly saves: WorkQueue;
   private isDiscarded = false;
   private latest: ContainerRecord;
 
   constructor(dependencies: WrittenRecordDependencies, record: ContainerRecord) {
-    this.on = dependencies;
+    this.dependencies = dependencies;
     this.saves = new WorkQueue(dependencies.onError);
     this.latest = record;
   }
@@ -43,7 +43,7 @@ export class WrittenRecord {
   }
 
   async discard(): Promise<void> {
-    await this.saves.run(() => this.on.discard(this.latest.id));
+    await this.saves.run(() => this.dependencies.discard(this.latest.id));
     this.isDiscarded = true;
   }
 
@@ -53,7 +53,7 @@ export class WrittenRecord {
 
   private async save(): Promise<void> {
     if (!this.isDiscarded) {
-      await this.on.save(this.latest);
+      await this.dependencies.save(this.latest);
     }
   }
 }
