@@ -13,7 +13,12 @@ const LONGER = files([
   'network_chaos',
   'propagation',
   'host_loss',
-]).concat('test/install/debian.test.ts', 'test/compat/compose.test.ts', 'test/compat/build_judge.test.ts');
+]).concat(
+  'test/install/debian.test.ts',
+  'test/install/npm.test.ts',
+  'test/compat/compose.test.ts',
+  'test/compat/build_judge.test.ts',
+);
 const long = process.env['SKEIN_LONG_TESTS'] === '1';
 
 // Tests on real daemons share one lab: one file at a time, in the order of their names.

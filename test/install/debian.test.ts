@@ -1,5 +1,5 @@
-// The Debian package on Debian 12 and 13 with systemd: installed, upgraded, removed, purged, and in the place of an
-// installation by hand. Told in order: each test goes on where the one before ended. Minutes each, so a part of the long run.
+// Installs, upgrades, removes and purges the Debian package on Debian 12 and 13 with systemd. It also replaces an installation
+// by hand. Each test goes on where the one before ended. They take minutes, so only the long run has them.
 // SKEIN_PACKAGE=FILE.deb tests a package that is already built.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

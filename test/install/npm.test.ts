@@ -1,5 +1,5 @@
-// The package that npm makes, installed as a user installs it, in a folder of its own: what it holds, and a swarm of
-// three hosts on its programs.
+// Installs skein with npm into an empty folder, checks its files, and runs a swarm of three hosts on it. The usual run installs
+// an archive of the present build. SKEIN_LONG_TESTS=1 installs the last commit from a git URL, which builds it anew.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,23 +24,31 @@ const MAY_HOLD = [
   /^deploy\/(end-node\.sh|systemd\/skeind\.(service|socket))$/,
 ];
 
+const isFromGit = process.env['SKEIN_LONG_TESTS'] === '1';
+
 interface LockedPackage {
   readonly dev?: boolean;
 }
 
-describe('the npm package', () => {
+describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () => {
   const cluster = new Cluster({ managers: 3 });
   let folder = '';
   let installed = '';
   const npm = (...args: readonly string[]) =>
     run('npm', ['--prefer-offline', '--loglevel=error', ...args], { timeoutMs: NPM_LIMIT_MS, env: NPM_ENV });
 
+  /** Packs without a build, because a build would delete the programs that a lab runs. */
+  async function pack(): Promise<string> {
+    const { stdout } = await npm('pack', projectRoot, '--ignore-scripts', '--pack-destination', folder);
+    return join(folder, stdout.trim().split('\n').at(-1) ?? '');
+  }
+
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'skt-npm-'));
-    // As deploy/prepare.sh built it: another build here would pull the programs away from under a lab.
-    const { stdout } = await npm('pack', projectRoot, '--ignore-scripts', '--pack-destination', folder);
-    const archive = stdout.trim().split('\n').at(-1) ?? '';
-    await npm('install', '--global', '--prefix', folder, '--no-audit', '--no-fund', join(folder, archive));
+    const source = isFromGit
+      ? ['--allow-git=all', `git+file://${projectRoot.replace(/\/$/, '')}`]
+      : [await pack()];
+    await npm('install', '--global', '--prefix', folder, '--no-audit', '--no-fund', ...source);
     installed = join(folder, 'lib/node_modules/skein');
   }, NPM_LIMIT_MS);
   afterAll(async () => {
@@ -81,6 +89,13 @@ describe('the npm package', () => {
     await cluster.whole('web', 3);
     const { stdout } = await skein('service', 'ps', 'web', '--format', '{{.Node}}');
     expect(stdout.trim().split('\n').sort()).toEqual(['h1', 'h2', 'h3']);
+  });
+
+  it('keeps the flag --env-file from Node.js', async () => {
+    const file = join(folder, 'missing.env');
+    const words = ['-H', `unix://${folder}/none.sock`, 'service', 'create', '--env-file', file, 'web:1'];
+    const { stderr } = await run(join(folder, 'bin/skein'), words, { mayFail: true });
+    expect(stderr).toBe(`cannot read env file ${file}: no such file or directory\n`);
   });
 
   it.skipIf(process.arch !== 'x64')('ends with one line on an old Node.js', async () => {
