@@ -10,6 +10,8 @@ const pages = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`);
 const README = 'README.md';
+const SOURCE_PATH =
+  /`((?:bench|cli|daemon|deploy|manager|proto|shared|test|ui|worker)\/[a-z\d_/.-]+\.[a-z]+)`/g;
 
 /** The anchors of a page's headings, as GitHub makes them. */
 function anchors(text: string): readonly string[] {
@@ -33,6 +35,13 @@ function brokenLinks(page: string, text: string): readonly string[] {
     .map(([link]) => `${page}: ${link}`);
 }
 
+/** Files of the source that a text names in back quotes, and that do not exist. */
+function missingPaths(text: string): readonly string[] {
+  return [...text.matchAll(SOURCE_PATH)]
+    .map(([, path = '']) => path)
+    .filter((path) => !existsSync(join(ROOT, path)));
+}
+
 /** Words between the variable parts of the messages in the first column. */
 function messages(text: string): readonly string[] {
   return [...text.matchAll(/^\| `([^`]+)`/gm)].flatMap(([, message = '']) =>
@@ -47,6 +56,17 @@ it('links lead somewhere', () => {
   const all = [README, 'ARCHITECTURE.md', 'CONTRIBUTING.md', ...pages];
   expect(all.flatMap((page) => brokenLinks(page, read(page)))).toEqual([]);
   expect(brokenLinks(README, '[a](docs/gone.md) [b](#nowhere)')).toHaveLength(2);
+});
+
+it('paths of the source exist', () => {
+  const all = [README, 'ARCHITECTURE.md', 'CONTRIBUTING.md', ...pages];
+  expect(all.flatMap((page) => missingPaths(read(page)).map((path) => `${page}: ${path}`))).toEqual([]);
+  expect(missingPaths('`cli/gone.ts`, `cli/NOUN/VERB.ts`, `cli/main.ts`')).toEqual(['cli/gone.ts']);
+});
+
+it('a design page has fewer than 150 lines', () => {
+  const design = pages.filter((page) => dirname(page) === 'docs/design');
+  expect(design.filter((page) => read(page).trimEnd().split('\n').length >= 150)).toEqual([]);
 });
 
 it('README names every page for users', () => {

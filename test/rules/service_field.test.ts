@@ -15,6 +15,8 @@ interface Place {
   readonly except?: readonly string[];
 }
 
+const PAGE = 'docs/checklists/service-field.md';
+
 /** Names that are no plain translation of the model's. */
 const JSON_NAMES: Readonly<Record<string, string>> = {
   tty: 'TTY',
@@ -68,6 +70,13 @@ const PLACES: readonly Place[] = [
   { name: 'check', path: 'shared/container', handles: isRead, except: UNCHECKED },
   // Only Windows has a choice of isolation.
   { name: 'worker', path: 'worker', handles: isRead, except: ['isolation'] },
+  {
+    name: 'command',
+    path: 'cli/service',
+    handles: (text, field) => hasWord(text, jsonName(field)),
+    // Docker's command has no flag for the standard input of a service.
+    except: ['openStdin', ...HIDDEN],
+  },
 ];
 
 function hasWord(text: string, word: string): boolean {
@@ -116,7 +125,8 @@ describe('a field of a container spec', () => {
   it.each(PLACES)('is handled by: $name ($path)', ({ path, handles, except = [] }) => {
     const text = read(path);
     expect(FIELDS.length).toBeGreaterThan(20);
-    expect(FIELDS.filter((field) => !except.includes(field) && !handles(text, field))).toEqual([]);
+    const forgotten = FIELDS.filter((field) => !except.includes(field) && !handles(text, field));
+    expect(forgotten, `see ${PAGE}`).toEqual([]);
     expect(handles(text, 'forgottenField')).toBe(false);
   });
 
@@ -125,8 +135,8 @@ describe('a field of a container spec', () => {
   });
 
   it('has a page that names these places in order', () => {
-    const page = read('docs/checklists/service-field.md');
-    const positions = PLACES.map(({ path }) => page.indexOf(`\`${path}`));
+    const page = read(PAGE);
+    const positions = PLACES.map(({ path }) => page.indexOf(`\`${path}`, page.indexOf('\n1. ')));
     expect(positions).not.toContain(-1);
     expect(positions).toEqual([...positions].sort((one, other) => one - other));
   });
