@@ -1,5 +1,5 @@
-// The functions that a shell runs when Tab is pressed. They hand the line to `skein __complete`, which answers a
-// candidate a line, with its summary behind a tab, and `:files` where a file name is expected.
+// The functions that a shell runs when Tab is pressed. They pass the line to `skein __complete`. It prints one candidate a
+// line, with its summary after a tab. It prints `:files` where a file name is expected.
 
 const BASH = `# Completion of skein for bash:  source <(skein completion bash)
 _skein() {

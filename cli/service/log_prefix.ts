@@ -1,5 +1,5 @@
-// The words before each line of service logs: which task on which node wrote it, from the details that the
-// daemon puts before the line (`com.docker.swarm.node.id=…,com.docker.swarm.task.id=… text`).
+// The prefix of each line of service logs, which names the task and its node. It is made from the details that the daemon
+// puts before the line (`com.docker.swarm.node.id=…,com.docker.swarm.task.id=… text`).
 import { ApiError, type Client } from '../client/client.ts';
 import type { Service, Task } from '../client/types.ts';
 import { shortId } from '../format/units.ts';

@@ -1,5 +1,5 @@
-// Works out how a node enters a cluster, from its operator's request and its machine's addresses: the settings of a
-// new cluster, the managers to ask, and the addresses of a node that comes back.
+// Works out how a node enters a cluster, from the operator's request and the machine's addresses. It finds the settings of
+// a new cluster, the managers to ask, and the addresses of a node that comes back.
 import { SkeinError } from '../../shared/errors.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ManagerStart } from '../../shared/protocol/manager_process.ts';

@@ -1,6 +1,6 @@
-// The dispatcher: sessions of all agents at the leader. It opens and ends them, reads what agents say, and hands it to the
-// part named for it: `distribution` tells sessions what changed, `liveness` knows who is silent, the writers write. It
-// decides nothing about tasks.
+// The dispatcher holds the sessions of all agents at the leader. It opens and ends them, and passes each message to one of
+// its parts. `distribution` tells sessions what changed, `liveness` knows which nodes are silent, and the writers commit.
+// It decides nothing about tasks.
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';

@@ -1,5 +1,5 @@
-// Connecting to a host that is cut off: the kernel repeats its first packet ever more slowly, so an attempt that is
-// left alone finds the host as late after the cut as it lasted.
+// Connecting to a host that is cut off. The kernel retransmits the first packet ever more slowly. So after a long cut, an
+// attempt that is never restarted connects late.
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { connect, type Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';

@@ -1,4 +1,4 @@
-// Who gives way where too many come.
+// Which caller gives way when too many come.
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';

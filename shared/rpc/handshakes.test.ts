@@ -1,4 +1,4 @@
-// Who connects holds a place among the handshakes until its own is over, and no longer.
+// A client holds a place among the handshakes only until its own handshake ends.
 import { connect, type Socket } from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
 import { testCluster } from '../identity/test/test_cluster.ts';

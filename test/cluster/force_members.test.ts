@@ -1,5 +1,5 @@
-// Managers come, die, move and go for good while clients write and workers serve: five of which two are dead, or cut off,
-// one removed and another joined, addresses that change, and at last a majority that does not come back.
+// Managers join, die and move while clients write and workers serve. Two of five are dead or cut off, one is replaced, and
+// addresses change. At last the majority is lost for good.
 import { readFile } from 'node:fs/promises';
 import { join as joinPath } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,7 +1,8 @@
-// kill -9 of real daemons and managers at random moments, one and all at once, under a load of API writes from
-// several clients, while services grow and shrink: afterwards no acknowledged object is missing or changed, on any
-// manager, and the networks in all kernels are as the store says. SKEIN_KILLS sets how many kills there are,
-// SKEIN_KILL_SEED which; SKEIN_KILL_SECONDS ends the killing earlier, where nobody knows how fast the machine is and others wait.
+// Kills real daemons and managers with SIGKILL at random moments, one or all at once. Meanwhile several clients write, and
+// services grow and shrink. Afterwards every manager has every acknowledged object unchanged, and all kernels match the
+// store.
+// SKEIN_KILLS sets the number of kills, and SKEIN_KILL_SEED chooses them. SKEIN_KILL_SECONDS limits the time on a slow
+// machine.
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type Random, randomInt, seededRandom } from '../../shared/random.ts';

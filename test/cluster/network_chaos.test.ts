@@ -1,7 +1,7 @@
-// Disorder, then order: services come, grow, change and go at random while daemons are killed in the middle of
-// it, the leader changes, a host dies and comes back, and hosts are cut from each other. Afterwards the kernels
-// of all hosts hold exactly what the store says, no address is lost, and every network can be removed. A failing
-// seed is printed; SKEIN_CHAOS_SEED runs it again. SKEIN_LONG_TESTS=1: 200 orders, and every trouble again and again.
+// Creates, scales, changes and removes services at random. Meanwhile daemons are killed, the leader changes, a host dies
+// and returns, and links are cut. Afterwards all kernels match the store, no address is lost, and every network can be
+// removed.
+// A failure prints its seed, and SKEIN_CHAOS_SEED replays it. SKEIN_LONG_TESTS=1 gives 200 orders and repeats every fault.
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type Random, randomInt, seededRandom } from '../../shared/random.ts';

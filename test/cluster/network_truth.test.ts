@@ -51,7 +51,7 @@ test('reports each entry that was changed by hand, and its repair', async () => 
   } finally {
     signal([daemon], 'SIGCONT');
   }
-  // Whoever looks later finds all in order, but for what the daemon says that it did.
+  // A later check finds the kernel in order. Only the daemon's report of its repair is left.
   await cluster.on('h2').call('POST', '/skein/network/check');
   await expect(proveNetworks(cluster.hosts, 'h1')).rejects.toThrow(/says:\nh2: .*mended"}$/);
 });

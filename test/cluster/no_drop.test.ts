@@ -1,8 +1,9 @@
-// No request dropped: a constant load from outside through every host's published port and from inside tasks
-// through the VIP (connections kept, one a request, long downloads, connections at rest) while the service is
-// scaled and updated, a node drained, a daemon restarted, the leader lost and a node leaves. The one case where some
-// must fail, the death of a host, is host_loss.test.ts. SKEIN_LONG_TESTS=1: at least 100,000 requests each.
-// SKEIN_REST_MINUTES=31: connections at rest say nothing for so long.
+// No request is dropped while a service is scaled and updated, a node drains or leaves, a daemon restarts, or the leader
+// is lost. Clients call every host's published port from outside, and the VIP from inside tasks. They use kept
+// connections, one connection a request, long downloads and idle connections. host_loss.test.ts has the death of a host,
+// where some requests must fail.
+// SKEIN_LONG_TESTS=1 sends at least 100,000 requests in each case. SKEIN_REST_MINUTES=31 keeps idle connections silent
+// that long.
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,6 +1,6 @@
-// The unit tests of networking that need a kernel with IPVS, in a machine that has one: what overlay.test.ts shows of
-// nftables on any kernel holds there for IPVS too, and ipvs_kernel.test.ts runs nowhere else. SKEIN_LAB_MACHINES=1 adds
-// more of them, the test of encryption too: the machine's kernel has ESP.
+// Runs the unit tests of networking in a virtual machine whose kernel has IPVS. overlay.test.ts then uses IPVS instead of
+// nftables, and ipvs_kernel.test.ts runs only here. SKEIN_LAB_MACHINES=1 adds more of them. That includes encryption,
+// because this kernel has ESP.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lab } from '../cluster/support/lab.ts';
 

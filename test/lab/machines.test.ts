@@ -14,7 +14,7 @@ import { hexOf, inNetwork, ipvsOf, rulesOf, shell, shellInNetworkOf } from './su
 import { storageCases } from './support/storage_cases.ts';
 
 const PORT = 8080;
-/** What would take the usual run beyond its ten minutes: SKEIN_LAB_MACHINES=1 (some four more). */
+/** SKEIN_LAB_MACHINES=1 adds about four minutes of tests, for which the usual run has no time. */
 const isWhole = process.env['SKEIN_LAB_MACHINES'] === '1';
 const cluster = useCluster({ managers: 3 });
 

@@ -1,9 +1,8 @@
-// No request dropped by IPVS: a constant load from outside through every machine's published port and from inside a
-// task through the VIP (connections kept, one a request, long downloads, connections at rest) while the service is
-// scaled and updated and a node drained. SKEIN_LAB_MACHINES=1, and nothing else on the machine: where others want
-// the processors too, the load alone starves the managers, and says nothing of IPVS. With SKEIN_LONG_TESTS=1 and
-// SKEIN_LAB_VM_ENGINE=uml as well: 100,000 requests of each case, with three managers, also while a daemon is killed, the leader lost
-// and a node leaves, and connections that rest all the while (most of an hour). test/cluster/no_drop.test.ts is the same by nftables.
+// IPVS drops no request while a service is scaled and updated and a node drains. test/cluster/no_drop.test.ts has the same
+// clients on nftables.
+// Runs only with SKEIN_LAB_MACHINES=1. It needs an idle machine, because otherwise the load starves the managers.
+// Add SKEIN_LONG_TESTS=1 and SKEIN_LAB_VM_ENGINE=uml for 100,000 requests a case, which takes most of an hour. Then there
+// are three managers, a daemon is killed, the leader is lost, a node leaves, and some connections stay idle throughout.
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { join, useCluster } from '../cluster/support/cluster.ts';

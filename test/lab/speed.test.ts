@@ -1,7 +1,6 @@
-// How fast IPVS is, as ratios of figures taken one right after the other between the same machines: the virtual IP
-// beside the overlay itself, and the published port through another node beside the port of the replica's host. What
-// an emulated processor carries says nothing by itself; what the balancer costs beside it does.
-// Runs with SKEIN_LAB_MACHINES=1 alone.
+// Measures the cost of IPVS as ratios, because absolute figures of an emulated processor mean nothing. It compares the
+// virtual IP with the bare overlay, and a published port on another node with that on the replica's host. Runs only with
+// SKEIN_LAB_MACHINES=1.
 import { describe, expect, test } from 'vitest';
 import { Background } from '../cluster/support/background.ts';
 import { useCluster } from '../cluster/support/cluster.ts';

@@ -1,6 +1,6 @@
-// What a leader knows about one follower's log, and how it may send to that follower now: probe (one message at a
-// time, until it knows where the logs match), replicate (ahead of the answers, within a window) or snapshot
-// (nothing).
+// What a leader knows about one follower's log, and how it may send to that follower. `probe` sends one message at a time,
+// until the leader knows where the logs match. `replicate` sends ahead of the answers, within a window. `snapshot` sends
+// nothing.
 import { Inflights } from './inflights.ts';
 import type { CoreOptions } from './types.ts';
 

@@ -1,6 +1,5 @@
-// Who calls is what the replica sees, as test cases for any swarm: through the mesh and by host-mode ports, by TCP
-// and UDP, IPv4 and IPv6, whatever node runs the replica. The cluster is the caller's, and so is the choice of who
-// calls.
+// Test cases for any swarm: a replica sees its client's address, whatever node runs it. They cover the mesh and host-mode
+// ports, TCP and UDP, IPv4 and IPv6. The caller provides the cluster and chooses the client.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AddressServer, type Call, callAll } from './callers.ts';
 import type { Cluster } from './cluster.ts';

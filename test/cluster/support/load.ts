@@ -8,10 +8,12 @@ import type { ServiceParts } from './services.ts';
 import { SECOND } from './services.ts';
 
 /**
- * Answers with its host name, and `/slow` with CHUNKS pieces of CHUNK_BYTES, one every CHUNK_PAUSE_MS. At SIGTERM
- * it takes the connections that wait to be accepted (closing the socket would reset them; a starved process may
- * have many, and node accepts one in each turn of its loop) and no more, says good-bye on those it has
- * (`Connection: close` with their next answer), and exits when the last is closed. `/metrics` counts all requests but health checks.
+ * Answers with its host name, and `/slow` with CHUNKS pieces of CHUNK_BYTES, one every CHUNK_PAUSE_MS. `/metrics`
+ * counts all requests but health checks.
+ *
+ * At SIGTERM it first accepts the waiting connections, because closing the socket would reset them. A starved process may
+ * have many, and Node accepts one in each turn of its loop. Then it answers with `Connection: close`, and exits when the
+ * last connection is closed.
  */
 const SERVER = `
 const http = require('node:http'), net = require('node:net');

@@ -1,5 +1,5 @@
-// What all machines and the client know of one connection that nobody answers, told at the moment when it is missed:
-// tracked connections, IPVS's, sockets, the kernels' counters, and the packets that the client's network saw.
+// Reports on a connection at the moment when its answer is overdue. It collects each machine's tracked connections, IPVS
+// entries, sockets and counters, and the packets on the client's network.
 import type { ChildProcess } from 'node:child_process';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
