@@ -169,15 +169,13 @@ export class ExecSessions {
           stdin: spec.attachStdin && options.attached,
         },
       );
-      const ended = started.exitCode.then((exitCode) => this.end(id, exitCode));
-      this.change(id, { pid: started.pid, ended });
-      await writeFile(
-        join(directory, 'exec.json'),
-        JSON.stringify({ spec, process: await identifyProcess(started.pid) }),
-        {
-          mode: 0o600,
-        },
+      const recorded = this.writeRecord(session, started.pid);
+      // The end removes the directory, so it waits for the record.
+      const ended = Promise.all([started.exitCode, recorded.catch(() => undefined)]).then(([exitCode]) =>
+        this.end(id, exitCode),
       );
+      this.change(id, { pid: started.pid, ended });
+      await recorded;
       return started.console;
     } catch (error) {
       const cause = startError(error, spec.command[0] ?? '');
@@ -226,6 +224,18 @@ export class ExecSessions {
         'cannot remove the files of a command',
       ),
     );
+  }
+
+  private async writeRecord(session: Session, pid: number): Promise<void> {
+    const record = JSON.stringify({ spec: session.spec, process: await identifyProcess(pid) });
+    try {
+      await writeFile(join(this.directory(session), 'exec.json'), record, { mode: 0o600 });
+    } catch (error) {
+      // An inspection, or the end of the container, may have ended the command and removed its directory.
+      if (this.sessions.get(session.id)?.state === 'running') {
+        throw error;
+      }
+    }
   }
 
   private async writeProcess(session: Session, directory: string, size?: TerminalSize): Promise<void> {
