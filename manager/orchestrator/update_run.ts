@@ -143,16 +143,27 @@ function overdueCause(one: Healed, service: Service, config: UpdateConfig, now: 
   return `because task ${id} is still ${status.state} at the deadline${status.error && `: ${status.error}`}`;
 }
 
-/** The new task that does not run yet, and when it counts as failed by `--update-deadline`. */
+/**
+ * The new task that does not run yet, and when it counts as failed by `--update-deadline`. The time that an earlier task takes
+ * to stop does not count, because its grace period limits it.
+ */
 export function startDeadline(
-  { alive }: Healed,
+  { alive, instance }: Healed,
   service: Service,
 ): { readonly task: Task; readonly atMs: number } | undefined {
   const task = alive.find(
     ({ specVersion, status }) => specVersion === service.specVersion && status.state !== 'running',
   );
   const limitMs = (task && updateDeadlineMs(service.spec)) ?? 0;
-  return task === undefined || limitMs === 0 ? undefined : { task, atMs: task.meta.createdAt + limitMs };
+  if (
+    task === undefined ||
+    limitMs === 0 ||
+    (task.desiredState === 'ready' && task.status.state === 'ready')
+  ) {
+    return undefined;
+  }
+  const stops = instance.tasks.filter((other) => !isWanted(other)).map(({ meta }) => meta.updatedAt);
+  return { task, atMs: Math.max(task.meta.createdAt, ...stops) + limitMs };
 }
 
 /**

@@ -81,6 +81,14 @@ it.each([
   },
 );
 
+it('the wait for a slow stop does not count against the deadline', async () => {
+  loops.behaviour = { ...loops.behaviour, startMs: 1_000, stopMs: 8_000 };
+  await loops.change('web', { ...version(2), labels: { 'skein.update.deadline': '3s' } });
+  await later();
+  await later();
+  expect(state()).toBe('v2:3 completed');
+});
+
 it('the history has the last ten versions, and none for scaling or a return', async () => {
   for (const change of [scale(0), ...[2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 5].map(version), scale(1)]) {
     await loops.change('web', change);
