@@ -13,6 +13,8 @@ import { specDifference } from './spec_difference.ts';
 
 /** Nodes whose reasons are printed. */
 const MAX_REFUSALS = 20;
+/** Every new service has these. */
+const NO_NEWS = ['+ Isolation: default', '+ ForceUpdate: 0', '+ Runtime: container'];
 
 interface DryRun {
   readonly Spec: ServiceSpec;
@@ -45,9 +47,9 @@ export async function dryRun(
     stderr.write(`${printable(warning)}\n`);
   }
   const width = (stdout.isTTY && stdout.columns) || Infinity;
-  const difference = specDifference(service?.Spec, run.Spec).flatMap((line) =>
-    wrapped(line.slice(2), width, `  ${line[0]} `),
-  );
+  const difference = specDifference(service?.Spec, run.Spec)
+    .filter((line) => !NO_NEWS.includes(line))
+    .flatMap((line) => wrapped(line.slice(2), width, `  ${line[0]} `));
   const verb = service === undefined ? 'be created:' : difference.length > 0 ? 'change:' : 'keep its spec.';
   const blocks = [
     [`${run.Spec.Name} would ${verb}`, ...difference],

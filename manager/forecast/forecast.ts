@@ -6,11 +6,13 @@ import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { Service, ServiceMode } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { Forecast } from '../../shared/protocol/advice.ts';
+import { canaryRoom } from '../orchestrator/canary.ts';
 import { chooseNodes } from '../orchestrator/global.ts';
 import { groupInstances, type Instance, isUnassigned, isWanted } from '../orchestrator/instance.ts';
 import { chooseSlots } from '../orchestrator/replicated.ts';
 import { updateConfig } from '../orchestrator/update.ts';
 import type { DataSources } from '../scheduler/data_placement.ts';
+import { unmetDependency } from '../scheduler/start_order.ts';
 import { type Place, type Replaced, Trial } from './trial.ts';
 
 /** New tasks that are played, and looks at a node in the rounds of an update. Both keep the leader's event loop free. */
@@ -23,18 +25,39 @@ export function forecast(service: Service, sources: DataSources, now: number): F
   const { keep, drop, missing, unplayed } = choose(service, sources);
   trial.stop(drop.flatMap(liveTasks));
   const nodeOf = (id: string) => sources.resources.get(id)?.node;
-  const outdated = new Set(
-    keep.filter((one) => currentTasks(one).some((task) => isDirty(service, task, nodeOf))),
+  const isOutdated = (task: Task) => isDirty(service, task, nodeOf);
+  const outdated = new Set(keep.filter((one) => hasOnly(currentTasks(one), isOutdated)));
+  const current = keep.filter((one) => !outdated.has(one));
+  // After an update that paused, an instance may have a task of each version. The current one stays.
+  trial.stop(current.flatMap(liveTasks).filter(isOutdated));
+  const unplaced = current.filter((one) =>
+    liveTasks(one).some((task) => isUnassigned(task) && !isOutdated(task)),
   );
-  const unplaced = keep.filter((one) => !outdated.has(one) && liveTasks(one).some(isUnassigned));
   trial.giveUp(trial.start([...unplaced.slice(0, MAX_NEW_TASKS), ...missing]));
   const rounds = Math.min(MAX_ROUNDS, MAX_NODE_LOOKS / [...sources.resources.nodes()].length);
   const notes = [
     ...(isJob(service.spec.mode) ? ["These are the first tasks of the job's next run."] : []),
     ...(unplayed > 0 ? [`${counted(unplayed, 'more new task')} would follow. They were not tried.`] : []),
     ...update(trial, service, [...outdated], rounds),
+    ...canaryNotes(service, current.length + missing.length, outdated.size),
   ];
-  return { ...trial.result(), notes };
+  const result = trial.result();
+  const hold = unmetDependency(service.spec, sources.view);
+  if (hold !== undefined && result.nodes.some(({ started }) => started > 0)) {
+    notes.push(`New tasks would be pending at first, ${hold.reason}.`);
+  }
+  return { ...result, notes };
+}
+
+function canaryNotes(service: Service, current: number, outdated: number): readonly string[] {
+  const room = canaryRoom(service, current);
+  return room < outdated
+    ? [`It pauses after ${counted(room, 'task')}, until you promote it. The table shows the whole update.`]
+    : [];
+}
+
+function hasOnly(tasks: readonly Task[], holds: (task: Task) => boolean): boolean {
+  return tasks.length > 0 && tasks.every(holds);
 }
 
 function liveTasks({ tasks }: Instance): readonly Task[] {

@@ -83,6 +83,7 @@ function decide({ nodes, past = [], volumes = {}, slots, spec = withVolume(), ..
   const view = {
     tasksBySlot: (_service: string, slot: number) => [...before, ...fresh].filter((one) => one.slot === slot),
     tasksByService: () => [...before, ...fresh],
+    byName: () => [],
   };
   const plan = placeGroup(resources, fresh, NOW, { view, places });
   return [

@@ -15,7 +15,7 @@ import type { NodeEntry } from './node_entry.ts';
 const RUNNING = taskStateRank('running');
 
 export interface DataSources {
-  readonly view: Pick<ReadView, 'tasksBySlot' | 'tasksByService'>;
+  readonly view: Pick<ReadView, 'tasksBySlot' | 'tasksByService' | 'byName'>;
   readonly resources: NodeResources;
   readonly places: VolumePlaces;
 }

@@ -3,6 +3,7 @@
 import { policyProblem } from '../../shared/container/host_access.ts';
 import { type Dependency, dependenciesOf, isMet } from '../../shared/model/dependency.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
@@ -23,7 +24,14 @@ export function holdOf(task: Task, view: ReadView): Hold | undefined {
     return { names: [POLICY], reason: `waiting because ${denial}` };
   }
   const spec = view.get('service', task.serviceId)?.spec;
-  for (const dependency of (spec && dependenciesOf(spec)) ?? []) {
+  return spec && unmetDependency(spec, view);
+}
+
+export function unmetDependency(
+  spec: ServiceSpec,
+  view: Pick<ReadView, 'byName' | 'tasksByService'>,
+): Hold | undefined {
+  for (const dependency of dependenciesOf(spec) ?? []) {
     const [other] = dependency.names.flatMap((name) => view.byName('service', name));
     if (other === undefined) {
       return { ...dependency, reason: `waiting for ${dependency.names.at(-1)}: no such service` };

@@ -1,6 +1,6 @@
 // A dry run is held against what the real loops then do with the same request.
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { DryRun } from '../../shared/protocol/advice.ts';
 import { node, serviceSpec } from '../support/objects.ts';
@@ -77,4 +77,43 @@ it('a dry run stores nothing, and foretells whether all tasks find a node', asyn
     }),
     { seed: 1, numRuns: 30 },
   );
+});
+
+/** Three replicas on three nodes, which start first. */
+async function web(): Promise<OperatedLoops> {
+  const loops = new OperatedLoops();
+  onTestFinished(() => loops.stop());
+  await loops.start(3);
+  await loops.create('web', {
+    mode: { kind: 'replicated', replicas: 3 },
+    update: policy({ order: 'start-first' }),
+  });
+  return loops;
+}
+
+function tryChange(loops: OperatedLoops, over: Partial<ServiceSpec>): Promise<DryRun> {
+  const { spec, meta } = loops.service('web');
+  return loops.api.tryUpdateService(
+    { ref: 'web', version: meta.version, spec: { ...spec, ...over }, rollback: 'none' },
+    CONTEXT,
+  );
+}
+
+it.each([
+  [{ 'skein.update.canary': '2' }, /^It pauses after 2 tasks/],
+  [{ 'skein.update.canary': '3' }, /^The update replaces 3 tasks/],
+  [{ 'skein.depends-on': 'db' }, /pending at first, waiting for db: no such service/],
+])('a dry run says what the labels %j hold back', async (labels, lastNote) => {
+  const { notes } = await tryChange(await web(), { labels, task: Loops.version(2) });
+  expect(notes.at(-1)).toMatch(lastNote);
+});
+
+it('a dry run of the way back keeps the old task that still serves', async () => {
+  const loops = await web();
+  const { task } = loops.service('web').spec;
+  loops.behaviour = { ...loops.behaviour, startMs: 3_600_000 };
+  await loops.change('web', { task: Loops.version(2) });
+  const { nodes } = await tryChange(loops, { task });
+  const sum = (what: 'stopped' | 'started') => nodes.reduce((all, one) => all + one[what], 0);
+  expect([sum('stopped'), sum('started')]).toEqual([1, 0]);
 });
