@@ -25,6 +25,7 @@ it.each([
 it.each([
   [{ 'skein.schedule': '3 *' }, /write minute, hour/],
   [{ 'skein.schedule': '2030-01-01T00:00:00' }, /write minute, hour/],
+  [{ 'skein.schedule': '@reboot' }, /write minute, hour/],
   [{ 'skein.schedule': '61 * * * *' }, /61/],
   [{ 'skein.schedule': '0 0 30 2 *' }, /no such day/],
   [{ 'skein.schedule': '@every 10ms' }, /between a second and a year/],

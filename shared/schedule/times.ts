@@ -30,7 +30,7 @@ export function nextTime(times: Times, after: number, anchor: number): number {
     return anchor + (Math.floor((after - anchor) / period) + 1) * period;
   }
   // The library would take a text with a colon for a date.
-  if (!/^(@\w+|[^\s:]+(\s+[^\s:]+){4,5})$/.test(expression)) {
+  if (!/^(@(?!reboot$)\w+|[^\s:]+(\s+[^\s:]+){4,5})$/.test(expression)) {
     throw new Error(
       "write minute, hour, day, month and weekday, as in '0 3 * * *', or @daily, or '@every 5m'",
     );
