@@ -65,6 +65,7 @@ export class Outgoing {
     try {
       await transport.sendSnapshot(message, storage.snapshots.read(snapshot));
       delivered = true;
+      log.info({ to, index: snapshot.index }, 'snapshot sent, because the manager is behind the log');
     } catch (error) {
       log.warn({ to, index: snapshot.index, error: errorMessage(error) }, 'snapshot not delivered');
     }
