@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { POLICY_PREFIX } from '../../shared/container/host_access.ts';
 import { Cluster, WEB_IMAGE } from './support/cluster.ts';
 import { NPM_ENV } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
@@ -28,6 +29,49 @@ function hasFirstRelease(): boolean {
   }
 }
 
+interface Stored {
+  readonly Version: { readonly Index: number };
+  readonly Spec: object;
+}
+
+type Requests = Readonly<Record<string, readonly [method: 'GET' | 'POST', path: string, body?: object]>>;
+
+/** What the first release would drop or misread, by the names of `features.ts`. None of it starts a task. */
+function newParts(nodeName: string): Requests {
+  const create = (name: string, over: object, task: object = {}, container: object = {}) => {
+    const TaskTemplate = { ...task, ContainerSpec: { Image: WEB_IMAGE, ...container } };
+    const Mode = { Replicated: { Replicas: 0 } };
+    return ['POST', '/services/create', { Name: name, Mode, TaskTemplate, ...over }] as const;
+  };
+  const labelled = (name: string, Labels: object) => create(name, { Labels });
+  const bind = { Type: 'bind', Source: '/tmp', Target: '/mnt', ReadOnly: true };
+  const DriverOpts = { 'com.docker.network.endpoint.ifname': 'shop0' };
+  return {
+    'mount-depth': create(
+      'deep',
+      {},
+      {},
+      { Mounts: [{ ...bind, BindOptions: { ReadOnlyNonRecursive: true } }] },
+    ),
+    'log-drivers': create('logged', {}, { LogDriver: { Name: 'journald' } }),
+    'local-networks': ['POST', '/networks/create', { Name: 'lan', Driver: 'bridge', Scope: 'swarm' }],
+    'data-templates': [
+      'POST',
+      '/configs/create',
+      { Name: 'filled', Data: 'YQ==', Templating: { Name: 'golang' } },
+    ],
+    jobs: create('job', { Mode: { ReplicatedJob: {} }, Labels: { 'skein.schedule': '@yearly' } }),
+    autoscale: labelled('scaled', { 'skein.replicas-max': '4' }),
+    'rollouts: canary': labelled('tried', { 'skein.update.canary': '1' }),
+    'rollouts: start order': labelled('later', { 'skein.depends-on': 'kept' }),
+    readiness: create('probed', {}, {}, { Labels: { 'skein.ready': 'true' } }),
+    'endpoint-options': create('named', {}, { Networks: [{ Target: 'shop', DriverOpts }] }),
+    'moves: policy': labelled('even', { 'skein.rebalance': 'auto' }),
+    'moves: rebalance': ['POST', '/skein/services/kept/rebalance'],
+    'moves: drain': ['POST', `/skein/nodes/${nodeName}/drain`, {}],
+  };
+}
+
 describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
   const cluster = new Cluster({ managers: 3 });
   let old: string;
@@ -47,53 +91,81 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     rmSync(old, { recursive: true, force: true });
   });
 
-  const upgrade = async (host: Host): Promise<void> => {
-    await lab.stop(host);
-    await lab.start(host);
-    await eventually(`${host} is a manager again`, 20_000, async () => {
+  const isBack = (host: Host) =>
+    eventually(`${host} is a manager again`, 20_000, async () => {
       const node = await cluster.node(host, host);
       return node?.Status.State === 'ready' && node.ManagerStatus?.Reachability === 'reachable';
     });
+  const upgrade = async (host: Host): Promise<void> => {
+    await lab.stop(host);
+    await lab.start(host);
+    await isBack(host);
   };
   const containersOf = async (service: string) =>
     (await cluster.running(service)).map((task) => task.ID).sort();
 
-  /** What the first release would drop or misread is refused, with the advice to upgrade. */
-  const expectRefusals = async (host: Host, taskId: string): Promise<void> => {
-    const create = (name: string, over: object) =>
-      ['POST', '/services/create', { ...service(name, {}), ...over }] as const;
-    const task = { ContainerSpec: { Image: WEB_IMAGE } };
-    const requests = {
-      job: create('job', { Mode: { ReplicatedJob: {} }, UpdateConfig: undefined }),
-      autoscale: create('scaled', { Labels: { 'skein.replicas-max': '4' } }),
-      logs: create('logged', { TaskTemplate: { ...task, LogDriver: { Name: 'journald' } } }),
-      template: ['POST', '/configs/create', { Name: 'filled', Data: 'YQ==', Templating: { Name: 'golang' } }],
-      network: ['POST', '/networks/create', { Name: 'lan', Driver: 'bridge', Scope: 'swarm' }],
-      explain: ['GET', `/skein/tasks/${taskId}/explain`, undefined],
-    } as const;
+  const expectRefusals = async (host: Host, requests: Requests): Promise<void> => {
     for (const [what, [method, path, body]] of Object.entries(requests)) {
       const { status, text } = await cluster.on(host).ask(method, path, body);
       expect.soft(`${status} ${text}`, what).toMatch(/^[45]\d\d .*upgrade/);
     }
   };
 
-  it('mixed managers serve, and containers run on', async () => {
+  /** The old leader comes back as a follower. */
+  const loseLeadership = async (leader: Host, witness: Host): Promise<void> => {
+    await lab.stop(leader);
+    await eventually('another leader', 20_000, async () => (await cluster.leader(witness)) !== leader);
+    process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
+    await lab.start(leader);
+    delete process.env['SKEIN_LAB_PROGRAM'];
+    await isBack(leader);
+  };
+
+  it('mixed managers serve and refuse new parts, and containers run on', async () => {
+    await cluster.on('h1').createNetwork('shop', {});
+    await cluster.on('h1').call('POST', '/configs/create', { Name: 'site', Data: 'YQ==' });
     await cluster.on('h1').createService(service('kept', { replicas: 3 }));
     await cluster.whole('kept', 3);
     const before = await containersOf('kept');
     const leader = await cluster.leader();
-    // The leader comes last: until then an old one leads new managers, after it a new one leads.
-    const order = [...cluster.hosts.filter((host) => host !== leader), leader];
-    for (const [turn, host] of order.entries()) {
-      await upgrade(host);
-      const name = `made-${turn}`;
+    const [first = leader, second = leader] = cluster.hosts.filter((host) => host !== leader);
+    const serves = async (host: Host, name: string): Promise<void> => {
       await cluster.on(host).createService(service(name, { replicas: 3 }));
       await cluster.whole(name, 3, 20_000, host);
-      if (turn === 0) {
-        await expectRefusals(host, before[0] ?? '');
-      }
-    }
+    };
+    const changed = async (path: string, change: object) => {
+      const { Version, Spec } = (await cluster.on(first).call('GET', path)) as Stored;
+      return ['POST', `${path}/update?version=${Version.Index}`, { ...Spec, ...change }] as const;
+    };
+    const allowDevices = () => changed('/swarm', { Labels: { [`${POLICY_PREFIX}devices`]: 'allow' } });
+
+    await upgrade(first);
+    await serves(first, 'old-leader');
+    await expectRefusals(first, {
+      ...newParts(leader),
+      privileges: await allowDevices(),
+      explain: ['GET', `/skein/tasks/${before[0]}/explain`],
+      'dry run': ['POST', '/skein/dry-run/services/create', service('tried', {})],
+    });
+
+    await upgrade(second);
+    await loseLeadership(leader, first);
+    await serves(leader, 'old-follower');
+    const gated: Requests = {
+      'data-versions': await changed('/configs/site', { Data: 'Yg==' }),
+      ...newParts(leader),
+    };
+    await expectRefusals(first, { ...gated, privileges: await allowDevices() });
+
+    await upgrade(leader);
+    await serves(leader, 'all-new');
     expect(await containersOf('kept')).toEqual(before);
-    await cluster.remove('kept', 'made-0', 'made-1', 'made-2');
+    for (const [what, [method, path, body]] of Object.entries({
+      privileges: await allowDevices(),
+      ...gated,
+    })) {
+      const { status, text } = await cluster.on(leader).ask(method, path, body);
+      expect.soft(status, `${what}: ${text}`).toBeLessThan(300);
+    }
   });
 });
