@@ -23,6 +23,7 @@ export const command = defineCommand({
   summary: 'Update a service',
   examples: [
     ['service update --image web:2 web', 'roll out a new image, one task at a time'],
+    ['service update --build . web', 'build this folder again, and roll it out'],
     ['service update --env-add V=2 --limit-memory 256m web', 'change what its tasks get'],
     ['service update --dry-run --reserve-memory 2g web', 'see first whether it would fit'],
     ['service update --force web', 'replace every task, though nothing changes'],
@@ -35,14 +36,29 @@ export const command = defineCommand({
     if (flags.rollback && Object.keys(UPDATE_FLAGS).some((name) => isOtherChange(name) && changed(name))) {
       throw new UsageError('other flags may not be combined with --rollback');
     }
-    const service = await api.get<Service>(`/services/${encodeURIComponent(ref)}`);
+    if (flags.build !== undefined && flags['dry-run']) {
+      throw new UsageError('--dry-run changes nothing, and --build would move a tag: leave one of them out');
+    }
+    const read = () => api.get<Service>(`/services/${encodeURIComponent(ref)}`);
+    const built =
+      flags.build === undefined
+        ? undefined
+        : await (await import('../build/for_service.ts')).rebuildForService(
+            context,
+            flags.build,
+            await read(),
+            flags,
+          );
+    const newImage = built ?? flags.image;
+    // Read after the build, because the service may change meanwhile.
+    const service = await read();
     const body = flags.rollback ? service.Spec : await newSpec();
-    const image = flags.image ?? service.Spec.TaskTemplate.ContainerSpec.Image;
+    const image = newImage ?? service.Spec.TaskTemplate.ContainerSpec.Image;
     const auth = flags['with-registry-auth'] ? await registryAuthFor(image, { env, stderr }) : undefined;
     const call = {
       query: {
         version: service.Version.Index,
-        resolveImage: flags.image === undefined ? undefined : 'true',
+        resolveImage: newImage === undefined ? undefined : 'true',
         rollback: flags.rollback ? 'previous' : undefined,
         registryAuthFrom: auth === undefined ? (flags.rollback ? 'previous-spec' : 'spec') : undefined,
       },
@@ -75,11 +91,11 @@ export const command = defineCommand({
         resolveFiles(api, 'config', flags['config-add']),
       ]);
       const pinned =
-        flags.image === undefined
+        newImage === undefined
           ? undefined
-          : flags['no-resolve-image']
-            ? { image: flags.image, platforms: undefined }
-            : await pinImage(api, flags.image, env, stderr);
+          : flags['no-resolve-image'] || built !== undefined
+            ? { image: newImage, platforms: undefined }
+            : await pinImage(api, newImage, env, stderr);
       return updateSpec(service.Spec, flags, changed, {
         image: pinned,
         networksAdded,

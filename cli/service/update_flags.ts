@@ -11,6 +11,7 @@ import { SHARED_FLAGS } from './flags.ts';
 export const UPDATE_FLAGS = {
   ...SHARED_FLAGS,
   args: text('Service command args', undefined, 'command'),
+  build: text('Build the image again from this folder or git repository first', undefined, 'path'),
   'cap-add': list('Add Linux capabilities'),
   'cap-drop': list('Drop Linux capabilities'),
   'config-add': listOf(

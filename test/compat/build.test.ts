@@ -262,7 +262,7 @@ it.for([
   expect(await docker.ok(['history', `far:${version}`])).toContain('COPY src/a.txt /shop');
 });
 
-it('service create --build makes a running service of a folder', async () => {
+it('service create --build makes a running service of a folder, and update --build renews it', async () => {
   await docker.ok(['swarm', 'init', '--advertise-addr', addressOf('h1')]);
   onTestFinished(async () => void (await docker.run(['swarm', 'leave', '--force'])));
   const path = project('FROM box:1\nCOPY src /site\nSTOPSIGNAL KILL\nCMD ["httpd", "-f", "-h", "/site"]');
@@ -270,4 +270,7 @@ it('service create --build makes a running service of a folder', async () => {
   expect(await docker.ok(['service', 'inspect', '-f', '{{.ID}}', 'web'])).toBe(stdout.trim());
   const page = () => fetch(`http://${addressOf('h1')}:8080/a.txt`, { signal: AbortSignal.timeout(1000) });
   await expect.poll(async () => (await page()).text(), WAIT).toBe('a\n');
+  writeFiles(path, { 'src/a.txt': 'new' });
+  await skein(['service', 'update', '-d', '--build', path, 'web']);
+  await expect.poll(async () => (await (await page()).text()).trim(), WAIT).toBe('new');
 });
