@@ -2,7 +2,7 @@
 // managers are right. Pure.
 import { labelText, metric, type Series, seriesBy } from '../../shared/metrics/exposition.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
-import { countTasks } from '../control/services.ts';
+import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import type { ReadView } from '../store/api.ts';
 
 export function clusterMetrics(view: ReadView): string {
@@ -12,15 +12,16 @@ export function clusterMetrics(view: ReadView): string {
   const running: Series[] = [];
   for (const service of view.all('service')) {
     const labels = labelText({ service: service.spec.name });
-    const { desiredTasks, runningTasks } = countTasks(view, service);
-    desired.push([labels, desiredTasks]);
-    running.push([labels, runningTasks]);
+    const counts = view.taskCounts(service.id);
+    const wanted = wantedReplicas(service, view.all('node'));
+    desired.push([labels, service.spec.mode.kind === 'global' ? Math.max(wanted, counts.desired) : wanted]);
+    running.push([labels, counts.running]);
   }
   return [
     metric('skein_nodes', 'Nodes of the cluster.', seriesBy('state', nodes)),
     metric('skein_tasks', 'Tasks that should run.', seriesBy('state', tasks)),
     metric('skein_scheduler_waiting_tasks', 'Tasks that wait for a node.', tasks['pending'] ?? 0),
-    metric('skein_service_desired_replicas', 'Replicas that should run.', desired),
+    metric('skein_service_desired_replicas', 'Replicas that should run. Jobs have none.', desired),
     metric('skein_service_running_replicas', 'Replicas that run.', running),
   ].join('');
 }

@@ -5,6 +5,7 @@ import { isEncrypted, type Network } from '../../shared/model/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { type ContainerTask, isTerminal, isUnhealthy } from '../../shared/model/task.ts';
+import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import type {
   NetworkSummary,
   NodeSummary,
@@ -71,7 +72,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     Image: imageName(spec),
     ...(previousSpec !== undefined && { PreviousImage: imageName(previousSpec) }),
     Mode: spec.mode.kind,
-    Wanted: counts.desiredTasks,
+    Wanted: Math.max(counts.desiredTasks, wantedReplicas(service, view.all('node'))),
     Running: counts.runningTasks,
     Completed: counts.completedTasks,
     ...(updateStatus !== undefined && {

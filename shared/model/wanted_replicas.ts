@@ -1,0 +1,17 @@
+// How many replicas a service should have. Its tasks cannot tell, because a replica in a crash loop has none between two tries.
+import type { Node } from './node.ts';
+import { placementAllows } from './placement_allows.ts';
+import type { Service } from './service.ts';
+
+/** Jobs have no replicas. A paused node may keep a task of a global service, but gets none. */
+export function wantedReplicas({ spec: { mode, task } }: Service, nodes: Iterable<Node>): number {
+  if (mode.kind !== 'global') {
+    return mode.kind === 'replicated' ? mode.replicas : 0;
+  }
+  return [...nodes].filter(
+    (node) =>
+      node.status.state === 'ready' &&
+      node.spec.availability === 'active' &&
+      placementAllows(task.placement, node),
+  ).length;
+}
