@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { node, task, taskSpec } from '../../test/support/objects.ts';
+import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
 import { checkCluster, checkImages } from './cluster_checks.ts';
 import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';
 import { DAY_MS, type Finding } from './finding.ts';
@@ -93,6 +93,24 @@ it.each([
   const tasks = Array.from({ length: count }, (_, index) => task({ id: `t${index}`, spec }));
   expect(brief(checkCluster({ nodes, services: [], tasks }, 0))).toBe(expected);
 });
+
+it.each([
+  ['any', 1, ''],
+  ['any', 0, 'warning services'],
+  ['none', 0, ''],
+] as const)(
+  'a global service with restart condition %s and %i tasks gives "%s"',
+  (condition, count, expected) => {
+    const restart = { condition, delayMs: 0, maxAttempts: 0 };
+    const spec = serviceSpec({ name: 'web', mode: { kind: 'global' }, task: taskSpec({ restart }) });
+    const cluster = {
+      nodes: [manager('a')],
+      services: [service({ id: 'web', spec })],
+      tasks: [task({ id: 't' })].slice(0, count),
+    };
+    expect(brief(checkCluster(cluster, 0).filter(({ check }) => check === 'services'))).toBe(expected);
+  },
+);
 
 it('a name stays one word in a command', () => {
   expect(checkImages(node({ id: 'a' }), ["it's $HOME"])[0]?.command).toBe("skein pull 'it'\\''s $HOME'");

@@ -6,6 +6,7 @@ import { reservationsOf } from '../../shared/model/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, shellWord } from './finding.ts';
@@ -148,17 +149,21 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
     : [];
 }
 
-function checkServices({ services, tasks }: ClusterState): readonly Finding[] {
+function checkServices({ nodes, services, tasks }: ClusterState): readonly Finding[] {
+  const current = new Map<string, number>();
   const waiting = new Map<string, { readonly count: number; readonly reason: string }>();
   for (const {
     serviceId,
     status: { state, error, blockedBy },
   } of tasks) {
+    current.set(serviceId, (current.get(serviceId) ?? 0) + Number(!isTerminal(state)));
     if ((state === 'new' || state === 'pending') && error !== '' && blockedBy === undefined) {
       waiting.set(serviceId, { count: (waiting.get(serviceId)?.count ?? 0) + 1, reason: error });
     }
   }
-  return services.flatMap(({ id, spec: { name }, updateStatus }): readonly Finding[] => {
+  return services.flatMap((service): readonly Finding[] => {
+    const { id, updateStatus } = service;
+    const { name } = service.spec;
     const found = (problem: string, verb: string): Finding => ({
       severity: 'warning',
       check: 'services',
@@ -167,7 +172,16 @@ function checkServices({ services, tasks }: ClusterState): readonly Finding[] {
       command: `skein service ${verb} ${shellWord(name)}`,
     });
     const waits = waiting.get(id);
+    const ended = mustStayWhole(service) ? wantedReplicas(service, nodes) - (current.get(id) ?? 0) : 0;
     return [
+      ...(ended > 0
+        ? [
+            found(
+              `${name} has ${counted(ended, 'replica')} that ended and did not start again yet.`,
+              'ps --no-trunc',
+            ),
+          ]
+        : []),
       ...(waits === undefined
         ? []
         : [found(`${name} has ${counted(waits.count, 'task')} waiting: ${waits.reason}.`, 'ps --explain')]),
@@ -177,6 +191,12 @@ function checkServices({ services, tasks }: ClusterState): readonly Finding[] {
         : []),
     ];
   });
+}
+
+/** An update has findings of its own, and other restart conditions let a replica end for good. */
+function mustStayWhole({ spec, updateStatus }: Service): boolean {
+  const isSettled = updateStatus === undefined || updateStatus.state.endsWith('completed');
+  return isSettled && (spec.task.restart?.condition ?? 'any') === 'any';
 }
 
 /** The images that a drained node may need when it is active again. It has missed every update since its drain. */
