@@ -67,7 +67,7 @@ async function ask(api: Client): Promise<Report> {
 
 function summaryOf({ Scope, ExaminedNodes, Findings }: Report): string {
   const counts = ['critical', 'warning', 'note'].flatMap((severity) => {
-    const { length } = Findings.filter(({ Severity }) => Severity === severity);
+    const { length } = grouped(Findings).filter(({ finding }) => finding.Severity === severity);
     return length === 0 ? [] : [`${length} ${severity}${length === 1 || severity === 'critical' ? '' : 's'}`];
   });
   const scope =
@@ -77,16 +77,21 @@ function summaryOf({ Scope, ExaminedNodes, Findings }: Report): string {
   return `${counts.join(', ') || 'nothing found'}. Examined ${scope}.`;
 }
 
-/** Nodes with the same finding share a block. Commands are not wrapped, so that they can be copied. */
-function findingBlocks({ Findings }: Report, width: number): readonly (readonly string[])[] {
+/** Nodes with the same finding share a block, which counts once. */
+function grouped(findings: readonly Finding[]) {
   const groups = new Map<string, { readonly finding: Finding; readonly nodes: string[] }>();
-  for (const finding of Findings) {
+  for (const finding of findings) {
     const key = JSON.stringify({ ...finding, Node: '' });
     const group = groups.get(key) ?? { finding, nodes: [] };
     group.nodes.push(finding.Node);
     groups.set(key, group);
   }
-  return [...groups.values()].map(({ finding: { Severity, Check, Node, Problem, Command }, nodes }) => {
+  return [...groups.values()];
+}
+
+/** Commands are not wrapped, so that they can be copied. */
+function findingBlocks({ Findings }: Report, width: number): readonly (readonly string[])[] {
+  return grouped(Findings).map(({ finding: { Severity, Check, Node, Problem, Command }, nodes }) => {
     const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : '';
     const where = Node === '' ? '' : ` on ${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more}`;
     return [
