@@ -1,4 +1,5 @@
 // skein service ps
+import { lastFailures } from '../task/last_failures.ts';
 import { ApiError, type Client } from '../client/client.ts';
 import { nodeId } from '../node/self.ts';
 import type { Service, Task } from '../client/types.ts';
@@ -39,7 +40,7 @@ export const command = defineCommand({
       const print = flags.explain ? (await import('../task/explain.ts')).printExplanations : printTasks;
       const hidesHistory =
         flags.explain && filters['desired-state'] === undefined && filters['id'] === undefined;
-      await print(context, hidesHistory ? tasks.filter(isCurrent) : tasks, {
+      await print(context, hidesHistory ? withoutHistory(tasks) : tasks, {
         ...flags,
         noResolve: flags['no-resolve'],
         noTrunc: flags['no-trunc'],
@@ -62,8 +63,16 @@ export const command = defineCommand({
   },
 });
 
-function isCurrent({ DesiredState }: Task): boolean {
-  return DesiredState !== 'shutdown' && DesiredState !== 'remove';
+function withoutHistory(tasks: readonly Task[]): readonly Task[] {
+  const failed = new Set(
+    lastFailures(tasks, ({ ServiceID, Slot, NodeID, Status, DesiredState }) => ({
+      place: `${ServiceID}.${Slot || NodeID}`,
+      state: Status.State,
+      desiredState: DesiredState,
+      at: Date.parse(Status.Timestamp ?? '') || 0,
+    })),
+  );
+  return tasks.filter((task) => !['shutdown', 'remove'].includes(task.DesiredState) || failed.has(task));
 }
 
 async function findService(api: Client, ref: string): Promise<Service | undefined> {

@@ -62,6 +62,12 @@ test('explain, top and doctor say why a service waits', async () => {
   await cluster.on('h1').updateNode('h3', { Availability: 'active' });
 });
 
+test('explain shows the last failure of a replica that has no task', async () => {
+  onTestFinished(() => cluster.remove('once'));
+  await skein('service create -d --name once --restart-condition none --no-resolve-image web:1 false');
+  await says('service ps --explain once', [/once\.1: Ended on h\d as failed: .*exit \(1\)/]);
+});
+
 test('a dry run shows the difference, the placement and the failure, and changes nothing', async () => {
   onTestFinished(() => cluster.remove('web'));
   await cluster.on('h1').createService(
