@@ -103,7 +103,7 @@ function Main({ children }: { readonly children: ComponentChildren }) {
 }
 
 function pageOf([page = '', name = '', taskId = '']: readonly string[], { nodes, services }: Cluster) {
-  const node = nodes.get(name);
+  const node = nodes.get(name) ?? [...nodes.values()].find(({ Name }) => Name === name);
   const service = [...services.values()].find(({ Name }) => Name === name);
   switch (page) {
     case '':

@@ -115,6 +115,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'cli/client/figures.ts',
     'cli/client/explain.ts',
     'cli/format/units.ts',
+    'cli/task/last_failures.ts',
   ],
   deploy: [],
   bench: ['shared', 'manager', 'worker'],

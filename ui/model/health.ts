@@ -1,6 +1,7 @@
 // Judges nodes, services and tasks: one word and one tone each. Pure.
+import { lastFailures } from '../../cli/task/last_failures.ts';
 import type { NodeSummary, ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
-import type { Cluster } from './cluster.ts';
+import { type Cluster, groupBy } from './cluster.ts';
 
 export interface Health {
   readonly tone: 'good' | 'busy' | 'bad' | 'idle';
@@ -27,6 +28,22 @@ export function isWanted(task: TaskSummary): boolean {
 /** Without the tasks that have ended, or that were given up before they had a node. */
 export function present(tasks: readonly TaskSummary[] = []): readonly TaskSummary[] {
   return tasks.filter((task) => (task.NodeID === '' ? isWanted(task) : !hasEnded(task)));
+}
+
+/** The last tasks of the replicas that have none now, as between two tries of a crash loop. */
+export function unreplaced(cluster: Cluster, service: ServiceSummary): readonly TaskSummary[] {
+  const isShort = !isJob(service) && service.Running < service.Wanted;
+  return lastFailures((isShort && cluster.tasksByService.get(service.ID)) || [], (task) => ({
+    place: String(task.Slot || task.NodeID),
+    state: task.State,
+    desiredState: task.DesiredState,
+    at: task.Since,
+  }));
+}
+
+export function unreplacedByNode(cluster: Cluster): ReadonlyMap<string, readonly TaskSummary[]> {
+  const tasks = [...cluster.services.values()].flatMap((service) => unreplaced(cluster, service));
+  return groupBy(tasks, ({ NodeID }) => NodeID);
 }
 
 export function isLost(node: NodeSummary | undefined): boolean {

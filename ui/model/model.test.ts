@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { OverviewLine, ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
 import { applyLine, NO_CLUSTER } from './cluster.ts';
-import { serviceHealth } from './health.ts';
+import { serviceHealth, unreplaced } from './health.ts';
 import { MAX_LOG_LINES, merged } from './log_lines.ts';
 import { reference } from './words.ts';
 
@@ -80,6 +80,13 @@ test.each<[string, Partial<ServiceSummary>, Partial<TaskSummary>[]]>([
 ])('a service is called %s', (word, service, tasks) => {
   const Tasks = tasks.map((task, at) => ({ ...TASK, ID: `t${at}`, ...task }));
   expect(serviceHealth(applyLine(NO_CLUSTER, { ...LINE, Tasks }), { ...WEB, ...service }).word).toBe(word);
+});
+
+test('a replica between two tries keeps its last task, while the service lacks replicas', () => {
+  const failed = { ...TASK, ID: 'f', Slot: 2, State: 'failed', DesiredState: 'shutdown' };
+  const cluster = applyLine(NO_CLUSTER, { ...LINE, Tasks: [TASK, failed] });
+  expect(unreplaced(cluster, WEB)).toEqual([failed]);
+  expect(unreplaced(cluster, { ...WEB, Wanted: 1 })).toEqual([]);
 });
 
 test('a late log line takes its place in time, and the oldest line goes', () => {

@@ -2,7 +2,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { useWorld } from '../live/world.ts';
 import { byName, sum } from '../model/cluster.ts';
-import { isJob, isLost, nodeHealth, present, serviceHealth } from '../model/health.ts';
+import { isJob, isLost, nodeHealth, present, serviceHealth, unreplacedByNode } from '../model/health.ts';
 import { contains, count } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';
 import { useFilter } from '../parts/filter.tsx';
@@ -104,9 +104,11 @@ function Columns(filter: MapFilter) {
   const { cluster, figures } = useWorld();
   const { nodes, tasksByNode, looks } = cluster;
   const sorted = useMemo(() => byName(nodes.values()), [nodes]);
+  const failedByNode = unreplacedByNode(cluster);
   // Waiting tasks come last, so that the nodes keep their places.
   const columns = [...sorted, undefined].flatMap((node) => {
-    const content = { node, looks, tasks: tasksByNode.get(node?.ID ?? '') };
+    const id = node?.ID ?? '';
+    const content = { node, looks, tasks: tasksByNode.get(id), failed: failedByNode.get(id) };
     const boxes = shownTasks(content, filter).length;
     const matches =
       node !== undefined && contains(node.Name, filter.text) && (!filter.faultsOnly || isLost(node));

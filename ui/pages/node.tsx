@@ -4,7 +4,7 @@ import type { MachineUse, NodeHistory } from '../../cli/client/figures.ts';
 import type { NodeSummary, TaskSummary } from '../../shared/overview_json.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
-import { isLost, nodeHealth, present } from '../model/health.ts';
+import { isLost, nodeHealth, present, unreplacedByNode } from '../model/health.ts';
 import { bytes, count, reference } from '../model/words.ts';
 import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
@@ -73,7 +73,7 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
       <div class="split">
         <div>
           <Section title="Tasks">
-            <TaskTable of="node" tasks={tasks} />
+            <TaskTable of="node" tasks={[...tasks, ...(unreplacedByNode(cluster).get(ID) ?? [])]} />
           </Section>
         </div>
         <div>

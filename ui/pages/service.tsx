@@ -12,6 +12,7 @@ import {
   serviceHealth,
   serving,
   taskHealth,
+  unreplaced,
   updateHealth,
 } from '../model/health.ts';
 import { ActionButton } from '../parts/action_button.tsx';
@@ -71,7 +72,11 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
       <div class="split">
         <div>
           <Section title="Tasks">
-            <TaskTable of="service" tasks={present(tasks)} chosenId={taskId} />
+            <TaskTable
+              of="service"
+              tasks={[...present(tasks), ...unreplaced(cluster, service)]}
+              chosenId={taskId}
+            />
           </Section>
           {service.Ports.length > 0 && (
             <Section title="Ports">

@@ -21,15 +21,17 @@ export interface ColumnContent {
   /** Undefined in the column of tasks that wait for a node. */
   readonly node: NodeSummary | undefined;
   readonly tasks: readonly TaskSummary[] | undefined;
+  /** Tasks that failed here and have no successor yet. */
+  readonly failed: readonly TaskSummary[] | undefined;
   readonly looks: Cluster['looks'];
 }
 
 export function shownTasks(
-  { node, tasks, looks }: ColumnContent,
+  { node, tasks, failed = [], looks }: ColumnContent,
   { text, faultsOnly }: MapFilter,
 ): readonly TaskSummary[] {
   const takesAll = contains(node?.Name ?? '', text);
-  return present(tasks).filter(
+  return [...present(tasks), ...failed].filter(
     (task) =>
       (takesAll || contains(taskName(looks, task), text)) &&
       (!faultsOnly || taskHealth(task, node).tone !== 'good'),
@@ -38,13 +40,13 @@ export function shownTasks(
 
 type ColumnProps = ColumnContent & MapFilter & { readonly uses: Figures['nodes']; readonly isDense: boolean };
 
-export function NodeColumn({ node, tasks, looks, text, faultsOnly, uses, isDense }: ColumnProps) {
+export function NodeColumn({ node, tasks, failed, looks, text, faultsOnly, uses, isDense }: ColumnProps) {
   const head = useMemo(
     () => node && <NodeHead node={node} tasks={present(tasks)} uses={uses} />,
     [node, tasks, uses],
   );
   const boxes = useMemo(() => {
-    const content = { node, tasks, looks };
+    const content = { node, tasks, failed, looks };
     const shown = inOrder(looks, shownTasks(content, { text, faultsOnly }));
     return (
       <>
@@ -54,7 +56,7 @@ export function NodeColumn({ node, tasks, looks, text, faultsOnly, uses, isDense
         {(isDense || shown.length === 0) && <p class="muted small">{count(shown.length, 'task')}</p>}
       </>
     );
-  }, [node, tasks, looks, text, faultsOnly, isDense]);
+  }, [node, tasks, failed, looks, text, faultsOnly, isDense]);
   return (
     <article
       class={`card column ${isLost(node) ? 'lost' : ''} ${node === undefined ? 'unplaced' : ''}`}

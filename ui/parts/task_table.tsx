@@ -5,7 +5,7 @@ import type { TaskSummary } from '../../shared/overview_json.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
 import { inOrder, taskName } from '../model/cluster.ts';
-import { isWanted, taskHealth } from '../model/health.ts';
+import { hasFailed, isWanted, taskHealth } from '../model/health.ts';
 import { count } from '../model/words.ts';
 import { type Column, Table } from './layout.tsx';
 import { Age, NodeLink, ServiceLink, Status } from './marks.tsx';
@@ -23,7 +23,9 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
   const [pickedId, setPickedId] = useState(chosenId || undefined);
   const healthOf = (task: TaskSummary) => taskHealth(task, cluster.nodes.get(task.NodeID));
   const rank = (task: TaskSummary) =>
-    task.ID === chosenId ? 3 : Number(isWanted(task)) * (healthOf(task).tone === 'bad' ? 2 : 1);
+    task.ID === chosenId
+      ? 3
+      : Number(isWanted(task) || hasFailed(task)) * (healthOf(task).tone === 'bad' ? 2 : 1);
   const rows = inOrder(cluster.looks, tasks).toSorted((a, b) => rank(b) - rank(a));
   const openId = pickedId ?? rows.find((task) => task.State === 'pending' && task.Error !== undefined)?.ID;
   const measured = ({ ID }: TaskSummary) => [figures.tasks.get(ID) ?? []].flat();
