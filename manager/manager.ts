@@ -116,7 +116,7 @@ export class Manager implements Startable {
     await requireFreeDisk(dirname(directory));
     const restored = await readBackup(start.file, start.secret);
     const place = { address: hostOf(advertiseAddress), availability: start.availability };
-    const { node, identity } = await firstManager(restored.cluster, place, clock.now(), random);
+    const { node, identity } = await firstManager(restored.cluster, place, { clock, random });
     await rm(directory, { recursive: true, force: true });
     const running = this.build(identity);
     await running.cluster.start();
@@ -160,7 +160,19 @@ export class Manager implements Startable {
     while (this.running === running && !hasRead(running)) {
       await clock.sleep(READ_LOOK_MS);
     }
-    const own = await certifyOneself(running.store.view, held, clock.now(), random);
+    let own: Identity | undefined;
+    try {
+      own = await certifyOneself(running.store.view, held, clock.now(), { clock, random });
+    } catch (error) {
+      if (!(error instanceof SkeinError && error.code === 'signer-failed')) {
+        throw error;
+      }
+      log.warn(
+        { error: error.message },
+        'the certificate has expired: restart skeind when the external CA signs',
+      );
+      return;
+    }
     if (own === undefined) {
       log.warn(
         {},

@@ -2,6 +2,7 @@
 // control loops. `running_manager.ts` adds raft and the servers. The simulator builds the same parts on a simulated
 // network.
 import type { Clock } from '../shared/clock.ts';
+import type { Identity } from '../shared/identity/identity.ts';
 import { makeJoinToken } from '../shared/identity/token.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
@@ -46,6 +47,8 @@ export interface PartsDependencies {
   readonly hostLives: (address: string) => Promise<boolean>;
   /** The address that each manager last reported, by raft id; absent: addresses never change. */
   readonly heard?: () => ReadonlyMap<number, string>;
+  /** What this manager shows to an external CA; absent: nothing. */
+  readonly identity?: () => Identity;
   /** Resolves when the manager with that node id answers at the address. */
   readonly probe: (address: string, nodeId: string, signal: AbortSignal) => Promise<void>;
 }
@@ -70,8 +73,9 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     clock,
     defer: dependencies.defer,
   });
+  const { identity } = dependencies;
   const volumes = new VolumePlaces();
-  const ca = new CaServer({ store, clock, random, log: log.child({ part: 'ca' }) });
+  const ca = new CaServer({ store, clock, random, identity, log: log.child({ part: 'ca' }) });
   const advisor = new Advisor({ clock, random, volumes });
   const control = new ControlApi({
     store,
@@ -81,7 +85,8 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     clock,
     random,
     makeToken: (digest) => makeJoinToken(digest, random),
-    prepareRoot: (cluster) => prepareRoot({ clock, random }, cluster),
+    prepareRoot: (cluster, request, signal) =>
+      prepareRoot({ clock, random, identity, signal }, cluster, request),
     volumes,
   });
   const served = (part: string) => ({

@@ -118,6 +118,7 @@ export class RunningManager {
       log,
       raft,
       defer: (callback) => setImmediate(callback),
+      identity: () => this.identity.get(),
       leaderAddress: () => this.leaderAddress(),
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
       probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),

@@ -3,11 +3,10 @@ import type { Swarm, SwarmNode } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, UsageError } from '../errors.ts';
-import { text, toggle, unserved } from '../flags/flag.ts';
+import { text, toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
-import { readTextFile } from '../opts/text_file.ts';
 import { followMoves } from '../progress/moves.ts';
-import { SPEC_FLAGS } from './flags.ts';
+import { readExternalCas, readPem, SPEC_FLAGS } from './flags.ts';
 import { awaitedNodes, namesOf, rotationProgress } from './rotation.ts';
 
 export const command = defineCommand({
@@ -16,14 +15,15 @@ export const command = defineCommand({
   examples: [
     ['swarm ca', 'print the root certificate of the swarm'],
     ['swarm ca --rotate', 'replace it with a new one, on every node'],
+    ['swarm ca --rotate --ca-cert ca.pem --ca-key ca.key', 'replace it with a root of your own'],
   ],
   flags: {
-    'ca-cert': unserved(
-      text('Path to the PEM-formatted root CA certificate to use for the new cluster', undefined, 'pem-file'),
+    'ca-cert': text(
+      'Path to the PEM-formatted root CA certificate to use for the new cluster',
+      undefined,
+      'pem-file',
     ),
-    'ca-key': unserved(
-      text('Path to the PEM-formatted root CA key to use for the new cluster', undefined, 'pem-file'),
-    ),
+    'ca-key': text('Path to the PEM-formatted root CA key to use for the new cluster', undefined, 'pem-file'),
     'cert-expiry': SPEC_FLAGS['cert-expiry'],
     detach: toggle('Exit immediately instead of waiting for the root rotation to converge', 'd'),
     'external-ca': SPEC_FLAGS['external-ca'],
@@ -44,15 +44,21 @@ export const command = defineCommand({
       return 0;
     }
     const { Version, Spec } = swarm;
-    const [certificate, key] = await Promise.all([readPem(flags['ca-cert']), readPem(flags['ca-key'])]);
-    const expiry = flags['cert-expiry'];
+    const { 'ca-cert': certificate, 'ca-key': key, 'cert-expiry': expiry, 'external-ca': signers } = flags;
+    if (certificate === undefined && (key !== undefined || signers.length > 0)) {
+      throw new UsageError('--ca-key and --external-ca need the root certificate: give --ca-cert too');
+    }
+    if (certificate !== undefined && key === undefined && signers.length === 0) {
+      throw new UsageError('--ca-cert needs --ca-key or --external-ca');
+    }
     const CAConfig = {
       ...Spec.CAConfig,
-      ForceRotate: (Spec.CAConfig?.ForceRotate ?? 0) + 1,
-      ...(certificate !== undefined && { SigningCACert: certificate }),
-      ...(key !== undefined && { SigningCAKey: key }),
+      ...(certificate === undefined
+        ? { ForceRotate: (Spec.CAConfig?.ForceRotate ?? 0) + 1 }
+        : { SigningCACert: await readPem(certificate) }),
+      ...(key !== undefined && { SigningCAKey: await readPem(key) }),
       ...(expiry !== undefined && { NodeCertExpiry: expiry }),
-      ...(changed('external-ca') && { ExternalCAs: flags['external-ca'] }),
+      ...(signers.length > 0 && { ExternalCAs: await readExternalCas(signers) }),
     };
     await api.post('/swarm/update', { query: { version: Version.Index }, body: { ...Spec, CAConfig } });
     // With --format the output is for a program.
@@ -94,8 +100,4 @@ async function follow(context: Context, quiet: boolean): Promise<Swarm | undefin
   };
   return (await followMoves(context, quiet, look, '"skein swarm ca" names the nodes that it waits for.'))
     ?.swarm;
-}
-
-async function readPem(path: string | undefined): Promise<string | undefined> {
-  return path === undefined ? undefined : await readTextFile(path, 'PEM file');
 }

@@ -47,7 +47,7 @@ export const command = defineCommand({
         ForceNewCluster: flags['force-new-cluster'],
         Availability: flags.availability?.toLowerCase() ?? '',
         AutoLockManagers: flags.autolock,
-        Spec: changeSpec({}, flags, changed),
+        Spec: await changeSpec({}, flags, changed),
       },
     });
     stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`);

@@ -27,7 +27,7 @@ export const command = defineCommand({
     const { Version, Spec } = await api.get<Swarm>('/swarm');
     await api.post('/swarm/update', {
       query: { version: Version.Index },
-      body: changeSpec(withPrivileges(Spec, flags), flags, changed),
+      body: await changeSpec(withPrivileges(Spec, flags), flags, changed),
     });
     stdout.write('Swarm updated.\n');
     if (flags.autolock && Spec.EncryptionConfig?.AutoLockManagers !== true) {

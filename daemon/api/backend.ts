@@ -4,6 +4,7 @@ import type { Duplex, Readable } from 'node:stream';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NodeAvailability, NodeDescription } from '../../shared/model/node.ts';
 import type { BackupService } from '../../shared/protocol/backup.ts';
+import type { ClusterSettings } from '../../shared/protocol/manager_process.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
@@ -40,18 +41,7 @@ export interface InitRequest {
   readonly forceNewCluster: boolean;
   readonly availability: NodeAvailability;
   /** What `swarm init` may set of the cluster's spec; absent means default. */
-  readonly spec: {
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly taskHistoryRetentionLimit?: number;
-    readonly snapshotInterval?: number;
-    readonly keepOldSnapshots?: number;
-    readonly logEntriesForSlowFollowers?: number;
-    readonly heartbeatTick?: number;
-    readonly electionTick?: number;
-    readonly heartbeatPeriodMs?: number;
-    readonly nodeCertExpiryMs?: number;
-    readonly autoLockManagers?: boolean;
-  };
+  readonly spec: ClusterSettings;
 }
 
 /** A backup as it was sent, sealed, and what opens it. */

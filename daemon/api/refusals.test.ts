@@ -143,13 +143,13 @@ describe('wrong requests', () => {
     ],
     [
       'POST /swarm/init',
-      '{"Spec":{"CAConfig":{"SigningCAKey":"k"}}}',
-      /^501 not implemented: a root certificate of your own/,
+      '{"Spec":{"CAConfig":{"ExternalCAs":[{"Protocol":"acme"}]}}}',
+      /^400 .*Protocol.*cfssl/,
     ],
     [
       'POST /swarm/update?version=1',
-      '{"CAConfig":{"SigningCACert":"c"}}',
-      /^501 not implemented: a root certificate of your own/,
+      '{"CAConfig":{"ExternalCAs":[{"Options":{"profile":"p"}}]}}',
+      /^501 not implemented: the option profile of an external CA/,
     ],
     ['GET /services?filters={', undefined, /^400 invalid filter: the parameter filters takes a JSON object$/],
     ['GET /services?filters=[]', undefined, /^400 invalid filter: /],

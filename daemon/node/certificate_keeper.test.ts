@@ -41,7 +41,7 @@ function keep(
             await clock.sleep(answerMs);
           }
           told.push(`renewed as ${role}`);
-          return { ...before, role };
+          return { ...before, role, rootPem: 'next' };
         },
         renewAt: () => clock.now() + FAR_MS,
       },
@@ -67,6 +67,15 @@ function keep(
 }
 
 describe('the certificate keeper', () => {
+  it('renews at once for other roots, retries until it has them, and then rests', async () => {
+    const { keeper, advance } = keep('worker', [undefined, 'worker']);
+    keeper.noteDesiredRoots('next');
+    expect(await advance(0)).toEqual([]);
+    expect(await advance(500)).toEqual(['renewed as worker']);
+    keeper.noteDesiredRoots('next');
+    expect(await advance(60_000)).toEqual([]);
+  });
+
   it('renews in time, and keeps the role', async () => {
     const { advance } = keep('worker', ['worker']);
     expect(await advance(FAR_MS - 1)).toEqual([]);

@@ -1,5 +1,6 @@
 // `swarm init --force-new-cluster`: a manager that lost its majority goes on alone with all its data. If that fails,
 // it runs as before.
+import { SkeinError } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { InitRequest } from '../api/backend.ts';
 import { interfacesOf, resolveAddresses } from '../host/addresses.ts';
@@ -19,6 +20,13 @@ export async function forceNewCluster(
 ): Promise<Id> {
   if (membership?.role !== 'manager') {
     throw notAManager();
+  }
+  if (request.spec.signingCa !== undefined || request.spec.externalCas !== undefined) {
+    throw new SkeinError(
+      'invalid',
+      'root-refused',
+      '--force-new-cluster keeps the certificate authority: change it afterwards with skein swarm ca --rotate',
+    );
   }
   const { nodeId, state: before } = membership;
   const addresses = resolveAddresses({

@@ -4,7 +4,6 @@ import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Identity } from '../../shared/identity/identity.ts';
 import { createKey, createRequest } from '../../shared/identity/keys.ts';
-import { createRoot } from '../../shared/identity/signing.ts';
 import { makeJoinTokens, rootDigest } from '../../shared/identity/token.ts';
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { Cluster, ClusterSpec } from '../../shared/model/cluster.ts';
@@ -12,8 +11,9 @@ import type { Node, NodeAvailability, NodeDescription } from '../../shared/model
 import type { ClusterSettings } from '../../shared/protocol/manager_process.ts';
 import type { Random } from '../../shared/random.ts';
 import { certExpiryTooShort } from './errors.ts';
-import { MIN_CERTIFICATE_LIFE_MS, issueNodeCertificate } from './issue.ts';
+import { type IssueDependencies, MIN_CERTIFICATE_LIFE_MS, issueNodeCertificate } from './issue.ts';
 import { joinedNode } from './joined_node.ts';
+import { firstRoot } from './prepare_root.ts';
 
 /** Swarm's defaults. */
 const DEFAULT_CLUSTER_SPEC: ClusterSpec = {
@@ -57,18 +57,20 @@ export interface NewCluster {
   readonly identity: Identity;
 }
 
-/** Throws `cert-expiry-too-short`. */
+/** Throws `cert-expiry-too-short`, `root-refused` and `signer-failed`. */
 export async function createCluster(
   dependencies: { readonly clock: Clock; readonly random: Random },
   options: CreateClusterOptions,
 ): Promise<NewCluster> {
-  const { clock, random } = dependencies;
-  const spec = clusterSpec(options.settings ?? {});
-  if (spec.ca.nodeCertExpiryMs < MIN_CERTIFICATE_LIFE_MS) {
+  const { random } = dependencies;
+  const asked = clusterSpec(options.settings ?? {});
+  if (asked.ca.nodeCertExpiryMs < MIN_CERTIFICATE_LIFE_MS) {
     throw certExpiryTooShort(MIN_CERTIFICATE_LIFE_MS);
   }
-  const now = clock.now();
-  const root = await createRoot(now, random);
+  const { root, spec } = await firstRoot(dependencies, {
+    spec: asked,
+    signingCa: options.settings?.signingCa,
+  });
   const digest = rootDigest(root.certPem);
   const cluster: Cluster = {
     id: newId(random),
@@ -81,7 +83,7 @@ export async function createCluster(
     dataPathPort: options.dataPathPort ?? DEFAULT_DATA_PATH_PORT,
     unlockKey: spec.encryption.autoLockManagers ? makeUnlockKey(random) : '',
   };
-  const first = await firstManager(cluster, options, now, random);
+  const first = await firstManager(cluster, options, dependencies);
   const description = options.description && { ...options.description, trustRootPem: root.certPem };
   return { cluster, ...first, node: { ...first.node, ...(description && { description }) } };
 }
@@ -104,7 +106,11 @@ export function clusterSpec(settings: ClusterSettings): ClusterSpec {
       electionTick: settings.electionTick ?? base.raft.electionTick,
     },
     dispatcher: { heartbeatPeriodMs: settings.heartbeatPeriodMs ?? base.dispatcher.heartbeatPeriodMs },
-    ca: { ...base.ca, nodeCertExpiryMs: settings.nodeCertExpiryMs ?? base.ca.nodeCertExpiryMs },
+    ca: {
+      nodeCertExpiryMs: settings.nodeCertExpiryMs ?? base.ca.nodeCertExpiryMs,
+      forceRotate: settings.forceRotate ?? base.ca.forceRotate,
+      ...(settings.externalCas && { externalCas: settings.externalCas }),
+    },
     encryption: { autoLockManagers: settings.autoLockManagers ?? base.encryption.autoLockManagers },
   };
 }
@@ -113,14 +119,17 @@ export function clusterSpec(settings: ClusterSettings): ClusterSpec {
 export async function firstManager(
   cluster: Cluster,
   options: Pick<CreateClusterOptions, 'availability' | 'address'>,
-  now: number,
-  random: Random,
+  dependencies: IssueDependencies,
 ): Promise<{ readonly node: Node; readonly identity: Identity }> {
   const role = 'manager';
-  const nodeId = newId(random);
+  const nodeId = newId(dependencies.random);
   const keyPem = await createKey();
   const csrPem = await createRequest(keyPem);
-  const issued = await issueNodeCertificate(cluster, { csrPem, nodeId, role, now }, random);
+  const issued = await issueNodeCertificate(
+    cluster,
+    { csrPem, nodeId, role, now: dependencies.clock.now() },
+    dependencies,
+  );
   const identity = {
     nodeId,
     clusterId: cluster.id,

@@ -87,3 +87,15 @@ export function renewalUnderWay(nodeId: Id): SkeinError {
     { retryable: true },
   );
 }
+
+/** `root-refused` (invalid): the certificate, key or external CA that an operator gave cannot work. */
+export function rootRefused(problem: string): SkeinError {
+  return new SkeinError('invalid', 'root-refused', problem);
+}
+
+/** `signer-failed` (unavailable): no external CA gave a good certificate. */
+export function signerFailed(reasons: string): SkeinError {
+  return new SkeinError('unavailable', 'signer-failed', `no external CA signed the certificate: ${reasons}`, {
+    retryable: false,
+  });
+}

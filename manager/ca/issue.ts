@@ -3,9 +3,16 @@ import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { NodeCertificate } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
 import { type NodeCertificateParameters, signNodeCertificate } from '../../shared/identity/signing.ts';
+import type { CfsslDependencies } from './cfssl.ts';
+import { signNodeExternally } from './external.ts';
+import { urlsOf } from './root_change.ts';
 
 /** Swarm's minimum for the life of a node certificate. */
 export const MIN_CERTIFICATE_LIFE_MS = 60 * 60_000;
+
+export interface IssueDependencies extends CfsslDependencies {
+  readonly random: Random;
+}
 
 export interface CertificateRequest extends Omit<NodeCertificateParameters, 'clusterId' | 'lifeMs'> {
   readonly csrPem: string;
@@ -18,16 +25,24 @@ export interface IssuedCertificate {
   readonly facts: NodeCertificate;
 }
 
-/** Throws `csr-malformed`. The certificate lives as long as the cluster's settings say, but at least an hour. */
+/**
+ * Throws `csr-malformed` and `signer-failed`. The certificate lives as long as the cluster's settings say, but at least
+ * an hour. If the root has external CAs, they sign and decide that.
+ */
 export async function issueNodeCertificate(
   cluster: Pick<Cluster, 'id' | 'spec' | 'rootCa'>,
   { csrPem, ...request }: CertificateRequest,
-  random: Random,
+  dependencies: IssueDependencies,
 ): Promise<IssuedCertificate> {
   const lifeMs = Math.max(cluster.spec.ca.nodeCertExpiryMs, MIN_CERTIFICATE_LIFE_MS);
   const parameters = { ...request, lifeMs, clusterId: cluster.id };
   const { rootCa } = cluster;
-  const signed = await signNodeCertificate(rootCa.rotation ?? rootCa, csrPem, parameters, random);
+  const issuer = rootCa.rotation ?? rootCa;
+  const urls = urlsOf(cluster.spec.ca.externalCas, issuer.certPem);
+  const signed =
+    urls.length > 0
+      ? await signNodeExternally(dependencies, { urls, rootPem: issuer.certPem }, csrPem, parameters)
+      : await signNodeCertificate(issuer, csrPem, parameters, dependencies.random);
   return {
     chainPem: signed.certificatePem + (rootCa.rotation?.crossSignedPem ?? ''),
     rootPem: trustedRoots(rootCa),

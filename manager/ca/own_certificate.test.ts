@@ -27,7 +27,10 @@ async function certified(
     const [node] = tx.all('node');
     happens(tx, { cluster: cluster ?? expect.fail(), node: node ?? expect.fail() });
   });
-  const after = await certifyOneself(store.view, first.identity, LATER, systemRandom);
+  const after = await certifyOneself(store.view, first.identity, LATER, {
+    clock: systemClock,
+    random: systemRandom,
+  });
   return { before: first.identity, after };
 }
 

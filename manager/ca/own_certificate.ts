@@ -4,9 +4,8 @@
 import { factsOf } from '../../shared/identity/certificate.ts';
 import type { Identity } from '../../shared/identity/identity.ts';
 import { createKey, createRequest } from '../../shared/identity/keys.ts';
-import type { Random } from '../../shared/random.ts';
 import type { ReadView } from '../store/api.ts';
-import { issueNodeCertificate } from './issue.ts';
+import { type IssueDependencies, issueNodeCertificate } from './issue.ts';
 import { decideRole } from './role.ts';
 import { isRevoked } from './server.ts';
 
@@ -19,7 +18,7 @@ export async function certifyOneself(
   view: ReadView,
   held: Identity,
   now: number,
-  random: Random,
+  dependencies: IssueDependencies,
 ): Promise<Identity | undefined> {
   const { nodeId } = held;
   const [cluster] = view.all('cluster');
@@ -35,6 +34,6 @@ export async function certifyOneself(
   const csrPem = await createRequest(keyPem);
   const { notBefore } = factsOf(held);
   const request = { csrPem, nodeId, role: held.role, now, notBefore };
-  const { chainPem, rootPem } = await issueNodeCertificate(cluster, request, random);
+  const { chainPem, rootPem } = await issueNodeCertificate(cluster, request, dependencies);
   return { ...held, certificateChainPem: chainPem, keyPem, rootPem };
 }

@@ -4,6 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { makeJoinTokens, rootDigest } from '../../shared/identity/token.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
+import { withExternalCas } from '../../shared/model/cluster.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store } from '../store/api.ts';
@@ -91,7 +92,8 @@ export class RootRotator implements Startable {
       const { certPem, keyPem } = step.next;
       const digest = rootDigest(certPem);
       const rootCa = { certPem, keyPem, digest, joinTokens: makeJoinTokens(digest, random) };
-      tx.update('cluster', { ...cluster, rootCa });
+      const signers = (cluster.spec.ca.externalCas ?? []).filter(({ caCertPem }) => caCertPem === certPem);
+      tx.update('cluster', { ...cluster, rootCa, spec: withExternalCas(cluster.spec, signers) });
       return digest;
     });
     if (finished !== undefined) {

@@ -1,6 +1,5 @@
 // The certificate authority, which runs on the leader. Nodes join with a token and renew with their certificate.
 // The store must have committed a node before that node gets its certificate.
-import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
 import { roleOfToken } from '../../shared/identity/token.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -13,7 +12,6 @@ import type {
   IssueCertificateResponse,
 } from '../../shared/protocol/ca.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
-import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store } from '../store/api.ts';
 import { WriteBudget } from '../store/write_budget.ts';
 import {
@@ -26,7 +24,7 @@ import {
   tokenRefused,
   tooManyRequests,
 } from './errors.ts';
-import { type IssuedCertificate, issueNodeCertificate } from './issue.ts';
+import { type IssueDependencies, type IssuedCertificate, issueNodeCertificate } from './issue.ts';
 import { joinedNode } from './joined_node.ts';
 import { decideRole } from './role.ts';
 
@@ -40,10 +38,8 @@ const RENEWALS = { burst: 20, perSecond: 0.25 };
 /** How often a renewal is tried when the role or the root changes between signing and commit. */
 const MAX_RENEWAL_TRIES = 3;
 
-export interface CaServerDependencies {
+export interface CaServerDependencies extends IssueDependencies {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly log: Logger;
 }
 
@@ -94,7 +90,11 @@ export class CaServer implements CaService {
     const role = roleFor(request.token, cluster);
     const nodeId = newId(random);
     const { csrPem } = request;
-    const issued = await issueNodeCertificate(cluster, { csrPem, nodeId, role, now: clock.now() }, random);
+    const issued = await issueNodeCertificate(
+      cluster,
+      { csrPem, nodeId, role, now: clock.now() },
+      this.dependencies,
+    );
     const address = peer.kind === 'local' ? '' : peer.address;
     const node = joinedNode(nodeId, role, request.availability, address, issued);
     await store.update((tx) => {
@@ -128,13 +128,13 @@ export class CaServer implements CaService {
   }
 
   private async renew(csrPem: string, nodeId: Id): Promise<IssueCertificateResponse> {
-    const { store, clock, random, log } = this.dependencies;
+    const { store, clock, log } = this.dependencies;
     let role: NodeRole = 'worker';
     for (let tries = 0; tries < MAX_RENEWAL_TRIES; tries += 1) {
       const cluster = theCluster(store.view);
       const now = clock.now();
       role = roleOfRenewal(store.view, nodeId, now);
-      const issued = await issueNodeCertificate(cluster, { csrPem, nodeId, role, now }, random);
+      const issued = await issueNodeCertificate(cluster, { csrPem, nodeId, role, now }, this.dependencies);
       const signedRole = role;
       const committed = await store.update((tx) => {
         if (

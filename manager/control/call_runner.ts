@@ -1,7 +1,7 @@
 // Runs the reads and writes of all control calls. Reads see everything committed before the call, and writes have a deadline.
 import type { Clock } from '../../shared/clock.ts';
 import type { Random } from '../../shared/random.ts';
-import type { Cluster } from '../../shared/model/cluster.ts';
+import type { Cluster, ClusterSpec, SigningCa } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -43,8 +43,12 @@ export interface ControlDependencies {
   readonly random: Random;
   /** A new join token that carries the digest of the root certificate. */
   readonly makeToken: (rootDigest: string) => string;
-  /** Makes the root that an update asks for. Writes nothing. */
-  readonly prepareRoot: (cluster: Cluster) => Promise<Cluster>;
+  /** The cluster with the root and the spec that an update asks for. Writes nothing. */
+  readonly prepareRoot: (
+    cluster: Cluster,
+    request: { readonly spec: ClusterSpec; readonly signingCa?: SigningCa },
+    signal: AbortSignal,
+  ) => Promise<Cluster>;
   /** Which nodes have which volumes. */
   readonly volumes: VolumePlaces;
 }

@@ -40,8 +40,9 @@ export class ClusterCalls {
   async update(request: UpdateRequest, context: CallContext): Promise<Cluster> {
     // A transaction cannot wait for signatures. The version proves that the cluster has not changed meanwhile.
     const present = await this.calls.read(context, (view) => checkedCluster(view, request));
-    const asked = { ...present, spec: request.spec };
-    const prepared = changesRoot(present.spec, request) ? await this.make.root(asked) : asked;
+    const prepared = changesRoot(present.spec, request)
+      ? await this.make.root(present, request, context.signal)
+      : { ...present, spec: request.spec };
     const updated = await this.calls.writeObject(context, 'cluster', (tx) => {
       const cluster = checkedCluster(tx, request);
       tx.update('cluster', {
@@ -133,8 +134,12 @@ export function checkClusterChange(view: ReadView, request: UpdateRequest): void
   }
 }
 
-function changesRoot(stored: ClusterSpec, { spec }: UpdateRequest): boolean {
-  return spec.ca.forceRotate !== stored.ca.forceRotate;
+function changesRoot(stored: ClusterSpec, { spec, signingCa }: UpdateRequest): boolean {
+  return (
+    signingCa !== undefined ||
+    spec.ca.forceRotate !== stored.ca.forceRotate ||
+    !same(spec.ca.externalCas, stored.ca.externalCas)
+  );
 }
 
 function visible(cluster: Cluster): Cluster {

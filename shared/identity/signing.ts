@@ -1,7 +1,7 @@
 // Makes X.509 certificates: the self-signed root of a cluster, and node certificates of the same form as in Swarm
 // (CN node id, OU role, O cluster id). manager/ca decides who gets one.
 import 'reflect-metadata';
-import { X509Certificate as NodeCertificate, createPublicKey, webcrypto } from 'node:crypto';
+import { KeyObject, X509Certificate as NodeCertificate, createPublicKey, webcrypto } from 'node:crypto';
 import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
@@ -9,6 +9,7 @@ import {
   KeyUsageFlags,
   KeyUsagesExtension,
   Pkcs10CertificateRequest,
+  Pkcs10CertificateRequestGenerator,
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
   AuthorityKeyIdentifierExtension,
@@ -145,6 +146,22 @@ export async function crossSign(root: RootPair, nextCertPem: string, random: Ran
     ],
   });
   return `${certificate.toString('pem')}\n`;
+}
+
+/** The request (PEM) with which another CA cross-signs this root. */
+export async function crossSignRequest(next: RootPair): Promise<string> {
+  const request = await Pkcs10CertificateRequestGenerator.create({
+    name: new X509Certificate(next.certPem).subjectName,
+    keys: await importRootKey(next.keyPem),
+    signingAlgorithm: SIGNATURE_ALGORITHM,
+    extensions: [new BasicConstraintsExtension(true, undefined, true)],
+  });
+  return `${request.toString('pem')}\n`;
+}
+
+/** The key of a node's request. Throws `csr-malformed` as `signNodeCertificate` does. */
+export async function requestedKey(csrPem: string): Promise<KeyObject> {
+  return KeyObject.from(await readRequest(csrPem));
 }
 
 /** Copies the issuer's own key id, because tools compute it in different ways. */

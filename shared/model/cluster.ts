@@ -12,9 +12,32 @@ export interface ClusterSpec extends Annotations {
     readonly electionTick: number;
   };
   readonly dispatcher: { readonly heartbeatPeriodMs: number };
-  readonly ca: { readonly nodeCertExpiryMs: number; readonly forceRotate: number };
+  readonly ca: {
+    readonly nodeCertExpiryMs: number;
+    readonly forceRotate: number;
+    /** Absent when there are none. */
+    readonly externalCas?: readonly ExternalCa[];
+  };
   readonly encryption: { readonly autoLockManagers: boolean };
   readonly taskDefaults: { readonly logDriver?: LogDriver };
+}
+
+/** A server that signs node certificates, by cfssl's protocol. */
+export interface ExternalCa {
+  readonly url: string;
+  /** The root for which it signs. Empty only in a request, for the root that issues certificates. */
+  readonly caCertPem: string;
+}
+
+export function withExternalCas(spec: ClusterSpec, externalCas: readonly ExternalCa[]): ClusterSpec {
+  const { externalCas: _, ...ca } = spec.ca;
+  return { ...spec, ca: externalCas.length === 0 ? ca : { ...ca, externalCas } };
+}
+
+/** A root that an operator brings, as it was typed. Without a key, an external CA signs. */
+export interface SigningCa {
+  readonly certPem: string;
+  readonly keyPem: string;
 }
 
 export interface LogDriver {
@@ -32,7 +55,7 @@ export interface RootRotation {
 
 export interface RootCa {
   readonly certPem: string;
-  /** PKCS#8 PEM of the root key; only managers ever hold a Cluster object. */
+  /** PKCS#8 PEM of the root key; only managers ever hold a Cluster object. Empty: an external CA has it. */
   readonly keyPem: string;
   /** `sha256:<hex>` of the root certificate's PEM, the digest that join tokens carry. */
   readonly digest: string;

@@ -1,5 +1,5 @@
 // The calls of operators to the managers, as the Engine REST API needs them.
-import type { Cluster, ClusterSpec } from '../model/cluster.ts';
+import type { Cluster, ClusterSpec, SigningCa } from '../model/cluster.ts';
 import type { Id } from '../model/meta.ts';
 import type { Network, NetworkSpec } from '../model/network.ts';
 import type { Node, NodeSpec } from '../model/node.ts';
@@ -70,6 +70,7 @@ export interface ControlService {
       readonly rotateWorkerToken: boolean;
       readonly rotateManagerToken: boolean;
       readonly rotateUnlockKey: boolean;
+      readonly signingCa?: SigningCa;
     },
     context: CallContext,
   ): Promise<Cluster>;

@@ -1,5 +1,5 @@
 // Codec of the cluster object: its settings, root certificate and join tokens.
-import type { Cluster, ClusterSpec, RootCa, RootRotation } from '../model/cluster.ts';
+import type { Cluster, ClusterSpec, ExternalCa, RootCa, RootRotation } from '../model/cluster.ts';
 import {
   decodeDuration,
   decodeTime,
@@ -37,7 +37,11 @@ export function encodeClusterSpec(spec: ClusterSpec): Encoded<ClusterSpec__Outpu
       electionTick: raft.electionTick,
     },
     dispatcher: { heartbeatPeriodNs: encodeDuration(dispatcher.heartbeatPeriodMs) },
-    ca: { nodeCertExpiryNs: encodeDuration(ca.nodeCertExpiryMs), forceRotate: ca.forceRotate },
+    ca: {
+      nodeCertExpiryNs: encodeDuration(ca.nodeCertExpiryMs),
+      forceRotate: ca.forceRotate,
+      externalCas: (ca.externalCas ?? []).map(externalCaFields),
+    },
     encryption: { autoLockManagers: encryption.autoLockManagers },
     taskDefaults: { logDriver: taskDefaults.logDriver && encodeLogDriver(taskDefaults.logDriver) },
   };
@@ -62,10 +66,15 @@ export function decodeClusterSpec(wire: ClusterSpec__Output): ClusterSpec {
     ca: {
       nodeCertExpiryMs: decodeDuration(ca.nodeCertExpiryNs),
       forceRotate: integer(ca.forceRotate, 'CaConfig.force_rotate'),
+      ...(ca.externalCas.length > 0 && { externalCas: ca.externalCas.map(externalCaFields) }),
     },
     encryption: { autoLockManagers: encryption.autoLockManagers },
     taskDefaults: logDriver ? { logDriver: decodeLogDriver(logDriver) } : {},
   };
+}
+
+function externalCaFields({ url, caCertPem }: ExternalCa): ExternalCa {
+  return { url, caCertPem };
 }
 
 function decodeRaftConfig(wire: RaftConfig__Output): ClusterSpec['raft'] {

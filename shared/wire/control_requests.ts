@@ -82,6 +82,7 @@ export const updateClusterRequest = bytesCodec(
     rotateWorkerToken: request.rotateWorkerToken,
     rotateManagerToken: request.rotateManagerToken,
     rotateUnlockKey: request.rotateUnlockKey,
+    signingCa: request.signingCa,
   }),
   (wire): RequestOf<'updateCluster'> => ({
     version: integer(wire.version, 'UpdateClusterRequest.version'),
@@ -89,6 +90,9 @@ export const updateClusterRequest = bytesCodec(
     rotateWorkerToken: wire.rotateWorkerToken,
     rotateManagerToken: wire.rotateManagerToken,
     rotateUnlockKey: wire.rotateUnlockKey,
+    ...(wire.signingCa
+      ? { signingCa: { certPem: wire.signingCa.certPem, keyPem: wire.signingCa.keyPem } }
+      : {}),
   }),
 );
 

@@ -83,6 +83,7 @@ const control: Cases<typeof controlMethods> = {
       rotateWorkerToken: fc.boolean(),
       rotateManagerToken: fc.boolean(),
       rotateUnlockKey: fc.boolean(),
+      signingCa: record({ certPem: values.text, keyPem: values.text }),
     }),
     model.cluster,
   ],

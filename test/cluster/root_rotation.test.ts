@@ -5,11 +5,21 @@ import { renew } from '../../shared/enrolment/enroll.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { loadIdentity } from '../../shared/identity/files.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
+import { outsideRoot, startSigner } from '../support/outside_ca.ts';
 import { token, useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { useDocker } from './support/docker.ts';
 import { eventually } from './support/eventually.ts';
-import { addressOf, type Host, lab, projectRoot, socketOf, stateOf } from './support/lab.ts';
+import {
+  addressOf,
+  type Host,
+  lab,
+  logOf,
+  machineAddress,
+  projectRoot,
+  socketOf,
+  stateOf,
+} from './support/lab.ts';
 import { service } from './support/services.ts';
 import { askWeb, OutsideTraffic } from './support/traffic.ts';
 
@@ -70,12 +80,28 @@ describe('the root certificate', () => {
     expect((await cluster.running('web', 'h2')).map(({ ID }) => ID)).toEqual([task?.ID]);
   });
 
-  test('is rotated by docker and by skein, which show the progress', async () => {
-    expect(await docker('swarm ca --rotate')).toMatch(
-      /desired root digest: sha256:.*END CERTIFICATE-----\s*$/s,
+  test('becomes an own RSA root by docker, and its key is neither shown nor logged', async () => {
+    const { certFile, keyFile, certPem, keyPem } = await outsideRoot('rsa:2048');
+    const said = await docker(
+      `swarm ca --rotate --ca-cert ${certFile} --ca-key ${keyFile} --cert-expiry 48h`,
     );
+    expect(said).toContain('desired root digest: sha256:');
+    expect(said).toContain(certPem.trim());
+    expect(await tlsStatus()).toBe(ALL_READY);
+    const shown = [await docker('info --format json'), await Promise.all(cluster.managers.map(logOf))];
+    expect(shown.join()).not.toContain(keyPem.split('\n')[1]);
+  });
+
+  test('moves to an external CA by docker, and away from it by skein', async () => {
+    const root = await outsideRoot();
+    const signer = await startSigner(root, machineAddress);
+    const flags = `--ca-cert ${root.certFile} --external-ca protocol=cfssl,url=${signer.url}`;
+    expect(await docker(`swarm ca --rotate --quiet ${flags}`)).toBe('');
+    expect(await docker('swarm ca')).toContain(root.certPem.trim());
+    expect(signer.callers.length).toBeGreaterThan(cluster.hosts.length);
+    expect(await docker('info')).toContain(`cfssl: ${signer.url}`);
     const { stdout } = await skein('h3', 'swarm ca --rotate');
     expect(stdout).toContain(`rotated CA certificates: 4/4 nodes\n${(await docker('swarm ca')).trim()}`);
-    expect(await tlsStatus()).toBe(ALL_READY);
+    expect(await docker('info')).not.toContain(signer.url);
   });
 });

@@ -64,6 +64,9 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
   ],
   Cluster: [
+    ['External CAs', 'manager/ca', 'MAX_EXTERNAL_CAS', 'count', REFUSED],
+    ['Time for an external CA to sign', 'manager/ca', 'SIGNER_TIMEOUT_MS', 'ms', 'The next one is asked.'],
+    ['Answer of an external CA', 'manager/ca', 'MAX_ANSWER_BYTES', 'bytes', 'The next one is asked.'],
     [
       'Events that a node remembers for `--since`',
       'worker/events',

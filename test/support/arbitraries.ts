@@ -1,6 +1,6 @@
 // fast-check arbitraries for the model's objects: any value that the types allow and the wire can carry.
 import fc from 'fast-check';
-import type { Cluster, ClusterSpec, RootRotation } from '../../shared/model/cluster.ts';
+import type { Cluster, ClusterSpec, ExternalCa, RootRotation } from '../../shared/model/cluster.ts';
 import type { AddressClaim } from '../../shared/model/address_claim.ts';
 import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
 import type { Meta } from '../../shared/model/meta.ts';
@@ -236,6 +236,8 @@ const addressClaimTask: Arbitrary<AddressClaimTask> = fc
 
 export const task: Arbitrary<Task> = fc.oneof(containerTask, addressClaimTask);
 
+const externalCas = fc.array(record<ExternalCa>({ url: text, caCertPem: text }), { minLength: 1 });
+
 export const clusterSpec: Arbitrary<ClusterSpec> = record<ClusterSpec>({
   ...annotations,
   orchestration: record<ClusterSpec['orchestration']>({ taskHistoryRetentionLimit: amount }),
@@ -247,7 +249,9 @@ export const clusterSpec: Arbitrary<ClusterSpec> = record<ClusterSpec>({
     electionTick: amount,
   }),
   dispatcher: record<ClusterSpec['dispatcher']>({ heartbeatPeriodMs: duration }),
-  ca: record<ClusterSpec['ca']>({ nodeCertExpiryMs: duration, forceRotate: amount }),
+  ca: record<ClusterSpec['ca']>({ nodeCertExpiryMs: duration, forceRotate: amount, externalCas }, [
+    'externalCas',
+  ]),
   encryption: record<ClusterSpec['encryption']>({ autoLockManagers: fc.boolean() }),
   taskDefaults: record<ClusterSpec['taskDefaults']>({ logDriver }, ['logDriver']),
 });

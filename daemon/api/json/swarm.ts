@@ -1,13 +1,21 @@
 // The cluster, and the requests that make, join and change one, between the Engine API's JSON and the model.
 import { SkeinError } from '../../../shared/errors.ts';
 import { notImplemented } from '../errors.ts';
-import { type Cluster, type ClusterSpec, trustedRoots } from '../../../shared/model/cluster.ts';
+import {
+  type Cluster,
+  type ClusterSpec,
+  type ExternalCa,
+  type SigningCa,
+  trustedRoots,
+} from '../../../shared/model/cluster.ts';
 import type { InitRequest, JoinRequest } from '../backend.ts';
 import { compact, type Fields, mapOrNothing, nanoseconds, timestamp } from './fields.ts';
 import { writeTlsInfo } from './node.ts';
 
 /** Docker refuses any other. */
 const DEFAULT_NAME = 'default';
+/** The only protocol of external CAs, as in Docker. */
+const CFSSL = 'cfssl';
 const AVAILABILITIES = ['active', 'pause', 'drain'] as const;
 
 export function readInitRequest(json: Fields): InitRequest {
@@ -39,7 +47,6 @@ function readInitSpec(json: Fields): InitRequest['spec'] {
   const electionTick = raft.unsigned('ElectionTick');
   const heartbeatPeriodMs = json.section('Dispatcher').optionalDurationMs('HeartbeatPeriod');
   const ca = json.section('CAConfig');
-  refuseOtherRoots(ca);
   if (!['', DEFAULT_NAME].includes(json.string('Name'))) {
     throw new SkeinError(
       'invalid',
@@ -59,17 +66,36 @@ function readInitSpec(json: Fields): InitRequest['spec'] {
     ...(keepOldSnapshots !== undefined && { keepOldSnapshots }),
     ...(heartbeatPeriodMs !== undefined && heartbeatPeriodMs > 0 && { heartbeatPeriodMs }),
     ...(nodeCertExpiryMs !== undefined && nodeCertExpiryMs > 0 && { nodeCertExpiryMs }),
+    ...(ca.unsigned('ForceRotate') > 0 && { forceRotate: ca.unsigned('ForceRotate') }),
+    ...readSigningCa(json),
+    ...readExternalCas(ca),
     ...(autoLockManagers !== undefined && { autoLockManagers }),
   };
 }
 
-function refuseOtherRoots(ca: Fields): void {
-  if (ca.objects('ExternalCAs').length > 0) {
-    throw notImplemented('external CAs (--external-ca)');
+/** The root that a cluster's spec brings. It is no part of the stored spec, so it is never shown. */
+export function readSigningCa(spec: Fields): { readonly signingCa?: SigningCa } {
+  const ca = spec.section('CAConfig');
+  const [certPem, keyPem] = [ca.string('SigningCACert'), ca.string('SigningCAKey')];
+  return certPem === '' && keyPem === '' ? {} : { signingCa: { certPem, keyPem } };
+}
+
+/** A list that is left out keeps the present one. An empty list removes it. */
+function readExternalCas(
+  ca: Fields,
+  present: readonly ExternalCa[] = [],
+): { readonly externalCas?: readonly ExternalCa[] } {
+  const externalCas = ca.has('ExternalCAs') ? ca.objects('ExternalCAs').map(readExternalCa) : present;
+  return externalCas.length === 0 ? {} : { externalCas };
+}
+
+function readExternalCa(json: Fields): ExternalCa {
+  json.word('Protocol', [CFSSL], CFSSL);
+  const [option] = Object.keys(json.stringMap('Options'));
+  if (option !== undefined) {
+    throw notImplemented(`the option ${option} of an external CA`);
   }
-  if (ca.string('SigningCACert') !== '' || ca.string('SigningCAKey') !== '') {
-    throw notImplemented('a root certificate of your own (--ca-cert, --ca-key)');
-  }
+  return { url: json.string('URL'), caCertPem: json.string('CACert') };
 }
 
 export function readJoinRequest(json: Fields): JoinRequest {
@@ -88,7 +114,6 @@ export function readClusterSpec(json: Fields, present: ClusterSpec): ClusterSpec
   const orchestration = json.section('Orchestration');
   const raft = json.section('Raft');
   const ca = json.section('CAConfig');
-  refuseOtherRoots(ca);
   const logDriver = json.section('TaskDefaults').object('LogDriver');
   return {
     name: json.optionalString('Name') ?? present.name,
@@ -114,6 +139,7 @@ export function readClusterSpec(json: Fields, present: ClusterSpec): ClusterSpec
     ca: {
       nodeCertExpiryMs: ca.optionalDurationMs('NodeCertExpiry') ?? present.ca.nodeCertExpiryMs,
       forceRotate: ca.optionalUnsigned('ForceRotate') ?? present.ca.forceRotate,
+      ...readExternalCas(ca, present.ca.externalCas),
     },
     encryption: {
       autoLockManagers:
@@ -150,6 +176,11 @@ export function writeClusterInfo(cluster: Cluster): Record<string, unknown> {
       CAConfig: compact({
         NodeCertExpiry: nanoseconds(spec.ca.nodeCertExpiryMs),
         ForceRotate: spec.ca.forceRotate === 0 ? undefined : spec.ca.forceRotate,
+        ExternalCAs: spec.ca.externalCas?.map(({ url, caCertPem }) => ({
+          Protocol: CFSSL,
+          URL: url,
+          CACert: caCertPem,
+        })),
       }),
       TaskDefaults:
         spec.taskDefaults.logDriver === undefined

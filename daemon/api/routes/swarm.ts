@@ -1,7 +1,13 @@
 // /swarm: making, joining, leaving and changing the cluster.
 import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
-import { readClusterSpec, readInitRequest, readJoinRequest, writeCluster } from '../json/swarm.ts';
+import {
+  readClusterSpec,
+  readInitRequest,
+  readJoinRequest,
+  readSigningCa,
+  writeCluster,
+} from '../json/swarm.ts';
 import { body, callContext, Query } from '../request.ts';
 
 export function swarmRoutes(app: FastifyInstance, backend: ClusterBackend): void {
@@ -30,11 +36,13 @@ export function swarmRoutes(app: FastifyInstance, backend: ClusterBackend): void
     const context = callContext(reply);
     const control = backend.node.control();
     const present = await control.getCluster(context);
-    const spec = readClusterSpec(body(request, 'SwarmSpec'), present.spec);
+    const json = body(request, 'SwarmSpec');
+    const spec = readClusterSpec(json, present.spec);
     await control.updateCluster(
       {
         version: query.version(),
         spec,
+        ...readSigningCa(json),
         rotateWorkerToken: query.boolean('rotateWorkerToken'),
         rotateManagerToken: query.boolean('rotateManagerToken'),
         rotateUnlockKey: query.boolean('rotateManagerUnlockKey'),

@@ -13,6 +13,7 @@ import type { DnsConfig as _skein_v1_DnsConfig, DnsConfig__Output as _skein_v1_D
 import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Output } from './skein/v1/DryRun.ts';
 import type { EncryptionConfig as _skein_v1_EncryptionConfig, EncryptionConfig__Output as _skein_v1_EncryptionConfig__Output } from './skein/v1/EncryptionConfig.ts';
 import type { EndpointSpec as _skein_v1_EndpointSpec, EndpointSpec__Output as _skein_v1_EndpointSpec__Output } from './skein/v1/EndpointSpec.ts';
+import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
@@ -77,6 +78,7 @@ export interface ProtoGrpcType {
       EndpointMode: EnumTypeDefinition
       EndpointSpec: MessageTypeDefinition<_skein_v1_EndpointSpec, _skein_v1_EndpointSpec__Output>
       ExplainedState: EnumTypeDefinition
+      ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>

@@ -40,6 +40,7 @@ import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endp
 import type { EndpointSpec as _skein_v1_EndpointSpec, EndpointSpec__Output as _skein_v1_EndpointSpec__Output } from './skein/v1/EndpointSpec.ts';
 import type { EngineDescription as _skein_v1_EngineDescription, EngineDescription__Output as _skein_v1_EngineDescription__Output } from './skein/v1/EngineDescription.ts';
 import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _skein_v1_EnginePlugin__Output } from './skein/v1/EnginePlugin.ts';
+import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
@@ -180,6 +181,7 @@ export interface ProtoGrpcType {
       EndpointState: EnumTypeDefinition
       EngineDescription: MessageTypeDefinition<_skein_v1_EngineDescription, _skein_v1_EngineDescription__Output>
       EnginePlugin: MessageTypeDefinition<_skein_v1_EnginePlugin, _skein_v1_EnginePlugin__Output>
+      ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>

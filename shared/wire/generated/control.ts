@@ -33,6 +33,7 @@ import type { EndpointSpec as _skein_v1_EndpointSpec, EndpointSpec__Output as _s
 import type { EngineDescription as _skein_v1_EngineDescription, EngineDescription__Output as _skein_v1_EngineDescription__Output } from './skein/v1/EngineDescription.ts';
 import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _skein_v1_EnginePlugin__Output } from './skein/v1/EnginePlugin.ts';
 import type { EventActor as _skein_v1_EventActor, EventActor__Output as _skein_v1_EventActor__Output } from './skein/v1/EventActor.ts';
+import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FilterValues as _skein_v1_FilterValues, FilterValues__Output as _skein_v1_FilterValues__Output } from './skein/v1/FilterValues.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
@@ -109,6 +110,7 @@ import type { ServiceResponse as _skein_v1_ServiceResponse, ServiceResponse__Out
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceStatusCounts as _skein_v1_ServiceStatusCounts, ServiceStatusCounts__Output as _skein_v1_ServiceStatusCounts__Output } from './skein/v1/ServiceStatusCounts.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
+import type { SigningCa as _skein_v1_SigningCa, SigningCa__Output as _skein_v1_SigningCa__Output } from './skein/v1/SigningCa.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
@@ -182,6 +184,7 @@ export interface ProtoGrpcType {
       EventActor: MessageTypeDefinition<_skein_v1_EventActor, _skein_v1_EventActor__Output>
       EventType: EnumTypeDefinition
       ExplainedState: EnumTypeDefinition
+      ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FilterValues: MessageTypeDefinition<_skein_v1_FilterValues, _skein_v1_FilterValues__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
@@ -272,6 +275,7 @@ export interface ProtoGrpcType {
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceStatusCounts: MessageTypeDefinition<_skein_v1_ServiceStatusCounts, _skein_v1_ServiceStatusCounts__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
+      SigningCa: MessageTypeDefinition<_skein_v1_SigningCa, _skein_v1_SigningCa__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>

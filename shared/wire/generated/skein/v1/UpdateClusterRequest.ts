@@ -1,6 +1,7 @@
 // Original file: proto/control.proto
 
 import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skein_v1_ClusterSpec__Output } from '../../skein/v1/ClusterSpec.ts';
+import type { SigningCa as _skein_v1_SigningCa, SigningCa__Output as _skein_v1_SigningCa__Output } from '../../skein/v1/SigningCa.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface UpdateClusterRequest {
@@ -9,6 +10,8 @@ export interface UpdateClusterRequest {
   'rotateWorkerToken'?: (boolean);
   'rotateManagerToken'?: (boolean);
   'rotateUnlockKey'?: (boolean);
+  'signingCa'?: (_skein_v1_SigningCa | null);
+  '_signingCa'?: "signingCa";
 }
 
 export interface UpdateClusterRequest__Output {
@@ -17,4 +20,6 @@ export interface UpdateClusterRequest__Output {
   'rotateWorkerToken': (boolean);
   'rotateManagerToken': (boolean);
   'rotateUnlockKey': (boolean);
+  'signingCa'?: (_skein_v1_SigningCa__Output | null);
+  '_signingCa'?: "signingCa";
 }
