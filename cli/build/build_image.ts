@@ -125,6 +125,7 @@ function queryOf(flags: BuildFlags): Call['query'] {
     ...{ cpuperiod: flags['cpu-period'], cpuquota: flags['cpu-quota'], cpushares: flags['cpu-shares'] },
     labels: JSON.stringify(toMap(flags.label ?? [])),
     ulimits: JSON.stringify(flags.ulimit ?? []),
+    cachefrom: flags['cache-from'] && JSON.stringify(flags['cache-from']),
   };
 }
 

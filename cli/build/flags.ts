@@ -5,6 +5,7 @@ import { parseUlimit } from '../opts/resources.ts';
 export const BUILD_FLAGS = {
   'add-host': list('Add a custom host-to-IP mapping ("host:ip")'),
   'build-arg': list('Set build-time variables'),
+  'cache-from': list('Accepted for scripts written for docker. skein uses only the cache of this node'),
   'cpu-period': integer('Limit the CPU CFS (Completely Fair Scheduler) period'),
   'cpu-quota': integer('Limit the CPU CFS (Completely Fair Scheduler) quota'),
   'cpu-shares': integer('CPU shares (relative weight)', 'c'),
