@@ -4,8 +4,9 @@ import { list, text, toggle } from '../flags/flag.ts';
 import { splitReference } from '../image/reference.ts';
 
 export const command = defineCommand({
-  usage: 'commit [OPTIONS] CONTAINER [REPOSITORY[:TAG]]',
+  usage: 'container commit [OPTIONS] CONTAINER [REPOSITORY[:TAG]]',
   summary: "Create a new image from a container's changes",
+  aliases: ['container commit', 'commit'],
   examples: [
     ['commit web web:mended', 'make an image'],
     [`commit --change 'CMD ["httpd"]' web web:2`, 'and say what it runs'],

@@ -31,8 +31,9 @@ interface Copy {
 }
 
 export const command: Command = defineCommand({
-  usage: 'cp [OPTIONS] [CONTAINER:]SRC_PATH|- [CONTAINER:]DEST_PATH|-',
+  usage: 'container cp [OPTIONS] [CONTAINER:]SRC_PATH|- [CONTAINER:]DEST_PATH|-',
   summary: 'Copy files/folders between a container and the local filesystem',
+  aliases: ['container cp', 'cp'],
   examples: [
     ['cp web:/etc/nginx .', 'copy a directory out'],
     ['cp site/. web:/www', 'copy what a directory has into another one'],

@@ -10,8 +10,9 @@ interface Change {
 }
 
 export const command = defineCommand({
-  usage: 'diff CONTAINER',
+  usage: 'container diff CONTAINER',
   summary: "Inspect changes to files or directories on a container's filesystem",
+  aliases: ['container diff', 'diff'],
   examples: [['diff web', 'list what was added (A), changed (C) and deleted (D)']],
   flags: {},
   args: { min: 1, max: 1 },

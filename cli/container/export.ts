@@ -4,8 +4,9 @@ import { text } from '../flags/flag.ts';
 import { receiveArchive, requireNoTerminal } from '../image/archive.ts';
 
 export const command = defineCommand({
-  usage: 'export [OPTIONS] CONTAINER',
+  usage: 'container export [OPTIONS] CONTAINER',
   summary: "Export a container's filesystem as a tar archive",
+  aliases: ['container export', 'export'],
   examples: [
     ['export -o root.tar web', 'export to a file'],
     ['export web | skein import - web:copy', 'make an image of one layer'],

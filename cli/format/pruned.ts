@@ -1,7 +1,7 @@
 // What the prune commands print: the removed objects and the space that is free again, in docker's words or as data.
 import type { Output } from '../context.ts';
 import { objectPrinter } from './object.ts';
-import { humanSize } from './units.ts';
+import { totalSize } from './units.ts';
 
 export interface Pruned {
   /** Names the objects in the API's answer, e.g. `ImagesDeleted`. */
@@ -22,5 +22,5 @@ export function printPruned(out: Output, format: string | undefined, pruned: Pru
   if (lines.length > 0) {
     out.write(`${title}:\n${lines.map((line) => `${line}\n`).join('')}\n`);
   }
-  out.write(`Total reclaimed space: ${humanSize(reclaimedBytes)}\n`);
+  out.write(`Total reclaimed space: ${totalSize(reclaimedBytes)}\n`);
 }

@@ -39,9 +39,16 @@ export function ago(time: string | number | undefined, now: number): string {
   return at === undefined || Number.isNaN(at) ? '' : `${humanDuration(Math.max(0, now - at))} ago`;
 }
 
+const DECIMAL_UNITS = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'];
+
 /** Decimal units with three digits: `1.84MB`. */
 export function humanSize(bytes: number): string {
-  return scaled(bytes, 1000, ['B', 'kB', 'MB', 'GB', 'TB', 'PB'], 3);
+  return scaled(bytes, 1000, DECIMAL_UNITS, 3);
+}
+
+/** Decimal units with four digits, as docker shows sums: `1.843MB`. */
+export function totalSize(bytes: number): string {
+  return scaled(bytes, 1000, DECIMAL_UNITS, 4);
 }
 
 /** Binary units: `512MiB`, `1.952GiB`. */

@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
-import { humanSize } from '../format/units.ts';
+import { totalSize } from '../format/units.ts';
 import { printDetails } from './df_details.ts';
 
 /** What the API answers, as far as the command reads it. */
@@ -89,7 +89,7 @@ function summaryRows(usage: DiskUsage): readonly RowFields[] {
     row('Images', images.length, used.length, layers, layers - usedBytes),
     rowOf('Containers', containers),
     rowOf('Local Volumes', volumes),
-    { ...rowOf('Build Cache', cache), Reclaimable: humanSize(idleBytes) },
+    { ...rowOf('Build Cache', cache), Reclaimable: totalSize(idleBytes) },
   ];
 }
 
@@ -114,8 +114,8 @@ function row(type: string, total: number, active: number, bytes: number, reclaim
     Type: type,
     TotalCount: String(total),
     Active: String(active),
-    Size: humanSize(bytes),
-    Reclaimable: `${humanSize(reclaimable)}${share}`,
+    Size: totalSize(bytes),
+    Reclaimable: `${totalSize(reclaimable)}${share}`,
   };
 }
 

@@ -1,7 +1,7 @@
 // `skein system df --verbose`: a table of images, one of containers and one of volumes, as docker prints them.
 import type { Output } from '../context.ts';
 import { alignColumns } from '../format/table.ts';
-import { ago, humanSize, shortId, truncateText } from '../format/units.ts';
+import { ago, humanSize, shortId, totalSize, truncateText } from '../format/units.ts';
 import { splitReference } from '../image/reference.ts';
 import type { DiskUsage, UsedContainer, UsedImage, UsedVolume } from './df.ts';
 
@@ -30,7 +30,7 @@ export function printDetails(out: Output, usage: DiskUsage, now: number): void {
     (usage.Volumes ?? []).map(volumeCells),
   );
   const cacheBytes = (usage.BuildCache ?? []).reduce((bytes, { Size }) => bytes + Size, 0);
-  out.write(`Build cache usage: ${humanSize(cacheBytes)}\n`);
+  out.write(`Build cache usage: ${totalSize(cacheBytes)}\n`);
 }
 
 function imageCells(image: UsedImage, now: number): readonly string[] {
@@ -38,7 +38,7 @@ function imageCells(image: UsedImage, now: number): readonly string[] {
   const { repository, tag } = name === undefined ? { repository: NONE, tag: NONE } : splitReference(name);
   return [
     ...[repository, tag, shortId(image.Id), ago(image.Created * 1000, now), humanSize(image.Size)],
-    ...[humanSize(image.SharedSize), humanSize(image.Size - image.SharedSize), String(image.Containers)],
+    ...[totalSize(image.SharedSize), totalSize(image.Size - image.SharedSize), String(image.Containers)],
   ];
 }
 
@@ -52,6 +52,6 @@ function containerCells(container: UsedContainer, now: number): readonly string[
 }
 
 function volumeCells({ Name: name, UsageData: usage }: UsedVolume): readonly string[] {
-  const size = usage === undefined || usage === null || usage.Size === -1 ? 'N/A' : humanSize(usage.Size);
+  const size = usage === undefined || usage === null || usage.Size === -1 ? 'N/A' : totalSize(usage.Size);
   return [name, String(usage?.RefCount ?? 0), size];
 }

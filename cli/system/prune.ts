@@ -6,7 +6,7 @@ import { confirm } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
-import { humanSize } from '../format/units.ts';
+import { totalSize } from '../format/units.ts';
 import type { Removed } from '../image/rm.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 
@@ -60,7 +60,7 @@ export const command = defineCommand({
     }
     const reclaimed = answers.reduce((bytes, { SpaceReclaimed = 0 }) => bytes + SpaceReclaimed, 0);
     if (flags.format === undefined) {
-      context.stdout.write(`Total reclaimed space: ${humanSize(reclaimed)}\n`);
+      context.stdout.write(`Total reclaimed space: ${totalSize(reclaimed)}\n`);
     } else {
       objectPrinter(
         context.stdout,
