@@ -7,6 +7,7 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { readTextFile } from '../flags/text_file.ts';
 import { type ApiDependencies, type AppOptions, buildApi, type TlsMaterial } from './app.ts';
+import { markChannel } from './client_name.ts';
 
 export interface ApiServerDependencies extends ApiDependencies {
   readonly clock: Clock;
@@ -57,6 +58,7 @@ export class ApiServer implements Startable {
       return;
     }
     this.dependencies.log.debug({ manager: manager.nodeId }, 'a client of a manager connects');
+    markChannel(stream, manager.nodeId);
     this.forChannels.server.emit('connection', stream);
   }
 

@@ -25,6 +25,7 @@ export const raw = {
   getsockname: bind('int getsockname(int fd, uint8_t *address, uint8_t *length)'),
   connect: bind('int connect(int fd, const uint8_t *address, uint32_t length)'),
   listen: bind('int listen(int fd, int backlog)'),
+  getsockopt: bind('int getsockopt(int fd, int level, int name, uint8_t *value, uint8_t *length)'),
   setsockopt: bind('int setsockopt(int fd, int level, int name, const uint8_t *value, uint32_t length)'),
   send: bind('int64_t send(int fd, const uint8_t *data, uint64_t length, int flags)'),
   sendto: bind(

@@ -2,6 +2,7 @@
 // costs the process there nothing, and a process that stands still keeps its connections.
 import type { Socket } from 'node:net';
 import { check, raw } from './libc.ts';
+import { descriptorOf } from './socket_descriptor.ts';
 
 const IPPROTO_TCP = 6;
 const TCP_KEEPINTVL = 5;
@@ -13,8 +14,7 @@ const UNANSWERED_MS = 4_000;
 
 /** @param socket connected, and not yet wrapped by TLS */
 export function watchPeerHost(socket: Socket): void {
-  // Node has no public way to these options, or to the descriptor.
-  const fd = (socket as { _handle?: { fd: number } | null })._handle?.fd ?? -1;
+  const fd = descriptorOf(socket);
   const set = (name: number, value: number) => {
     const bytes = new Uint8Array(Int32Array.of(value).buffer);
     check(raw.setsockopt(fd, IPPROTO_TCP, name, bytes, bytes.length), 'setsockopt', 'TCP keepalive');

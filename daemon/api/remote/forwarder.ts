@@ -8,6 +8,7 @@ import { systemClock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { clientName, headersWithClient } from '../client_name.ts';
 import { callContext } from '../request.ts';
 import { takeConnection } from '../streams/hijack.ts';
 import { frame } from '../streams/log_stream.ts';
@@ -64,9 +65,9 @@ export class Forwarder {
     }
     this.note(nodeId, request);
     const channel = this.channels.take(nodeId);
-    channel.write(requestHead(request, url, request.rawHeaders));
+    channel.write(requestHead(request, url, headersWithClient(request)));
     socket.unshift(head);
-    this.join(socket, channel);
+    this.join(socket, channel, url);
     return true;
   }
 
@@ -84,10 +85,11 @@ export class Forwarder {
   }
 
   /** Logs which node gets the request. That node logs the command itself. */
-  private note(nodeId: Id, { method, url = '' }: IncomingMessage): void {
+  private note(nodeId: Id, request: IncomingMessage): void {
+    const { method, url = '' } = request;
     const level = method === 'GET' || method === 'HEAD' ? 'debug' : 'info';
     this.log[level](
-      { node: nodeId, method, path: url.replace(/\?.*/, '') },
+      { client: clientName(request), node: nodeId, method, path: url.replace(/\?.*/, '') },
       'a request goes to another node',
     );
   }
@@ -120,7 +122,9 @@ export class Forwarder {
   private ask(nodeId: Id, { raw, url }: FastifyRequest): Promise<IncomingMessage> {
     const channel = this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
-      const headers = raw.rawHeaders.filter((_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''));
+      const headers = headersWithClient(raw).filter(
+        (_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''),
+      );
       const there = httpRequest({
         ...{ method: raw.method, path: url, setDefaultHeaders: false },
         headers: [...headers, 'Connection', 'keep-alive'],
@@ -142,27 +146,29 @@ export class Forwarder {
   /** For clients that take over the connection without asking for an upgrade. */
   private async forwardConnection(nodeId: Id, request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const { raw, url } = request;
+    const named = headersWithClient(raw);
     const body = await textOf(raw);
     await drain(raw);
     reply.hijack();
     const socket = takeConnection(raw);
     const channel = this.channels.take(nodeId);
-    const headers = raw.rawHeaders.filter(
+    const headers = named.filter(
       (_, at, all) => !/^(?:connection|transfer-encoding|content-length)$/i.test(all[at - (at % 2)] ?? ''),
     );
     const length = ['Connection', 'close', 'Content-Length', String(Buffer.byteLength(body))];
     channel.write(requestHead(raw, url, [...headers, ...length]) + body);
-    this.join(socket, channel);
+    this.join(socket, channel, url);
   }
 
   /** Copies bytes in both directions until both sides have ended. */
-  private join(client: Duplex, channel: Duplex): void {
+  private join(client: Duplex, channel: Duplex, url: string): void {
     let begun = '';
     channel.once('data', (chunk: Buffer) => {
       begun = chunk.toString('latin1', 0, ANSWER_HEAD_BYTES);
     });
     const cut = (error: unknown): void => {
       if (!client.destroyed && !client.writableEnded) {
+        this.remote.forgetCommand(COMMAND_CALL.exec(url)?.[1] ?? '');
         client.end(begun === '' ? refusal(error) : lastWords(begun, error));
       }
       channel.destroy();

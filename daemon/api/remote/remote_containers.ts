@@ -18,6 +18,8 @@ const PLACE_KEPT_MS = 2_000;
 const PLACES_MAX = 1_000;
 /** Least digits of a shortened id. A shorter text is more likely a name. */
 const ID_PREFIX_MIN = 6;
+/** A task's id, whole or as `service ps` shortens it. */
+const TASK_ID = /^(?:[0-9a-z]{12}|[0-9a-z]{25})$/;
 
 export interface RemoteBackend extends ContainerSource {
   readonly node: NodeBackend;
@@ -79,6 +81,11 @@ export class RemoteContainers {
     this.commands.set(id, nodeId);
   }
 
+  /** The connection of the command was lost. Its client must get an error next, not an exit code. */
+  forgetCommand(id: string): void {
+    this.commands.delete(id);
+  }
+
   private isHere(reference: string): boolean {
     try {
       findContainer(this.backend, reference);
@@ -96,6 +103,9 @@ export class RemoteContainers {
     try {
       if (isId(taskId) && reference.includes('.')) {
         return [await control.getTask({ ref: taskId }, context)];
+      }
+      if (TASK_ID.test(reference) && !isContainerIdPrefix(reference)) {
+        return [await control.getTask({ ref: reference }, context)];
       }
       const [, service] = /^(.+)\.(?:\d+|[0-9a-z]{25})$/.exec(reference) ?? [];
       if (service !== undefined) {
@@ -117,10 +127,11 @@ function isContainerIdPrefix(text: string): boolean {
   return text.length >= ID_PREFIX_MIN && /^[0-9a-f]{1,64}$/.test(text);
 }
 
-/** `web.1`, `web.1.TASKID`, or an id of 64 digits or its beginning. */
+/** `web.1`, `web.1.TASKID`, the task's id, or an id of 64 digits or its beginning. */
 function isNamed(task: Task, reference: string): boolean {
   return (
     task.name === reference ||
+    (TASK_ID.test(reference) && task.id.startsWith(reference)) ||
     task.name === `${reference}.${task.id}` ||
     (isContainerIdPrefix(reference) && taskContainerId(task.id).startsWith(reference))
   );

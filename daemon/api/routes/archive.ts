@@ -4,6 +4,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { ContainerFiles, FileOwner } from '../../../worker/container_files/container_files.ts';
 import type { FileChange } from '../../../worker/container_files/file_request.ts';
 import { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
+import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from '../find_container.ts';
 import { writePathStat } from '../json/path_stat.ts';
 import { callContext, parameter, Query } from '../request.ts';
@@ -21,6 +22,16 @@ export interface ArchiveBackend extends ContainerSource {
 export function archiveRoutes(app: FastifyInstance, backend: ArchiveBackend, { log }: RouteTools): void {
   const { files } = backend;
   const found = (request: FastifyRequest): FileOwner => fileOwner(backend, parameter(request, 'id'));
+  /** Finds the container, and logs who copies which of its files. */
+  const copied = (request: FastifyRequest, path: string, direction: 'into' | 'out of'): FileOwner => {
+    const owner = found(request);
+    const container = owner.view.record.name;
+    log.info(
+      { client: clientName(request.raw), container, path },
+      `a client copies files ${direction} a container`,
+    );
+    return owner;
+  };
 
   app.head('/containers/:id/archive', async (request, reply) => {
     const stat = await files.stat(found(request), pathOf(request), callContext(reply).signal);
@@ -29,7 +40,8 @@ export function archiveRoutes(app: FastifyInstance, backend: ArchiveBackend, { l
 
   app.get('/containers/:id/archive', async (request, reply) => {
     const { signal } = callContext(reply);
-    const { stat, archive } = await files.read(found(request), pathOf(request), signal);
+    const path = pathOf(request);
+    const { stat, archive } = await files.read(copied(request, path, 'out of'), path, signal);
     reply.header(STAT_HEADER, writePathStat(stat));
     return sendStream(reply, 'application/x-tar', archive, log);
   });
@@ -41,7 +53,8 @@ export function archiveRoutes(app: FastifyInstance, backend: ArchiveBackend, { l
         keepsKinds: query.boolean('noOverwriteDirNonDir'),
         toUser: query.boolean('copyUIDGID'),
       };
-      await files.write(found(request), pathOf(request), archive, options, callContext(reply).signal);
+      const path = pathOf(request);
+      await files.write(copied(request, path, 'into'), path, archive, options, callContext(reply).signal);
       return reply.code(200).send();
     }),
   );
@@ -52,7 +65,7 @@ export function archiveRoutes(app: FastifyInstance, backend: ArchiveBackend, { l
   });
 
   app.get('/containers/:id/export', async (request, reply) => {
-    const archive = await files.export(found(request), callContext(reply).signal);
+    const archive = await files.export(copied(request, '/', 'out of'), callContext(reply).signal);
     return sendStream(reply, 'application/octet-stream', archive, log);
   });
 }

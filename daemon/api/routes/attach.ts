@@ -1,10 +1,12 @@
 // Attaching to a container: the connection leaves HTTP and carries the container's streams. A client that asks for an
 // upgrade gets 101, any other gets 200, as from Docker. Browsers attach by a websocket.
+import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from '../find_container.ts';
 import { pausedBefore } from '../../../worker/plain_container/errors.ts';
 import { parameter, Query } from '../request.ts';
@@ -32,12 +34,12 @@ export function attachRoutes(
   upgrades.add('POST', '/containers/:id/attach', (upgrade) => {
     const container = findContainer(backend, upgrade.id);
     const wants = wishes(container, upgrade.query, false);
-    attach({ container, socket: upgrade.socket, wants, answer: answerUpgrade(upgrade) }, log);
+    attach({ ...upgrade, container, wants, answer: answerUpgrade(upgrade) }, log);
   });
   upgrades.add('GET', '/containers/:id/attach/ws', (upgrade) => {
     const container = findContainer(backend, upgrade.id);
     const wants = wishes(container, upgrade.query, true);
-    attach({ container, socket: upgrade.socket, wants, answer: answerWebsocket(websockets, upgrade) }, log);
+    attach({ ...upgrade, container, wants, answer: answerWebsocket(websockets, upgrade) }, log);
   });
   app.get('/containers/:id/attach/ws', async () => {
     throw badHandshake();
@@ -49,7 +51,7 @@ export function attachRoutes(
     reply.hijack();
     const socket = takeConnection(request.raw);
     upgrades.keep(socket);
-    attach({ container, socket, wants, answer: answerPlainly(socket) }, log);
+    attach({ request: request.raw, container, socket, wants, answer: answerPlainly(socket) }, log);
   });
 }
 
@@ -95,7 +97,8 @@ function badHandshake(): SkeinError {
 }
 
 function attach(
-  request: {
+  call: {
+    readonly request: IncomingMessage;
     readonly container: Attachable;
     readonly socket: Duplex;
     readonly wants: Wishes;
@@ -103,7 +106,11 @@ function attach(
   },
   log: Logger,
 ): void {
-  const { container, socket, wants, answer } = request;
+  const { request, container, socket, wants, answer } = call;
+  log.info(
+    { client: clientName(request), container: container.record.name, stdin: wants.stdin },
+    'a client attaches to a container',
+  );
   const { tty } = container.record.config.spec;
   const gone = new AbortController();
   socket.once('close', () =>

@@ -6,6 +6,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { hasErrno } from '../../../worker/kernel/errors.ts';
 import { connectLoopback } from '../../../worker/kernel/loopback_connection.ts';
 import { notRunning } from '../../../worker/plain_container/errors.ts';
+import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from '../find_container.ts';
 import type { RouteTools } from '../route_group.ts';
 import { answerUpgrade } from '../streams/hijack.ts';
@@ -28,7 +29,10 @@ export function portForwardRoutes(
     }
     const inside = await connect(pid, port, record.name);
     const { connection, input } = answerUpgrade(upgrade)('application/octet-stream');
-    log.info({ container: record.name, port }, 'a client uses a port of a container');
+    log.info(
+      { client: clientName(upgrade.request), container: record.name, port },
+      'a client uses a port of a container',
+    );
     inside.on('error', () => connection.destroy());
     inside.once('close', () => connection.end());
     connection.on('error', () => inside.destroy());

@@ -1,0 +1,46 @@
+// Names the client of a request for the log: a local user, a certificate, or the client of a manager.
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
+import type { Id } from '../../shared/model/meta.ts';
+import { peerUser } from '../../worker/kernel/peer_user.ts';
+
+/** A manager names its client in this header. It counts only on a manager's channel. */
+const CLIENT_HEADER = 'skein-client';
+const NAME_MAX_CHARACTERS = 200;
+const MANAGER = Symbol('manager');
+
+/** Requests on this stream come from clients of that manager. */
+export function markChannel(stream: Duplex, managerId: Id): void {
+  Reflect.set(stream, MANAGER, managerId);
+}
+
+export function clientName({ socket, headers }: IncomingMessage): string {
+  const managerId: unknown = Reflect.get(socket, MANAGER);
+  if (typeof managerId === 'string') {
+    // Managers of earlier releases name nobody.
+    return `${printable(String(headers[CLIENT_HEADER] ?? 'a client'))} on manager ${managerId}`;
+  }
+  if (socket instanceof TLSSocket) {
+    return printable(`certificate ${socket.getPeerCertificate()?.subject?.CN} at ${socket.remoteAddress}`);
+  }
+  const user = peerUser(socket);
+  if (user === undefined) {
+    return 'unknown';
+  }
+  const { uid, loginUid = uid } = user;
+  return loginUid === uid ? `uid ${uid}` : `uid ${uid} (login uid ${loginUid})`;
+}
+
+/** The request's headers for another node, as a list of names and values. They name the client, whatever it claims. */
+export function headersWithClient(request: IncomingMessage): readonly string[] {
+  const others = request.rawHeaders.filter(
+    (_, at, all) => all[at - (at % 2)]?.toLowerCase() !== CLIENT_HEADER,
+  );
+  return [...others, CLIENT_HEADER, clientName(request)];
+}
+
+/** Fit for a header. */
+function printable(text: string): string {
+  return text.slice(0, NAME_MAX_CHARACTERS).replace(/[^ -~]/g, '?');
+}
