@@ -3,7 +3,7 @@
 import { DEFAULT_HOST, type Endpoint, findEndpoint } from './client/host.ts';
 import type { Command } from './command.ts';
 import type { Context, Output } from './context.ts';
-import { CliError, EXIT_USAGE, UsageError } from './errors.ts';
+import { CliError, EXIT_FAILURE, EXIT_USAGE, UsageError } from './errors.ts';
 import { list, text, toggle } from './flags/flag.ts';
 import { HelpRequested, parseFlags } from './flags/parse.ts';
 import { type Entry, entryOf, type Group, isGroup, ROOT } from './tree.ts';
@@ -129,6 +129,12 @@ async function report(
     const { commandHelp } = await import('./help.ts');
     stdout.write(commandHelp(await found.command(), stdout.columns));
     return 0;
+  }
+  if (error instanceof Error && 'code' in error && error.code === 'ECONNRESET') {
+    stderr.write(
+      'the connection was lost before the answer was complete: skeind, or the node behind it, has stopped\n',
+    );
+    return EXIT_FAILURE;
   }
   if (!(error instanceof CliError)) {
     throw error;

@@ -91,5 +91,8 @@ async function runExec(
     return EXIT_INTERRUPTED;
   }
   const { ExitCode } = await api.get<{ readonly ExitCode: number | null }>(`/exec/${id}/json`);
-  return ExitCode ?? 0;
+  if (ExitCode === null) {
+    throw new CliError('the connection ended before the command did, so its output is incomplete');
+  }
+  return ExitCode;
 }

@@ -65,6 +65,9 @@ export const command = defineCommand({
       stdout.write(CLEAR);
       show(watched.latest);
       await sleep(PERIOD_MS, signal);
+      if (args.length > 0 && watched.failure !== undefined && !signal.aborted) {
+        throw watched.failure;
+      }
       watched.follow(await names());
     }
     return EXIT_INTERRUPTED;
@@ -79,6 +82,8 @@ async function listedNames(api: Client, all: boolean): Promise<readonly string[]
 /** The latest figures of each container. The daemon sends them every second. */
 class Watched {
   readonly latest: Map<string, Stats>;
+  /** Why the figures of a container stopped coming. */
+  failure: unknown;
   private readonly api: Client;
   private readonly signal: AbortSignal;
   private readonly followed = new Set<string>();
@@ -96,8 +101,11 @@ class Watched {
     }
     for (const name of names.filter((one) => !this.followed.has(one))) {
       this.followed.add(name);
-      // It is gone, or the user has ended the command.
-      this.read(name).catch(() => this.latest.delete(name));
+      this.read(name).catch((error: unknown) => {
+        this.failure ??= error;
+        this.latest.delete(name);
+        this.followed.delete(name);
+      });
     }
   }
 

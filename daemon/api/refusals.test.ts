@@ -43,7 +43,7 @@ describe('wrong requests', () => {
     ],
     ['GET /v1.12/nowhere', undefined, /^400 client version 1\.12 is too old/],
     ['GET /v0.1/info', undefined, /^400 client version 0\.1 is too old/],
-    ['GET /exec/abc/json', undefined, /^404 No such exec instance: abc$/],
+    ['GET /exec/abc/json', undefined, /^404 No such exec instance: abc: /],
     ['POST /v1.41/plugins/pull', undefined, /^501 not implemented: POST \/plugins\/pull is not supported$/],
     ['GET /containers/json?filters={"before":["gone"]}', undefined, /^404 No such container: gone$/],
     ['GET /containers/json?filters={"exited":["x"]}', undefined, /^400 invalid filter 'exited=x'$/],

@@ -74,6 +74,10 @@ describe.each(dockerClients())('docker $version', (client) => {
   });
 
   it('pause: nothing runs, also after a restart of the daemon', async () => {
+    const cut = docker.run(['exec', 'busy', 'sleep', '1001']);
+    await eventually('the command runs', 20_000, async () =>
+      (await docker.ok(['top', 'busy'])).includes('sleep 1001'),
+    );
     expect(await docker.ok(['pause', 'busy'])).toBe('busy');
     expect(await docker.ok(['ps', '--format', '{{.Status}}'])).toMatch(/^Up .* \(Paused\)$/);
     expect(await docker.ok(['info', '-f', '{{.ContainersPaused}} {{.ContainersRunning}}'])).toBe('1 0');
@@ -89,6 +93,9 @@ describe.each(dockerClients())('docker $version', (client) => {
     );
     expect(await docker.ok(['unpause', 'busy'])).toBe('busy');
     expect(await docker.ok(['inspect', '-f', '{{.State.Status}}', 'busy'])).toBe('running');
+    // A script must not take half of the output for a success.
+    expect(await cut).toMatchObject({ code: 1, stderr: expect.stringContaining('because skeind restarted') });
+    await docker.ok(['exec', 'busy', 'killall', 'sleep']);
   });
 
   it('update: new limits while it runs', async () => {

@@ -15,6 +15,7 @@
 // ps-failed               ps refused its options, or its table has no process ids
 // no-such-exec            no command of that id, or it ended some minutes ago
 // exec-started            a command runs once
+// exec-output-lost        the client of a command lost its connection, and with it a part of the output
 // too-many-execs          one container has as many commands as it may
 import { SkeinError } from '../../shared/errors.ts';
 
@@ -75,7 +76,19 @@ export function profileNotLoaded(profile: string): SkeinError {
 }
 
 export function noSuchExec(id: string): SkeinError {
-  return new SkeinError('not-found', 'no-such-exec', `No such exec instance: ${id}`);
+  return new SkeinError(
+    'not-found',
+    'no-such-exec',
+    `No such exec instance: ${id}: the command ended long ago, or its connection was lost`,
+  );
+}
+
+export function execOutputLost(reason: string): SkeinError {
+  return new SkeinError(
+    'conflict',
+    'exec-output-lost',
+    `the output of the command is incomplete, because ${reason}. The command was not stopped`,
+  );
 }
 
 export function execStarted(id: string): SkeinError {
@@ -103,6 +116,14 @@ export function runtimeFailed(what: string, output: string, cause?: unknown): Sk
 
 export function badSpec(message: string): SkeinError {
   return new SkeinError('invalid', 'bad-container-spec', message);
+}
+
+export function subpathMissing(volume: string, subpath: string): SkeinError {
+  return new SkeinError(
+    'invalid',
+    'mount-source-missing',
+    `volume ${volume} has no subpath ${subpath}: create it in the volume first`,
+  );
 }
 
 export function mountSourceMissing(source: string): SkeinError {

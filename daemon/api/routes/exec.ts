@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import { requireGoing } from '../../../worker/plain_container/pausing.ts';
+import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from '../find_container.ts';
 import { readConsoleSize, readExec, writeExec } from '../json/exec.ts';
 import { Fields } from '../json/fields.ts';
@@ -33,12 +34,20 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
     const spec = readExec(json);
     requireDetachKeys(spec.detachKeys);
     const id = execs.create(taskId ?? record.id, spec);
-    log.info({ container: record.name, exec: id, program: spec.command[0] }, 'a command in a container');
+    const {
+      command: [program],
+      user,
+      privileged,
+    } = spec;
+    log.info(
+      { client: clientName(request.raw), container: record.name, exec: id, program, user, privileged },
+      'a command in a container',
+    );
     return reply.code(201).send({ Id: id });
   });
 
   app.get('/exec/:id/json', async (request) => {
-    const exec = await execs.get(parameter(request, 'id'));
+    const exec = await execs.inspect(parameter(request, 'id'));
     return writeExec(exec, findContainer(backend, exec.containerId).record.id);
   });
 
@@ -112,7 +121,10 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
       };
       sendInput(client, console);
       // The client asks for the exit code as soon as the connection ends.
-      sendOutput(client, console, log, () => execs.untilEnded(id));
+      sendOutput(client, console, log, {
+        ended: () => execs.untilEnded(id),
+        onCut: (reason) => execs.noteLostOutput(id, reason),
+      });
     } catch (error) {
       const text = Buffer.from(`OCI runtime exec failed: ${errorMessage(error)}\r\n`);
       connection.write(isFramed ? frame('stderr', text) : text);

@@ -35,12 +35,18 @@ export function closeConnection(connection: Duplex): void {
   connection.resume();
 }
 
-/** @param ended is waited for before the client hears of the end */
+export interface OutputEvents {
+  /** Is waited for before the client hears of the end. */
+  readonly ended?: () => Promise<void>;
+  /** The client is cut off for this reason. */
+  readonly onCut?: (reason: string) => void;
+}
+
 export function sendOutput(
   { connection, wants, isFramed }: ConsoleClient,
   console: ContainerConsole,
   log: Logger,
-  ended: () => Promise<void> = () => Promise.resolve(),
+  { ended = () => Promise.resolve(), onCut }: OutputEvents = {},
 ): void {
   let stalled: { cancel(): void } | undefined;
   console.listen({
@@ -52,6 +58,7 @@ export function sendOutput(
       if (!goesOn) {
         stalled ??= systemClock.after(STALL_MS, () => {
           log.warn({ limitMs: STALL_MS }, 'an attached client took nothing and is cut off');
+          onCut?.(`the client read nothing for ${STALL_MS / 1000} seconds`);
           connection.destroy();
         });
       }

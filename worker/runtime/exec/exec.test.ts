@@ -118,4 +118,14 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('a command in a contai
     process.kill(pid, 'SIGKILL');
     await expect.poll(() => next.execs.get(id)).toMatchObject({ state: 'exited', exitCode: 137 });
   });
+
+  it('tells a client once that a restart of the daemon cut its output', async () => {
+    const id = runtime.execs.create('box', shell('sleep 1000'));
+    const console = await runtime.execs.start(id, { attached: true });
+    await runtime.stop();
+    console?.close();
+    const next = await host.runtime(name);
+    await expect(next.execs.inspect(id)).rejects.toThrow('incomplete, because skeind restarted');
+    expect(await next.execs.inspect(id)).toMatchObject({ state: 'running' });
+  });
 });

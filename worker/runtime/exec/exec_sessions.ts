@@ -13,7 +13,7 @@ import { readAccountFile } from '../bundle/rootfs.ts';
 import { type ContainerConsole, resizeConsole } from '../conmon/console.ts';
 import type { OciRuntime } from '../conmon/oci_runtime.ts';
 import { exitCodeOf, startError } from '../conmon/start_error.ts';
-import { execStarted, noSuchExec, tooManyExecs } from '../errors.ts';
+import { execOutputLost, execStarted, noSuchExec, tooManyExecs } from '../errors.ts';
 import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
 import { identifyProcess, isAlive, type ProcessIdentity } from '../host/process_identity.ts';
 import type { OciProcess } from '../spec/oci_spec.ts';
@@ -46,6 +46,16 @@ interface Session extends ExecView {
   /** Resolves when the exit code is known or lost. */
   readonly ended: Promise<void>;
   readonly endedAt: number;
+  /** Why its client got only a part of the output. Set until the client has been told. */
+  readonly lostOutput?: string | undefined;
+}
+
+/** What the next daemon needs to know of a command. */
+interface ExecRecord {
+  readonly spec: ExecSpec;
+  readonly process: ProcessIdentity;
+  /** A client took its streams. */
+  readonly attached?: boolean;
 }
 
 export interface ExecSessionsDependencies {
@@ -77,11 +87,12 @@ export class ExecSessions {
       const directory = join(this.folder(containerId), id);
       const record = await readRecord(directory);
       if (record !== undefined) {
-        const { spec, process } = record;
+        const { spec, process, attached } = record;
         this.sessions.set(id, {
           ...{ id, containerId, spec, process, pid: process.pid, state: 'running' },
           ...{ exitCode: undefined, endedAt: 0 },
           ended: Promise.resolve(),
+          lostOutput: attached === true ? 'skeind restarted' : undefined,
         });
         // Removes the files of a command that has ended meanwhile.
         await this.get(id);
@@ -129,6 +140,27 @@ export class ExecSessions {
     return this.require(id);
   }
 
+  /**
+   * As `get`, for a client that asks for the exit code. If the command's connection was cut, the first answer is an error,
+   * because clients take the end of the connection for the end of the command, and "no exit code" for 0.
+   * @throws SkeinError `no-such-exec`, `exec-output-lost`
+   */
+  async inspect(id: string): Promise<ExecView> {
+    const { lostOutput } = this.require(id);
+    if (lostOutput !== undefined) {
+      this.change(id, { lostOutput: undefined });
+      throw execOutputLost(lostOutput);
+    }
+    return await this.get(id);
+  }
+
+  /** The daemon has cut off the command's client. */
+  noteLostOutput(id: string, reason: string): void {
+    if (this.sessions.has(id)) {
+      this.change(id, { lostOutput: reason });
+    }
+  }
+
   /** All commands of a container that can be inspected. */
   of(containerId: string): readonly ExecView[] {
     return [...this.sessions.values()].filter((session) => session.containerId === containerId);
@@ -169,7 +201,7 @@ export class ExecSessions {
           stdin: spec.attachStdin && options.attached,
         },
       );
-      const recorded = this.writeRecord(session, started.pid);
+      const recorded = this.writeRecord(session, started.pid, options.attached);
       // The end removes the directory, so it waits for the record.
       const ended = Promise.all([started.exitCode, recorded.catch(() => undefined)]).then(([exitCode]) =>
         this.end(id, exitCode),
@@ -226,8 +258,8 @@ export class ExecSessions {
     );
   }
 
-  private async writeRecord(session: Session, pid: number): Promise<void> {
-    const record = JSON.stringify({ spec: session.spec, process: await identifyProcess(pid) });
+  private async writeRecord(session: Session, pid: number, attached: boolean): Promise<void> {
+    const record = JSON.stringify({ spec: session.spec, process: await identifyProcess(pid), attached });
     try {
       await writeFile(join(this.directory(session), 'exec.json'), record, { mode: 0o600 });
     } catch (error) {
@@ -284,9 +316,7 @@ export class ExecSessions {
   }
 }
 
-async function readRecord(
-  directory: string,
-): Promise<{ readonly spec: ExecSpec; readonly process: ProcessIdentity } | undefined> {
+async function readRecord(directory: string): Promise<ExecRecord | undefined> {
   try {
     const record = JSON.parse(await readFile(join(directory, 'exec.json'), 'utf8'));
     return record.process === undefined ? undefined : record;
