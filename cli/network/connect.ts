@@ -1,6 +1,6 @@
 // skein network connect
 import { defineCommand } from '../command.ts';
-import { commaList, list, text } from '../flags/flag.ts';
+import { commaList, integer, list, text } from '../flags/flag.ts';
 import { toMap } from '../opts/pairs.ts';
 
 export const command = defineCommand({
@@ -10,8 +10,12 @@ export const command = defineCommand({
   flags: {
     alias: commaList('Add network-scoped alias for the container'),
     'driver-opt': list('driver options for the network', undefined, 'strings'),
+    'gw-priority': integer(
+      'Highest gw-priority provides the default gateway. Accepts positive and negative values.',
+    ),
     ip: text('IPv4 address (e.g., "172.30.100.104")'),
     ip6: text('IPv6 address (e.g., "2001:db8::33")'),
+    link: list('Add link to another container'),
   },
   args: { min: 2, max: 2 },
   async run({ api }, { flags, args: [network = '', container = ''] }) {
@@ -21,6 +25,8 @@ export const command = defineCommand({
         EndpointConfig: {
           Aliases: flags.alias,
           DriverOpts: toMap(flags['driver-opt']),
+          GwPriority: flags['gw-priority'],
+          Links: flags.link,
           IPAMConfig: { IPv4Address: flags.ip ?? '', IPv6Address: flags.ip6 ?? '' },
         },
       },

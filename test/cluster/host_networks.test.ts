@@ -5,7 +5,7 @@ import { Docker, dockerClients } from '../support/docker_client.ts';
 import { init, useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { Engine } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
-import { lab, socketOf } from './support/lab.ts';
+import { addressOf, lab, socketOf } from './support/lab.ts';
 
 useCluster({ managers: 1, swarm: false });
 
@@ -58,6 +58,32 @@ describe.each(clients)('docker $version', (client) => {
     await say('start', 'guest');
     expect(await say('inspect', '-f', ADDRESS, 'guest')).toMatch(/^172\.\d+\.0\.2 172\.30\.0\.77$/);
   });
+
+  // skein gives the priorities, because the older client cannot.
+  test.runIf(client === clients[0])(
+    'the default route and the published ports follow the highest priority',
+    async () => {
+      await say('network', 'create', '--subnet', '172.31.0.0/24', 'green');
+      const skein = (line: string) => lab.exec('h1', ['skein', ...line.split(' ')]);
+      const gateway = async () => {
+        expect(
+          (await lab.exec('client', ['curl', '-fsS', `http://${addressOf('h1')}:8070/`])).stdout,
+        ).toContain('replica=');
+        return /default via (\S+)/.exec(await say('exec', 'routed', 'ip', 'route'))?.[1];
+      };
+      await skein(
+        `run -d --name routed -p 8070:80 --network bridge --network name=green,gw-priority=1 ${WEB_IMAGE}`,
+      );
+      expect(await gateway()).toBe('172.31.0.1');
+      await skein('network connect --gw-priority 2 --link web:linked red routed');
+      expect(await gateway()).toBe('172.30.0.1');
+      expect(await say('exec', 'routed', 'wget', '-qO-', 'http://linked/')).toContain('replica=');
+      await say('network', 'disconnect', 'red', 'routed');
+      expect(await gateway()).toBe('172.31.0.1');
+      await say('rm', '-f', 'routed');
+      await say('network', 'rm', 'green');
+    },
+  );
 
   // One client is enough: no command takes part in what happens.
   test.runIf(client === clients[0])(

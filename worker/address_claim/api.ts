@@ -18,6 +18,8 @@ export interface ContainerNetwork {
   /** Of the container's interface; absent: it follows from the address. */
   readonly macAddress?: string;
   readonly driverOptions?: EndpointOptions;
+  /** The network with the highest one carries the default route. Absent: 0. */
+  readonly gatewayPriority?: number;
   /** `CONTAINER:ALIAS`: names that this container alone uses for others. */
   readonly links?: readonly string[];
 }

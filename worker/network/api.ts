@@ -44,6 +44,8 @@ export interface SandboxAttachment extends NetworkAttachment {
   /** Absent: it follows from the address. */
   readonly macAddress?: string;
   readonly driverOptions?: EndpointOptions;
+  /** The network with the highest one carries the default route. Absent: 0. */
+  readonly gatewayPriority?: number;
 }
 
 /** A name that only one container uses for another one of its networks. */

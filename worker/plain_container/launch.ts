@@ -185,10 +185,11 @@ export function withInterface(
   attachment: NetworkAttachment,
   network: ContainerNetwork | undefined,
 ): SandboxAttachment {
-  const { macAddress, driverOptions } = network ?? {};
+  const { macAddress, driverOptions, gatewayPriority } = network ?? {};
   return {
     ...attachment,
     ...(macAddress !== undefined && { macAddress }),
     ...(driverOptions && { driverOptions }),
+    ...(gatewayPriority !== undefined && { gatewayPriority }),
   };
 }

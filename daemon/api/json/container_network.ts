@@ -122,13 +122,13 @@ export function withNetworkNames(
 
 export function readEndpoint(target: string, endpoint: Fields): ContainerNetwork {
   const ipam = endpoint.section('IPAMConfig');
-  if (endpoint.number('GwPriority') !== 0) {
-    throw notImplemented(`EndpointsConfig.${target}.GwPriority`);
-  }
+  const gatewayPriority = endpoint.number('GwPriority');
   const driverOptions = endpoint.stringMap('DriverOpts');
   checkOptions([{ target, aliases: [], driverOptions }]);
   if (ipam.strings('LinkLocalIPs').length > 0) {
-    throw notImplemented(`EndpointsConfig.${target}.IPAMConfig.LinkLocalIPs`);
+    throw notImplemented(
+      `EndpointsConfig.${target}.IPAMConfig.LinkLocalIPs, because skein routes its networks: give a network that subnet, and use --ip`,
+    );
   }
   const [macAddress, links] = [endpoint.string('MacAddress'), endpoint.strings('Links')];
   const [address, address6] = [ipam.string('IPv4Address'), ipam.string('IPv6Address')];
@@ -139,6 +139,7 @@ export function readEndpoint(target: string, endpoint: Fields): ContainerNetwork
     ...(address6 !== '' && { address6 }),
     ...(macAddress !== '' && { macAddress: readMac(macAddress) }),
     ...(links.length > 0 && { links }),
+    ...(gatewayPriority !== 0 && { gatewayPriority }),
     ...(Object.keys(driverOptions).length > 0 && { driverOptions }),
   };
 }

@@ -3,10 +3,14 @@
 import type { NetworkView, ViewEndpoint } from '../../../shared/model/view.ts';
 import type { ContainerLink } from '../api.ts';
 
-export function linkedViews(links: readonly ContainerLink[]): (view: NetworkView) => NetworkView {
-  const made = new WeakMap<NetworkView, NetworkView>();
+/** @param linksNow the list is replaced when the container joins a network */
+export function linkedViews(
+  linksNow: () => readonly ContainerLink[] | undefined,
+): (view: NetworkView) => NetworkView {
+  let links = linksNow();
+  let made = new WeakMap<NetworkView, NetworkView>();
   const withLinks = (endpoint: ViewEndpoint): ViewEndpoint => {
-    const own = links.filter(
+    const own = (links ?? []).filter(
       ({ container }) => endpoint.taskName === container || endpoint.taskId.startsWith(container),
     );
     return own.length === 0
@@ -14,8 +18,12 @@ export function linkedViews(links: readonly ContainerLink[]): (view: NetworkView
       : { ...endpoint, aliases: [...endpoint.aliases, ...own.map(({ alias }) => alias)] };
   };
   return (view) => {
+    if (links !== linksNow()) {
+      links = linksNow();
+      made = new WeakMap();
+    }
     const held = made.get(view);
-    if (held !== undefined || links.length === 0) {
+    if (held !== undefined || links === undefined || links.length === 0) {
       return held ?? view;
     }
     const services = view.services.map((service) => ({

@@ -4,6 +4,7 @@
 import { closeSync } from 'node:fs';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { PortProtocol } from '../../../shared/model/endpoint.ts';
+import { isId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import { openSocket } from '../../kernel/socket.ts';
@@ -89,7 +90,7 @@ export class HostPorts {
       .get(name)
       ?.find(({ addresses }) => overlap(addresses, port.hostAddresses))?.taskId;
     if (rival !== undefined) {
-      throw hostPortTaken(protocol, published, rival === taskId ? 'the same container' : `task ${rival}`);
+      throw hostPortTaken(protocol, published, rival === taskId ? 'the same container' : holderName(rival));
     }
     if (meshPorts.has(name)) {
       throw hostPortTaken(protocol, published, 'a service that publishes it on every node');
@@ -144,4 +145,9 @@ export class HostPorts {
 
 function overlap(one: Holder['addresses'], other: Holder['addresses']): boolean {
   return one === undefined || other === undefined || one.some((address) => other.includes(address));
+}
+
+/** Plain containers have longer ids than tasks. */
+function holderName(id: Id): string {
+  return isId(id) ? `task ${id}` : `container ${id.slice(0, 12)}`;
 }

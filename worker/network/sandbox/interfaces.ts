@@ -20,6 +20,7 @@ export interface SandboxNetwork {
   /** Absent: it follows from the address. */
   readonly macAddress?: string;
   readonly driverOptions?: EndpointOptions;
+  readonly gatewayPriority?: number;
   /** Set if no namespace routes the network. On layer 3 there is no gateway either. */
   readonly direct?: 'layer-2' | 'layer-3';
   /** On networks with IPv6. */
@@ -52,7 +53,8 @@ export interface SandboxInterface extends SandboxNetwork {
 }
 
 /**
- * Names the interfaces and chooses the one for the default route: the ingress network's, else the first with a way out.
+ * Names the interfaces and chooses the one for the default route: the ingress network's, else the first of the highest
+ * priority with a way out.
  * The mesh keeps callers' addresses, so answers to them follow the default route. A udp server that is bound to no
  * address also takes its source address from that route, and this must be the address that was called.
  */
@@ -70,8 +72,8 @@ export function chooseInterfaces(networks: readonly SandboxNetwork[]): SandboxIn
 }
 
 /**
- * The interface for one more network. It takes the lowest free number. It carries the default route only if no other
- * interface does, so that open connections go on.
+ * The interface for one more network. It takes the lowest free number. It takes the default route from another
+ * interface only with a higher priority, so that open connections go on.
  */
 export function oneMoreInterface(
   present: readonly SandboxInterface[],
@@ -81,16 +83,29 @@ export function oneMoreInterface(
   while (present.some(({ index }) => index === FIRST_INDEX + position)) {
     position += 1;
   }
+  const yields = (other: SandboxInterface): boolean => priorityOf(other) < priorityOf(network);
   return {
     ...network,
     name: takeName(network, new Set(present.map(({ name }) => name))),
     index: FIRST_INDEX + position,
-    isDefault: !network.internal && present.every(({ isDefault }) => !isDefault),
+    isDefault: !network.internal && present.every((other) => !other.isDefault || yields(other)),
     isDefault6:
       !network.internal &&
       network.six !== undefined &&
-      present.every(({ isDefault6 }) => isDefault6 !== true),
+      present.every((other) => other.isDefault6 !== true || yields(other)),
   };
+}
+
+/** The interfaces after these have come. They may take default routes from the others. */
+export function withAdded(
+  present: readonly SandboxInterface[],
+  added: readonly SandboxInterface[],
+): readonly SandboxInterface[] {
+  const lost = {
+    ...(added.some(({ isDefault }) => isDefault) && { isDefault: false }),
+    ...(added.some(({ isDefault6 }) => isDefault6 === true) && { isDefault6: false }),
+  };
+  return [...present.map((item) => ({ ...item, ...lost })), ...added];
 }
 
 /** The name that the user asked for, else the lowest free `ethN`. Adds it to `taken`. */
@@ -114,7 +129,14 @@ export function withDefaults(interfaces: readonly SandboxInterface[]): readonly 
 }
 
 function defaultOf<Network extends SandboxNetwork>(networks: readonly Network[]): Network | undefined {
-  return networks.find(({ ingress }) => ingress) ?? networks.find(({ internal }) => !internal);
+  const [best] = networks
+    .filter(({ internal }) => !internal)
+    .sort((one, other) => priorityOf(other) - priorityOf(one));
+  return networks.find(({ ingress }) => ingress) ?? best;
+}
+
+function priorityOf({ gatewayPriority = 0 }: SandboxNetwork): number {
+  return gatewayPriority;
 }
 
 /** A task that switches IPv6 off for itself gets no IPv6 address, because the kernel would refuse it. */

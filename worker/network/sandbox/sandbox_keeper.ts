@@ -18,7 +18,7 @@ import { hostPortDirect, hostPortInternal } from '../errors.ts';
 import { HostPorts, type HostPortsDependencies } from '../host/host_ports.ts';
 import type { HostResolvConf } from '../host/host_resolv_conf.ts';
 import type { HostSide } from '../host/host_side.ts';
-import { type SandboxInterface, cidrsOf, sandboxSysctls, withDefaults } from './interfaces.ts';
+import { type SandboxInterface, cidrsOf, sandboxSysctls, withAdded, withDefaults } from './interfaces.ts';
 import { RESOLVER_ADDRESS, resolvConf, upstreamServers } from './resolv_conf.ts';
 import { type SandboxRecord, SandboxRecords } from './sandbox_records.ts';
 import { TaskInterfaces, type TaskInterfacesDependencies } from './task_interfaces.ts';
@@ -135,7 +135,10 @@ export class SandboxKeeper {
       interfaces,
       this.addresses(),
     );
-    const record = { ports, interfaces: [...interfaces, ...added] };
+    if (ports.length > 0 && added.some(({ isDefault, direct }) => isDefault && direct !== undefined)) {
+      throw hostPortDirect(taskId);
+    }
+    const record = { ports, interfaces: withAdded(interfaces, added) };
     const hadIpv6 = interfaces.some(({ six }) => six !== undefined);
     if (!hadIpv6 && added.some(({ six }) => six !== undefined)) {
       writeSysctls(
@@ -148,9 +151,13 @@ export class SandboxKeeper {
       for (const item of added) {
         this.interfaces.add(taskId, item, record);
       }
-      return await this.replace(held, record);
+      return await this.replace(
+        { ...held, request: { ...held.request, links: request.links ?? [] } },
+        record,
+      );
     } catch (error) {
       this.interfaces.remove(taskId, networkIdsOf({ ports, interfaces: added }), true);
+      this.interfaces.configure(taskId, interfaces);
       await this.replace(held, held.record);
       throw error;
     }
@@ -324,7 +331,7 @@ export class SandboxKeeper {
     };
   }
 
-  private openResolver({ taskId, dns, kept, links = [] }: AttachRequest, record: SandboxRecord): Resolver {
+  private openResolver({ taskId, dns, kept, links }: AttachRequest, record: SandboxRecord): Resolver {
     const path = this.pathOf(taskId);
     const { clock, log, upstream, hostResolvConf } = this.dependencies;
     // Networks come and go while the task runs.
@@ -332,7 +339,7 @@ export class SandboxKeeper {
     // The node forwards queries from its own network. A task without a way out must not reach outside through them.
     const hasWayOut = (): boolean => present().interfaces.some(({ isDefault }) => isDefault);
     const servers = async () => (hasWayOut() ? upstreamServers(dns, await hostResolvConf.recent()) : []);
-    const linked = linkedViews(links);
+    const linked = linkedViews(() => this.held.get(taskId)?.request.links ?? links);
     const views = (): NetworkView[] => this.viewsOf(networkIdsOf(present())).map(linked);
     const resolver = new Resolver(
       {

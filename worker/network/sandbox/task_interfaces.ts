@@ -35,6 +35,7 @@ interface Attachment {
   readonly address6?: string;
   readonly macAddress?: string;
   readonly driverOptions?: EndpointOptions;
+  readonly gatewayPriority?: number;
 }
 
 export interface TaskInterfacesDependencies {
@@ -236,9 +237,15 @@ function macOf({ macAddress }: Pick<SandboxAttachment, 'macAddress'>): Pick<Atta
   return macAddress === undefined ? {} : { macAddress };
 }
 
-function wishesOf(wanted: SandboxAttachment): Pick<Attachment, 'macAddress' | 'driverOptions'> {
-  const { driverOptions = {} } = wanted;
-  return { ...macOf(wanted), ...(Object.keys(driverOptions).length > 0 && { driverOptions }) };
+function wishesOf(
+  wanted: SandboxAttachment,
+): Pick<Attachment, 'macAddress' | 'driverOptions' | 'gatewayPriority'> {
+  const { driverOptions = {}, gatewayPriority } = wanted;
+  return {
+    ...macOf(wanted),
+    ...(Object.keys(driverOptions).length > 0 && { driverOptions }),
+    ...(gatewayPriority !== undefined && { gatewayPriority }),
+  };
 }
 
 function attachmentOf(wanted: SandboxAttachment, taskId: Id): Attachment {
