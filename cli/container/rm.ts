@@ -19,7 +19,12 @@ export const command = defineCommand({
   run: ({ api, stdout, stderr }, { flags: { force, link, volumes }, args }) =>
     forEach(args, async (name) => {
       try {
-        await api.delete(containerPath(name), { query: { force, link, v: volumes }, endless: true });
+        // A link is named CONTAINER/ALIAS.
+        const [container = '', alias] = link ? name.replace(/^\//, '').split('/') : [name];
+        await api.delete(containerPath(container, alias && encodeURIComponent(alias)), {
+          query: { force, link, v: volumes },
+          endless: true,
+        });
       } catch (error) {
         if (force && error instanceof ApiError && error.status === 404) {
           stderr.write(`${error.message}\n`);

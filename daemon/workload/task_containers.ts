@@ -9,7 +9,7 @@ import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { hostOptionsOf, taskLabels } from '../../worker/agent/task_container.ts';
-import type { ContainerView } from '../../worker/plain_container/api.ts';
+import type { ContainerView, WaitCondition } from '../../worker/plain_container/api.ts';
 import { Consoles } from '../../worker/plain_container/consoles.ts';
 import { readContainerLog } from '../../worker/plain_container/container_log.ts';
 import { notRunning } from '../../worker/plain_container/errors.ts';
@@ -43,6 +43,8 @@ export interface TaskContainer {
   log(options: LogReadOptions, signal: AbortSignal): AsyncIterable<LogLine>;
   /** @throws SkeinError `container-not-running`, `too-many-clients` */
   openConsole(signal: AbortSignal): Promise<ContainerConsole>;
+  /** Resolves when it has ended. A task runs once, so all conditions mean that. */
+  wait(condition: WaitCondition, signal: AbortSignal): Promise<{ readonly exitCode: number }>;
   /** The size of its terminal, in characters. */
   resize(size: TerminalSize): void;
 }
@@ -140,6 +142,7 @@ export class TaskContainers {
         runtime.emit(taskId, 'attach');
         return await this.consolesOf(taskId).open(true, signal);
       },
+      wait: async (_condition, signal) => ({ exitCode: (await runtime.wait(taskId, signal)).code }),
       resize: (size) => {
         this.requireRunning(taskId, record.name);
         resizeConsole(runtime.bundleDirectory(taskId), size);

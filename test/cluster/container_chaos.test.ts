@@ -107,6 +107,26 @@ const CYCLES: Readonly<Record<string, Cycle>> = {
     steps: [['1 process', enter]],
     look: async () => `${await cgroupFile('entered', 'pids/pids.current', 'pids.current')} process`,
   },
+  run: {
+    steps: [
+      [
+        'stopped',
+        post('/containers/create?name=run', {
+          Image: WEB_IMAGE,
+          Volumes: { '/data': {} },
+          HostConfig: { PortBindings: { '80/tcp': [{}] } },
+        }),
+      ],
+      ['running', post('/containers/run/start')],
+      ['stopped', post('/containers/run/kill')],
+      ['gone', remove('/containers/run?v=1')],
+    ],
+    // A start that was interrupted has failed: the container counts as exited, and can be started again.
+    look: async () =>
+      (await statusOf('/containers/run/json')) === '404'
+        ? 'gone'
+        : (await inspect('run')).State.Status.replace(/created|exited/, 'stopped'),
+  },
   volume: comesAndGoes('volumes', post('/volumes/create', { Name: 'passing', Labels })),
   network: comesAndGoes('networks', post('/networks/create', { Name: 'passing', Labels })),
   container: comesAndGoes(

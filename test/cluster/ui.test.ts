@@ -9,6 +9,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { selfSigned } from '../support/self_signed.ts';
 import { useBrowser } from './support/browser.ts';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
+import { LOCAL_SSH } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { lab, projectRoot, socketOf } from './support/lab.ts';
 import { measured } from './support/measures.ts';
@@ -16,8 +17,6 @@ import { measured } from './support/measures.ts';
 const LOSS_LIMIT_MS = 4_000;
 const SECRET = 'correct-horse-battery';
 const TALK = 'trap exit TERM; echo "<b>hello</b>"; sleep 1000 & wait';
-/** In the place of ssh: runs on this machine what ssh would run on the other one. */
-const SSH = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift 2\nexec "$@"\n';
 
 const cluster = useCluster({ managers: 3 });
 const browser = useBrowser();
@@ -153,7 +152,7 @@ describe('the web page', { retry: 0 }, () => {
     const folder = await mkdtemp(`${tmpdir()}/skt-ui-`);
     onTestFinished(() => rm(folder, { recursive: true, force: true }));
     const files = { ...(await selfSigned('page')), 'password-file': `${SECRET}\r\n` };
-    for (const [name, text] of Object.entries({ ...files, ssh: SSH })) {
+    for (const [name, text] of Object.entries({ ...files, ssh: LOCAL_SSH })) {
       await writeFile(`${folder}/${name}`, text, { mode: 0o700 });
     }
     const port = await freePort();

@@ -1,11 +1,15 @@
 // On a manager, docker's commands reach the containers of every node: both clients, real daemons, one of them killed.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { useCluster } from '../cluster/support/cluster.ts';
+import { LOCAL_SSH, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
-import { type Host, lab, projectRoot, socketOf } from '../cluster/support/lab.ts';
+import { type Host, lab, logOf, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { service } from '../cluster/support/services.ts';
 import { Docker, dockerClients } from '../support/docker_client.ts';
 
@@ -43,11 +47,73 @@ describe.each(dockerClients())('docker $version at a manager', (client) => {
     docker.close();
   });
 
+  test('cp and top reach a task on a worker, also by the id of the task', async () => {
+    const docker = new Docker(client, socketOf('h2'));
+    const name = await replicaOn('h3');
+    const taskId = (await docker.ok(['inspect', '-f', '{{.Name}}', name])).split('.')[2] ?? '';
+    const { bytes } = await docker.run(['cp', `${name}:/etc/hostname`, '-']);
+    await docker.ok(['cp', '-', `${taskId}:/tmp`], bytes);
+    await docker.ok(['exec', taskId.slice(0, 12), 'cmp', '/etc/hostname', '/tmp/hostname']);
+    expect(await docker.ok(['top', name])).toContain('sleep 1000');
+    docker.close();
+  });
+
   test('a container that nobody has is not found', async () => {
     const docker = new Docker(client, socketOf('h2'));
     expect((await docker.run(['exec', 'box.99', 'true'])).stderr).toContain('No such container: box.99');
     docker.close();
   });
+});
+
+test('both logs say who ran what where, whatever the client claims', async () => {
+  const url = `http://skein/containers/${await replicaOn('h3')}/exec`;
+  const headers = ['-H', 'content-type: application/json', '-H', 'skein-client: somebody'];
+  await run('curl', ['-fsS', '--unix-socket', socketOf('h2'), ...headers, '-d', '{"Cmd":["noted"]}', url]);
+  await expect
+    .poll(async () => (await logOf('h3')).find((line) => line.includes('"program":"noted"')))
+    .toMatch(/"client":"uid 0[^"]* on manager \w{25}","container":"box\./);
+  expect((await logOf('h2')).findLast((line) => line.includes('/exec"'))).toMatch(
+    /"client":"uid 0[^"]*","node":"\w{25}"/,
+  );
+});
+
+test('skein reaches a replica of a service through ssh', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'skt-ssh-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await writeFile(join(folder, 'ssh'), LOCAL_SSH, { mode: 0o755 });
+  const path = `PATH=${folder}:${projectRoot}bin:${process.env['PATH']}`;
+  const words = [
+    path,
+    'skein',
+    '-H',
+    `ssh://h2${socketOf('h2')}`,
+    'exec',
+    '-i',
+    'box',
+    'sh',
+    '-c',
+    'cat; exit 4',
+  ];
+  expect(await run('env', words, { input: 'typed', mayFail: true })).toMatchObject({
+    code: 4,
+    stdout: 'typed',
+  });
+});
+
+test('attach ends with the exit code of a task on another node', async () => {
+  const Command = ['/bin/sh', '-c', 'until [ -e /tmp/end ]; do echo waits; sleep 0.1; done; exit 5'];
+  const placement = { Constraints: ['node.hostname==h3'] };
+  await cluster.on('h1').createService(service('ending', { container: { Command }, placement }));
+  await cluster.whole('ending', 1);
+  const skein = spawn(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf('h2')}`, 'attach', 'ending']);
+  onTestFinished(async () => {
+    skein.kill('SIGKILL');
+    await cluster.on('h1').call('DELETE', '/services/ending');
+  });
+  const closed = once(skein, 'close');
+  await once(skein.stdout, 'data');
+  await lab.exec('h3', ['skein', 'exec', '-d', 'ending.1', 'touch', '/tmp/end']);
+  expect(await closed).toEqual([5, null]);
 });
 
 test('skein ps --cluster lists the containers of all nodes', async () => {
@@ -91,5 +157,6 @@ test('a command ends with a reason when its node dies, and large output arrives 
   );
   await lab.kill('h3');
   expect((await waiting).stderr + (await waiting).stdout).toContain('connection to the node was lost');
+  expect((await waiting).code).toBe(1);
   docker.close();
 });

@@ -2,7 +2,9 @@
 // other containers. `skein run` does the same.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { buffer } from 'node:stream/consumers';
+import Dockerode from 'dockerode';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { Docker, dockerClients } from '../support/docker_client.ts';
@@ -91,6 +93,25 @@ describe.each(dockerClients())('docker $version', (client) => {
     );
   });
 
+  it('--link tells of another container, until rm --link', async () => {
+    await docker.ok(['run', '-d', '--name', 'db', 'box:1', 'sleep', '1000']);
+    await docker.ok(['create', '--name', 'linked', '--link', 'db:one', '--link', 'db:two', 'box:1', 'env']);
+    await docker.ok(['rm', '--link', '/linked/one']);
+    expect(await docker.ok(['inspect', '-f', '{{.HostConfig.Links}}', 'linked'])).toBe('[/db:/linked/two]');
+    expect((await docker.ok(['start', '-a', 'linked'])).match(/\w+_NAME=.*/g)).toEqual([
+      'TWO_NAME=/linked/two',
+    ]);
+    expect(await docker.fails(['create', '--link', 'nobody', 'box:1'])).toContain(
+      'No such container: nobody',
+    );
+  });
+
+  it('writable-cgroups needs no other privilege', async () => {
+    const script = 'grep -c " /sys/fs/cgroup.* cgroup2* ro" /proc/mounts || true';
+    expect(await box([], script)).not.toBe('0');
+    expect(await box(['--security-opt', 'writable-cgroups=true'], script)).toBe('0');
+  });
+
   it('--volumes-from, and a tmpfs that runs programs', async () => {
     await docker.ok(['run', '--name', 'donor', '-v', '/own', 'box:1', 'sh', '-c', 'echo hi > /own/note']);
     expect(await box(['--volumes-from', 'donor:ro'], 'cat /own/note; touch /own/x || echo refused')).toMatch(
@@ -131,4 +152,27 @@ describe('skein run', () => {
     );
     expect([status, stdout]).toEqual([3, expect.stringMatching(/\/dev\/pts\/0\r\n33 99\r\n$/)]);
   });
+});
+
+it('dockerode runs a container, enters it, copies its files and reads its figures', async () => {
+  const docker = new Dockerode({ socketPath: socketOf('h1') });
+  const container = await docker.createContainer({ Image: 'box:1', Cmd: ['sleep', '1000'] });
+  onTestFinished(() => container.remove({ force: true }));
+  await container.start();
+  await container.putArchive(await buffer(await container.getArchive({ path: '/etc/hostname' })), {
+    path: '/tmp',
+  });
+  const exec = await container.exec({
+    Cmd: ['sh', '-c', 'cat /tmp/hostname -; exit 6'],
+    AttachStdin: true,
+    AttachStdout: true,
+  });
+  const stream = await exec.start({ hijack: true, stdin: true });
+  stream.end('typed');
+  expect(String(await buffer(stream))).toMatch(new RegExp(`${container.id.slice(0, 12)}\n.*typed$`, 's'));
+  expect((await exec.inspect()).ExitCode).toBe(6);
+  expect(await container.changes()).toContainEqual({ Path: '/tmp/hostname', Kind: 1 });
+  expect((await container.stats({ stream: false, 'one-shot': true })).pids_stats?.current).toBe(1);
+  await container.kill();
+  expect(await container.wait()).toEqual({ StatusCode: 137 });
 });

@@ -10,6 +10,7 @@ import type { HostPortConfig } from '../network/api.ts';
 import type { HostMount, TerminalSize } from '../runtime/api.ts';
 import type { HealthReport } from '../runtime/health/health_check.ts';
 import type { HostLimits, HostOptions } from '../runtime/host_options.ts';
+import type { ContainerFiles } from '../runtime/spec/container_mounts.ts';
 
 /** Docker's names of when a container that has ended is started again. */
 export type RestartPolicyName = 'no' | 'on-failure' | 'always' | 'unless-stopped';
@@ -139,6 +140,8 @@ export interface ContainerView {
   readonly health?: HealthReport;
   /** Absent before its first start, and without a log. */
   readonly logPath?: string;
+  /** Its /etc/hosts and the like on the host, while it runs with files of its own. */
+  readonly files?: Pick<ContainerFiles, 'resolvConf' | 'hosts' | 'hostname'>;
 }
 
 /** How a container ended; what those who wait for it are told. */

@@ -28,6 +28,7 @@ export interface PlainContainerDependencies
     Omit<WrittenRecordDependencies, 'onError'> {
   readonly clock: Clock;
   readonly onRemoved: (id: string) => void;
+  readonly dropping: (id: string, work: () => Promise<void>) => Promise<void>;
 }
 
 export class ContainerLife {
@@ -371,8 +372,8 @@ export class ContainerLife {
     const { id } = this;
     try {
       await this.dependencies.runtime.remove(id);
-      await this.written.discard();
-      await giveBack(this.dependencies, id, volumes);
+      const discard = () => this.written.discard().then(() => giveBack(this.dependencies, id, volumes));
+      await (volumes ? this.dependencies.dropping(id, discard) : discard());
     } catch (error) {
       this.status = 'exited';
       throw error;

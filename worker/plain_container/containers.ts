@@ -28,6 +28,7 @@ import {
 import { ambiguousContainer, badName, nameTaken, noSuchContainer, tooMany } from './errors.ts';
 import { joinedNames } from './joined_containers.ts';
 import { type ContainerPlane, giveBack } from './launch.ts';
+import { defaultLinks } from './links.ts';
 import type { Seen } from './ending.ts';
 import type { PlainContainerDependencies } from './container_life.ts';
 import { PlainContainer } from './plain_container.ts';
@@ -89,6 +90,11 @@ export class Containers implements Startable {
       volumes,
       all.map(({ id, record }) => ({ id, mounts: record.config.spec.mounts })),
     );
+    await this.records.finishDropping(async (id) => {
+      if (!this.containers.has(id)) {
+        await giveBack(this.dependencies, id, true);
+      }
+    });
     if (this.survivors().length > 0) {
       await this.dependencies.network();
     }
@@ -172,19 +178,26 @@ export class Containers implements Startable {
       error: '',
       ...(rootLimit !== undefined && { project: this.freeProject() }),
     };
-    for (const reference of joinedNames(config)) {
+    const linked = defaultLinks(config.networking).map(({ container }) => container);
+    for (const reference of [...joinedNames(config), ...linked]) {
       this.requireNeighbour(reference);
     }
     await this.dependencies.check(planToCheck(record, image.config));
+    const volumes = config.isBuildStep === true ? [] : image.config.volumes;
+    return await this.records.dropping(record.id, () => this.make(record, volumes));
+  }
+
+  /** @param volumes targets that the image declares as volumes */
+  private async make(record: ContainerRecord, volumes: readonly string[]): Promise<PlainContainer> {
+    const rootLimit = record.config.host?.rootLimit;
     try {
-      await this.dependencies.images.hold(image.id, record.id);
-      const volumes = config.isBuildStep === true ? [] : image.config.volumes;
+      await this.dependencies.images.hold(record.imageId, record.id);
       const mounts = await foreseeMounts(this.dependencies.volumes, record.id, record.config.spec, volumes);
       if (rootLimit !== undefined && record.project !== undefined) {
         await limitRoot(this.records.writable(record.id), record.project, rootLimit.bytes);
       }
       // Another container may have taken the name meanwhile.
-      this.requireRoom(name);
+      this.requireRoom(record.name);
       const container = this.add({ ...record, mounts });
       await this.records.save(container.record);
       this.dependencies.runtime.emit(container.id, 'create');
@@ -338,6 +351,7 @@ export class Containers implements Startable {
       ...{ clock, log, runtime, images, volumes, network, addresses },
       neighbour: (reference) => this.neighbour(reference),
       save: (changed) => this.records.save(changed),
+      dropping: (id, work) => this.records.dropping(id, work),
       discard: (id) => this.records.remove(id),
       onRemoved: (id) => this.containers.delete(id),
     };

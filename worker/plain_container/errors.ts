@@ -44,7 +44,7 @@ export function badName(name: string): SkeinError {
   return new SkeinError(
     'invalid',
     'bad-container-name',
-    `Invalid container name (${name}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed`,
+    `Invalid container name (${name}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed, and at least two of them`,
   );
 }
 

@@ -6,7 +6,7 @@ import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { ImageStore } from '../image/api.ts';
 import type { ContainerLink } from '../network/api.ts';
 import { shortId } from '../runtime/desired_container.ts';
-import { type ContainerRecord, isUp } from './api.ts';
+import { type ContainerConfig, type ContainerNetworking, type ContainerRecord, isUp } from './api.ts';
 import { exposedPorts } from './exposed_ports.ts';
 import type { JoinDependencies } from './joined_containers.ts';
 
@@ -34,12 +34,30 @@ export function linksByName({ config: { networking } }: ContainerRecord): readon
     : [];
 }
 
+/** Links on the default network. */
+export function defaultLinks(networking: ContainerNetworking): readonly ContainerLink[] {
+  const networks = networking.kind === 'overlay' ? networking.networks : [];
+  return networks.flatMap(({ target, links = [] }) => (target === 'bridge' ? links.map(parseLink) : []));
+}
+
+/** `rm --link`. It counts from the container's next start. @throws SkeinError `no-such-link` */
+export function withoutLink({ name, config }: ContainerRecord, alias: string): ContainerConfig {
+  const { networking } = config;
+  if (networking.kind !== 'overlay' || !defaultLinks(networking).some((link) => link.alias === alias)) {
+    throw new SkeinError('not-found', 'no-such-link', `container ${name} has no link ${alias}`);
+  }
+  const networks = networking.networks.map((network) =>
+    network.target === 'bridge'
+      ? { ...network, links: (network.links ?? []).filter((text) => parseLink(text).alias !== alias) }
+      : network,
+  );
+  return { ...config, networking: { ...networking, networks } };
+}
+
 /** The container's spec with what it is told of the containers that it is linked with on the default network. */
 export function withLinks(on: LinkDependencies, { name, config }: ContainerRecord): ContainerSpec {
   const { spec, networking } = config;
-  const networks = networking.kind === 'overlay' ? networking.networks : [];
-  const links = networks.flatMap(({ target, links: own = [] }) => (target === 'bridge' ? own : []));
-  const told = links.map((text) => tellOf(on, name, parseLink(text)));
+  const told = defaultLinks(networking).map((link) => tellOf(on, name, link));
   return told.length === 0
     ? spec
     : {

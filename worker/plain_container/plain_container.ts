@@ -13,6 +13,7 @@ import { ContainerLife } from './container_life.ts';
 import { readContainerLog } from './container_log.ts';
 import { beingRemoved } from './errors.ts';
 import { attachToNetworks, livingAttachRequest } from './launch.ts';
+import { withoutLink } from './links.ts';
 import { pause, resume } from './pausing.ts';
 import { renameContainer } from './rename.ts';
 import { type ContainerUpdate, updateContainer } from './update.ts';
@@ -76,6 +77,10 @@ export class PlainContainer extends ContainerLife {
   /** @param target as its configuration names the network */
   disconnect(target: string): Promise<void> {
     return this.work.run(() => disconnectNetwork(this.dependencies, this.written, target, this.connecting));
+  }
+
+  unlink(alias: string): Promise<void> {
+    return this.work.run(() => this.written.change({ config: withoutLink(this.record, alias) }));
   }
 
   /**

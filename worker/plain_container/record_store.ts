@@ -1,6 +1,6 @@
 // The records of this node's plain containers on disk, one directory each below `<root>/standalone`: the record, and
 // beside it what the container wrote to its root. Written atomically; a damaged record is told and left alone.
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeDurably } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -10,6 +10,8 @@ import { type ContainerRecord, isContainerId } from './api.ts';
 
 const FORMAT = 1;
 const FILE = 'record.json';
+/** Ending of the empty file that `dropping` keeps beside a container's directory. */
+const DROPPING = '.dropping';
 
 export class RecordStore {
   readonly directory: string;
@@ -47,6 +49,35 @@ export class RecordStore {
   async remove(id: string): Promise<void> {
     await rm(join(this.writable(id), FILE), { force: true });
     await rm(this.writable(id), { recursive: true, force: true });
+  }
+
+  /**
+   * Runs work that makes or removes a container with its anonymous volumes. If the daemon dies meanwhile, the next one
+   * finds the container's id by `finishDropping`.
+   */
+  async dropping<T>(id: string, work: () => Promise<T>): Promise<T> {
+    const mark = `${this.writable(id)}${DROPPING}`;
+    // A removal must work on a full disk too.
+    await writeFile(mark, '').catch(() => undefined);
+    try {
+      return await work();
+    } finally {
+      await rm(mark, { force: true });
+    }
+  }
+
+  /** Calls `finish` for each container whose `dropping` was interrupted. */
+  async finishDropping(finish: (id: string) => Promise<void>): Promise<void> {
+    for (const name of (await readdir(this.directory)).filter((one) => one.endsWith(DROPPING))) {
+      const id = name.slice(0, -DROPPING.length);
+      await finish(id).catch((error: unknown) =>
+        this.log.warn(
+          { container: id, error: errorMessage(error) },
+          'cannot remove the volumes of a removed container',
+        ),
+      );
+      await rm(join(this.directory, name), { force: true });
+    }
   }
 
   private async read(id: string): Promise<ContainerRecord | undefined> {

@@ -1,6 +1,6 @@
 // Limits what a container can write to its root (`--storage-opt size=10G`), by a project quota of the file system.
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { limitDirectory } from '../kernel/quota.ts';
 
@@ -20,7 +20,7 @@ export async function limitRoot(writable: string, project: number, bytes: number
     throw new SkeinError(
       'invalid',
       'bad-container-config',
-      `--storage-opt size is supported only where the file system of ${writable} has project quotas: mount it with prjquota (${errorMessage(error)})`,
+      `--storage-opt size needs project quotas: mount the file system of ${dirname(writable)} with prjquota (${errorMessage(error).replaceAll(writable, '…')})`,
     );
   }
 }

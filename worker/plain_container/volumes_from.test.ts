@@ -1,6 +1,9 @@
-// `--volumes-from` on real containers. Needs root.
+// `--volumes-from` and anonymous volumes on real containers. Needs root.
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findProgram } from '../runtime/host/host_facts.ts';
+import { anonymousVolumeName } from '../runtime/spec_mounts.ts';
 import { BusyboxHost } from '../runtime/test/busybox.ts';
 import type { ContainerConfig } from './api.ts';
 import { Node, shell } from './test/node.ts';
@@ -9,7 +12,7 @@ const able = process.getuid?.() === 0 && (await findProgram('conmon')) !== undef
 const volume = (source: string, target: string) =>
   ({ type: 'volume', source, target, readOnly: false }) as const;
 
-describe.runIf(able)('--volumes-from', () => {
+describe.runIf(able)('volumes of containers', () => {
   let host: BusyboxHost;
   let node: Node;
   beforeEach(async () => {
@@ -30,6 +33,18 @@ describe.runIf(able)('--volumes-from', () => {
     const config = shell(script, { volumesFrom: from });
     return node.containers.create({ ...config, spec: { ...config.spec, mounts } }, name);
   };
+
+  it('anonymous volumes go at the next start only if their removal was interrupted', async () => {
+    const kept = await create('kept', 'true', [volume('', '/own')]);
+    const dropped = await create('dropped', 'true', [volume('', '/own')]);
+    await kept.remove({ force: false, volumes: false });
+    await node.shutDown();
+    rmSync(join(dropped.writable, 'record.json'));
+    writeFileSync(`${dropped.writable}.dropping`, '');
+    node = await Node.boot(host);
+    expect(readdirSync(join(host.root, 'volumes'))).toEqual([anonymousVolumeName(kept.id, '/own')]);
+    expect(readdirSync(join(host.root, 'standalone'))).toEqual([]);
+  });
 
   it('gives the volumes of another container, where the new one has none of its own', async () => {
     const donor = await create('donor', 'echo named > /named/a; echo own > /own/a', [
@@ -58,7 +73,7 @@ describe.runIf(able)('--volumes-from', () => {
     const limited = shell('true', { host: { rootLimit: { asked: '1G', bytes: 2 ** 30 } } });
     const answer = await node.containers.create(limited, 'limited').catch((error: unknown) => error);
     // A host whose file system has project quotas makes the container.
-    expect(String(answer)).toMatch(/mount it with prjquota|\[object Object\]/);
+    expect(String(answer)).toMatch(/with prjquota|\[object Object\]/);
     expect(node.containers.list()).toHaveLength(answer instanceof Error ? 0 : 1);
   });
 });

@@ -35,6 +35,8 @@ export interface HostOptions {
   readonly cgroupnsMode?: 'host' | 'private';
   /** Options for SELinux. They change nothing on hosts without it. */
   readonly selinuxLabels?: readonly string[];
+  /** The container may make cgroups below its own, without being privileged. */
+  readonly hasWritableCgroups?: boolean;
   /** In place of Docker's lists. */
   readonly maskedPaths?: readonly string[];
   readonly readonlyPaths?: readonly string[];

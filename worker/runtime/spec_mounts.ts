@@ -1,6 +1,7 @@
 // Turns the mounts of a container's spec into directories of this host. Creates the volumes among them, also those that the
 // image declares. Skips tmpfs mounts, which need no directory.
 import { createHash } from 'node:crypto';
+import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ContainerSpec, Mount } from '../../shared/model/container.ts';
@@ -10,6 +11,7 @@ import { ANONYMOUS_LABEL, type LocalVolume } from '../volume/api.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import type { HostMount } from './api.ts';
 import { resolveInRoot } from './bundle/rootfs.ts';
+import { subpathMissing } from './errors.ts';
 
 /**
  * Creates and mounts the volumes of a container that is about to start.
@@ -134,6 +136,9 @@ async function volumeMount(
   const subpath = mount.volume?.subpath ?? '';
   const source =
     subpath === '' ? volume.mountpoint : await resolveInRoot(volume.mountpoint, join('/', subpath));
+  if (subpath !== '') {
+    await access(source).catch(() => Promise.reject(subpathMissing(name, subpath)));
+  }
   return {
     ...volumeAt(source, mount),
     ...(!(mount.volume?.noCopy ?? false) && {

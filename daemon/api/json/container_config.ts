@@ -21,7 +21,7 @@ import { readExposedPorts, readNetworking, readPorts } from './container_network
 import { refuseUnservedConfig } from './container_unserved.ts';
 import { type Fields, textOrNothing } from './fields.ts';
 import { readHostLimits } from './host_limits.ts';
-import { readHostOptions, refuseConflicts } from './host_options.ts';
+import { readHostOptions, refuseConflicts, WRITABLE_CGROUPS } from './host_options.ts';
 
 /** The kernel keeps a terminal's size in 16 bits. */
 const MAX_CHARACTERS = 0xffff;
@@ -271,7 +271,7 @@ function readPrivileges(options: readonly string[]): Privileges | undefined {
       };
     } else if (key === 'apparmor' && value !== '') {
       privileges = { ...privileges, appArmor: { mode: value === 'unconfined' ? 'disabled' : 'default' } };
-    } else if (key !== 'label' && option !== 'disable') {
+    } else if (key !== 'label' && option !== 'disable' && !WRITABLE_CGROUPS.test(option)) {
       throw badConfig(`invalid --security-opt ${/[=:]/.test(option) ? 2 : 1}: ${JSON.stringify(option)}`);
     }
   }

@@ -15,7 +15,7 @@ import { compact, listOrNothing } from './fields.ts';
 export type SubnetsOf = (network: string) => readonly Subnet[];
 
 export function writeNetworkSettings(
-  { record, status }: ContainerView,
+  { record, status, pid }: ContainerView,
   image: ImageConfig | undefined,
   subnetsOf: SubnetsOf,
 ): Record<string, unknown> {
@@ -31,12 +31,24 @@ export function writeNetworkSettings(
     const attachment = run?.attachments[at];
     const subnets =
       attachment?.networkId === BRIDGE ? LOCAL_NETWORK : subnetsOf(attachment?.networkId ?? network.target);
-    return [network.target, writeEndpoint(network, attachment, subnets)] as const;
+    const names = [
+      record.name,
+      ...network.aliases,
+      record.id.slice(0, 12),
+      record.config.spec.hostname ?? '',
+    ];
+    const hasNames = attachment !== undefined && attachment.networkId !== BRIDGE;
+    const endpoint: Record<string, unknown> = {
+      ...writeEndpoint(network, attachment, subnets),
+      EndpointID: attachment === undefined ? '' : record.id,
+      ...(hasNames && { DNSNames: [...new Set(names)].filter((name) => name !== '') }),
+    };
+    return [network.target, endpoint] as const;
   });
   return {
     Bridge: '',
     SandboxID: '',
-    SandboxKey: '',
+    SandboxKey: pid > 0 ? `/proc/${pid}/ns/net` : '',
     ...defaultEndpoint(Object.fromEntries(endpoints)[BRIDGE] ?? NOWHERE),
     Ports: {
       // Exposed and not published.
@@ -65,7 +77,15 @@ function defaultEndpoint(endpoint: Readonly<Record<string, unknown>>): Record<st
 }
 
 function writeEndpoint(
-  { aliases, address: wished, address6: wished6, macAddress, driverOptions, links = [] }: ContainerNetwork,
+  {
+    aliases,
+    address: wished,
+    address6: wished6,
+    macAddress,
+    driverOptions,
+    gatewayPriority = 0,
+    links = [],
+  }: ContainerNetwork,
   attachment: NetworkAttachment | undefined,
   subnets: readonly Subnet[],
 ): Record<string, unknown> {
@@ -82,7 +102,6 @@ function writeEndpoint(
     Links: listOrNothing(links),
     Aliases: listOrNothing(aliases),
     NetworkID: attachment?.networkId ?? '',
-    EndpointID: '',
     Gateway: four.gateway,
     IPAddress: four.address,
     IPPrefixLen: four.length,
@@ -90,6 +109,7 @@ function writeEndpoint(
     GlobalIPv6Address: six.address,
     GlobalIPv6PrefixLen: six.length,
     MacAddress: macAddress ?? (four.address === '' ? '' : taskMac(four.address)),
+    GwPriority: gatewayPriority,
     DriverOpts: driverOptions ?? null,
   });
 }

@@ -5,7 +5,8 @@ import type { ContainerView } from '../../../worker/plain_container/api.ts';
 const VOLUME_DATA = /([^/]+)\/_data(?:\/|$)/;
 
 export function writeMountPoints({ record }: ContainerView): readonly unknown[] {
-  const { spec } = record.config;
+  const { spec, binds } = record.config;
+  const modes = new Map(binds.map((text) => text.split(':')).map(([, target, mode = '']) => [target, mode]));
   return [
     ...(record.run?.mounts ?? record.mounts ?? []).map((mount) => {
       const asked = spec.mounts.find(({ target }) => target === mount.target);
@@ -15,7 +16,7 @@ export function writeMountPoints({ record }: ContainerView): readonly unknown[] 
         ...(volume !== undefined && { Name: volume, Driver: 'local' }),
         Source: mount.source,
         Destination: mount.target,
-        Mode: '',
+        Mode: modes.get(mount.target) ?? '',
         RW: !mount.readOnly,
         Propagation: volume === undefined ? mount.propagation : '',
       };

@@ -3,6 +3,7 @@ import { type ContainerConfig, type ContainerView, isUp } from '../../../worker/
 import { exposedPorts, portKey } from '../../../worker/plain_container/exposed_ports.ts';
 import type { ImageConfig } from '../../../worker/image/api.ts';
 import { DEFAULT_PROFILE, UNCONFINED } from '../../../worker/runtime/host/apparmor_profile.ts';
+import { defaultLinks } from '../../../worker/plain_container/links.ts';
 import { commandOf, environmentOf } from '../../../worker/runtime/spec/config_json.ts';
 import { shortId } from '../../../worker/runtime/desired_container.ts';
 import type { HealthReport } from '../../../worker/runtime/health/health_check.ts';
@@ -50,9 +51,9 @@ export function writeContainer(
     Args: args,
     State: writeState(view),
     Image: record.imageId,
-    ResolvConfPath: '',
-    HostnamePath: '',
-    HostsPath: '',
+    ResolvConfPath: view.files?.resolvConf ?? '',
+    HostnamePath: view.files?.hostname ?? '',
+    HostsPath: view.files?.hosts ?? '',
     LogPath: view.logPath ?? '',
     Name: `/${record.name}`,
     RestartCount: record.restartCount,
@@ -62,7 +63,7 @@ export function writeContainer(
     ProcessLabel: '',
     AppArmorProfile: confinement.appArmor ? profileOf(config) : '',
     ExecIDs: null,
-    HostConfig: writeHostConfig(config, confinement),
+    HostConfig: { ...writeHostConfig(config, confinement), Links: writeLinks(record) },
     GraphDriver: { Name: 'overlay2', Data: {} },
     Mounts: writeMountPoints(view),
     Config: writeConfig(view, image),
@@ -200,10 +201,18 @@ function writeHostConfig(
   });
 }
 
+function writeLinks({ name, config }: ContainerView['record']): readonly string[] | undefined {
+  const links = defaultLinks(config.networking).map(
+    ({ container, alias }) => `/${container}:/${name}/${alias}`,
+  );
+  return listOrNothing(links);
+}
+
 function securityOptions({ spec, appArmorProfile, host }: ContainerConfig): readonly string[] | undefined {
   const { noNewPrivileges, seccomp, appArmor } = spec.privileges ?? {};
   return listOrNothing([
     ...(host?.selinuxLabels ?? []),
+    ...(host?.hasWritableCgroups === true ? ['writable-cgroups=true'] : []),
     ...(noNewPrivileges === undefined ? [] : [`no-new-privileges:${noNewPrivileges}`]),
     ...(seccomp === undefined || seccomp.mode === 'default'
       ? []

@@ -25,6 +25,8 @@ const IPC_MODES: readonly string[] = ['none', 'private', 'shareable', 'host'];
 /** Names of cgroups are names of directories. */
 const CGROUP_PARENT = /^[^\s\p{Cc}]{1,255}$/u;
 
+export const WRITABLE_CGROUPS = /^writable-cgroups(?:[=:](?:true|false))?$/;
+
 function bad(message: string): SkeinError {
   return new SkeinError('invalid', 'bad-container-config', message);
 }
@@ -140,12 +142,14 @@ function readLists(host: Fields): HostOptions {
   const selinuxLabels = host
     .strings('SecurityOpt')
     .filter((option) => /^(?:label[=:]|disable$)/.test(option));
+  const cgroups = host.strings('SecurityOpt').findLast((option) => WRITABLE_CGROUPS.test(option));
   const annotations = host.stringMap('Annotations');
   if (Object.hasOwn(annotations, '')) {
     throw bad('invalid Annotations: the empty string is not permitted as an annotation key');
   }
   return {
     ...(deviceRules.length > 0 && { deviceRules }),
+    ...(cgroups !== undefined && !cgroups.endsWith('false') && { hasWritableCgroups: true }),
     ...(selinuxLabels.length > 0 && { selinuxLabels }),
     ...(Object.keys(annotations).length > 0 && { annotations }),
     // An empty list means that nothing is hidden.

@@ -2,7 +2,20 @@
 import { SkeinError } from '../../../shared/errors.ts';
 
 const FLAGS: ReadonlySet<string> = new Set([
-  ...['exec', 'noexec', 'suid', 'nosuid', 'dev', 'nodev', 'sync', 'async', 'dirsync'],
+  ...[
+    'exec',
+    'noexec',
+    'suid',
+    'nosuid',
+    'dev',
+    'nodev',
+    'sync',
+    'async',
+    'dirsync',
+    'noswap',
+    'inode32',
+    'inode64',
+  ],
   ...['atime', 'noatime', 'diratime', 'nodiratime', 'relatime', 'norelatime', 'strictatime', 'nostrictatime'],
 ]);
 /** Values that the kernel takes for each option. */
@@ -12,6 +25,7 @@ const VALUES: Readonly<Record<string, RegExp>> = {
   nr_inodes: /^\d{1,15}[kmg]?$/i,
   nr_blocks: /^\d{1,15}[kmg]?$/i,
   size: /^(?:100|[1-9]?\d)%$/,
+  huge: /^(?:never|always|within_size|advise)$/,
   mpol: /^[a-z=]+(?::[\d,-]+)?$/,
 };
 /** Set on every tmpfs in any case. */

@@ -123,7 +123,7 @@ export function containerRoutes(
     if (condition === undefined) {
       throw new SkeinError('invalid', 'bad-condition', `invalid condition: "${text}"`);
     }
-    const ended = found(request).wait(condition, callContext(reply).signal);
+    const ended = shown(request).wait(condition, callContext(reply).signal);
     // docker starts the container only once it has this answer's headers.
     return sendStream(reply, 'application/json', waitAnswer(ended), log);
   });
@@ -148,11 +148,24 @@ export function containerRoutes(
     const query = new Query(request);
     const container = found(request);
     if (query.boolean('link')) {
-      // Docker's answer for a name that is no link. No container has links here.
+      // Docker's answer for a name that is no link.
       const message = 'Conflict, cannot remove the default link name of the container';
       throw new SkeinError('internal', 'no-such-link', message);
     }
     await container.remove({ force: query.boolean('force'), volumes: query.boolean('v') });
+    return reply.code(204).send();
+  });
+
+  // `docker rm --link CONTAINER/ALIAS`
+  app.delete('/containers/:id/:alias', async (request, reply) => {
+    if (!new Query(request).boolean('link')) {
+      throw new SkeinError(
+        'invalid',
+        'bad-name',
+        'a name with a slash is that of a link: remove it with rm --link',
+      );
+    }
+    await found(request).unlink(parameter(request, 'alias'));
     return reply.code(204).send();
   });
 }

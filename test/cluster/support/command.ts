@@ -77,3 +77,6 @@ export function run(
 export function beside(entering: readonly string[], stdio: StdioOptions): ChildProcess {
   return spawn('setpriv', ['--pdeathsig', 'KILL', 'nsenter', ...entering], { stdio });
 }
+
+/** In the place of ssh: runs on this machine what ssh would run on the other one. */
+export const LOCAL_SSH = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift 2\nexec "$@"\n';

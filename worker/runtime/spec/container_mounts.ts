@@ -95,7 +95,7 @@ function kernelMounts(
 ): readonly OciMount[] {
   const { privileged = false, ipcMode = 'private', shmBytes = SHM_BYTES } = host;
   const writable = new Set([
-    ...(privileged ? ['/sys/fs/cgroup'] : []),
+    ...(privileged || host.hasWritableCgroups === true ? ['/sys/fs/cgroup'] : []),
     ...(privileged && !spec.readOnly ? ['/sys'] : []),
   ]);
   const sharedShm = ipcMode === 'host' ? SHM_TARGET : ipcMode === 'shareable' ? files.shm : joined?.shm;

@@ -35,7 +35,7 @@ export function cpuOptions(limits: HostLimits, nanoCpus: number, host: LimitHost
     if (!host.limitSupport.files.has('cpu.rt_runtime_us')) {
       throw badSpec('Your kernel does not support CPU real-time scheduler');
     }
-    if (realtimeRuntimeUs > realtimePeriodUs) {
+    if (realtimePeriodUs !== 0 && realtimeRuntimeUs > realtimePeriodUs) {
       throw badSpec('cpu real-time runtime cannot be higher than cpu real-time period');
     }
   }
