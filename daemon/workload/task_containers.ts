@@ -104,6 +104,15 @@ export class TaskContainers {
     return this.dependencies.runtime.get(taskId)?.phase === 'running';
   }
 
+  /** True for a name such as `web.1` if this node has only earlier tasks of that replica. */
+  hasOnlyEarlierTasks(reference: string): boolean {
+    const named = this.dependencies.tasks().filter(({ id, name }) => name === `${reference}.${id}`);
+    return (
+      named.length > 0 &&
+      !named.some(({ id, desiredState }) => desiredState === 'running' && this.isRunning(id))
+    );
+  }
+
   /**
    * By id, name, `web.1`, or the beginning of an id that no other has. Earlier releases showed the task's id as the container's:
    * it is still one of its names.

@@ -126,6 +126,20 @@ test('skein ps --cluster lists the containers of all nodes', async () => {
   expect(stdout).toBe('h1 box.\nh2 box.\nh3 box.\n');
 });
 
+test('the name of a replica follows it from this manager to another node', async () => {
+  const docker = new Docker(dockerClients()[0] ?? expect.unreachable(), socketOf('h2'));
+  onTestFinished(() => docker.close());
+  const on = (host: Host) => service('mover', { placement: { Constraints: [`node.hostname==${host}`] } });
+  await cluster.on('h1').createService(on('h2'));
+  const [first] = await cluster.whole('mover', 1);
+  await cluster.on('h1').updateService('mover', () => on('h3'));
+  const moved = await eventually('the new task', 30_000, async () =>
+    (await cluster.running('mover')).find(({ ID }) => ID !== first?.ID),
+  );
+  const id = moved?.Status.ContainerStatus?.ContainerID;
+  expect(await docker.ok(['exec', 'mover.1', 'hostname'])).toBe(id?.slice(0, 12));
+});
+
 test('port-forward brings an unpublished port of a service to this machine', async () => {
   await cluster.on('h1').createService(service('web', { placement: { Constraints: ['node.hostname==h3'] } }));
   await cluster.whole('web', 1);

@@ -7,6 +7,7 @@ import { isId, taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
 import { findContainer, type ContainerSource } from '../find_container.ts';
 import { allTasks } from '../task_list.ts';
 import type { NodeBackend } from '../backend.ts';
@@ -41,9 +42,27 @@ export class RemoteContainers {
   async nodeOf(reference: string, context: CallContext): Promise<Id | undefined> {
     const { node } = this.backend;
     const status = node.status();
-    if (!status.controlAvailable || this.isHere(reference)) {
+    if (!status.controlAvailable) {
       return undefined;
     }
+    if (!this.isHere(reference)) {
+      return await this.askLeader(reference, status.nodeId, context);
+    }
+    // The replica may have moved. Without a leader, the client gets the earlier task.
+    return this.hasMovedOn(reference)
+      ? await this.askLeader(reference, status.nodeId, context).catch(() => undefined)
+      : undefined;
+  }
+
+  private hasMovedOn(reference: string): boolean {
+    const { taskContainers } = this.backend;
+    return (
+      taskContainers.hasOnlyEarlierTasks(reference) &&
+      !(findContainer(this.backend, reference) instanceof PlainContainer)
+    );
+  }
+
+  private async askLeader(reference: string, ownId: Id, context: CallContext): Promise<Id | undefined> {
     const known = this.places.get(reference);
     if (known !== undefined && known.until > systemClock.monotonic()) {
       return known.nodeId;
@@ -52,7 +71,7 @@ export class RemoteContainers {
     const found = tasks.filter((task) => isNamed(task, reference));
     // Earlier tasks of the replica have the same name, so the running one is meant.
     const [task] = found.sort((one, other) => rank(other) - rank(one));
-    if (task === undefined || task.nodeId === '' || task.nodeId === status.nodeId) {
+    if (task === undefined || task.nodeId === '' || task.nodeId === ownId) {
       return undefined;
     }
     // `web.1` may mean another task at any moment. A task never changes its node.
@@ -137,8 +156,9 @@ function isNamed(task: Task, reference: string): boolean {
   );
 }
 
-/** Ranks living tasks above ended ones, and then newer ones above older ones. */
-function rank({ status, meta }: Task): number {
+/** Ranks the task that runs and should run first, then other living tasks, and then newer ones above older ones. */
+function rank({ status, desiredState, meta }: Task): number {
   const isAlive = taskStateRank(status.state) <= taskStateRank('running');
-  return (isAlive ? 1e15 : 0) + meta.createdAt;
+  const isCurrent = status.state === 'running' && desiredState === 'running';
+  return (Number(isAlive) + Number(isCurrent)) * 1e15 + meta.createdAt;
 }
