@@ -1,6 +1,9 @@
 // Rolling updates: order, parallelism, delay, pause and rollback after failures. Also missing images, restart policies and
-// the task history.
-import { describe, expect, test } from 'vitest';
+// the task history, and canaries, start order and versions by the skein command.
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import type { TaskJson } from './support/engine.ts';
 import { always, eventually } from './support/eventually.ts';
@@ -271,5 +274,59 @@ services:
     await docker('exec own_web.1 rm /tmp/busy');
     await answers(true);
     expect(await cluster.running('own_web')).toMatchObject([{ ID: task?.ID }]);
+  });
+});
+
+describe('what only the skein command asks for', () => {
+  const docker = useDocker('h1');
+  const skein = async (line: string) => (await lab.exec('h1', ['sh', '-c', `skein ${line} 2>&1`])).stdout;
+  const QUICK = '--update-monitor 10ms --rollback-monitor 10ms --stop-grace-period 10ms';
+  const versions = async () =>
+    (await cluster.whole('tried', 2)).map(({ Spec }) => Spec.ContainerSpec?.Env?.[0]).sort();
+
+  test('a canary is aborted or promoted, and an earlier version comes back by its number', async () => {
+    await skein(`service create --name tried --replicas 2 --env V=1 ${QUICK} ${WEB_IMAGE}`);
+    expect(await skein('service update --canary 1 --env-add V=2 tried')).toContain('canary: 1 of 2');
+    expect(await versions()).toEqual(['V=1', 'V=2']);
+    await skein('service abort tried');
+    expect(await versions()).toEqual(['V=1', 'V=1']);
+    await skein('service update --canary 1 --env-add V=3 tried');
+    await skein('service promote tried');
+    expect(await versions()).toEqual(['V=3', 'V=3']);
+    expect(await skein('service history tried')).toMatch(/^3 +\* .*\n2 .*\n1 /m);
+    await skein('service update --detach --canary 0 tried');
+    await skein('service rollback --to 2 tried');
+    expect(await versions()).toEqual(['V=2', 'V=2']);
+  });
+
+  test('a service waits for a scheduled job, which is run now', async () => {
+    const flags = "--schedule '0 3 29 2 *' --time-zone Europe/Berlin";
+    expect(await skein(`service create --name migrate ${flags} ${WEB_IMAGE} true`)).toMatch(
+      /next run: \d{4}-02-(28|29) /,
+    );
+    await skein(`service create --detach --name shop --depends-on migrate:completed ${WEB_IMAGE}`);
+    await eventually('the reason', 10_000, async () =>
+      (await skein('service ps --no-trunc shop')).includes('waiting for migrate to be completed'),
+    );
+    await skein('service run migrate');
+    expect(await skein('service runs migrate')).toMatch(/^1 .* request +complete +0/m);
+    await cluster.whole('shop', 1);
+  });
+
+  test('a stack with a changed file rolls its service, and a rollback brings the contents back', async () => {
+    const file = join(await mkdtemp(join(tmpdir(), 'skt-stack-')), 'site');
+    onTestFinished(() => rm(dirname(file), { recursive: true }));
+    const web = { image: WEB_IMAGE, configs: ['site'], stop_grace_period: '10ms' };
+    const stack = JSON.stringify({ version: '3.8', services: { web }, configs: { site: { file } } });
+    const reads = (text: string) =>
+      eventually(text, 20_000, async () => (await docker('exec filed_web.1 cat /site')) === text);
+    for (const text of ['first', 'second']) {
+      await writeFile(file, text);
+      await docker('stack deploy --resolve-image never -c - filed', stack);
+      await reads(text);
+    }
+    await docker('service rollback --detach filed_web');
+    await reads('first');
+    expect(await skein('config history filed_site')).toMatch(/^2 .*\n1 .*filed_web/m);
   });
 });
