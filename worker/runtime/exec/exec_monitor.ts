@@ -83,10 +83,15 @@ export async function readExitCode(directory: string, containerId: string): Prom
 
 /** Removes the files of a command that the last daemon was starting, unless its conmon still needs them. */
 export async function discardUnstarted(directory: string): Promise<void> {
-  const pid = await readFile(join(directory, 'conmon.pid'), 'utf8').catch(() => '');
-  if ((await identifyProcess(Number(pid))) === undefined) {
+  if (!(await isMonitored(directory))) {
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/** Whether the command's conmon still runs. */
+export async function isMonitored(directory: string): Promise<boolean> {
+  const pid = await readFile(join(directory, 'conmon.pid'), 'utf8').catch(() => '');
+  return (await identifyProcess(Number(pid))) !== undefined;
 }
 
 function begin(conmon: string, request: ExecMonitorRequest): SpawnedProcess {

@@ -18,7 +18,7 @@ import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
 import { identifyProcess, isAlive, type ProcessIdentity } from '../host/process_identity.ts';
 import type { OciProcess } from '../spec/oci_spec.ts';
 import { EXIT_KILLED } from '../state/new_state.ts';
-import { discardUnstarted, readExitCode, startExec } from './exec_monitor.ts';
+import { discardUnstarted, isMonitored, readExitCode, startExec } from './exec_monitor.ts';
 import { execProcess, type ExecSpec } from './exec_process.ts';
 
 /** Commands of one container, also those that ended a moment ago. Each running one costs a monitor process. */
@@ -129,12 +129,13 @@ export class ExecSessions {
   async get(id: string): Promise<ExecView> {
     const session = this.require(id);
     if (session.state === 'running' && session.exitCode === undefined) {
-      const read = () => readExitCode(this.directory(session), session.containerId);
-      // conmon writes the exit code after the command's end, so a missing file is read once more.
-      const isGone = session.process !== undefined && !(await isAlive(session.process));
-      const exitCode = await read();
+      const directory = this.directory(session);
+      // conmon writes the exit code after the command's end. It is lost only if conmon has ended too.
+      const isGone =
+        session.process !== undefined && !(await isAlive(session.process)) && !(await isMonitored(directory));
+      const exitCode = await readExitCode(directory, session.containerId);
       if (exitCode !== undefined || isGone) {
-        this.end(id, exitCode ?? (await read()));
+        this.end(id, exitCode);
       }
     }
     return this.require(id);
