@@ -1,6 +1,7 @@
 // Tools that run as containers and talk to their node by the Docker socket that they mount: the socket is that of their own
 // node, it stays theirs when skeind restarts, and the calls that their sources make are answered.
 import { statSync } from 'node:fs';
+import { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import Dockerode from 'dockerode';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -33,7 +34,11 @@ beforeAll(async () => {
 });
 
 const socketIn = (host: Host): string => sockets.get(host) ?? '';
-const dockerIn = (host: Host): Dockerode => new Dockerode({ socketPath: socketIn(host), version: 'v1.43' });
+/** With an agent of its own, because the common one keeps connections to a daemon that was just killed. */
+const dockerIn = (host: Host): Dockerode => {
+  const options = { socketPath: socketIn(host), version: 'v1.43', agent: new Agent() };
+  return new Dockerode(options);
+};
 
 describe('the Docker socket in a container', () => {
   test.each(['h1', 'h2'] as const)('is that of its own node, %s', async (host) => {
