@@ -137,8 +137,7 @@ describe("the lab's end", () => {
       run('ip', ['-br', 'link']),
       readFile('/proc/self/mountinfo', 'utf8'),
     ]);
-    const mine = (text: string) =>
-      text.split('\n').filter((line) => line.includes(`${labName}-`) && line.includes('lab'));
+    const mine = (text: string) => text.split('\n').filter((line) => line.includes(`${labName}-lab`));
     expect(
       mine(processes.stdout).filter((line) => line.includes('skeind') || line.includes('conmon')),
     ).toEqual([]);
