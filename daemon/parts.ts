@@ -184,7 +184,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       sampler,
       startOnly(() => images.start()),
       runtime,
-      startOnly(() => files.start()),
+      files,
       startOnly(() => volumes.takeUp(livingUsers(runtime))),
       ...[claims, userNetworks, network, containers, builder, node],
     ],

@@ -203,17 +203,17 @@ it('a daemon that is killed in the middle of a copy leaves nothing behind', asyn
   upload.on('error', () => undefined);
   upload.write(tarOfFiles({ big: Buffer.alloc(100_000) }).subarray(0, 50_000));
   const parent = await daemonPid('h1');
-  const helper = await eventually('a helper', 20_000, async () => {
-    const { stdout } = await run('ps', ['--ppid', String(parent), '-o', 'pid=,args='], { mayFail: true });
-    return /^ *(\d+) .*file_process\.js$/m.exec(stdout)?.[1];
-  });
+  const roots = () =>
+    readdirSync(`${runDirectoryOf('h1')}/containers`).filter((name) => name.endsWith('-files'));
+  await eventually('a helper at work', 20_000, async () => roots().length > 0);
+  const { stdout } = await run('ps', ['--ppid', String(parent), '-o', 'pid=,args=']);
+  const helpers = [...stdout.matchAll(/^ *(\d+) .*file_process\.js$/gm)].map(([, pid]) => pid);
+  expect(helpers, 'one at work and a spare').toHaveLength(2);
   await lab.stop('h1', { hard: true });
-  await eventually('its end', 10_000, async () => !existsSync(`/proc/${helper}`));
+  await eventually('their end', 10_000, async () => helpers.every((pid) => !existsSync(`/proc/${pid}`)));
   await lab.start('h1');
   expect(await docker.ok(['start', '-a', 'cut'])).toBe('starts');
-  expect(readdirSync(`${runDirectoryOf('h1')}/containers`).filter((name) => name.endsWith('-files'))).toEqual(
-    [],
-  );
+  expect(roots()).toEqual([]);
   await docker.ok(['rm', 'cut']);
   docker.close();
 });

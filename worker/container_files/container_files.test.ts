@@ -72,6 +72,7 @@ describe.runIf(able)('the files of a container', () => {
     files = new ContainerFiles({ clock, runtime, images, volumes }, { entry: program.path });
   });
   afterEach(async () => {
+    await files.stop();
     await containers.stop();
     await host.dispose();
   });

@@ -76,6 +76,10 @@ export class ContainerFiles {
     return resumeLeft(this.dependencies.runtime);
   }
 
+  stop(): Promise<void> {
+    return this.helper.stop();
+  }
+
   /** @param path one character for each byte @throws SkeinError `no-such-file` */
   async stat(owner: FileOwner, path: string, signal: AbortSignal): Promise<FileStat> {
     const { ready, ended } = await this.begin(owner, { kind: 'stat', path }, signal);

@@ -7,10 +7,11 @@ import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { readError } from '../image/unpack_messages.ts';
 import { killWhenAborted } from '../kernel/child_result.ts';
-import { type SpawnedProcess, spawnProcess, textOf } from '../kernel/spawn.ts';
+import { type SpawnedProcess, textOf } from '../kernel/spawn.ts';
 import { clientIdle, helperFailed } from './errors.ts';
 import { ANSWER_FD, type FileAnswer, type FileRequest, REQUEST_FD } from './file_request.ts';
 import { linesOf } from './lines.ts';
+import { SpareProcess } from './spare_process.ts';
 
 /** Each is a Node process of about 40 MB. */
 const PROCESSES_MAX = 16;
@@ -35,12 +36,23 @@ export interface FileHelperOptions {
 
 export class FileHelper {
   private readonly clock: Clock;
-  private readonly entry: string;
+  private readonly spare: SpareProcess;
   private readonly processes = new Semaphore(PROCESSES_MAX);
 
   constructor(dependencies: { readonly clock: Clock }, options: FileHelperOptions = {}) {
     this.clock = dependencies.clock;
-    this.entry = options.entry ?? join(import.meta.dirname, 'file_process.js');
+    this.spare = new SpareProcess(dependencies, {
+      file: process.execPath,
+      args: [options.entry ?? join(import.meta.dirname, 'file_process.js')],
+      env: { PATH: process.env['PATH'] ?? '' },
+      readFrom: [1, 2, ANSWER_FD],
+      writeTo: [0, REQUEST_FD],
+    });
+  }
+
+  /** Ends the helper that waits for work. */
+  stop(): Promise<void> {
+    return this.spare.stop();
   }
 
   /**
@@ -56,13 +68,7 @@ export class FileHelper {
     return this.processes.run(async () => {
       signal.throwIfAborted();
       const ending = new ChildAbort(signal);
-      const child = spawnProcess({
-        file: process.execPath,
-        args: [this.entry],
-        env: { PATH: process.env['PATH'] ?? '' },
-        readFrom: [1, 2, ANSWER_FD],
-        writeTo: [0, REQUEST_FD],
-      });
+      const child = this.spare.take();
       killWhenAborted(child, ending.signal);
       const watch = this.watchClient(child, () => ending.abort(clientIdle(IDLE_MAX_MS)));
       try {
@@ -107,9 +113,6 @@ async function follow(
   const [input, output, answers] = [child.pipes.get(0), child.pipes.get(1), child.pipes.get(ANSWER_FD)];
   if (input === undefined || output === undefined || answers === undefined) {
     throw new Error('the helper has no pipes');
-  }
-  for (const pipe of child.pipes.values()) {
-    pipe.on('error', () => undefined);
   }
   child.pipes.get(REQUEST_FD)?.end(JSON.stringify(request));
   const problem = textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => '');

@@ -34,7 +34,12 @@ async function serve(request: FileRequest): Promise<void> {
 for (const stream of [0, 1]) {
   growPipe(stream, PIPE_BYTES);
 }
-const request: FileRequest = JSON.parse(readFileSync(REQUEST_FD, 'utf8'));
+const text = readFileSync(REQUEST_FD, 'utf8');
+if (text === '') {
+  // This process was started ahead, and skeind has ended.
+  process.exit(0);
+}
+const request: FileRequest = JSON.parse(text);
 try {
   await serve(request);
   answer({ kind: 'done' });
