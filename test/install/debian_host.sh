@@ -92,7 +92,7 @@ boot() { # ROOT
 }
 
 command_up() { # SUITE
-  local end=$((SECONDS + BOOT_SECONDS)) group pid
+  local end group pid
   [[ ${1:-} =~ ^(bookworm|trixie)$ ]] || die "up needs bookworm or trixie"
   make_root "$1"
   command_down
@@ -112,6 +112,7 @@ command_up() { # SUITE
       "$0" boot "$STATE/root" >"$STATE/console" 2>&1 </dev/null
   ) &
   disown
+  end=$((SECONDS + BOOT_SECONDS))
   until [ "$(command_exec systemctl is-system-running 2>/dev/null)" = running ]; do
     for pid in $(cat /proc/"$!"/task/*/children 2>/dev/null); do echo "$pid" >"$STATE/pid"; done
     if [ "$SECONDS" -ge "$end" ]; then
