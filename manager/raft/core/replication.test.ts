@@ -136,6 +136,19 @@ describe('replication', () => {
     expect(group.texts(2)).toEqual(['a', 'b', 'c', 'd', 'e']);
   });
 
+  it('sends a snapshot when a full window was lost and the log has moved past it', () => {
+    const group = lead(new Group(3, { maxInflightMessages: 2 }));
+    group.down.add(3);
+    for (const text of ['a', 'b', 'c', 'd', 'e']) {
+      group.propose(1, text);
+      group.deliver();
+    }
+    group.compact(1, 5);
+    group.down.clear();
+    group.run(4);
+    expect(group.core(3).status()).toMatchObject({ applied: 6, firstIndex: 7 });
+  });
+
   it('stops when the window has its limit of bytes', () => {
     const group = lead(new Group(3, { maxInflightBytes: 2_000 }));
     group.transcript();

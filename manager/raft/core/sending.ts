@@ -76,12 +76,15 @@ export function broadcastHeartbeat(state: RaftState): void {
 
 /**
  * The window is full, so no entries may be sent. An empty append after the last sent entry makes the follower
- * answer.
+ * answer. If the log no longer has that entry, the leader gives the window up and starts again from what was confirmed.
  */
 export function askForPosition(state: RaftState, to: RaftId, progress: Progress): void {
   const prevIndex = progress.next - 1;
   const prevTerm = prevIndex === 0 ? 0 : state.log.termAt(prevIndex);
-  if (prevTerm !== undefined) {
+  if (prevTerm === undefined) {
+    progress.becomeProbe();
+    sendOneAppend(state, to, progress, true);
+  } else {
     state.send(to, { kind: 'append', prevIndex, prevTerm, commit: state.log.committed, entries: [] });
   }
 }
