@@ -43,6 +43,16 @@ describe.each(clients)('docker $version', (client) => {
     );
   });
 
+  test('a container has the MAC that its user chose, and its network shows it', async () => {
+    const mac = '02:11:22:33:44:55';
+    await say('run', '-d', '--name', 'own', '--network', 'red', '--mac-address', mac, WEB_IMAGE);
+    expect(await say('exec', 'own', 'cat', '/sys/class/net/eth0/address')).toBe(mac);
+    expect(
+      await say('network', 'inspect', '-f', '{{range .Containers}}{{.Name}}={{.MacAddress}} {{end}}', 'red'),
+    ).toContain(`own=${mac}`);
+    await say('rm', '-f', 'own');
+  });
+
   test('a container joins and leaves while it runs and while it is stopped', async () => {
     await say('run', '-d', '--name', 'guest', WEB_IMAGE, 'sleep', '1000');
     await say('network', 'connect', '--ip', '172.30.0.77', '--alias', 'visitor', 'red', 'guest');

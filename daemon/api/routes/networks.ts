@@ -1,5 +1,5 @@
 // /networks: the cluster's overlays, and the node-local ones that services may name.
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Id, Labels } from '../../../shared/model/meta.ts';
@@ -32,6 +32,7 @@ import {
   writePredefined,
 } from '../json/network.ts';
 import { BRIDGE, writeBridge } from '../json/bridge_network.ts';
+import { withChosenMacs } from '../json/chosen_macs.ts';
 import { writeNetworkContainers } from '../json/network_containers.ts';
 import { writeNetworkView } from '../json/network_view.ts';
 import { writeNetworkStatus } from '../json/network_status.ts';
@@ -76,7 +77,7 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
     ];
   });
 
-  app.get('/networks/:id', async (request, reply) => {
+  const inspect = async (request: FastifyRequest, reply: FastifyReply): Promise<Record<string, unknown>> => {
     const query = new Query(request);
     const ref = parameter(request, 'id');
     if (isPredefined(ref)) {
@@ -115,7 +116,10 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
       Status: writeNetworkStatus(network, services, tasks),
       ...(query.boolean('verbose') && { Services: writeNetworkServices(network.id, services, tasks) }),
     };
-  });
+  };
+  app.get('/networks/:id', async (request, reply) =>
+    withChosenMacs(await inspect(request, reply), (id) => backend.containers.find(id)?.view()),
+  );
 
   app.post('/networks/create', async (request, reply) => {
     const json = body(request, 'NetworkCreateRequest');
