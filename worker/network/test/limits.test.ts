@@ -15,8 +15,8 @@ const LOCAL_EVERY = 10;
 const NET = 'netlimits001';
 const PORT = { name: '', protocol: 'tcp', target: 80, mode: 'ingress' } as const;
 const never = new AbortController().signal;
-/** This process's own CPU time for one change, without that of nft. */
-const CHANGE_LIMIT_MS = 20;
+/** This process's own CPU time for one change, without that of nft. A slow machine needs 20 ms also for two services. */
+const CHANGE_LIMIT_MS = 50;
 /** So much more may the same change cost with a hundred times as many services. */
 const GROWTH_LIMIT_MS = 8;
 const FULL_LIMIT_MS = 2_000;
