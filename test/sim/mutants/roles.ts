@@ -6,7 +6,7 @@ export const ROLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'ignores a promotion in the middle of its demotion',
     rules: ['comes-to-rest'],
-    seed: 5,
+    seed: 8,
     histories: { faultKinds: ['promote', 'demote'] },
     breakIt: () => patch(CertificateKeeper.prototype, 'noteListed', () => (() => undefined) as Method),
   },
