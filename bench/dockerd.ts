@@ -67,6 +67,8 @@ export class Dockerd implements Contender {
     await writeFile(`${this.exec}/resolv.conf`, 'nameserver 127.0.0.1\noptions attempts:1\n');
     const script = [
       `mount --bind ${this.exec}/resolv.conf /etc/resolv.conf`,
+      // A swarm's dockerd writes there whatever its data root is. skeind would then take the folder for a real Docker's.
+      'mkdir -p /var/lib/docker && mount -t tmpfs tmpfs /var/lib/docker',
       `exec ${DOCKERD} --data-root ${this.state} --exec-root ${this.exec} --pidfile ${this.exec}/dockerd.pid` +
         ` -H unix://${this.engine.socket} --cgroup-parent /${this.namespace} --containerd ''`,
     ].join(' && ');

@@ -1,6 +1,6 @@
 // Tools that run as containers and talk to their node by the Docker socket that they mount: the socket is that of their own
 // node, it stays theirs when skeind restarts, and the calls that their sources make are answered.
-import { statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import Dockerode from 'dockerode';
@@ -61,9 +61,11 @@ describe('the Docker socket in a container', () => {
   });
 });
 
-test('the Docker folder in a container has the volumes of its node', () => {
-  const folder = socketIn('h2').replace('/run/docker.sock', '/lib/docker');
-  expect(statSync(`${folder}/volumes`).ino).toBe(statSync(`${stateOf('h2')}/volumes`).ino);
+test('the Docker folder in a container has the volumes of its node, unless a dockerd uses it', () => {
+  const [folder, own] = [socketIn('h2').replace('/run/docker.sock', '/lib/docker'), '/var/lib/docker'];
+  const isUsed = existsSync(own) && readdirSync(own).length > 0;
+  const [seen, expected] = isUsed ? [folder, own] : [`${folder}/volumes`, `${stateOf('h2')}/volumes`];
+  expect(statSync(seen).ino).toBe(statSync(expected).ino);
 });
 
 describe('what tools ask for', () => {
