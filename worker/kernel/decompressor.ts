@@ -101,7 +101,8 @@ export function load(format: Format): LibraryHandle {
   const { names, package: name } = LIBRARIES[format];
   for (const file of names) {
     try {
-      return koffi.load(file);
+      // Node.js 22 and later export a zstd of their own. Without `deep`, the library would call parts of that other version.
+      return koffi.load(file, { deep: true });
     } catch {
       // The next name may work.
     }
