@@ -30,6 +30,12 @@ export class SlotChecks {
   follow(view: ReadView, { commit }: StoreEvent & { readonly kind: 'commit' }): void {
     this.view = view;
     this.time = commit.time;
+    // Transactions share an entry. A successor may lose its node in a later one than the handover.
+    const orphaned = commit.changes.flatMap((change) =>
+      change.table === 'task' && change.action === 'update' && change.object.status.state === 'orphaned'
+        ? [change.previous]
+        : [],
+    );
     for (const change of commit.changes) {
       if (change.table === 'node' && isNodeGone(view.get('node', change.object.id))) {
         for (const { id } of view.tasksByNode(change.object.id)) {
@@ -41,12 +47,13 @@ export class SlotChecks {
         change.action === 'update' &&
         isStopped(change.previous, change.object)
       ) {
-        this.checkSuccessor(view, change.object, commit.time);
+        this.checkSuccessor(view, change.object, commit.time, orphaned);
       }
     }
   }
 
-  private checkSuccessor(view: ReadView, task: Task, now: number): void {
+  /** @param orphaned tasks as they were before this commit orphaned them */
+  private checkSuccessor(view: ReadView, task: Task, now: number, orphaned: readonly Task[]): void {
     const service = view.get('service', task.serviceId);
     const place = view.tasksBySlot(task.serviceId, task.slot).filter((other) => isSamePlace(task, other));
     if (service === undefined || !startsFirst(service) || mustLeave(view.get('node', task.nodeId))) {
@@ -54,7 +61,8 @@ export class SlotChecks {
     }
     const { monitorMs = 0 } = service.spec.update ?? {};
     // An older task needs no proof. It stays when a second update replaces the first one's new task.
-    const follows = place.some(
+    const lost = orphaned.filter(({ id }) => id !== task.id && place.some((other) => other.id === id));
+    const follows = [...place, ...lost].some(
       (other) =>
         serves(other) &&
         (other.specVersion === task.specVersion ||
