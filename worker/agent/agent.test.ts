@@ -122,6 +122,19 @@ describe('the agent', () => {
     await scene.agent.stop();
   });
 
+  it('tells a description that changes while its registration is on the way', async () => {
+    const description = { ...SAMPLE_DESCRIPTION, trustRootPem: 'another root' };
+    scene.managers.leader = 'a:2377';
+    scene.managers.beforeAnswer = () => scene.agent.describe(description);
+    await scene.agent.start();
+    await scene.clock.advance(10);
+    expect(scene.managers.received).toMatchObject([
+      { kind: 'register', description: SAMPLE_DESCRIPTION },
+      { kind: 'describe', description },
+    ]);
+    await scene.agent.stop();
+  });
+
   it('finds a new leader within a second, and sends unacknowledged states again', async () => {
     scene.managers.leader = 'a:2377';
     await scene.agent.start();

@@ -235,6 +235,7 @@ export class Agent implements Startable {
 
   private async runSession(address: string, signal: AbortSignal): Promise<void> {
     const over = new ChildAbort(signal);
+    const { description } = this;
     const session = new DispatcherSession(this.dependencies, {
       onRegistered: ({ sessionId, takesVolumes }) => {
         this.state = { state: 'connected', managerAddress: address, sessionId };
@@ -243,6 +244,10 @@ export class Agent implements Startable {
         this.assignments = { ...this.assignments, sequence: -1 };
         this.statuses.reset(this.dependencies.tasks.statuses());
         this.sendApplied();
+        if (this.description !== description) {
+          // It changed while the registration was on its way.
+          session.send({ kind: 'describe', description: this.description });
+        }
         if (this.encryption !== undefined) {
           session.send({ kind: 'encryption', encryption: this.encryption });
         }
@@ -274,7 +279,7 @@ export class Agent implements Startable {
       await session.run(
         this.dependencies.dialer.dispatcher(address),
         {
-          description: this.description,
+          description,
           address: this.options.address,
           vtepAddress: this.options.vtepAddress,
           ...(volumes !== undefined && { volumes }),

@@ -19,6 +19,8 @@ export class FakeManagers {
   periodMs = 1_000;
   /** False for managers of an earlier release, which do not know of volumes. */
   takesVolumes = true;
+  /** Runs when a registration has arrived. */
+  beforeAnswer: () => void = () => undefined;
   private outgoing: AsyncQueue<DispatcherMessage> | undefined;
 
   dispatcher(address: string): DispatcherService {
@@ -63,6 +65,7 @@ export class FakeManagers {
       this.received.push(message);
       this.transcript.push(describeMessage(message));
       if (message.kind === 'register') {
+        this.beforeAnswer();
         outgoing.push({
           kind: 'registered',
           sessionId: 's1',
