@@ -1,4 +1,5 @@
 // Prepares a task's container: its files, image, network, mounts and bundle. task_step.ts decides when.
+import { allEnded } from '../../shared/async/all_ended.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
@@ -57,10 +58,10 @@ export async function prepareTask(
     ...(spec.imagePin !== undefined && { pin: spec.imagePin }),
     ...(auth !== undefined && { auth }),
   });
-  const [{ lowerDirs }, sandbox] = await bothSettled(
+  const [{ lowerDirs }, sandbox] = await allEnded([
     images.hold(image.id, task.id),
     network.attach(attachRequest(task, spec), signal),
-  );
+  ]);
   const mounts = await resolveMounts(volumes, task.id, spec, image.config.volumes, signal);
   signal.throwIfAborted();
   const { defaultLogDriver } = runtime;
@@ -78,10 +79,4 @@ export async function prepareTask(
     dependencies.log.warn({ task: task.id }, warning);
   }
   return { ports: sandbox.ports, health: healthSettings(spec.healthcheck, image.config) };
-}
-
-/** Waits for both even if one fails, so that the result of the other one can be freed. */
-async function bothSettled<A, B>(one: Promise<A>, other: Promise<B>): Promise<readonly [A, B]> {
-  await Promise.allSettled([one, other]);
-  return [await one, await other];
 }

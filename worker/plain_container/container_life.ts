@@ -226,18 +226,13 @@ export class ContainerLife {
     const launching = new ChildAbort(this.watching.signal);
     this.launching = launching;
     try {
-      const run = await prepareRun(this.dependencies, this.record, {
+      const fresh = { exitCode: 0, oomKilled: false, error: '' };
+      await prepareRun(this.dependencies, this.record, {
         writable: this.writable,
         signal: launching.signal,
+        record: (run) => this.written.change({ ...fresh, run, startedAt: this.dependencies.clock.now() }),
       });
       this.consoles.connect();
-      await this.written.change({
-        run,
-        startedAt: this.dependencies.clock.now(),
-        exitCode: 0,
-        oomKilled: false,
-        error: '',
-      });
       await this.dependencies.runtime.startContainer(this.id);
       this.status = 'running';
       this.emit('start');
@@ -319,7 +314,8 @@ export class ContainerLife {
     this.health.stop();
     const { stoppedByUser, startedAt, config } = this.record;
     await freeRun(this.dependencies, this.record, { wasStopped: stoppedByUser || seen === 'machine' });
-    this.written.happened({
+    const goes = config.autoRemove && seen !== 'restart';
+    this.written[goes ? 'note' : 'happened']({
       finishedAt: Math.max(exit.at, startedAt + 1),
       exitCode: exit.code,
       oomKilled: exit.oomKilled,
@@ -332,7 +328,7 @@ export class ContainerLife {
     this.waiters.settle('ended', this.result());
     if (delay !== undefined) {
       this.scheduleRestart(delay);
-    } else if (config.autoRemove && seen !== 'restart') {
+    } else if (goes) {
       await this.removeNow(true);
     }
   }
@@ -373,9 +369,12 @@ export class ContainerLife {
     try {
       await this.dependencies.runtime.remove(id);
       const discard = () => this.written.discard().then(() => giveBack(this.dependencies, id, volumes));
-      await (volumes ? this.dependencies.dropping(id, discard) : discard());
+      await (volumes && this.record.mounts?.length !== 0
+        ? this.dependencies.dropping(id, discard)
+        : discard());
     } catch (error) {
       this.status = 'exited';
+      this.written.happened({});
       throw error;
     }
     this.status = 'dead';

@@ -184,7 +184,9 @@ export class Containers implements Startable {
     }
     await this.dependencies.check(planToCheck(record, image.config));
     const volumes = config.isBuildStep === true ? [] : image.config.volumes;
-    return await this.records.dropping(record.id, () => this.make(record, volumes));
+    const make = () => this.make(record, volumes);
+    const hasVolumes = volumes.length + record.config.spec.mounts.length > 0;
+    return await (hasVolumes ? this.records.dropping(record.id, make) : make());
   }
 
   /** @param volumes targets that the image declares as volumes */

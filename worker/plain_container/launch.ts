@@ -1,5 +1,6 @@
 // The work around one run of a plain container: what it needs is gathered from images, volumes and networks and made
 // into a container of the runtime, and given back when the run is over. Decides nothing about when.
+import { allEnded } from '../../shared/async/all_ended.ts';
 import type { Logger } from '../../shared/log.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { withHostname } from '../../shared/model/address_claim.ts';
@@ -37,12 +38,19 @@ export interface LaunchDependencies {
   readonly neighbour: JoinDependencies['neighbour'];
 }
 
-/** Makes the container, whose program does not run yet. After a failure `free` is to be called as after a run. */
+/**
+ * Makes the container, whose program does not run yet. After a failure `free` is to be called as after a run.
+ * @param options.record writes what the run was given, while the runtime works
+ */
 export async function prepareRun(
   on: LaunchDependencies,
   record: ContainerRecord,
-  options: { readonly writable: string; readonly signal: AbortSignal },
-): Promise<ContainerRun> {
+  options: {
+    readonly writable: string;
+    readonly signal: AbortSignal;
+    readonly record: (run: ContainerRun) => Promise<void>;
+  },
+): Promise<void> {
   const { id, config, imageId } = record;
   const { spec } = config;
   const { lowerDirs } = await on.images.hold(imageId, id);
@@ -60,14 +68,17 @@ export async function prepareRun(
   options.signal.throwIfAborted();
   const parts = { image: image.config, lowerDirs, sandbox, mounts, joined, writable: options.writable };
   const linked = { ...record, config: { ...config, spec: withLinks(on, record) } };
-  for (const warning of await on.runtime.create(planOfRun(linked, parts))) {
-    on.log.warn({ container: id }, warning);
-  }
   const { ports, bridgeAddresses = [] } = sandbox;
   const complete = attachments.map((one) =>
     one.networkId === BRIDGE.networkId ? { ...one, addresses: bridgeAddresses } : one,
   );
-  return { ports, attachments: complete, mounts };
+  const [warnings] = await allEnded([
+    on.runtime.create(planOfRun(linked, parts)),
+    options.record({ ports, attachments: complete, mounts }),
+  ]);
+  for (const warning of warnings) {
+    on.log.warn({ container: id }, warning);
+  }
 }
 
 /** Gives back what a run held; what cannot be given back is told and left to the next start. */
@@ -81,15 +92,17 @@ export async function freeRun(
       on.log.warn({ container: id, error: errorMessage(error) }, 'freeing an ended container failed'),
     );
   };
-  await attempt(on.runtime.clean(id));
-  await attempt(on.volumes.unmount(id));
-  if (hasOwnNetwork(config)) {
+  const leaveNetworks = async (): Promise<void> => {
     const network = await on.network();
     if (wasStopped) {
       await attempt(network.farewell(id, FAREWELL_MS));
     }
     await attempt(network.detach(id));
-  }
+  };
+  await allEnded([
+    attempt(on.runtime.clean(id)).then(() => attempt(on.volumes.unmount(id))),
+    hasOwnNetwork(config) ? leaveNetworks() : undefined,
+  ]);
   if (config.networking.kind === 'overlay') {
     await attempt(on.addresses.release(id));
   }

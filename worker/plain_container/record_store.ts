@@ -6,6 +6,7 @@ import { writeDurably } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { hasErrno } from '../kernel/errors.ts';
+import { removeTree } from '../kernel/remove_tree.ts';
 import { type ContainerRecord, isContainerId } from './api.ts';
 
 const FORMAT = 1;
@@ -48,7 +49,7 @@ export class RecordStore {
   /** The record first: without one, what is left is nobody's and goes at the next start. */
   async remove(id: string): Promise<void> {
     await rm(join(this.writable(id), FILE), { force: true });
-    await rm(this.writable(id), { recursive: true, force: true });
+    await removeTree(this.writable(id));
   }
 
   /**

@@ -42,6 +42,11 @@ export class WrittenRecord {
     this.saves.later(() => this.save());
   }
 
+  /** For a record that is about to be discarded. If that fails, `happened` writes it. */
+  note(change: Partial<ContainerRecord>): void {
+    this.latest = { ...this.latest, ...change };
+  }
+
   async discard(): Promise<void> {
     await this.saves.run(() => this.dependencies.discard(this.latest.id));
     this.isDiscarded = true;

@@ -1,16 +1,18 @@
 // The containers of this node: created as OCI bundles, run by runc or crun under conmon, and adopted after a restart of
 // skeind. Knows nothing of tasks, registries or networks: `DesiredContainer` holds all that it needs.
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { shownContainerId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
+import { allEnded } from '../../shared/async/all_ended.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { EmitContainerEvent } from '../events/api.ts';
+import { removeTree } from '../kernel/remove_tree.ts';
 import type { ContainerExit, ContainerInfo, DesiredContainer, ExecResult, ProbeCommand } from './api.ts';
 import { removeCgroup, wasOomKilled } from './host/cgroups.ts';
 import { type BundlePaths, ContainerBundles } from './bundle/container_bundles.ts';
@@ -180,9 +182,11 @@ export class ContainerRuntime implements Startable {
       const located = await this.bundles.locate(desired);
       const root = await this.bundles.layOut(located, state);
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
-      await this.states.update(made.state);
-      await this.logs.watch(state);
-      await this.outlets.created(this.states.get(state.id) ?? state);
+      await allEnded([
+        this.states.update(made.state),
+        this.logs.watch(state),
+        this.outlets.created(made.state),
+      ]);
       return made.warnings;
     } catch (error) {
       await this.oci.delete(desired.id);
@@ -236,9 +240,8 @@ export class ContainerRuntime implements Startable {
     if (state.phase === 'running' || state.phase === 'created') {
       await this.killAndWait(state);
     }
-    await this.slots.run(() => this.oci.delete(id));
     this.logs.unwatch(id);
-    await this.bundles.removeTraces(id, state.cgroupsPath);
+    await this.bundles.clean(id, state.cgroupsPath);
     await this.states.update({ ...(this.states.get(id) ?? state), phase: 'exited', cleaned: true });
   }
 
@@ -248,7 +251,7 @@ export class ContainerRuntime implements Startable {
     await this.outlets.remove(id);
     this.states.forget(id);
     this.logs.forget(id);
-    await rm(this.bundles.bundle(id), { recursive: true, force: true });
+    await removeTree(this.bundles.bundle(id));
   }
 
   /** The files of its log. Undefined if there is no such container. */

@@ -1,23 +1,24 @@
 // Creates and removes the files, mounts and processes of a container on this host. Keeps no state: `ContainerRuntime` knows
 // which containers there are.
 import { access, mkdir, readFile, rm, rmdir, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { hasErrno } from '../../kernel/errors.ts';
+import { removeEntries, removeTree } from '../../kernel/remove_tree.ts';
 import { resolveUser } from '../spec/accounts.ts';
 import type { DesiredContainer, HostMount } from '../api.ts';
 import type { AppArmor } from '../host/apparmor.ts';
 import { buildConfig, commandOf, workingDirectory } from '../spec/config_json.ts';
-import { removeCgroup } from '../host/cgroups.ts';
+import { beginCgroupWait, removeCgroup } from '../host/cgroups.ts';
 import { createWithMonitor } from '../conmon/conmon.ts';
 import { findDevices } from '../host/device_nodes.ts';
 import { containerFiles, withSharedNames, writeContainerFiles } from './container_files.ts';
 import { type ContainerState, saveState } from '../state/state_file.ts';
 import { type DockerPaths, isDockerSocket } from '../host/docker_paths.ts';
 import { mountSourceMissing } from '../errors.ts';
-import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
+import { entriesOf, type HostFacts, type RuntimePrograms } from '../host/host_facts.ts';
 import { LOG_FILE } from '../logs/log_segments.ts';
 import type { OciRuntime } from '../conmon/oci_runtime.ts';
 import { identifyProcess } from '../host/process_identity.ts';
@@ -27,7 +28,10 @@ import { ensureDirectory, mountRoot, resolveInRoot, unmountIfMounted } from './r
 import type { UserRemap } from '../remap/user_remap.ts';
 
 /** Files that nobody needs after a container has ended. Its log and its state file stay. */
-const PARTS_IN_BUNDLE = ['upper', 'work', 'merged', 'l', 'attach', 'ctl', 'winsz', 'config.json'] as const;
+const PARTS_IN_BUNDLE = new Set(['upper', 'work', 'merged', 'l', 'attach', 'ctl', 'winsz', 'config.json']);
+
+/** Each may be a process of the OCI runtime. More would not finish sooner. */
+const DELETIONS_AT_ONCE = 4;
 
 export interface BundlePaths {
   /** Directory of all bundles, on disk. */
@@ -54,6 +58,7 @@ export class ContainerBundles {
   private readonly paths: BundlePaths;
   /** One at a time, because each may wait for the disk on one of the few threads that all file calls share. */
   private readonly unmounts = new Semaphore(1);
+  private readonly deletions = new Semaphore(DELETIONS_AT_ONCE);
   private readonly accounts = new ImageAccounts();
 
   constructor(
@@ -153,6 +158,8 @@ export class ContainerBundles {
     const { pid, keep } = await this.oci.create(desired.id, config, async (final) => {
       await Promise.all([
         written,
+        // Starts that follow each other share the wait anyway.
+        this.oci.isBusy ? undefined : beginCgroupWait(this.host),
         writeFile(join(bundle, 'config.json'), writeLongJson(final), { mode: 0o600 }),
       ]);
       const keep = desired.keep?.() ?? [];
@@ -167,24 +174,39 @@ export class ContainerBundles {
     return { state: { ...state, phase: 'created', init, monitor, kept: keep.length }, warnings };
   }
 
+  /** Deletes a container whose init has ended, and removes its traces. */
+  async clean(id: string, cgroupsPath: string): Promise<void> {
+    const isEmpty = await removeCgroup(this.host, cgroupsPath);
+    await this.deletions.run(() => this.oci.delete(id, isEmpty));
+    await (isEmpty ? this.removeFiles(id) : this.removeTraces(id, cgroupsPath));
+  }
+
   /** Removes everything but the log and the state file. */
   async removeTraces(id: string, cgroupsPath: string): Promise<void> {
-    await this.removeStage(join(this.paths.stages, id));
-    await this.unmounts.run(() => unmountIfMounted(join(this.bundle(id), 'merged')));
-    const { payloads, shm } = containerFiles(this.run(id));
-    await this.unmounts.run(() => unmountIfMounted(payloads));
-    await this.unmounts.run(() => unmountIfMounted(shm));
     await removeCgroup(this.host, cgroupsPath);
-    await Promise.all([
-      rm(this.run(id), { recursive: true, force: true }),
-      ...PARTS_IN_BUNDLE.map((name) => rm(join(this.bundle(id), name), { recursive: true, force: true })),
-      rm(join(this.paths.exits, id), { force: true }),
-    ]);
+    await this.removeFiles(id);
   }
 
   async removeAll(id: string, cgroupsPath: string): Promise<void> {
     await this.removeTraces(id, cgroupsPath);
-    await rm(this.bundle(id), { recursive: true, force: true });
+    await removeTree(this.bundle(id));
+  }
+
+  private async removeFiles(id: string): Promise<void> {
+    const [names] = await Promise.all([
+      entriesOf(this.run(id)),
+      this.removeStage(join(this.paths.stages, id)),
+    ]);
+    const { payloads, shm } = containerFiles(this.run(id));
+    const mounted = [payloads, shm].filter((path) => names.includes(basename(path)));
+    for (const path of [join(this.bundle(id), 'merged'), ...mounted]) {
+      await this.unmounts.run(() => unmountIfMounted(path));
+    }
+    await Promise.all([
+      removeTree(this.run(id)),
+      removeEntries(this.bundle(id), (name) => PARTS_IN_BUNDLE.has(name)),
+      rm(join(this.paths.exits, id), { force: true }),
+    ]);
   }
 
   /** Also without `--userns-remap`, which the last skeind may have had. Deletes no files, because volumes are mounted there. */

@@ -1,10 +1,11 @@
-// Saves two of crun's steps for each container: compiling its system call filter, and the process of `crun start`. Both
-// use files in crun's state directory. Where a file is not as expected, crun does the step itself.
+// Saves three of crun's steps for each container: compiling its system call filter, and the processes of `crun start` and
+// `crun delete`. All use files in crun's state directory. Where a file is not as expected, crun does the step itself.
 import { constants } from 'node:fs';
 import { open, readFile, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BoundedMap } from '../../../shared/bounded_map.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
+import { removeTree } from '../../kernel/remove_tree.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 
 /** crun(1): a compiled filter in base 64, which stands for the rules of the config. */
@@ -16,8 +17,8 @@ export class CrunShortcuts {
   private readonly stateRoot: string;
   /** What crun compiled, by the text of the rules. */
   private readonly filters = new BoundedMap<string, string>(FILTERS_MAX);
-  /** Created containers without hooks. Only `crun start` runs those. */
-  private readonly waiting = new Set<string>();
+  /** Containers without hooks, because only crun runs those. */
+  private readonly hookless = new Map<string, 'created' | 'started'>();
 
   constructor({ stateRoot }: { readonly stateRoot: string }) {
     this.stateRoot = stateRoot;
@@ -34,7 +35,7 @@ export class CrunShortcuts {
       await this.learnFilter(id, rules).catch(() => undefined);
     }
     if (config.hooks === undefined) {
-      this.waiting.add(id);
+      this.hookless.set(id, 'created');
     }
     return created;
   }
@@ -44,9 +45,10 @@ export class CrunShortcuts {
    * @returns false if `crun start` must do it
    */
   async start(id: string): Promise<boolean> {
-    if (!this.waiting.delete(id)) {
+    if (this.hookless.get(id) !== 'created') {
       return false;
     }
+    this.hookless.set(id, 'started');
     const path = join(this.stateRoot, id, 'exec.fifo');
     const pipe = await open(path, constants.O_WRONLY | constants.O_NONBLOCK).catch(() => undefined);
     if (pipe === undefined) {
@@ -61,8 +63,16 @@ export class CrunShortcuts {
     return true;
   }
 
-  forget(id: string): void {
-    this.waiting.delete(id);
+  /**
+   * Without a cgroup, only its directory is left of a container.
+   * @returns false if `crun delete` must do it
+   */
+  async delete(id: string, hasNoCgroup: boolean): Promise<boolean> {
+    const isSimple = this.hookless.delete(id) && hasNoCgroup;
+    if (isSimple) {
+      await removeTree(join(this.stateRoot, id));
+    }
+    return isSimple;
   }
 
   /** The container's program does not run yet, so it cannot have changed the file. */

@@ -15,8 +15,11 @@ import { CrunShortcuts } from './crun_shortcuts.ts';
 const CALL_TIMEOUT_MS = 30_000;
 /** As much of a health probe's output as Docker keeps. */
 const EXEC_OUTPUT_MAX_BYTES = 4096;
-/** Hides the hierarchy that crun cannot work with (see `RuntimePrograms.hideUnified`). */
-const HIDE_UNIFIED = 'umount /sys/fs/cgroup/unified && exec "$0" "$@"';
+/**
+ * Hides the hierarchy that crun cannot work with (see `RuntimePrograms.hideUnified`). crun writes files there all the same.
+ * On a tmpfs of their own they end with the namespace.
+ */
+const HIDE_UNIFIED = 'mount -cin -t tmpfs none /sys/fs/cgroup/unified && exec "$0" "$@"';
 /** runc and crun only need a PATH for their helpers. */
 const ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
 
@@ -31,6 +34,7 @@ export class OciRuntime {
   private readonly clock: Clock;
   private readonly stateRoot: string;
   private readonly crun: CrunShortcuts;
+  private creations = 0;
 
   /** @param options.stateRoot the directory of the program's own state (`--root`), on a tmpfs */
   constructor(
@@ -59,8 +63,20 @@ export class OciRuntime {
   }
 
   /** @param create has conmon create the container with the config that it is given */
-  create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
-    return this.programsOf(id).name === 'crun' ? this.crun.create(id, config, create) : create(config);
+  async create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
+    this.creations += 1;
+    try {
+      return await (this.programsOf(id).name === 'crun'
+        ? this.crun.create(id, config, create)
+        : create(config));
+    } finally {
+      this.creations -= 1;
+    }
+  }
+
+  /** True while several containers are being created. */
+  get isBusy(): boolean {
+    return this.creations > 1;
   }
 
   async start(id: string): Promise<void> {
@@ -83,9 +99,14 @@ export class OciRuntime {
     await this.expect(id, 'update', { file, args: [...args, 'update', '--resources', resourcesFile, id] });
   }
 
-  /** Kills what still runs in the container and deletes it. A missing container is no error. */
-  async delete(id: string): Promise<void> {
-    this.crun.forget(id);
+  /**
+   * Kills what still runs in the container and deletes it. A missing container is no error.
+   * @param isEmpty its cgroup is removed already, so it has no process
+   */
+  async delete(id: string, isEmpty = false): Promise<void> {
+    if (await this.crun.delete(id, isEmpty)) {
+      return;
+    }
     const line = {
       file: this.programsOf(id).path,
       args: ['--root', this.stateRoot, 'delete', '--force', id],

@@ -1,6 +1,6 @@
 // Keeps the files by which monitoring tools know Docker's containers, in `<root>/docker`. Containers see that folder as
 // /var/lib/docker. skein never reads these files, and a failure here never fails a container.
-import { access, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { access, mkdir, rm, rmdir, symlink, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { errorMessage } from '../../../shared/errors.ts';
 import { shownContainerId } from '../../../shared/ids.ts';
@@ -91,8 +91,8 @@ export class DockerFolder {
   }
 
   private async unmark(id: string): Promise<void> {
-    await this.delete(LAYERS, id);
-    await this.delete(MOUNTS, id);
+    await this.delete(LAYERS, id, (path) => rmdir(join(path, 'diff')));
+    await this.delete(MOUNTS, id, (path) => unlink(join(path, 'mount-id')));
   }
 
   /** cAdvisor looks below `DockerRootDir` of the API's info, which is skeind's root. */
@@ -131,10 +131,17 @@ export class DockerFolder {
     };
   }
 
-  /** Leaves all that is not named like a container, because shippers keep their own files beside the logs. */
-  private async delete(parent: string, id: string): Promise<void> {
+  /**
+   * Leaves all that is not named like a container, because shippers keep their own files beside the logs.
+   * @param empty removes what the folder should hold, which is quicker than looking
+   */
+  private async delete(parent: string, id: string, empty?: (path: string) => Promise<void>): Promise<void> {
     if (/^[\da-f]{64}$/.test(id)) {
-      await rm(join(this.folder, parent, id), { recursive: true, force: true });
+      const path = join(this.folder, parent, id);
+      const removeAll = () => rm(path, { recursive: true, force: true });
+      await (empty?.(path)
+        .then(() => rmdir(path))
+        .catch(removeAll) ?? removeAll());
     }
   }
 

@@ -1,5 +1,5 @@
 // Reads and removes the cgroups of containers. The OCI runtime creates them and sets their limits.
-import { readdir, readFile, rmdir, stat } from 'node:fs/promises';
+import { open, readdir, readFile, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasErrno } from '../../kernel/errors.ts';
 import type { HostFacts } from './host_facts.ts';
@@ -53,8 +53,11 @@ export async function wasOomKilled(
   cgroupsPath: string | undefined,
   runDirectory: string,
 ): Promise<boolean> {
-  const kills = cgroupsPath === undefined ? 0 : await oomKills(host, cgroupsPath);
-  return kills > 0 || (await exists(join(runDirectory, 'persist', 'oom')));
+  const [kills, isNoted] = await Promise.all([
+    cgroupsPath === undefined ? 0 : oomKills(host, cgroupsPath),
+    exists(join(runDirectory, 'persist', 'oom')),
+  ]);
+  return kills > 0 || isNoted;
 }
 
 /** How many processes of the cgroup the kernel killed for want of memory. 0 if the cgroup is gone. */
@@ -72,16 +75,41 @@ async function oomKills(host: CgroupHost, cgroupsPath: string): Promise<number> 
   }
 }
 
-/** Removes the cgroup of an ended container from every hierarchy. */
-export async function removeCgroup(host: CgroupHost, cgroupsPath: string): Promise<void> {
-  for (const root of hierarchies(host)) {
+/**
+ * Removes the cgroup of an ended container from every hierarchy.
+ * @returns false if it stays somewhere, because it still has a process or a cgroup below it
+ */
+export async function removeCgroup(host: CgroupHost, cgroupsPath: string): Promise<boolean> {
+  const remove = async (root: string): Promise<boolean> => {
     try {
       await rmdir(join(root, cgroupsPath));
+      return true;
     } catch (error) {
       if (!hasErrno(error, 'ENOENT', 'EBUSY', 'ENOTEMPTY')) {
         throw error;
       }
+      return hasErrno(error, 'ENOENT');
     }
+  };
+  return (await Promise.all(Array.from(hierarchies(host), remove))).every(Boolean);
+}
+
+/**
+ * Before the kernel moves a process into a cgroup, it waits 10 to 20 ms for a grace period of RCU, unless it has just moved
+ * one. This moves skeind to where it is already. So that wait passes while conmon and the OCI runtime load. Never rejects.
+ */
+export async function beginCgroupWait(host: CgroupHost): Promise<void> {
+  try {
+    const line = host.cgroupMode === 'v2' ? /^0::(.*)$/m : /^\d+:pids:(.*)$/m;
+    const [, own] = line.exec(await readFile('/proc/self/cgroup', 'utf8')) ?? [];
+    const directory = own === undefined ? undefined : cgroupDirectory(host, 'pids', own);
+    if (directory !== undefined) {
+      const file = await open(join(directory, 'cgroup.procs'), 'r+');
+      // `close` waits for the write.
+      void Promise.allSettled([file.write('0'), file.close()]);
+    }
+  } catch {
+    // The OCI runtime waits then.
   }
 }
 
