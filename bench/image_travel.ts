@@ -17,8 +17,8 @@ import { digestOf, LocalRegistry } from './registry.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'];
 const LAYERS = 6;
-/** The manager keeps layers that it relayed for 10 s. No round may profit from the one before. */
-const PAUSE_MS = 10_000;
+/** No way may profit from the one before. For 10 s, the manager keeps relayed layers and a node its thread that unpacks. */
+const PAUSE_MS = 11_000;
 const LIMIT_MS = 180_000;
 
 const { values } = parseArgs({
@@ -155,8 +155,8 @@ try {
     { name: 'from its registry', image: 'bench/pushed', samples: [] as (readonly number[])[] },
   ];
   for (let round = 1; round <= Number(values.rounds); round += 1) {
-    await sleep(round === 1 ? 0 : PAUSE_MS);
     for (const { name, image, samples } of ways) {
+      await sleep(PAUSE_MS);
       samples.push(await spread(image));
       say(`round ${round}, ${name}: ${seconds(samples.at(-1)?.[0] ?? 0)}`);
     }

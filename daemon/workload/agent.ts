@@ -161,7 +161,7 @@ function shareImages({ leader }: ClusterImages, agent: Agent, connections: Manag
     },
     onSession: (listener) => agent.onSession(listener),
     catalog: (address) => connections.imageCatalog(address),
-    relay: (address) => connections.imageRelay(address),
+    relay: (address, isLarge) => connections.imageRelay(address, isLarge),
   });
 }
 

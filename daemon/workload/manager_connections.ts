@@ -18,6 +18,7 @@ import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/method
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
+import { downloadingRelay } from './downloading_relay.ts';
 
 /** More managers than a cluster should have, and the addresses of some that moved. */
 const MAX_CONNECTIONS = 16;
@@ -55,8 +56,12 @@ export class ManagerConnections implements ManagerDialer {
     return client(imageCatalogMethods, this.get(address));
   }
 
-  imageRelay(address: string): ImageRelayService {
-    return client(imageRelayMethods, this.get(address, 'channels'));
+  /** @param isLarge the part is worth a connection of its own */
+  imageRelay(address: string, isLarge: boolean): ImageRelayService {
+    const { identity } = this.dependencies;
+    const ordinary = client(imageRelayMethods, this.get(address, 'channels'));
+    const target = { address, trust: { kind: 'member', identity } } as const;
+    return isLarge ? downloadingRelay(this.dependencies, target, ordinary) : ordinary;
   }
 
   close(): void {

@@ -3,7 +3,6 @@
 import { constants, type FileHandle, open, statfs } from 'node:fs/promises';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
-import { MAX_CHANNEL_DATA_BYTES } from '../../shared/protocol/channels.ts';
 import { sourceFailed } from './errors.ts';
 
 /** open(2). Node has no name for it. */
@@ -13,6 +12,8 @@ const SPOOLS_MAX = 256;
 /** The raft log is on the same disk, and must never lack room because of an image. */
 const FREE_MIN_BYTES = 2 * 1024 ** 3;
 const CHECK_STEP_BYTES = 8 * 1024 ** 2;
+/** Each reader has one. Smaller ones would take more trips through the thread pool. */
+const PIECE_BYTES = 1024 ** 2;
 /** A complete layer waits this long for nodes that come a little later. */
 const LINGER_MS = 10_000;
 /** After the disk has failed or run short, it is left alone this long. */
@@ -49,7 +50,10 @@ export class Spools {
     this.options = options;
   }
 
-  /** @param key the same for transfers of the same bytes. The fastest reader sets their pace. */
+  /**
+   * A chunk is valid until the next one is taken.
+   * @param key the same for transfers of the same bytes. The fastest reader sets their pace.
+   */
   async *read(key: string, transfer: Transfer, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const mayBegin =
       this.clock.monotonic() >= this.restsUntil && (await this.hasRoom()) && this.spools.size < SPOOLS_MAX;
@@ -71,13 +75,13 @@ export class Spools {
 
   private async *follow(spool: Spool, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const file = await spool.file;
+    const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
     for (let at = 0; at < spool.bytes || spool.lingering === undefined; ) {
       if (at === spool.bytes) {
         spool.growing ??= this.grow(spool, file);
         await untilAborted(spool.growing, signal);
       } else {
-        const piece = Buffer.allocUnsafeSlow(Math.min(MAX_CHANNEL_DATA_BYTES, spool.bytes - at));
-        const { bytesRead } = await file.read(piece, 0, piece.length, at);
+        const { bytesRead } = await file.read(piece, 0, Math.min(piece.length, spool.bytes - at), at);
         at += bytesRead;
         yield piece.subarray(0, bytesRead);
       }

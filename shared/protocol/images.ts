@@ -85,6 +85,9 @@ export interface FetchImageRequest {
 
 /** Served by every manager. */
 export interface ImageRelayService {
-  /** Yields `data` only: the part in zstd. @throws SkeinError `image-not-yours`, `image-source-busy`, `image-source-failed` */
+  /**
+   * Yields `data` only: the part in zstd. Its bytes are valid until the next message is taken.
+   * @throws SkeinError `image-not-yours`, `image-source-busy`, `image-source-failed`
+   */
   fetch(request: FetchImageRequest, context: CallContext): AsyncIterable<ChannelMessage>;
 }

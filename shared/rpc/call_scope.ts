@@ -9,13 +9,16 @@ import type { IncomingCall } from './incoming_call.ts';
 import type { AnyMethod } from './method_entries.ts';
 import { type StatusWithTrailer, toStatus } from './status.ts';
 
+/** A call of gRPC, or a download. */
+export type Cancellable = Pick<IncomingCall, 'cancelled' | 'onCancelled'>;
+
 export class CallScope {
   private readonly method: AnyMethod;
   private readonly log: Logger;
   private readonly ending = new CallEnd();
   private finished = false;
 
-  constructor(dependencies: { readonly log: Logger }, options: { method: AnyMethod; call: IncomingCall }) {
+  constructor(dependencies: { readonly log: Logger }, options: { method: AnyMethod; call: Cancellable }) {
     this.log = dependencies.log;
     this.method = options.method;
     const onCancelled = () => {

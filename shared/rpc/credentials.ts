@@ -1,8 +1,14 @@
 // The client side of TLS. It presents this node's certificate and checks that the server is the right manager: by
 // root, cluster and role, never by host name. Each new connection uses the present identity.
 import type { X509Certificate } from 'node:crypto';
-import type { Socket } from 'node:net';
-import { type SecureContext, type TLSSocket, connect, createSecureContext } from 'node:tls';
+import type { OnReadOpts, Socket } from 'node:net';
+import {
+  type ConnectionOptions,
+  type SecureContext,
+  type TLSSocket,
+  connect,
+  createSecureContext,
+} from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
 import type { Clock } from '../clock.ts';
 import { SkeinError, errorMessage } from '../errors.ts';
@@ -68,7 +74,10 @@ export class TrustCredentials extends ChannelCredentials {
       connect: async (socket: Socket) => {
         try {
           this.watchPeerHost?.(socket);
-          return { socket: await this.handshake(socket), secure: true };
+          return {
+            socket: await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] })),
+            secure: true,
+          };
         } catch (error) {
           this.lastFailure = asTlsError(error);
           throw this.lastFailure;
@@ -79,15 +88,24 @@ export class TrustCredentials extends ChannelCredentials {
     };
   }
 
-  private handshake(socket: Socket): Promise<TLSSocket> {
+  /**
+   * Connects without grpc-js. Nothing may be sent before `verified` has resolved.
+   * @param address `host:port`
+   */
+  dial(address: string, options: { readonly ALPNProtocols: string[]; readonly onread: OnReadOpts }) {
+    const colon = address.lastIndexOf(':');
+    const [host, port] = [address.slice(0, colon).replace(/^\[|\]$/g, ''), Number(address.slice(colon + 1))];
+    const socket = this.secure({ ...options, host, port });
+    return { socket, verified: this.handshake(socket) };
+  }
+
+  private secure(options: ConnectionOptions): TLSSocket {
+    // `verify` checks the certificate. Host names and addresses do not matter.
+    return connect({ ...options, secureContext: this.secureContext(), rejectUnauthorized: false });
+  }
+
+  private handshake(secured: TLSSocket): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
-      const secured = connect({
-        socket,
-        secureContext: this.secureContext(),
-        // `verify` checks the certificate. Host names and addresses do not matter.
-        rejectUnauthorized: false,
-        ALPNProtocols: ['h2'],
-      });
       const fail = (error: unknown) => {
         timer.cancel();
         secured.destroy();

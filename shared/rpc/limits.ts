@@ -47,6 +47,12 @@ export const MAX_UNREAD_BYTES_PER_WORKER = 16 * 1024 * 1024;
  * trip of 10 ms. A ping waits behind these bytes, so they must pass within its time-out: that needs 2 Mbit/s.
  */
 export const BULK_WINDOW_BYTES = 512 * 1024;
+/** Downloads of one worker, each on a connection of its own. A further one is refused, and travels as an ordinary call. */
+export const MAX_DOWNLOADS_PER_WORKER = 12;
+/** The request of a download names an image and a part of it. */
+export const MAX_DOWNLOAD_REQUEST_BYTES = 32 * 1024;
+/** A caller that sends no request or takes no bytes for this long is cut. */
+export const DOWNLOAD_IDLE_MS = 60_000;
 /** Time for the two calls of a join. Then the connection is cut. */
 export const STRANGER_LIFE_MS = 30_000;
 /** A TLS handshake takes tens of milliseconds on a busy machine. This limit is for silent peers. */

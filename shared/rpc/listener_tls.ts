@@ -19,11 +19,13 @@ import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
 import { Admission } from './admission.ts';
 import { Crowd } from './crowd.ts';
+import { DOWNLOAD_PROTOCOL } from './download_frames.ts';
 import {
   HANDSHAKE_GRACE_MS,
   HANDSHAKE_TIMEOUT_MS,
   MAX_CONNECTIONS,
   MAX_CONNECTIONS_PER_WORKER,
+  MAX_DOWNLOADS_PER_WORKER,
   MAX_HANDSHAKES,
   MAX_STRANGER_CONNECTIONS,
   RECHECK_PERIOD_MS,
@@ -72,6 +74,8 @@ export class TlsListener implements RpcListener {
   private readonly strangers: Crowd;
   /** The connections of each worker, oldest first. */
   private readonly ofWorkers = new Map<Id, Set<TLSSocket>>();
+  /** The number of each node's downloads. */
+  private readonly downloads = new Map<Id, number>();
   private server: Server | undefined;
   private boundAddress = '';
   private unsubscribe: (() => void) | undefined;
@@ -98,7 +102,7 @@ export class TlsListener implements RpcListener {
       ...secureContextOptions(identity.get()),
       requestCert: true,
       rejectUnauthorized: false,
-      ALPNProtocols: ['h2'],
+      ALPNProtocols: ['h2', DOWNLOAD_PROTOCOL],
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
     const admission = new Admission({ clock, begin: (socket) => tls.emit('connection', socket) });
@@ -218,7 +222,8 @@ export class TlsListener implements RpcListener {
     const key = connectionKey(socket);
     this.handshakes.dismiss(key);
     socket.on('error', () => socket.destroy());
-    if (socket.alpnProtocol !== 'h2' || socket.remoteAddress === undefined) {
+    const isDownload = socket.alpnProtocol === DOWNLOAD_PROTOCOL;
+    if ((socket.alpnProtocol !== 'h2' && !isDownload) || socket.remoteAddress === undefined) {
       socket.destroy();
       return;
     }
@@ -229,15 +234,19 @@ export class TlsListener implements RpcListener {
       verified: undefined,
     };
     const peer = this.acceptedPeer(connection);
+    if (isDownload && !this.admitDownload(peer, socket)) {
+      socket.destroy();
+      return;
+    }
     if (peer === undefined && !this.limit(key, connection)) {
       return;
     }
-    if (peer?.kind === 'node' && peer.role === 'worker') {
+    if (peer?.kind === 'node' && peer.role === 'worker' && !isDownload) {
       this.countWorker(peer.nodeId, socket);
     }
     this.connections.set(key, connection);
     socket.once('close', () => this.connections.delete(key));
-    accept({ socket, key, isStranger: peer === undefined });
+    accept({ socket, key, isStranger: peer === undefined, isDownload });
   }
 
   /** Undefined for peers without an accepted certificate. Their calls get the reason as an answer. */
@@ -264,6 +273,27 @@ export class TlsListener implements RpcListener {
     }
     const timer = clock.after(STRANGER_LIFE_MS, () => socket.destroy());
     socket.once('close', () => timer.cancel());
+    return true;
+  }
+
+  /** Only members may download. Their downloads count apart, so that none displaces the connection of a session. */
+  private admitDownload(peer: Peer | undefined, socket: TLSSocket): boolean {
+    if (peer?.kind !== 'node') {
+      return false;
+    }
+    const { nodeId, role } = peer;
+    const count = this.downloads.get(nodeId) ?? 0;
+    if (role === 'worker' && count >= MAX_DOWNLOADS_PER_WORKER) {
+      return false;
+    }
+    this.downloads.set(nodeId, count + 1);
+    socket.once('close', () => {
+      const left = (this.downloads.get(nodeId) ?? 1) - 1;
+      this.downloads.set(nodeId, left);
+      if (left === 0) {
+        this.downloads.delete(nodeId);
+      }
+    });
     return true;
   }
 

@@ -25,6 +25,8 @@ export interface UnaryMethod<Request, Response> extends MethodBase<Request, Resp
 
 export interface ServerStreamMethod<Request, Response> extends MethodBase<Request, Response> {
   readonly kind: 'server-stream';
+  /** The method may also be called as a download, which sends only these bytes of each answer. */
+  readonly bytesOf?: (response: Response) => Uint8Array;
 }
 
 export interface ClientStreamMethod<Request, Response> extends MethodBase<Request, Response> {

@@ -7,10 +7,11 @@ import type { Startable } from '../lifecycle.ts';
 import type { Logger } from '../log.ts';
 import { namedWork } from '../async/stall_alarm.ts';
 import type { CallContext } from '../protocol/peer.ts';
-import { CallScope } from './call_scope.ts';
-import { readAll, writeAll } from './flow.ts';
+import { CallScope, type Cancellable } from './call_scope.ts';
+import { readAll, unlessAborted, writeAll } from './flow.ts';
 import { type AdmittedCaller, Gate } from './gate.ts';
 import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
+import { IncomingDownload } from './incoming_download.ts';
 import { MAX_CALLS_PER_STRANGER, MAX_STREAMS_PER_CONNECTION, STOP_GRACE_MS } from './limits.ts';
 import type { AcceptedConnection, RpcListener } from './listener.ts';
 import type { MethodTable } from './method.ts';
@@ -29,6 +30,7 @@ type Invoke = (request: unknown, context: CallContext) => unknown;
 
 interface Served {
   readonly method: AnyMethod;
+  readonly invoke: Invoke;
   readonly run: (call: IncomingCall, caller: AdmittedCaller) => void;
 }
 
@@ -56,7 +58,8 @@ export class RpcServer implements Startable {
     for (const entry of methodEntries(table)) {
       const { method } = entry;
       assert(!this.served.has(method.path), `${method.path} is served once`);
-      this.served.set(method.path, { method, run: this.runner(method, invoker(implementation, entry)) });
+      const invoke = invoker(implementation, entry);
+      this.served.set(method.path, { method, invoke, run: this.runner(method, invoke) });
     }
   }
 
@@ -97,10 +100,15 @@ export class RpcServer implements Startable {
     }
   }
 
-  private connect({ socket, key, isStranger }: AcceptedConnection): void {
+  private connect({ socket, key, isStranger, isDownload }: AcceptedConnection): void {
     const { clock, listener } = this.dependencies;
     if (this.isStopping) {
       socket.destroy();
+      return;
+    }
+    if (isDownload === true) {
+      const call = new IncomingDownload({ clock }, socket);
+      this.takeDownload(key, call).catch((error: unknown) => call.end(toStatus(asRefusal(error))));
       return;
     }
     const connection: ServerConnection = new ServerConnection(
@@ -144,6 +152,31 @@ export class RpcServer implements Startable {
       connection.widen();
     }
     served.run(new IncomingCall(stream, caller.admission), caller);
+  }
+
+  /** Rejects when the call is refused. */
+  private async takeDownload(key: string, call: IncomingDownload): Promise<void> {
+    const { path, bytes } = await call.request();
+    const served = this.served.get(path);
+    const bytesOf = served?.method.kind === 'server-stream' ? served.method.bytesOf : undefined;
+    if (served === undefined || bytesOf === undefined) {
+      throw new SkeinError('not-implemented', 'download-refused', 'this server has no such download');
+    }
+    const caller = this.gate.admit(key, {}, served.method);
+    const scope = this.open(served.method, call);
+    try {
+      for await (const response of asIterable(
+        served.invoke(scope.decodeRequest(bytes), scope.contextFor(caller)),
+      )) {
+        await unlessAborted(scope.signal, () => call.send(bytesOf(response)));
+      }
+      call.end();
+    } catch (error) {
+      call.end(scope.statusOf(error));
+    } finally {
+      caller.admission.leave();
+      this.close(scope);
+    }
   }
 
   private runner(method: AnyMethod, invoke: Invoke): Served['run'] {
@@ -216,7 +249,7 @@ export class RpcServer implements Startable {
     }
   }
 
-  private open(method: AnyMethod, call: IncomingCall): CallScope {
+  private open(method: AnyMethod, call: Cancellable): CallScope {
     const scope = new CallScope({ log: this.dependencies.log }, { method, call });
     this.scopes.add(scope);
     if (this.isStopping) {

@@ -80,8 +80,13 @@ function transportError(error: ServiceError, address: string): SkeinError {
   }
 }
 
+/** The whole error of a status, for `parseCarried`. */
+export function errorBytes({ trailer }: StatusWithTrailer): Buffer {
+  return Buffer.from(trailer[ERROR_TRAILER] ?? '', 'base64');
+}
+
 /** The trailer comes from the network. Returns undefined when it is not a valid error. */
-function parseCarried(bytes: Buffer): SkeinError | undefined {
+export function parseCarried(bytes: Buffer): SkeinError | undefined {
   const members = membersOf(bytes);
   if (members === undefined) {
     return undefined;

@@ -14,6 +14,14 @@ import { unpackBlob, type UnpackBlob } from './unpack.ts';
 /** overlayfs takes one page of options. With 127 layers, the names must be short. */
 const NAME_LENGTH = 26;
 
+interface Unpacking {
+  /** Digest of the uncompressed tar, if it is known. */
+  readonly expected?: string;
+  readonly blobDigest?: string | undefined;
+  /** Gives the new directory its name. */
+  readonly place?: (fresh: string, diffId: string) => Promise<void>;
+}
+
 export class LayerStore {
   private readonly directory: string;
   private readonly incoming: string;
@@ -74,12 +82,13 @@ export class LayerStore {
   /**
    * Unpacks the layer, if this node does not have it yet.
    * @param blob path of its blob
+   * @param blobDigest if the caller has just computed it
    * @throws SkeinError `image-damaged` when its digest is not `diffId`
    */
-  ensure(diffId: string, blob: string, signal: AbortSignal): Promise<void> {
+  ensure(diffId: string, blob: string, signal: AbortSignal, blobDigest?: string): Promise<void> {
     const unpack = async (shared: AbortSignal): Promise<void> => {
       if (!(await this.has(diffId))) {
-        await this.unpack(blob, nameOf(diffId), shared, diffId);
+        await this.unpack(blob, nameOf(diffId), shared, { expected: diffId, blobDigest });
       }
     };
     return this.unpackings.run(diffId, unpack, signal);
@@ -101,11 +110,12 @@ export class LayerStore {
    */
   async replace(diffId: string, blob: string, signal: AbortSignal): Promise<void> {
     const aside = join(this.replaced, `${await bootId()}.${randomUUID()}`);
-    await this.unpack(blob, randomUUID(), signal, diffId, async (fresh) => {
+    const place = async (fresh: string): Promise<void> => {
       await mkdir(this.replaced, { recursive: true, mode: 0o710 });
       await rename(fresh, aside);
       exchange(aside, this.path(diffId));
-    });
+    };
+    await this.unpack(blob, randomUUID(), signal, { expected: diffId, place });
   }
 
   private async dropReplaced(): Promise<void> {
@@ -121,13 +131,11 @@ export class LayerStore {
     return this.unpack(blob, randomUUID(), signal);
   }
 
-  /** @param expected digest of the uncompressed tar, if it is known */
   private async unpack(
     blob: string,
     temporaryName: string,
     signal: AbortSignal,
-    expected?: string,
-    place = (fresh: string, diffId: string) => this.place(fresh, diffId),
+    { expected, blobDigest, place = (fresh, diffId) => this.place(fresh, diffId) }: Unpacking = {},
   ): Promise<string> {
     const temporary = join(this.incoming, temporaryName);
     await rm(temporary, { recursive: true, force: true });
@@ -135,7 +143,7 @@ export class LayerStore {
     // Opened before the writes, because the kernel only reports their errors to such descriptors.
     const opened = await open(temporary, 'r');
     try {
-      const { diffId } = await this.unpackBlob(blob, temporary, signal);
+      const { diffId } = await this.unpackBlob(blob, temporary, signal, blobDigest);
       if (expected !== undefined && diffId !== expected) {
         throw damaged(`layer ${expected}`, `its uncompressed digest is ${diffId}`);
       }

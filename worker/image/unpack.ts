@@ -4,7 +4,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { errorMessage } from '../../shared/errors.ts';
 import { TarError } from '../tar/entry.ts';
 import { TarReader } from '../tar/reader.ts';
-import { decompressed } from './compression.ts';
+import { decompressed, fileCompression } from './compression.ts';
 import { damaged } from './errors.ts';
 import { LayerFiles } from './layer_files.ts';
 
@@ -18,10 +18,21 @@ export interface UnpackedBlob {
   readonly refusedAttributes: readonly string[];
 }
 
-/** Unpacks a blob, compressed or not, into an empty directory. */
-export type UnpackBlob = (blob: string, root: string, signal: AbortSignal) => Promise<UnpackedBlob>;
+/**
+ * Unpacks a blob, compressed or not, into an empty directory.
+ * @param blobDigest if the caller has just computed it. An uncompressed blob is then not hashed again.
+ */
+export type UnpackBlob = (
+  blob: string,
+  root: string,
+  signal: AbortSignal,
+  blobDigest?: string,
+) => Promise<UnpackedBlob>;
 
-export const unpackBlob: UnpackBlob = async (blob, root, signal) => {
+export const unpackBlob: UnpackBlob = async (blob, root, signal, blobDigest) => {
+  if (blobDigest !== undefined && (await fileCompression(blob)) === undefined) {
+    return { diffId: blobDigest, refusedAttributes: await unpackLayer(chunksOf(blob), root, signal) };
+  }
   const hash = createHash('sha256');
   async function* hashed(): AsyncGenerator<Buffer> {
     for await (const chunk of decompressed(chunksOf(blob), 'the layer')) {

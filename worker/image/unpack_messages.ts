@@ -3,7 +3,12 @@ import { errorMessage, type ErrorKind, SkeinError } from '../../shared/errors.ts
 import type { UnpackedBlob } from './unpack.ts';
 
 export type UnpackRequest =
-  | { readonly job: number; readonly blob: string; readonly root: string }
+  | {
+      readonly job: number;
+      readonly blob: string;
+      readonly root: string;
+      readonly blobDigest: string | undefined;
+    }
   | { readonly job: number; readonly blob: undefined };
 
 /** An error as plain data, because an error that is sent to another thread loses its class. */

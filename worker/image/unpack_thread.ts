@@ -40,7 +40,7 @@ export class UnpackThread {
   }
 
   /** After an abort this still waits until the thread has stopped writing. */
-  readonly unpack: UnpackBlob = async (blob, root, signal) => {
+  readonly unpack: UnpackBlob = async (blob, root, signal, blobDigest) => {
     signal.throwIfAborted();
     this.idle?.cancel();
     this.thread ??= this.start();
@@ -53,7 +53,7 @@ export class UnpackThread {
     try {
       return await new Promise<UnpackedBlob>((resolve, reject) => {
         this.jobs.set(job, { resolve, reject });
-        send({ job, blob: absolute(blob), root: absolute(root) });
+        send({ job, blob: absolute(blob), root: absolute(root), blobDigest });
       });
     } catch (error) {
       throw signal.aborted ? signal.reason : error;

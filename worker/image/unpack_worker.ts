@@ -19,7 +19,7 @@ parentPort?.on('message', (request: UnpackRequest) => {
   }
   const abort = new AbortController();
   jobs.set(job, abort);
-  unpackBlob(request.blob, request.root, abort.signal).then(
+  unpackBlob(request.blob, request.root, abort.signal, request.blobDigest).then(
     (unpacked) => answer({ job, unpacked }),
     (error: unknown) => answer({ job, error: writeError(error) }),
   );

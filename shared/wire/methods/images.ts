@@ -31,9 +31,12 @@ export const imageCatalogMethods: MethodTable<ImageCatalogService> = {
 };
 
 export const imageRelayMethods: MethodTable<ImageRelayService> = {
-  fetch: streamMethods('ImageRelay', ['worker', 'manager']).serverStream(
-    'Fetch',
-    fetchImageRequest,
-    channelMessage,
-  ),
+  fetch: {
+    ...streamMethods('ImageRelay', ['worker', 'manager']).serverStream(
+      'Fetch',
+      fetchImageRequest,
+      channelMessage,
+    ),
+    bytesOf: (message) => (message.kind === 'data' ? message.data : new Uint8Array()),
+  },
 };

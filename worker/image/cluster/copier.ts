@@ -28,7 +28,7 @@ const PARALLEL_LAYERS = 3;
 const CONTENTS_MAX_BYTES = 256 * 1024;
 
 /** A chunk is valid until the next one is taken. */
-export type ReadPart = (part: string, signal: AbortSignal) => AsyncIterable<Buffer>;
+export type ReadPart = (part: string, signal: AbortSignal, sizeBytes?: number) => AsyncIterable<Buffer>;
 
 export interface CopyOptions {
   readonly read: ReadPart;
@@ -114,13 +114,14 @@ export class Copier {
     signal: AbortSignal,
   ): Promise<string> {
     const { content, layers } = this.dependencies;
-    if (await content.has(digest)) {
+    const isHere = await content.has(digest);
+    if (isHere) {
       onBytes(size);
     } else {
-      await content.write(limited(read(digest, signal), size, onBytes), digest, `layer ${diffId}`);
+      await content.write(limited(read(digest, signal, size), size, onBytes), digest, `layer ${diffId}`);
     }
     if (digest === diffId) {
-      await layers.ensure(diffId, content.path(digest), signal);
+      await layers.ensure(diffId, content.path(digest), signal, isHere ? undefined : digest);
     } else if ((await layers.add(content.path(digest), signal)) !== diffId) {
       // Only the other node says that this blob is the layer. `ensure` would not read it if the layer were here already.
       throw damaged(`layer ${diffId}`, 'the node sent another one');

@@ -6,7 +6,12 @@ import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { ChannelMessage } from '../../../shared/protocol/channels.ts';
-import type { FetchImageRequest, ImageSource, WantedImage } from '../../../shared/protocol/images.ts';
+import type {
+  FetchImageRequest,
+  ImageRelayService,
+  ImageSource,
+  WantedImage,
+} from '../../../shared/protocol/images.ts';
 import type { Random } from '../../../shared/random.ts';
 import { decompress } from '../../kernel/decompressor.ts';
 import type { LocalImage } from '../api.ts';
@@ -25,6 +30,8 @@ const BUSY_LIMIT_MS = 30 * 60_000;
 /** A source that sends fewer bytes in this time is given up. */
 const STALL_MS = 30_000;
 const STALL_BYTES = 256 * 1024;
+/** From this size on, a connection of its own saves more processor time than its handshake takes. */
+const LARGE_BYTES = 2 * 1024 * 1024;
 
 export interface FetchProgress {
   readonly hostname: string;
@@ -130,21 +137,23 @@ export class Fetcher {
 
   private from({ nodeId, hostname, relay }: ImageSource): CopyOptions {
     const { wanted, options } = this;
+    const { leader } = this.dependencies;
     // Both nodes reach the leader, but perhaps not the other manager.
     const address = this.failedRounds % 2 === 0 ? relay : '';
     return {
       signal: options.signal,
-      read: (part, signal) => this.read(address, { wanted, nodeId, part }, signal),
+      read: (part, signal, sizeBytes = 0) =>
+        this.read(leader.relay(address, sizeBytes >= LARGE_BYTES), { wanted, nodeId, part }, signal),
       onProgress: (currentBytes, totalBytes) => options.onProgress({ hostname, currentBytes, totalBytes }),
     };
   }
 
   private async *read(
-    address: string,
+    relay: ImageRelayService,
     request: FetchImageRequest,
     signal: AbortSignal,
   ): AsyncGenerator<Buffer> {
-    const { clock, leader } = this.dependencies;
+    const { clock } = this.dependencies;
     const call = new ChildAbort(signal);
     let bytes = 0;
     const check = (): void => {
@@ -157,7 +166,7 @@ export class Fetcher {
     };
     let timer = clock.after(STALL_MS, check);
     try {
-      const messages = leader.relay(address).fetch(request, ownCall(call.signal));
+      const messages = relay.fetch(request, ownCall(call.signal));
       for await (const chunk of decompress(
         'zstd',
         dataOf(messages),

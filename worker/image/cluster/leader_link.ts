@@ -22,7 +22,8 @@ export interface Managers {
   readonly session: () => { readonly managerAddress: string; readonly sessionId: string } | undefined;
   readonly onSession: (listener: () => void) => () => void;
   readonly catalog: (address: string) => ImageCatalogService;
-  readonly relay: (address: string) => ImageRelayService;
+  /** @param isLarge the part is worth a connection of its own */
+  readonly relay: (address: string, isLarge: boolean) => ImageRelayService;
 }
 
 export interface LeaderLinkDependencies {
@@ -74,9 +75,9 @@ export class LeaderLink {
   }
 
   /** @param address empty for the leader. @throws SkeinError `no-session` */
-  relay(address: string): ImageRelayService {
+  relay(address: string, isLarge: boolean): ImageRelayService {
     const { managers, leader } = this.connected();
-    return managers.relay(address || leader);
+    return managers.relay(address || leader, isLarge);
   }
 
   /** By image id. Empty outside a cluster. @throws SkeinError when the leader cannot be asked */
