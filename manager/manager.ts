@@ -20,7 +20,8 @@ import { createCluster, firstManager, type NewCluster } from './ca/bootstrap.ts'
 import { certifyOneself } from './ca/own_certificate.ts';
 import { type MemberFile, readMember, writeMember } from './raft/member_file.ts';
 import { requireFreeDisk } from './free_disk.ts';
-import { hostAndPort, localContext, type ManagerDependencies, RunningManager } from './running_manager.ts';
+import { hostAndPort } from '../shared/rpc/host_and_port.ts';
+import { localContext, type ManagerDependencies, RunningManager } from './running_manager.ts';
 
 /** The first manager of a cluster leads at once, so this is ample. */
 const BOOTSTRAP_TIMEOUT_MS = 20_000;

@@ -15,6 +15,7 @@ import type { RaftTransportService } from '../shared/protocol/raft.ts';
 import type { Random } from '../shared/random.ts';
 import { client } from '../shared/rpc/client.ts';
 import { type LeaderRoute, toLeader } from '../shared/rpc/forward.ts';
+import { hostAndPort } from '../shared/rpc/host_and_port.ts';
 import { TlsListener } from '../shared/rpc/listener_tls.ts';
 import { UnixListener } from '../shared/rpc/listener_unix.ts';
 import type { MethodTable } from '../shared/rpc/method.ts';
@@ -361,9 +362,4 @@ function agentsAnsweredHere(forwarded: LogService, local: LogBroker): LogService
 
 export function localContext(signal: AbortSignal): CallContext {
   return { peer: { kind: 'local' }, signal };
-}
-
-export function hostAndPort(address: string): { readonly host: string; readonly port: number } {
-  const colon = address.lastIndexOf(':');
-  return { host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1)) };
 }

@@ -3,7 +3,7 @@
 // socket, with the version of the one before.
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Client } from '@grpc/grpc-js';
+import { Client, credentials } from '@grpc/grpc-js';
 import { systemClock } from '../../shared/clock.ts';
 import { enroll } from '../../shared/enrolment/enroll.ts';
 import { saveIdentity } from '../../shared/identity/files.ts';
@@ -71,7 +71,7 @@ export class SkeinGroup implements Group {
       await this.launch(at, addresses[at] ?? '', { kind: 'join', managers: [first] });
     }
     await this.allReachable();
-    this.grpc = (await this.connection.ready(limit())).client;
+    this.grpc = new Client(`unix:${this.connection.address}`, credentials.createInsecure());
     for (let at = 0; at < clients; at += 1) {
       const spec = { name: `key-${at}`, labels: {}, data: Buffer.from('x') };
       const { id, meta } = await control.createConfig({ spec }, ownCall());
@@ -104,6 +104,7 @@ export class SkeinGroup implements Group {
   }
 
   async stop(): Promise<void> {
+    this.grpc?.close();
     this.connection.close();
     // The first one leads; were it to go first, the others would hold an election.
     for (const member of this.members.toReversed()) {

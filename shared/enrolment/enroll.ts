@@ -12,7 +12,8 @@ import type { NodeAvailability } from '../model/node.ts';
 import type { CaService, IssueCertificateResponse } from '../protocol/ca.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import { client } from '../rpc/client.ts';
-import { RpcConnection, type RpcTarget } from '../rpc/connection.ts';
+import type { RpcTarget } from '../rpc/client_link.ts';
+import { RpcConnection } from '../rpc/connection.ts';
 import type { MethodTable } from '../rpc/method.ts';
 
 export interface EnrollDependencies {

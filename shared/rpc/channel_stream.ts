@@ -6,15 +6,17 @@ import { type ChannelMessage, MAX_CHANNEL_DATA_BYTES } from '../protocol/channel
 
 type Done = (error?: Error | null) => void;
 
-/** Bytes that were written, and how to tell the writer that the channel took them. */
-interface Written {
-  readonly data: Uint8Array;
-  readonly done: Done;
-}
+/** Writes that wait for one message. Each takes memory besides its bytes. */
+const WRITES_MAX = 256;
 
 export class ChannelStream extends Duplex {
   private readonly call = new AbortController();
-  private written: Written | undefined;
+  /** Writes of one turn of the event loop travel together, because each message costs three processes a turn. */
+  private written: Buffer[] = [];
+  private writtenBytes = 0;
+  private turnEnd: NodeJS.Immediate | undefined;
+  /** Lets the writer go on, when it has filled a message. */
+  private blocked: Done | undefined;
   private finished: Done | undefined;
   private hasEnded = false;
   private wake: (() => void) | undefined;
@@ -34,11 +36,8 @@ export class ChannelStream extends Duplex {
   async *outgoing(first: ChannelMessage): AsyncGenerator<ChannelMessage, void, undefined> {
     yield first;
     while (!this.destroyed) {
-      const { written } = this;
-      if (written !== undefined) {
-        this.written = undefined;
-        yield* pieces(written.data);
-        written.done();
+      if (this.written.length > 0) {
+        yield { kind: 'data', data: this.takeMessage() };
       } else if (this.finished !== undefined) {
         yield { kind: 'end' };
         this.finished();
@@ -71,13 +70,22 @@ export class ChannelStream extends Duplex {
   }
 
   override _write(data: Buffer, _encoding: BufferEncoding, done: Done): void {
-    this.written = { data, done };
-    this.stir();
+    this._writev([{ chunk: data }], done);
   }
 
-  /** Small writes that came meanwhile travel together. */
+  /** The chunks are copied later, so the writer must not use their memory again. */
   override _writev(chunks: readonly { readonly chunk: Buffer }[], done: Done): void {
-    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), 'binary', done);
+    for (const { chunk } of chunks) {
+      this.written.push(chunk);
+      this.writtenBytes += chunk.length;
+    }
+    if (this.writtenBytes >= MAX_CHANNEL_DATA_BYTES || this.written.length >= WRITES_MAX) {
+      this.blocked = done;
+      this.stir();
+    } else {
+      this.turnEnd ??= setImmediate(() => this.stir());
+      done();
+    }
   }
 
   override _final(done: Done): void {
@@ -87,8 +95,8 @@ export class ChannelStream extends Duplex {
 
   override _destroy(error: Error | null, done: Done): void {
     this.stir();
-    this.written?.done(error ?? closed());
-    this.written = undefined;
+    this.blocked?.(error ?? closed());
+    this.blocked = undefined;
     if (!this.hasEnded || !this.writableFinished) {
       this.call.abort(error ?? closed());
     }
@@ -118,15 +126,28 @@ export class ChannelStream extends Duplex {
     }
   }
 
+  private takeMessage(): Buffer {
+    const length = Math.min(this.writtenBytes, MAX_CHANNEL_DATA_BYTES);
+    const data = Buffer.concat(this.written, length);
+    let skipped = length;
+    this.written = this.written.flatMap((chunk) => {
+      skipped -= chunk.length;
+      return skipped >= 0 ? [] : [chunk.subarray(Math.max(0, chunk.length + skipped))];
+    });
+    this.writtenBytes -= length;
+    const { blocked } = this;
+    if (this.writtenBytes < MAX_CHANNEL_DATA_BYTES) {
+      this.blocked = undefined;
+      blocked?.();
+    }
+    return data;
+  }
+
   private stir(): void {
+    clearImmediate(this.turnEnd);
+    this.turnEnd = undefined;
     this.wake?.();
     this.wake = undefined;
-  }
-}
-
-function* pieces(data: Uint8Array): Generator<ChannelMessage, void, undefined> {
-  for (let at = 0; at < data.length; at += MAX_CHANNEL_DATA_BYTES) {
-    yield { kind: 'data', data: data.subarray(at, at + MAX_CHANNEL_DATA_BYTES) };
   }
 }
 

@@ -1,17 +1,22 @@
 // The client side of RPC: makes an object with the functions of a service, which call it over a connection. Errors
 // come back as the SkeinError that the server threw.
 import { setMaxListeners } from 'node:events';
-import { type CallOptions, type Client, Metadata, type ServiceError } from '@grpc/grpc-js';
-import { ChildAbort } from '../async/child_abort.ts';
+import type { OutgoingHttpHeaders } from 'node:http2';
+import type { Timer } from '../clock.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import type { ClientLink } from './client_link.ts';
-import { type RpcConnection, grpcDeadline } from './connection.ts';
-import { readAll, writeAll } from './flow.ts';
-import { forwardingMetadata } from './forwarded_peer.ts';
-import { CONNECT_TIMEOUT_MS } from './limits.ts';
+import type { RpcConnection } from './connection.ts';
+import { connectionLost, deadlineExceeded, messageTooLarge } from './errors.ts';
+import { writeAll } from './flow.ts';
+import { forwardingHeaders } from './forwarded_peer.ts';
+import { framed, framedParts } from './incoming_call.ts';
+import { MAX_MESSAGE_BYTES } from './limits.ts';
 import type { MethodTable } from './method.ts';
-import { type AnyMethod, asBytes, methodEntries } from './method_entries.ts';
-import { fromServiceError } from './status.ts';
+import { type AnyMethod, methodEntries } from './method_entries.ts';
+import type { OutgoingCall } from './outgoing_call.ts';
+
+/** Nobody sees this reason. Without one, each abort would make an error with a stack. */
+const OVER = 'the call is over';
 
 export interface ClientOptions {
   /** Sends `context.peer` as the original caller, for a manager that forwards calls. */
@@ -43,232 +48,130 @@ function call(
   context: CallContext,
   options: ClientOptions,
 ): unknown {
-  const metadata = options.forwardPeer === true ? forwardingMetadata(context.peer) : new Metadata();
+  const headers = {
+    ':method': 'POST',
+    ':path': method.path,
+    'content-type': 'application/grpc',
+    te: 'trailers',
+    ...(options.forwardPeer === true && forwardingHeaders(context.peer)),
+  };
   // One signal, such as the daemon's own, often ends hundreds of calls. So many listeners are not a leak.
   setMaxListeners(0, context.signal);
-  const outgoing = { connection, metadata, signal: context.signal };
-  switch (method.kind) {
-    case 'unary':
-      return callUnary(method, method.timeoutMs, outgoing, request);
-    case 'client-stream':
-      return callClientStream(method, outgoing, request as AsyncIterable<unknown>);
-    case 'server-stream':
-      return callServerStream(method, outgoing, request);
-    case 'bidi':
-      return callBidi(method, outgoing, request as AsyncIterable<unknown>);
+  const exchange = new Exchange(connection, method, context.signal);
+  return method.kind === 'unary' || method.kind === 'client-stream'
+    ? exchange.one(headers, request)
+    : exchange.many(headers, request);
+}
+
+/** One call from its wait for the connection to its last answer. */
+class Exchange {
+  private readonly connection: RpcConnection;
+  private readonly method: AnyMethod;
+  private readonly signal: AbortSignal;
+  private link: ClientLink | undefined;
+  private call: OutgoingCall | undefined;
+  private deadline: Timer | undefined;
+  private sending: AbortController | undefined;
+  private stopWaiting: ((reason: unknown) => void) | undefined;
+  private failure: { readonly reason: unknown } | undefined;
+  private readonly onAbort = (): void => this.abort(this.signal.reason);
+
+  constructor(connection: RpcConnection, method: AnyMethod, signal: AbortSignal) {
+    this.connection = connection;
+    this.method = method;
+    this.signal = signal;
   }
-}
 
-interface Outgoing {
-  readonly connection: RpcConnection;
-  readonly metadata: Metadata;
-  readonly signal: AbortSignal;
-}
-
-async function callUnary(
-  method: AnyMethod,
-  timeoutMs: number,
-  outgoing: Outgoing,
-  request: unknown,
-): Promise<unknown> {
-  const bytes = method.encodeRequest(request);
-  const deadline = grpcDeadline(timeoutMs);
-  const link = await ready(outgoing, Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
-  try {
-    return await answered(method, outgoing, (done) =>
-      link.client.makeUnaryRequest(
-        method.path,
-        asBytes,
-        asBytes,
-        bytes,
-        outgoing.metadata,
-        { deadline },
-        done,
-      ),
-    );
-  } finally {
-    link.leave();
-  }
-}
-
-async function callClientStream(
-  method: AnyMethod,
-  outgoing: Outgoing,
-  messages: AsyncIterable<unknown>,
-): Promise<unknown> {
-  const link = await ready(outgoing, CONNECT_TIMEOUT_MS);
-  const sending = new AbortController();
-  let sendFailure: unknown;
-  try {
-    return await answered(method, outgoing, (done) => {
-      const stream = link.client.makeClientStreamRequest(
-        method.path,
-        asBytes,
-        asBytes,
-        outgoing.metadata,
-        NO_OPTIONS,
-        done,
-      );
-      stream.on('error', () => undefined);
-      writeAll(messages, stream, method.encodeRequest, sending.signal).catch((error) => {
-        if (!sending.signal.aborted) {
-          sendFailure = error;
-          stream.cancel();
-        }
-      });
-      return stream;
-    });
-  } catch (error) {
-    throw sendFailure ?? error;
-  } finally {
-    sending.abort();
-    link.leave();
-  }
-}
-
-async function* callServerStream(
-  method: AnyMethod,
-  outgoing: Outgoing,
-  request: unknown,
-): AsyncGenerator<unknown, void, undefined> {
-  const bytes = method.encodeRequest(request);
-  const link = await ready(outgoing, CONNECT_TIMEOUT_MS);
-  try {
-    const stream = link.client.makeServerStreamRequest(
-      method.path,
-      asBytes,
-      asBytes,
-      bytes,
-      outgoing.metadata,
-      NO_OPTIONS,
-    );
-    yield* received(method, outgoing, stream, () => undefined);
-  } finally {
-    link.leave();
-  }
-}
-
-async function* callBidi(
-  method: AnyMethod,
-  outgoing: Outgoing,
-  messages: AsyncIterable<unknown>,
-): AsyncGenerator<unknown, void, undefined> {
-  const link = await ready(outgoing, CONNECT_TIMEOUT_MS);
-  const sending = new AbortController();
-  let sendFailure: unknown;
-  try {
-    const stream = link.client.makeBidiStreamRequest(
-      method.path,
-      asBytes,
-      asBytes,
-      outgoing.metadata,
-      NO_OPTIONS,
-    );
-    writeAll(messages, stream, method.encodeRequest, sending.signal).catch((error) => {
-      if (!sending.signal.aborted) {
-        sendFailure = error;
-        stream.cancel();
+  async one(headers: OutgoingHttpHeaders, request: unknown): Promise<unknown> {
+    try {
+      const { answers } = await this.begin(headers, request);
+      const answer = await answers.next();
+      if (answer === undefined || (await answers.next()) !== undefined) {
+        throw connectionLost(this.connection.address, 'the call must have one answer');
       }
-    });
-    yield* received(method, outgoing, stream, () => sendFailure);
-  } finally {
-    sending.abort();
-    link.leave();
-  }
-}
-
-const NO_OPTIONS: CallOptions = {};
-
-/**
- * Waits for a connected client, which the caller must `leave` after the call. The time for connecting counts as
- * part of the call.
- */
-async function ready(outgoing: Outgoing, timeoutMs: number): Promise<ClientLink> {
-  const { connection, signal } = outgoing;
-  const giveUp = new ChildAbort(signal);
-  const timer = connection.clock.after(timeoutMs, () => {
-    giveUp.abort(fromServiceError(deadlineExceeded(), connection.address));
-  });
-  try {
-    return await connection.ready(giveUp.signal);
-  } finally {
-    timer.cancel();
-    giveUp.release();
-  }
-}
-
-/** Runs a call with one answer. `begin` starts it with a callback for the answer. */
-function answered(
-  method: AnyMethod,
-  outgoing: Outgoing,
-  begin: (done: (error: ServiceError | null, bytes?: Buffer) => void) => { cancel(): void },
-): Promise<unknown> {
-  const { signal, connection } = outgoing;
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) {
-      reject(signal.reason);
-      return;
+      return this.method.decodeResponse(answer);
+    } finally {
+      this.end();
     }
-    const started = begin((error, bytes) => {
-      signal.removeEventListener('abort', onAbort);
-      if (error !== null) {
-        reject(signal.aborted ? signal.reason : fromServiceError(error, connection.address));
-        return;
-      }
-      try {
-        resolve(method.decodeResponse(bytes ?? Buffer.alloc(0)));
-      } catch (decodeError) {
-        reject(decodeError);
-      }
-    });
-    const onAbort = () => started.cancel();
-    signal.addEventListener('abort', onAbort, { once: true });
-  });
-}
-
-type ReceivingStream = ReturnType<typeof Client.prototype.makeServerStreamRequest<Buffer, Buffer>>;
-
-/**
- * Yields the decoded answers of a stream. Throws unless it ends with status OK. Ends the call when the reader
- * leaves early.
- */
-async function* received(
-  method: AnyMethod,
-  outgoing: Outgoing,
-  stream: ReceivingStream,
-  sendFailure: () => unknown,
-): AsyncGenerator<unknown, void, undefined> {
-  const { signal, connection } = outgoing;
-  let failure: ServiceError | undefined;
-  stream.on('error', (error: ServiceError) => {
-    failure = error;
-  });
-  const onAbort = () => stream.cancel();
-  signal.addEventListener('abort', onAbort, { once: true });
-  if (signal.aborted) {
-    stream.cancel();
   }
-  try {
-    // Leaving the loop does not close the stream. `cancel` below ends the call.
-    yield* readAll(stream.iterator({ destroyOnReturn: false }), method.decodeResponse, signal);
-  } catch (error) {
-    throw signal.aborted
-      ? signal.reason
-      : (sendFailure() ?? receivedError(failure, error, connection.address));
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-    stream.cancel();
+
+  async *many(headers: OutgoingHttpHeaders, request: unknown): AsyncGenerator<unknown, void, undefined> {
+    try {
+      const { answers } = await this.begin(headers, request);
+      for (let answer = await answers.next(); answer !== undefined; answer = await answers.next()) {
+        yield this.method.decodeResponse(answer);
+      }
+    } finally {
+      this.end();
+    }
   }
-}
 
-function receivedError(failure: ServiceError | undefined, error: unknown, address: string): unknown {
-  return failure === undefined ? error : fromServiceError(failure, address);
-}
+  /** The time for connecting counts as part of the call. */
+  private async begin(headers: OutgoingHttpHeaders, request: unknown): Promise<OutgoingCall> {
+    const { connection, method, signal } = this;
+    const only =
+      method.kind === 'unary' || method.kind === 'server-stream' ? framed(this.encode(request)) : undefined;
+    signal.throwIfAborted();
+    const link = connection.enter();
+    this.link = link;
+    signal.addEventListener('abort', this.onAbort, { once: true });
+    if (method.kind === 'unary') {
+      this.deadline = connection.clock.after(method.timeoutMs, () =>
+        this.abort(deadlineExceeded(connection.address)),
+      );
+    }
+    if (!link.isConnected) {
+      await new Promise((resolve, reject) => {
+        this.stopWaiting = reject;
+        link.connected.then(resolve, reject);
+      });
+    }
+    if (this.failure !== undefined) {
+      throw this.failure.reason;
+    }
+    this.call = link.call(headers);
+    if (only === undefined) {
+      this.send(this.call, request as AsyncIterable<unknown>);
+    } else {
+      this.call.stream.end(only);
+    }
+    return this.call;
+  }
 
-function deadlineExceeded(): ServiceError {
-  return Object.assign(new Error('deadline exceeded'), {
-    code: 4,
-    details: 'deadline exceeded',
-    metadata: new Metadata(),
-  });
+  private send({ stream }: OutgoingCall, messages: AsyncIterable<unknown>): void {
+    const sending = new AbortController();
+    this.sending = sending;
+    // The reader may come late, or never. The source must not be read into a closed stream meanwhile.
+    stream.once('close', () => sending.abort(OVER));
+    writeAll(messages, stream, (message) => framedParts(this.encode(message)), sending.signal).catch(
+      (error: unknown) => (sending.signal.aborted ? undefined : this.abort(error)),
+    );
+  }
+
+  private encode(message: unknown): Buffer {
+    const bytes = this.method.encodeRequest(message);
+    if (bytes.length > MAX_MESSAGE_BYTES) {
+      throw messageTooLarge(
+        `the request has ${bytes.length} bytes, at most ${MAX_MESSAGE_BYTES} can be sent`,
+      );
+    }
+    return bytes;
+  }
+
+  /** Ends the call now, also if nobody reads its answers at the moment. */
+  private abort(reason: unknown): void {
+    this.failure ??= { reason };
+    this.stopWaiting?.(reason);
+    this.call?.answers.abort(reason);
+    this.end();
+  }
+
+  private end(): void {
+    this.signal.removeEventListener('abort', this.onAbort);
+    this.deadline?.cancel();
+    this.sending?.abort(OVER);
+    this.call?.leave();
+    this.link?.leave();
+    [this.call, this.link] = [undefined, undefined];
+  }
 }

@@ -9,7 +9,6 @@ import {
   connect,
   createSecureContext,
 } from 'node:tls';
-import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
 import type { Clock } from '../clock.ts';
 import { SkeinError, errorMessage } from '../errors.ts';
 import { parseCertificates, readFacts, verifyCertificate } from '../identity/certificate.ts';
@@ -17,6 +16,7 @@ import { certificateRefused } from '../identity/errors.ts';
 import type { CurrentIdentity, Identity } from '../identity/identity.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeRole } from '../model/node.ts';
+import { hostAndPort } from './host_and_port.ts';
 import { HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 import { peerChain } from './peer_chain.ts';
 import { TLS_SETTINGS } from './tls_settings.ts';
@@ -38,64 +38,32 @@ export type Trust =
 /** Cached, because reading a certificate and its key costs as much as a handshake. */
 const contexts = new WeakMap<Identity, SecureContext>();
 
-export class TrustCredentials extends ChannelCredentials {
-  /** Why the newest connection attempt failed in TLS, in words of certificates. */
-  lastFailure: SkeinError | undefined;
+export class TrustCredentials {
   /** The certificate that the server presented last. */
-  serverCertificate: X509Certificate | undefined;
+  private serverCertificate: X509Certificate | undefined;
   private readonly trust: Trust;
   private readonly clock: Clock;
-  private readonly watchPeerHost: ((socket: Socket) => void) | undefined;
 
-  constructor(
-    dependencies: { readonly clock: Clock; readonly watchPeerHost?: (socket: Socket) => void },
-    options: { readonly trust: Trust },
-  ) {
-    super();
+  constructor(dependencies: { readonly clock: Clock }, options: { readonly trust: Trust }) {
     this.clock = dependencies.clock;
-    this.watchPeerHost = dependencies.watchPeerHost;
     this.trust = options.trust;
   }
 
-  override _isSecure(): boolean {
-    return true;
-  }
-
-  override _equals(other: ChannelCredentials): boolean {
-    return this === other;
-  }
-
-  override _createSecureConnector(): experimental.SecureConnector {
-    return {
-      waitForReady: async () => {
-        // Each attempt begins here, so forget the error of the one before.
-        this.lastFailure = undefined;
-      },
-      connect: async (socket: Socket) => {
-        try {
-          this.watchPeerHost?.(socket);
-          return {
-            socket: await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] })),
-            secure: true,
-          };
-        } catch (error) {
-          this.lastFailure = asTlsError(error);
-          throw this.lastFailure;
-        }
-      },
-      getCallCredentials: () => CallCredentials.createEmpty(),
-      destroy: () => undefined,
-    };
+  /** Secures a connected socket for HTTP/2. @throws SkeinError `tls-failed`, or an error about the server's certificate */
+  async upgrade(socket: Socket): Promise<TLSSocket> {
+    try {
+      return await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] }));
+    } catch (error) {
+      throw asTlsError(error);
+    }
   }
 
   /**
-   * Connects without grpc-js. Nothing may be sent before `verified` has resolved.
+   * Connects for another protocol. Nothing may be sent before `verified` has resolved.
    * @param address `host:port`
    */
   dial(address: string, options: { readonly ALPNProtocols: string[]; readonly onread: OnReadOpts }) {
-    const colon = address.lastIndexOf(':');
-    const [host, port] = [address.slice(0, colon).replace(/^\[|\]$/g, ''), Number(address.slice(colon + 1))];
-    const socket = this.secure({ ...options, host, port });
+    const socket = this.secure({ ...options, ...hostAndPort(address) });
     return { socket, verified: this.handshake(socket) };
   }
 
@@ -111,17 +79,16 @@ export class TrustCredentials extends ChannelCredentials {
         secured.destroy();
         reject(error);
       };
-      const onError = (error: Error) => fail(error);
       const onClose = () => fail(new Error('the connection was closed during the TLS handshake'));
       const timer = this.clock.after(HANDSHAKE_TIMEOUT_MS, () =>
         fail(new Error('the TLS handshake took too long')),
       );
-      secured.once('error', onError);
+      // It stays for errors that come before the next owner listens.
+      secured.on('error', fail);
       secured.once('close', onClose);
       secured.once('secureConnect', () => {
         timer.cancel();
         secured.off('close', onClose);
-        secured.off('error', onError);
         try {
           this.verify(secured);
           resolve(secured);

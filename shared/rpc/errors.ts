@@ -19,6 +19,13 @@ export function connectionLost(address: string, reason: string, cause?: unknown)
   });
 }
 
+/** `deadline-exceeded` (timeout): the call may have been carried out. */
+export function deadlineExceeded(address: string): SkeinError {
+  return new SkeinError('timeout', 'deadline-exceeded', `no answer from ${address} in time`, {
+    data: { address },
+  });
+}
+
 /** `cancelled` (unavailable): the caller gave up or went away. */
 export function cancelled(): SkeinError {
   return new SkeinError('unavailable', 'cancelled', 'the call was cancelled by its caller', {

@@ -1,4 +1,4 @@
-// Moves messages between async iterables and grpc-js' object streams at the speed of the slower side.
+// Moves messages between async iterables and HTTP/2 streams at the speed of the slower side.
 import type { Writable } from 'node:stream';
 
 /**

@@ -1,6 +1,5 @@
 // The metadata with which a forwarding manager tells the leader who the original caller is.
 import type { IncomingHttpHeaders } from 'node:http2';
-import { Metadata } from '@grpc/grpc-js';
 import { isId } from '../ids.ts';
 import type { Peer } from '../protocol/peer.ts';
 import { forwardUntrusted } from './errors.ts';
@@ -8,11 +7,9 @@ import { membersOf } from './untrusted_json.ts';
 
 const FORWARDED_PEER = 'skein-forwarded-peer-bin';
 
-/** The metadata of a forwarded call. */
-export function forwardingMetadata(peer: Peer): Metadata {
-  const metadata = new Metadata();
-  metadata.set(FORWARDED_PEER, Buffer.from(JSON.stringify(peer)));
-  return metadata;
+/** The headers of a forwarded call. */
+export function forwardingHeaders(peer: Peer): Readonly<Record<string, string>> {
+  return { [FORWARDED_PEER]: Buffer.from(JSON.stringify(peer)).toString('base64') };
 }
 
 /**

@@ -2,7 +2,8 @@
 // own description). It knows streams, frames and trailers, not who calls and not what the bytes mean.
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Writable } from 'node:stream';
-import { messageTooLarge, requestIncomplete } from './errors.ts';
+import { cancelled, messageTooLarge, requestIncomplete } from './errors.ts';
+import { Inbox } from './inbox.ts';
 import { MAX_ANSWER_BYTES } from './limits.ts';
 import { MessageReader, PREFIX_BYTES, UNCOPIED_BYTES } from './message_reader.ts';
 import type { Admission } from './quota.ts';
@@ -88,13 +89,16 @@ export class IncomingCall {
 
   /** For a call with many messages: reads no faster than they are taken. Leaving the loop leaves the call open. */
   async *messages(): AsyncGenerator<Buffer, void, undefined> {
-    for await (const chunk of this.stream.iterator({ destroyOnReturn: false })) {
-      const whole = this.reader.write(chunk);
-      this.reader.handOver();
-      yield* whole;
+    const { stream, reader } = this;
+    const inbox = new Inbox(stream, reader);
+    const onEnd = () => inbox.end(reader.isWithin ? requestIncomplete('ends within a message') : undefined);
+    const onClose = () => inbox.end(cancelled());
+    stream.once('end', onEnd).once('close', onClose);
+    if (stream.readableEnded || stream.destroyed) {
+      (stream.readableEnded ? onEnd : onClose)();
     }
-    if (this.reader.isWithin) {
-      throw requestIncomplete('ends within a message');
+    for (let message = await inbox.next(); message !== undefined; message = await inbox.next()) {
+      yield message;
     }
   }
 

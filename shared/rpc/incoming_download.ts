@@ -5,10 +5,9 @@ import type { Clock, Timer } from '../clock.ts';
 import { FRAME, framePrefix } from './download_frames.ts';
 import { cancelled, requestIncomplete } from './errors.ts';
 import { DOWNLOAD_IDLE_MS, MAX_DOWNLOAD_REQUEST_BYTES } from './limits.ts';
-import { MessageReader } from './message_reader.ts';
+import { MessageReader, UNCOUNTED } from './message_reader.ts';
 import { errorBytes, type StatusWithTrailer } from './status.ts';
 
-const UNCOUNTED = { budget: { take: () => true, give: () => undefined } };
 const REQUEST_LIMITS = { maxMessageBytes: MAX_DOWNLOAD_REQUEST_BYTES, firstBytes: 1024 };
 
 export class IncomingDownload {
@@ -32,7 +31,7 @@ export class IncomingDownload {
 
   /** Whatever the caller sends after the request is dropped. @throws SkeinError `request-incomplete`, `message-too-large` */
   request(): Promise<{ readonly path: string; readonly bytes: Buffer }> {
-    const reader = new MessageReader(UNCOUNTED, REQUEST_LIMITS);
+    const reader = new MessageReader({ budget: UNCOUNTED }, REQUEST_LIMITS);
     const messages: Buffer[] = [];
     this.awaitCaller();
     return new Promise((resolve, reject) => {

@@ -47,6 +47,8 @@ export const MAX_UNREAD_BYTES_PER_WORKER = 16 * 1024 * 1024;
  * trip of 10 ms. A ping waits behind these bytes, so they must pass within its time-out: that needs 2 Mbit/s.
  */
 export const BULK_WINDOW_BYTES = 512 * 1024;
+/** Memory for a new message of a copy. Most fit at once, and 128 stalled copies stay within a worker's unread bytes. */
+export const BULK_FIRST_BYTES = 96 * 1024;
 /** Downloads of one worker, each on a connection of its own. A further one is refused, and travels as an ordinary call. */
 export const MAX_DOWNLOADS_PER_WORKER = 12;
 /** The request of a download names an image and a part of it. */
@@ -76,9 +78,8 @@ export const MAX_PINGS_PER_SECOND = 200;
 export const PATIENT_KEEPALIVE_MS = 30_000;
 /** A manager that does not answer within this is taken as unreachable. */
 export const CONNECT_TIMEOUT_MS = 5_000;
-/** Pause before connecting again, growing from the first to the last. */
-export const FIRST_RECONNECT_DELAY_MS = 100;
-export const LAST_RECONNECT_DELAY_MS = 1_000;
+/** After a failed attempt to connect, calls get its error for this long. The next call then tries again. */
+export const RECONNECT_PAUSE_MS = 100;
 /**
  * Connections to one manager that are kept for running calls of an earlier certificate. The oldest are closed
  * first. Certificates rarely change so often.

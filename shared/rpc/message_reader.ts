@@ -9,6 +9,8 @@ export interface ReadBudget {
   give(bytes: number): void;
 }
 
+export const UNCOUNTED: ReadBudget = { take: () => true, give: () => undefined };
+
 /** Compression flag and length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const PREFIX_BYTES = 5;
 /** A message of this size is not copied where that can be avoided: the copies would keep the garbage collector busy. */

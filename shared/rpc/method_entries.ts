@@ -26,6 +26,3 @@ export function methodEntries<Service>(table: MethodTable<Service>): readonly Me
   const methods = Object.entries(table) as unknown as readonly [string, AnyMethod][];
   return methods.map(([name, method]) => ({ name, method, takesRequest: !('noRequest' in method) }));
 }
-
-/** Codec of both ends of grpc-js: messages stay bytes until the engine has decided to read them. */
-export const asBytes = (bytes: Buffer): Buffer => bytes;

@@ -9,7 +9,7 @@ import {
   MAX_STRANGER_MESSAGE_BYTES,
   MAX_UNREAD_BYTES_PER_WORKER,
 } from './limits.ts';
-import type { ReadBudget } from './message_reader.ts';
+import { type ReadBudget, UNCOUNTED } from './message_reader.ts';
 
 /** Permission for one call. Call `leave` once at its end. */
 export interface Admission {
@@ -27,17 +27,14 @@ interface Account {
 
 /** Untrusted callers get little more memory than they have sent bytes. */
 const FIRST_BYTES = 1024;
-const UNCOUNTED = {
-  budget: { take: () => true, give: () => undefined },
-  leave: () => undefined,
-} as const;
+const WITHOUT_ACCOUNT = { budget: UNCOUNTED, leave: () => undefined } as const;
 const STRANGER: Admission = {
-  ...UNCOUNTED,
+  ...WITHOUT_ACCOUNT,
   maxMessageBytes: MAX_STRANGER_MESSAGE_BYTES,
   firstBytes: FIRST_BYTES,
 };
 const TRUSTED: Admission = {
-  ...UNCOUNTED,
+  ...WITHOUT_ACCOUNT,
   maxMessageBytes: MAX_MESSAGE_BYTES,
   // A manager's message gets its whole memory at once, so that raft's data is not copied twice.
   firstBytes: MAX_MESSAGE_BYTES,

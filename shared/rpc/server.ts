@@ -12,7 +12,12 @@ import { readAll, unlessAborted, writeAll } from './flow.ts';
 import { type AdmittedCaller, Gate } from './gate.ts';
 import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
 import { IncomingDownload } from './incoming_download.ts';
-import { MAX_CALLS_PER_STRANGER, MAX_STREAMS_PER_CONNECTION, STOP_GRACE_MS } from './limits.ts';
+import {
+  BULK_FIRST_BYTES,
+  MAX_CALLS_PER_STRANGER,
+  MAX_STREAMS_PER_CONNECTION,
+  STOP_GRACE_MS,
+} from './limits.ts';
 import type { AcceptedConnection, RpcListener } from './listener.ts';
 import type { MethodTable } from './method.ts';
 import { type AnyMethod, type MethodEntry, methodEntries } from './method_entries.ts';
@@ -148,10 +153,12 @@ export class RpcServer implements Startable {
       turnAway(stream, toStatus(asRefusal(error)));
       return;
     }
-    if (served.method.kind === 'bidi' && served.method.isBulk === true) {
+    const isBulk = served.method.kind === 'bidi' && served.method.isBulk === true;
+    if (isBulk) {
       connection.widen();
     }
-    served.run(new IncomingCall(stream, caller.admission), caller);
+    const firstBytes = Math.max(caller.admission.firstBytes, isBulk ? BULK_FIRST_BYTES : 0);
+    served.run(new IncomingCall(stream, { ...caller.admission, firstBytes }), caller);
   }
 
   /** Rejects when the call is refused. */

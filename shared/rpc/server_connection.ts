@@ -6,7 +6,8 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import type { Clock, Timer } from '../clock.ts';
+import type { Clock } from '../clock.ts';
+import { keepAlive } from './keepalive.ts';
 import {
   BULK_WINDOW_BYTES,
   KEEPALIVE_PERIOD_MS,
@@ -14,9 +15,6 @@ import {
   MAX_HEADER_BYTES,
   MAX_PINGS_PER_SECOND,
 } from './limits.ts';
-
-/** More than a turn of the event loop. */
-const LAST_LOOK_MS = 100;
 
 export interface ServerConnectionHooks {
   /** Called with the headers of a call. Its messages are not read yet. */
@@ -33,10 +31,8 @@ export interface ServerConnectionOptions {
 }
 
 export class ServerConnection {
-  private readonly clock: Clock;
   private readonly connectionCount: () => number;
   private readonly session: ServerHttp2Session;
-  private timer: Timer | undefined;
   private isWide = false;
 
   constructor(
@@ -44,7 +40,6 @@ export class ServerConnection {
     options: ServerConnectionOptions,
     hooks: ServerConnectionHooks,
   ) {
-    this.clock = dependencies.clock;
     this.connectionCount = dependencies.connectionCount;
     this.session = performServerHandshake(options.socket, {
       settings: { maxConcurrentStreams: options.maxCalls, maxHeaderListSize: MAX_HEADER_BYTES },
@@ -57,12 +52,12 @@ export class ServerConnection {
       stream.on('error', () => undefined);
       hooks.onCall(stream, headers);
     });
-    this.session.once('close', () => {
-      this.timer?.cancel();
-      hooks.onClosed();
-    });
+    this.session.once('close', () => hooks.onClosed());
     if (options.keepalive) {
-      this.pingLater();
+      keepAlive(dependencies.clock, this.session, () => ({
+        periodMs: this.stretched(KEEPALIVE_PERIOD_MS),
+        timeoutMs: this.stretched(KEEPALIVE_TIMEOUT_MS),
+      }));
     }
   }
 
@@ -90,34 +85,5 @@ export class ServerConnection {
 
   private stretched(ms: number): number {
     return Math.max(ms, (1_000 * this.connectionCount()) / MAX_PINGS_PER_SECOND);
-  }
-
-  private pingLater(): void {
-    this.timer = this.clock.after(this.stretched(KEEPALIVE_PERIOD_MS), () => this.ping());
-  }
-
-  private ping(): void {
-    const { session } = this;
-    if (session.closed || session.destroyed) {
-      return;
-    }
-    const timeoutMs = this.stretched(KEEPALIVE_TIMEOUT_MS);
-    const dueAt = this.clock.monotonic() + timeoutMs;
-    this.timer = this.clock.after(timeoutMs, () => {
-      // If this process stood still, the answer may be unread, or the ping unsent.
-      const hasStalled = this.clock.monotonic() - dueAt > LAST_LOOK_MS;
-      this.timer = this.clock.after(hasStalled ? timeoutMs : LAST_LOOK_MS, () => session.destroy());
-    });
-    const sent = session.ping((error) => {
-      this.timer?.cancel();
-      if (error === null) {
-        this.pingLater();
-      } else {
-        session.destroy();
-      }
-    });
-    if (!sent) {
-      session.destroy();
-    }
   }
 }

@@ -1,14 +1,31 @@
 // Converts SkeinErrors to gRPC statuses and back. A binary trailer has the whole error. Status code and details are
 // for callers other than skein.
-import { type ServiceError, status } from '@grpc/grpc-js';
-import { type ErrorKind, SkeinError, errorMessage } from '../errors.ts';
-import { cancelled, connectionLost, unreachable } from './errors.ts';
+import type { IncomingHttpHeaders } from 'node:http2';
+import { unescape as decodePercents } from 'node:querystring';
+import { type ErrorKind, SkeinError } from '../errors.ts';
+import { cancelled, connectionLost, deadlineExceeded, messageTooLarge } from './errors.ts';
 import { MAX_ERROR_TEXT_BYTES } from './limits.ts';
 import { membersOf } from './untrusted_json.ts';
 
 const ERROR_TRAILER = 'skein-error-bin';
 
-const STATUS_OF_KIND: Readonly<Record<ErrorKind, status>> = {
+/** The numbers of gRPC ("Status codes and their use in gRPC"). */
+const status = {
+  CANCELLED: 1,
+  INVALID_ARGUMENT: 3,
+  DEADLINE_EXCEEDED: 4,
+  NOT_FOUND: 5,
+  ALREADY_EXISTS: 6,
+  PERMISSION_DENIED: 7,
+  RESOURCE_EXHAUSTED: 8,
+  ABORTED: 10,
+  UNIMPLEMENTED: 12,
+  INTERNAL: 13,
+  UNAVAILABLE: 14,
+  UNAUTHENTICATED: 16,
+} as const;
+
+const STATUS_OF_KIND: Readonly<Record<ErrorKind, number>> = {
   invalid: status.INVALID_ARGUMENT,
   'not-found': status.NOT_FOUND,
   'already-exists': status.ALREADY_EXISTS,
@@ -23,7 +40,7 @@ const STATUS_OF_KIND: Readonly<Record<ErrorKind, status>> = {
 };
 
 export interface StatusWithTrailer {
-  readonly code: status;
+  readonly code: number;
   readonly details: string;
   /** Headers that go out beside code and details. */
   readonly trailer: Readonly<Record<string, string>>;
@@ -45,38 +62,28 @@ export const METHOD_NOT_SERVED: StatusWithTrailer = {
   trailer: {},
 };
 
-/** The error that a failed call throws; `address` names the other end in transport errors. */
-export function fromServiceError(error: ServiceError, address: string): SkeinError {
-  const trailer = error.metadata?.get(ERROR_TRAILER)[0];
-  const carried = trailer instanceof Buffer ? parseCarried(trailer) : undefined;
-  return carried ?? transportError(error, address);
+/** The error that a call with these trailers throws; `address` names the other end in transport errors. */
+export function errorOfStatus(trailers: IncomingHttpHeaders, address: string): SkeinError {
+  const carried = parseCarried(Buffer.from(String(trailers[ERROR_TRAILER] ?? ''), 'base64'));
+  const details = decodePercents(String(trailers['grpc-message'] ?? 'no reason was given'));
+  return carried ?? transportError(Number(trailers['grpc-status']), details, address);
 }
 
-function transportError(error: ServiceError, address: string): SkeinError {
-  const details = error.details || errorMessage(error);
-  switch (error.code) {
+function transportError(code: number, details: string, address: string): SkeinError {
+  switch (code) {
     case status.UNAVAILABLE:
-      return details.startsWith('No connection established')
-        ? unreachable(address, details, error)
-        : connectionLost(address, details, error);
+    case status.INTERNAL:
+      return connectionLost(address, details);
     case status.DEADLINE_EXCEEDED:
-      return new SkeinError('timeout', 'deadline-exceeded', `no answer from ${address} in time`, {
-        data: { address },
-        cause: error,
-      });
+      return deadlineExceeded(address);
     case status.CANCELLED:
       return cancelled();
     case status.RESOURCE_EXHAUSTED:
-      return new SkeinError('exhausted', 'message-too-large', details, { cause: error });
+      return messageTooLarge(details);
     case status.UNIMPLEMENTED:
-      return new SkeinError('not-implemented', 'method-not-served', `${address} does not serve this call`, {
-        cause: error,
-      });
-    case status.INTERNAL:
-      // grpc-js reports a stream that was cut in the middle of a message this way.
-      return connectionLost(address, details, error);
+      return new SkeinError('not-implemented', 'method-not-served', `${address} does not serve this call`);
     default:
-      return new SkeinError('internal', 'rpc-failed', `${address}: ${details}`, { cause: error });
+      return new SkeinError('internal', 'rpc-failed', `${address}: ${details}`);
   }
 }
 
@@ -111,7 +118,7 @@ function textEntries(value: unknown): Readonly<Record<string, string>> {
   );
 }
 
-/** Cut to the limit and free of lone surrogates, on which grpc-js would throw. */
+/** Cut to the limit and free of lone surrogates, on which `encodeURI` would throw. */
 function cut(text: string): string {
   return Buffer.from(text, 'utf8').subarray(0, MAX_ERROR_TEXT_BYTES).toString('utf8');
 }

@@ -104,10 +104,18 @@ export class Forwarder {
     reply.hijack();
     const { statusCode = 502 } = answer;
     const headers = answer.rawHeaders.filter((_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''));
-    if (raw.method === 'POST' && MAKES_COMMAND.test(request.url) && statusCode === 201) {
-      const text = await textOf(answer);
-      this.noteCommand(text, nodeId);
-      reply.raw.writeHead(statusCode, headers).end(text);
+    const makesCommand = raw.method === 'POST' && MAKES_COMMAND.test(request.url) && statusCode === 201;
+    if (makesCommand || Number(answer.headers['content-length']) <= BODY_MAX_BYTES) {
+      // One write wakes the client once.
+      await bodyOf(answer).then(
+        (body) => {
+          if (makesCommand) {
+            this.noteCommand(body.toString(), nodeId);
+          }
+          reply.raw.writeHead(statusCode, headers).end(body);
+        },
+        () => reply.raw.destroy(),
+      );
       return;
     }
     reply.raw.writeHead(statusCode, headers);
@@ -139,7 +147,11 @@ export class Forwarder {
         channel.off('error', reject);
         this.channels.give(nodeId, channel);
       });
-      pipeline(raw, there).catch(reject);
+      // `pipeline` would cost a short request as much as all the rest here.
+      raw.pipe(there);
+      raw.once('close', () => raw.readableEnded || there.destroy(new Error('the client is gone')));
+      // A client reads no error before it has sent all.
+      there.once('close', () => raw.unpipe(there).resume());
     });
   }
 
@@ -147,7 +159,7 @@ export class Forwarder {
   private async forwardConnection(nodeId: Id, request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const { raw, url } = request;
     const named = headersWithClient(raw);
-    const body = await textOf(raw);
+    const body = (await bodyOf(raw)).toString();
     await drain(raw);
     reply.hijack();
     const socket = takeConnection(raw);
@@ -214,17 +226,21 @@ function refusal(error: unknown): string {
   );
 }
 
-async function textOf(message: IncomingMessage): Promise<string> {
+function bodyOf(message: IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of message) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > BODY_MAX_BYTES) {
-      throw new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`);
-    }
-  }
-  return Buffer.concat(chunks).toString();
+  return new Promise((resolve, reject) => {
+    message.on('data', (chunk: Buffer) => {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > BODY_MAX_BYTES) {
+        message.destroy(new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`));
+      }
+    });
+    message.once('end', () => resolve(Buffer.concat(chunks)));
+    message.on('error', reject);
+    message.once('close', () => message.readableEnded || reject(new Error('the body was cut')));
+  });
 }
 
 /** A name with a broken escape stays as it is. No container has such a name. */

@@ -15,6 +15,9 @@ export interface Echo {
 
 export const EVERYBODY: readonly Caller[] = ['stranger', 'worker', 'manager', 'local'];
 
+/** As a download, `count` sends a page for each number. */
+export const PAGE_BYTES = 50_000;
+
 const json = {
   encodeRequest: (request: unknown) => Buffer.from(JSON.stringify(request)),
   decodeRequest: (bytes: Buffer) => JSON.parse(bytes.toString()),
@@ -31,7 +34,13 @@ export const echoMethods: MethodTable<Echo> = {
   forStrangers: unary('ForStrangers', ['stranger']),
   forWorkers: unary('ForWorkers', ['worker', 'manager', 'local']),
   forManagers: unary('ForManagers', ['manager']),
-  count: { kind: 'server-stream', path: '/test.Echo/Count', allow: EVERYBODY, ...json },
+  count: {
+    kind: 'server-stream',
+    path: '/test.Echo/Count',
+    allow: EVERYBODY,
+    ...json,
+    bytesOf: (number) => Buffer.alloc(PAGE_BYTES, number),
+  },
   sum: { kind: 'client-stream', path: '/test.Echo/Sum', allow: EVERYBODY, ...json },
   chat: { kind: 'bidi', path: '/test.Echo/Chat', allow: EVERYBODY, ...json },
 };

@@ -14,6 +14,7 @@ import { type ContainerConsole, resizeConsole } from '../conmon/console.ts';
 import type { OciRuntime } from '../conmon/oci_runtime.ts';
 import { exitCodeOf, startError } from '../conmon/start_error.ts';
 import { execOutputLost, execStarted, noSuchExec, tooManyExecs } from '../errors.ts';
+import { beginCgroupWait } from '../host/cgroups.ts';
 import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
 import { identifyProcess, isAlive, type ProcessIdentity } from '../host/process_identity.ts';
 import type { OciProcess } from '../spec/oci_spec.ts';
@@ -181,13 +182,13 @@ export class ExecSessions {
       throw execStarted(id);
     }
     const { containerId, spec } = session;
-    const { clock, programs, oci } = this.dependencies;
+    const { clock, programs, oci, host } = this.dependencies;
     const directory = this.directory(session);
     this.change(id, { state: 'running' });
     this.dependencies.emit(containerId, `exec_start: ${spec.command.join(' ')}`, { execID: id });
     try {
       await mkdir(join(directory, 'exit'), { recursive: true, mode: 0o700 });
-      await this.writeProcess(session, directory, options.consoleSize);
+      await Promise.all([this.writeProcess(session, directory, options.consoleSize), beginCgroupWait(host)]);
       const started = await startExec(
         { clock, conmon: programs.conmon },
         {

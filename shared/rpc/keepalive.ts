@@ -1,0 +1,46 @@
+// Pings the peer of an HTTP/2 connection, and cuts the connection when no answer comes. A dead host sends nothing by itself.
+import type { Http2Session } from 'node:http2';
+import type { Clock, Timer } from '../clock.ts';
+
+/** More than a turn of the event loop. */
+const LAST_LOOK_MS = 100;
+
+/** Asked before each ping. */
+export type PingTimes = () => { readonly periodMs: number; readonly timeoutMs: number };
+
+/** Ends with the connection. */
+export function keepAlive(clock: Clock, session: Http2Session, times: PingTimes): void {
+  let timer: Timer;
+  const pingLater = (): void => {
+    timer = clock.after(times().periodMs, ping);
+  };
+  const ping = (): void => {
+    if (session.destroyed) {
+      return;
+    }
+    const { timeoutMs } = times();
+    const dueAt = clock.monotonic() + timeoutMs;
+    timer = clock.after(timeoutMs, () => {
+      // If this process stood still, the answer may be unread, or the ping unsent.
+      const hasStalled = clock.monotonic() - dueAt > LAST_LOOK_MS;
+      timer = clock.after(hasStalled ? timeoutMs : LAST_LOOK_MS, () => session.destroy());
+    });
+    // A connection that closes sends no ping. Its last calls get the time of one.
+    if (session.closed) {
+      return;
+    }
+    const sent = session.ping((error) => {
+      timer.cancel();
+      if (error === null) {
+        pingLater();
+      } else {
+        session.destroy();
+      }
+    });
+    if (!sent) {
+      session.destroy();
+    }
+  };
+  session.once('close', () => timer.cancel());
+  pingLater();
+}

@@ -1,0 +1,66 @@
+// One call as its caller sees it on HTTP/2: messages out, messages and a status in ("gRPC over HTTP2", the protocol's own
+// description). It knows frames and trailers, not what the bytes mean.
+import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'node:http2';
+import { connectionLost } from './errors.ts';
+import { Inbox } from './inbox.ts';
+import { MAX_ANSWER_BYTES } from './limits.ts';
+import { MessageReader, UNCOUNTED } from './message_reader.ts';
+import { errorOfStatus } from './status.ts';
+
+const ANSWER_LIMITS = { maxMessageBytes: MAX_ANSWER_BYTES, firstBytes: MAX_ANSWER_BYTES };
+
+export class OutgoingCall {
+  /** Takes the framed messages of the caller. */
+  readonly stream: ClientHttp2Stream;
+  readonly answers: Inbox;
+  private readonly address: string;
+  private readonly reader = new MessageReader({ budget: UNCOUNTED }, ANSWER_LIMITS);
+  private status: IncomingHttpHeaders | undefined;
+
+  /** @param address names the server in errors */
+  constructor(stream: ClientHttp2Stream, address: string) {
+    this.stream = stream;
+    this.address = address;
+    this.answers = new Inbox(stream, this.reader);
+    // A call that is refused at once has its status in the headers.
+    stream.on('response', (headers) => 'grpc-status' in headers && this.noteStatus(headers));
+    stream.on('trailers', (trailers) => this.noteStatus(trailers));
+    stream.on('end', () => (this.status === undefined ? setImmediate(() => this.settle()) : this.settle()));
+    stream.on('close', () => this.settle());
+    // `close` follows.
+    stream.on('error', () => undefined);
+  }
+
+  /** Must be called at the end of every call. The server takes a call without a status as cancelled. */
+  leave(): void {
+    const { stream } = this;
+    if (this.status === undefined) {
+      stream.close(constants.NGHTTP2_CANCEL);
+    } else if (!stream.writableEnded && !stream.destroyed) {
+      // Servers limit how many streams a client may reset.
+      stream.end();
+    }
+    this.answers.end();
+    stream.resume();
+  }
+
+  private noteStatus(status: IncomingHttpHeaders): void {
+    this.status = status;
+    // The rest has arrived, and a connection that closes now would drop it.
+    this.stream.on('pause', () => this.stream.resume()).resume();
+  }
+
+  private settle(): void {
+    const { status, stream, address } = this;
+    if (this.answers.hasEnded) {
+      return;
+    }
+    if (status !== undefined && status['grpc-status'] !== '0') {
+      this.answers.end(errorOfStatus(status, address));
+    } else if (status !== undefined && stream.readableEnded && !this.reader.isWithin) {
+      this.answers.end();
+    } else {
+      this.answers.end(connectionLost(address, 'the call ended without its answer'));
+    }
+  }
+}
