@@ -296,19 +296,18 @@ function createNode(
   return { node, tasks: () => current?.tasks() ?? [], unsentStates: () => current?.unsentStates() ?? 0 };
 }
 
-/** Checks the layers that earlier versions unpacked, while the daemon works. */
+/** Checks the configs of images, and the layers that earlier versions unpacked, while the daemon works. */
 function layerRepair(images: LocalImageStore, log: Logger): Startable {
   const ending = new AbortController();
   return {
     start: async () => {
-      images.repairLayers(ending.signal).catch((error: unknown) => {
-        if (!ending.signal.aborted) {
-          log.warn(
-            { error: errorMessage(error) },
-            'cannot check the layers that an earlier version unpacked',
-          );
-        }
-      });
+      Promise.all([images.checkConfigs(ending.signal), images.repairLayers(ending.signal)]).catch(
+        (error: unknown) => {
+          if (!ending.signal.aborted) {
+            log.warn({ error: errorMessage(error) }, 'cannot check the stored images');
+          }
+        },
+      );
     },
     stop: async () => ending.abort(),
   };

@@ -93,7 +93,7 @@ export class ContentStore {
     return checked(digest, await readFile(this.path(digest)));
   }
 
-  /** The same, before skeind serves anybody. For a thousand configs, the trips through the thread pool would take longest. */
+  /** The same, while skeind starts. For a thousand configs, the trips through the thread pool would take longest. */
   documentAtStart(digest: string): Buffer {
     const path = this.path(digest);
     checkDocumentSize(digest, statSync(path, { throwIfNoEntry: false })?.size);

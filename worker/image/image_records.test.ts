@@ -106,6 +106,16 @@ describe('the parts of an image', () => {
     expect((await openRecords()).find('web:1')?.id).toBe(ID);
   });
 
+  it('are deleted when the damaged config of an unused image is first read', async () => {
+    await bring();
+    writeFileSync(content.path(ID), 'x');
+    records = await openRecords();
+    expect([records.find('web:1'), records.list()]).toEqual([undefined, []]);
+    await expect.poll(() => existsSync(layers.path(LAYER))).toBe(false);
+    await bring();
+    expect((await openRecords()).find('web:1')?.id).toBe(ID);
+  });
+
   it('are deleted after the last holder if the config is lost', async () => {
     await bring();
     await records.hold(ID, 'task1');

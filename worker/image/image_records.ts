@@ -2,14 +2,14 @@
 // in memory. Deletes content and layers that no image needs. Knows nothing about registries and archives.
 import { join } from 'node:path';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
-import { assert, errorMessage, SkeinError } from '../../shared/errors.ts';
+import { assert, errorMessage, type SkeinError } from '../../shared/errors.ts';
 import { fullName, invalidReference, parseReference, type Reference } from '../../shared/image_reference.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { HistoryStep, LocalImage } from './api.ts';
 import type { ArchivedParts } from './assemble.ts';
 import { type FoundImage, findImage, findToSave, namesOf, usedParts, without } from './catalog.ts';
 import type { ContentStore } from './content.ts';
-import { type ParsedConfig, parseImageConfig } from './documents.ts';
+import type { ParsedConfig } from './documents.ts';
 import { describeImage, familiar } from './describe_image.ts';
 import { imageNotFound } from './errors.ts';
 import { historyOf } from './history.ts';
@@ -22,6 +22,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
 import { explainFullDisk } from './disk_space.ts';
 import { grantHolds, type HoldWish } from './hold_wishes.ts';
+import { ImageConfigs } from './image_configs.ts';
 import { IndexWriter } from './index_writer.ts';
 import { keptImage, tagOrigin, withFreshNotes, withNames } from './origins.ts';
 
@@ -47,10 +48,12 @@ export class ImageRecords {
   private readonly log: Logger;
   private readonly dependencies: ImageRecordsDependencies;
   private readonly file: IndexWriter;
-  private readonly configs = new Map<string, ParsedConfig>();
+  private readonly configs: ImageConfigs;
   private index: ImageIndex = EMPTY_INDEX;
   /** Changes of the index take turns with the deletion of unneeded parts. */
-  private readonly changes = new WorkQueue();
+  private readonly changes = new WorkQueue((error) =>
+    this.log.warn({ error: errorMessage(error) }, 'cannot remove a lost image'),
+  );
   private readonly wishes = new Set<HoldWish>();
   /** Running additions. Their blobs are not in the index yet, so nothing may be swept meanwhile. */
   private adding = 0;
@@ -63,6 +66,11 @@ export class ImageRecords {
     this.log = dependencies.log;
     this.dependencies = dependencies;
     this.file = new IndexWriter(join(options.directory, 'images.json'));
+    this.configs = new ImageConfigs({
+      content: this.content,
+      isListed: (id) => Object.hasOwn(this.index.images, id),
+      onLost: (id, error) => this.changes.later(() => this.giveUp(id, error)),
+    });
   }
 
   /** Reads the index, and deletes the rest of interrupted pulls. */
@@ -72,17 +80,15 @@ export class ImageRecords {
     if (lostNames.length > 0) {
       this.log.warn({ names: lostNames }, 'images lost these names, because other images have them too');
     }
-    for (const id of Object.keys(this.index.images)) {
-      try {
-        this.configs.set(id, parseImageConfig(this.content.documentAtStart(id), `image ${id}`));
-      } catch (error) {
-        if (!(error instanceof SkeinError && error.code === 'image-damaged')) {
-          throw error;
-        }
-        await this.giveUp(id, error);
-      }
+    this.readConfigs([...imagesInUse(this.index)]);
+    await this.changes.run(() => this.sweep());
+  }
+
+  /** Gives up the images whose config is lost. `open` only reads those that containers use. */
+  readConfigs(ids: readonly string[]): void {
+    for (const id of ids) {
+      this.configs.get(id);
     }
-    await this.sweep();
   }
 
   find(text: string): LocalImage | undefined {
@@ -96,7 +102,8 @@ export class ImageRecords {
   }
 
   list(): readonly LocalImage[] {
-    return [...this.configs.keys()]
+    return Object.keys(this.index.images)
+      .filter((id) => this.configs.has(id))
       .map((id) => this.describe(id))
       .sort((left, right) => right.createdAt - left.createdAt);
   }

@@ -66,6 +66,10 @@ export interface LocalImageStoreOptions extends RegistryOptions {
   readonly directory: string;
 }
 
+/** They take 2 ms. */
+const CONFIGS_AT_ONCE = 32;
+const CONFIG_PAUSE_MS = 50;
+
 export class LocalImageStore implements ImageStore {
   readonly inventory: Inventory;
   readonly copier: Copier;
@@ -115,6 +119,15 @@ export class LocalImageStore implements ImageStore {
     await this.layers.open();
     await this.repair.open();
     await this.records.open();
+  }
+
+  /** Reads the configs that `start` left out, a few at a time. */
+  async checkConfigs(signal: AbortSignal): Promise<void> {
+    const ids = Object.keys(this.records.current.images);
+    for (let at = 0; at < ids.length; at += CONFIGS_AT_ONCE) {
+      await this.dependencies.clock.sleep(CONFIG_PAUSE_MS, signal);
+      this.records.readConfigs(ids.slice(at, at + CONFIGS_AT_ONCE));
+    }
   }
 
   /** Repairs layers that an earlier release unpacked wrongly. This takes minutes after an upgrade, and no time later. */
