@@ -87,9 +87,12 @@ describe.each(clients)('docker $version', (client) => {
       expect(await gateway()).toBe('172.31.0.1');
       await skein('network connect --gw-priority 2 --link web:linked red routed');
       expect(await gateway()).toBe('172.30.0.1');
+      const hosts = () => say('exec', 'routed', 'cat', '/etc/hosts');
+      expect(await hosts()).toMatch(/^172\.30\.0\.\d+\t\w+\trouted$/m);
       expect(await say('exec', 'routed', 'wget', '-qO-', 'http://linked/')).toContain('replica=');
       await say('network', 'disconnect', 'red', 'routed');
       expect(await gateway()).toBe('172.31.0.1');
+      expect((await hosts()).match(/^172\.3[01]/gm)).toEqual(['172.31']);
       await say('rm', '-f', 'routed');
       await say('network', 'rm', 'green');
     },

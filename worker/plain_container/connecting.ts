@@ -1,11 +1,14 @@
 // Connects a container with a network, or disconnects it, while it runs or not.
+import { errorMessage } from '../../shared/errors.ts';
 import type { ContainerNetwork } from '../address_claim/api.ts';
+import { containerFiles } from '../runtime/bundle/container_files.ts';
+import { addHosts, removeHosts } from '../runtime/bundle/hosts_file.ts';
 import type { ContainerRecord } from './api.ts';
 import { type LaunchDependencies, attachRequest, withInterface } from './launch.ts';
 import { withNetwork, withoutNetwork } from './network_change.ts';
 import type { WrittenRecord } from './written_record.ts';
 
-type ConnectingDependencies = Pick<LaunchDependencies, 'addresses' | 'network'>;
+type ConnectingDependencies = Pick<LaunchDependencies, 'addresses' | 'network' | 'runtime' | 'log'>;
 
 export interface ConnectingOptions {
   readonly isRunning: boolean;
@@ -35,13 +38,14 @@ export async function connectNetwork(
   const attachment = withInterface(given, network);
   try {
     const plane = await on.network();
-    const { bridgeAddresses = [] } = await plane.connect(
+    const { bridgeAddresses = [], hostsLines } = await plane.connect(
       attachRequest({ ...record, config }, [attachment], undefined),
       signal,
     );
     const addresses = attachment.networkId === 'bridge' ? bridgeAddresses : attachment.addresses;
     const attachments = [...run.attachments, { ...attachment, addresses }];
     await written.change({ config, run: { ...run, attachments } });
+    await changeHosts(on, id, (path) => addHosts(path, hostsLines));
   } catch (error) {
     await on.addresses.release(id, attachment.networkId);
     throw error;
@@ -71,7 +75,19 @@ export async function disconnectNetwork(
   } finally {
     await plane.disconnect(id, attachment.networkId);
     await on.addresses.release(id, attachment.networkId);
+    await changeHosts(on, id, (path) => removeHosts(path, attachment.addresses));
   }
+}
+
+/** A failure is only logged, because the container's name server knows the same names. */
+function changeHosts(
+  on: ConnectingDependencies,
+  id: string,
+  change: (path: string) => Promise<void>,
+): Promise<void> {
+  return change(containerFiles(on.runtime.runDirectory(id)).hosts).catch((error: unknown) =>
+    on.log.warn({ container: id, error: errorMessage(error) }, 'cannot change /etc/hosts of a container'),
+  );
 }
 
 /** Attachments stand in the order of the networks. */
