@@ -1,6 +1,7 @@
 // One end of a channel as a Node.js stream, so that HTTP can run over it. Both the daemon that opens a channel and the
 // node that joins it use this. Knows nothing of what the bytes mean.
 import { Duplex } from 'node:stream';
+import { systemClock, type Timer } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
 import { type ChannelMessage, MAX_CHANNEL_DATA_BYTES } from '../protocol/channels.ts';
 
@@ -8,6 +9,9 @@ type Done = (error?: Error | null) => void;
 
 /** Writes that wait for one message. Each takes memory besides its bytes. */
 const WRITES_MAX = 256;
+/** So many bytes in one turn are part of a copy. They wait a moment for the next ones. */
+const COPY_BYTES = 16 * 1024;
+const LINGER_MS = 2;
 
 export class ChannelStream extends Duplex {
   private readonly call = new AbortController();
@@ -15,6 +19,7 @@ export class ChannelStream extends Duplex {
   private written: Buffer[] = [];
   private writtenBytes = 0;
   private turnEnd: NodeJS.Immediate | undefined;
+  private lingering: Timer | undefined;
   /** Lets the writer go on, when it has filled a message. */
   private blocked: Done | undefined;
   private finished: Done | undefined;
@@ -36,9 +41,9 @@ export class ChannelStream extends Duplex {
   async *outgoing(first: ChannelMessage): AsyncGenerator<ChannelMessage, void, undefined> {
     yield first;
     while (!this.destroyed) {
-      if (this.written.length > 0) {
+      if (this.written.length > 0 && this.turnEnd === undefined) {
         yield { kind: 'data', data: this.takeMessage() };
-      } else if (this.finished !== undefined) {
+      } else if (this.written.length === 0 && this.finished !== undefined) {
         yield { kind: 'end' };
         this.finished();
         return;
@@ -83,7 +88,7 @@ export class ChannelStream extends Duplex {
       this.blocked = done;
       this.stir();
     } else {
-      this.turnEnd ??= setImmediate(() => this.stir());
+      this.turnEnd ??= setImmediate(() => this.endTurn());
       done();
     }
   }
@@ -138,12 +143,24 @@ export class ChannelStream extends Duplex {
     const { blocked } = this;
     if (this.writtenBytes < MAX_CHANNEL_DATA_BYTES) {
       this.blocked = undefined;
+      if (this.written.length > 0 && this.finished === undefined) {
+        this.turnEnd = setImmediate(() => this.endTurn());
+      }
       blocked?.();
     }
     return data;
   }
 
+  private endTurn(): void {
+    if (this.writtenBytes < COPY_BYTES) {
+      this.stir();
+    } else {
+      this.lingering = systemClock.after(LINGER_MS, () => this.stir());
+    }
+  }
+
   private stir(): void {
+    this.lingering?.cancel();
     clearImmediate(this.turnEnd);
     this.turnEnd = undefined;
     this.wake?.();

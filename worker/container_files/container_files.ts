@@ -16,9 +16,17 @@ import { resolveInRoot } from '../runtime/bundle/rootfs.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
+import { inBatches } from './batches.ts';
 import { containerEnded } from './errors.ts';
 import { FileHelper, type FileHelperOptions, type FileWork } from './file_helper.ts';
-import type { FileChange, FilePlace, FileStat, FileTask, StoppedPlace } from './file_request.ts';
+import {
+  type FileChange,
+  type FilePlace,
+  type FileStat,
+  type FileTask,
+  leavesNoTrace,
+  type StoppedPlace,
+} from './file_request.ts';
 import { linesOf } from './lines.ts';
 import { resumeLeft, whilePaused } from './reading_pause.ts';
 
@@ -112,7 +120,11 @@ export class ContainerFiles {
     const task: FileTask = { kind: 'write', path, keepsKinds, ...(user !== '' && { user }) };
     const { input, ended } = await this.begin(owner, task, signal);
     // A helper that fails breaks the pipe. Its own error says why.
-    const sent = pipeline(decompressed(archive, 'the archive'), input).then(
+    const sent = pipeline(
+      decompressed(archive, 'the archive'),
+      inBatches(this.dependencies.clock),
+      input,
+    ).then(
       () => undefined,
       (error: unknown) => ({ error }),
     );
@@ -279,7 +291,7 @@ export class ContainerFiles {
     return new Promise((resolve, reject) => {
       const request = { container: owner.reference, place, task };
       const ended: Promise<void> = this.helper.run(request, signal, (work) => {
-        if (task.kind !== 'write' && task.kind !== 'hold') {
+        if (task.kind !== 'write' && task.kind !== 'hold' && !leavesNoTrace(request)) {
           work.input.end();
         }
         const event = EVENTS[task.kind];

@@ -9,7 +9,7 @@ import { readError } from '../image/unpack_messages.ts';
 import { killWhenAborted } from '../kernel/child_result.ts';
 import { type SpawnedProcess, textOf } from '../kernel/spawn.ts';
 import { clientIdle, helperFailed } from './errors.ts';
-import { ANSWER_FD, type FileAnswer, type FileRequest, REQUEST_FD } from './file_request.ts';
+import { ANSWER_FD, type FileAnswer, type FileRequest, leavesNoTrace, REQUEST_FD } from './file_request.ts';
 import { linesOf } from './lines.ts';
 import { SpareProcess } from './spare_process.ts';
 
@@ -68,22 +68,33 @@ export class FileHelper {
     return this.processes.run(async () => {
       signal.throwIfAborted();
       const ending = new ChildAbort(signal);
-      const child = this.spare.take();
+      const child = leavesNoTrace(request) ? this.spare.borrow() : this.spare.take();
+      let isKept = false;
       killWhenAborted(child, ending.signal);
       const watch = this.watchClient(child, () => ending.abort(clientIdle(IDLE_MAX_MS)));
       try {
-        await follow(child, { ...request, parent: process.pid }, onReady);
+        const last = await follow(child, { ...request, parent: process.pid }, onReady);
+        isKept = leavesNoTrace(request) && !ending.signal.aborted;
+        if (last.kind === 'failed') {
+          throw readError(last.error);
+        }
       } catch (error) {
         throw ending.signal.aborted ? ending.signal.reason : error;
       } finally {
         watch.stop();
         ending.release();
-        // Its mounts end with it.
-        await withTimeLimit({ clock: this.clock, limitMs: EXIT_WAIT_MS }, () => child.exited).catch(
-          () => undefined,
-        );
+        await (isKept ? this.spare.keep(child) : this.dismiss(child));
       }
     });
+  }
+
+  /** Waits for the end of a helper, because its mounts end with it. */
+  private async dismiss(child: SpawnedProcess): Promise<void> {
+    child.pipes.get(REQUEST_FD)?.destroy();
+    child.pipes.get(ANSWER_FD)?.destroy();
+    await withTimeLimit({ clock: this.clock, limitMs: EXIT_WAIT_MS }, () => child.exited).catch(
+      () => undefined,
+    );
   }
 
   /** Calls `onIdle` when the helper has waited for the client during a whole period. */
@@ -105,26 +116,36 @@ export class FileHelper {
   }
 }
 
+/** What a helper says, over all its requests. */
+interface Voice {
+  readonly answers: AsyncGenerator<string>;
+  readonly problem: Promise<string>;
+}
+
+const voices = new WeakMap<SpawnedProcess, Voice>();
+
+/** @returns the helper's last answer to the request */
 async function follow(
   child: SpawnedProcess,
   request: FileRequest,
   onReady: (work: FileWork) => void,
-): Promise<void> {
+): Promise<FileAnswer> {
   const [input, output, answers] = [child.pipes.get(0), child.pipes.get(1), child.pipes.get(ANSWER_FD)];
   if (input === undefined || output === undefined || answers === undefined) {
     throw new Error('the helper has no pipes');
   }
-  child.pipes.get(REQUEST_FD)?.end(JSON.stringify(request));
-  const problem = textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => '');
-  for await (const line of linesOf(answers)) {
-    const answer: FileAnswer = JSON.parse(line);
-    if (answer.kind === 'failed') {
-      throw readError(answer.error);
-    }
-    if (answer.kind === 'done') {
-      return;
+  const voice = voices.get(child) ?? {
+    answers: linesOf(answers),
+    problem: textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => ''),
+  };
+  voices.set(child, voice);
+  child.pipes.get(REQUEST_FD)?.write(`${JSON.stringify(request)}\n`);
+  for (let line = await voice.answers.next(); line.done !== true; line = await voice.answers.next()) {
+    const answer: FileAnswer = JSON.parse(line.value);
+    if (answer.kind !== 'ready') {
+      return answer;
     }
     onReady({ pid: child.pid, ready: answer, input, output });
   }
-  throw helperFailed(await problem);
+  throw helperFailed(await voice.problem);
 }

@@ -4,7 +4,7 @@ import type { SentError } from '../image/unpack_messages.ts';
 import type { HostMount } from '../runtime/api.ts';
 import type { ProcessIdentity } from '../runtime/host/process_identity.ts';
 
-/** Descriptors of the helper besides its standard streams: the request, and the answers as lines of JSON. */
+/** Descriptors of the helper besides its standard streams: the requests and the answers, as lines of JSON. */
 export const REQUEST_FD = 3;
 export const ANSWER_FD = 4;
 
@@ -54,6 +54,11 @@ export interface FileRequest {
   readonly container: string;
   readonly place: FilePlace;
   readonly task: FileTask;
+}
+
+/** After such a request the helper is as new, and takes another one. `docker cp` begins with one or two of them. */
+export function leavesNoTrace({ place, task }: Pick<FileRequest, 'place' | 'task'>): boolean {
+  return task.kind === 'stat' && place.kind === 'running';
 }
 
 export interface FileStat {

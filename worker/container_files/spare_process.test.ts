@@ -26,6 +26,13 @@ it('the second caller gets the process that was started ahead', async () => {
   expect(children()).toEqual([await use(spare.take())]);
 });
 
+it('a borrowed process serves the next caller too, and none is started for it', async () => {
+  const borrowed = spare.borrow();
+  spare.keep(borrowed);
+  expect(children()).toEqual([borrowed.pid]);
+  expect(await use(spare.take())).toBe(borrowed.pid);
+});
+
 it('a spare that nobody needs ends', async () => {
   await use(spare.take());
   expect(children()).toHaveLength(1);

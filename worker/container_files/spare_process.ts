@@ -19,15 +19,24 @@ export class SpareProcess {
 
   /** A process for the caller alone. Errors of its pipes are ignored. @throws what `spawnProcess` throws */
   take(): SpawnedProcess {
-    const taken = this.release() ?? this.spawn();
+    const taken = this.borrow();
     try {
-      const child = this.spawn();
-      this.spare = { child, timer: this.clock.after(KEPT_MS, () => void this.stop()) };
-      void child.exited.then(() => (this.spare?.child === child ? this.stop() : undefined));
+      this.keep(this.spawn());
     } catch {
       // The next caller starts its own process, and gets the error.
     }
     return taken;
+  }
+
+  /** As `take`, for a caller that will `keep` the process afterwards. No other one is started ahead. */
+  borrow(): SpawnedProcess {
+    return this.release() ?? this.spawn();
+  }
+
+  /** Makes a process that waits for input the spare. Ends the present one. */
+  keep(child: SpawnedProcess): void {
+    void this.stop();
+    this.spare = { child, timer: this.clock.after(KEPT_MS, () => void this.stop()) };
   }
 
   async stop(): Promise<void> {
@@ -51,6 +60,7 @@ export class SpareProcess {
     for (const pipe of child.pipes.values()) {
       pipe.on('error', () => undefined);
     }
+    void child.exited.then(() => (this.spare?.child === child ? this.stop() : undefined));
     return child;
   }
 }
