@@ -16,21 +16,21 @@ export function grantHolds(
   index: Pick<ImageIndex, 'holds'> & { readonly images: object },
   wishes: Iterable<HoldWish>,
 ): { readonly holds: ImageIndex['holds']; readonly released: readonly string[] } {
-  const holds = new Map(Object.entries(index.holds));
+  const holds = { ...index.holds };
   const seen = new Set<string>();
   const released: string[] = [];
   for (const { holder, imageId } of wishes) {
-    const held = holds.get(holder);
+    const held = Object.hasOwn(holds, holder) ? holds[holder] : undefined;
     if (seen.has(holder)) {
       continue;
     }
     seen.add(holder);
     if (imageId === undefined && held !== undefined) {
-      holds.delete(holder);
+      delete holds[holder];
       released.push(held);
     } else if (imageId !== undefined && imageId in index.images) {
-      holds.set(holder, imageId);
+      holds[holder] = imageId;
     }
   }
-  return { holds: Object.fromEntries(holds), released };
+  return { holds, released };
 }

@@ -368,7 +368,7 @@ export class ContainerLife {
     const { id } = this;
     try {
       await this.dependencies.runtime.remove(id);
-      const discard = () => this.written.discard().then(() => giveBack(this.dependencies, id, volumes));
+      const discard = () => giveBack(this.dependencies, id, volumes, this.written.discard());
       await (volumes && this.record.mounts?.length !== 0
         ? this.dependencies.dropping(id, discard)
         : discard());

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { isId } from '../../shared/ids.ts';
+import { allEnded } from '../../shared/async/all_ended.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -86,6 +87,8 @@ export class Containers implements Startable {
     }
     await images.retainHolders(new Set(this.containers.keys()), isContainerId);
     const all = [...this.containers.values()];
+    // The last daemon may have been killed between a record and its hold. A lost image fails the container's start.
+    await Promise.allSettled(all.map(({ id, record }) => images.hold(record.imageId, id)));
     await holdVolumes(
       volumes,
       all.map(({ id, record }) => ({ id, mounts: record.config.spec.mounts })),
@@ -193,7 +196,6 @@ export class Containers implements Startable {
   private async make(record: ContainerRecord, volumes: readonly string[]): Promise<PlainContainer> {
     const rootLimit = record.config.host?.rootLimit;
     try {
-      await this.dependencies.images.hold(record.imageId, record.id);
       const mounts = await foreseeMounts(this.dependencies.volumes, record.id, record.config.spec, volumes);
       if (rootLimit !== undefined && record.project !== undefined) {
         await limitRoot(this.records.writable(record.id), record.project, rootLimit.bytes);
@@ -201,7 +203,10 @@ export class Containers implements Startable {
       // Another container may have taken the name meanwhile.
       this.requireRoom(record.name);
       const container = this.add({ ...record, mounts });
-      await this.records.save(container.record);
+      await allEnded([
+        this.dependencies.images.hold(record.imageId, record.id),
+        this.records.save(container.record),
+      ]);
       this.dependencies.runtime.emit(container.id, 'create');
       return container;
     } catch (error) {

@@ -108,13 +108,17 @@ export async function freeRun(
   }
 }
 
-/** The container is gone for good: image and volumes are free of it, and its anonymous volumes go with it if told so. */
+/**
+ * The container is gone for good: image and volumes are free of it, and its anonymous volumes go with it if told so.
+ * @param discarded the volumes wait for it, because a record that stays must keep its data
+ */
 export async function giveBack(
   on: Pick<LaunchDependencies, 'images' | 'volumes'>,
   id: string,
   volumes: boolean,
+  discarded?: Promise<void>,
 ): Promise<void> {
-  await on.images.release(id);
+  await allEnded([on.images.release(id), discarded]);
   await on.volumes.release(id);
   if (volumes) {
     await removeAnonymousVolumes(on.volumes, id);

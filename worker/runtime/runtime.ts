@@ -182,11 +182,8 @@ export class ContainerRuntime implements Startable {
       const located = await this.bundles.locate(desired);
       const root = await this.bundles.layOut(located, state);
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
-      await allEnded([
-        this.states.update(made.state),
-        this.logs.watch(state),
-        this.outlets.created(made.state),
-      ]);
+      const { states, logs, outlets } = this;
+      await allEnded([states.update(made.state), logs.watch(state), outlets.created(made.state)]);
       return made.warnings;
     } catch (error) {
       await this.oci.delete(desired.id);

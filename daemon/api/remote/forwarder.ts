@@ -234,7 +234,9 @@ function bodyOf(message: IncomingMessage): Promise<Buffer> {
       chunks.push(chunk);
       bytes += chunk.length;
       if (bytes > BODY_MAX_BYTES) {
-        message.destroy(new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`));
+        message.destroy(
+          new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`),
+        );
       }
     });
     message.once('end', () => resolve(Buffer.concat(chunks)));

@@ -37,16 +37,20 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
       .filter((view) => (all || isUp(view.status) || view.status === 'restarting') && passes(view));
     const usage = query.boolean('size') ? await backend.imageUsage() : undefined;
     const shown: unknown[] = [];
+    const now = systemClock.now();
     // Most containers share their image with others.
     const known = new Map<string, ReturnType<typeof imageOf>>();
+    const names = new Map<string, string>();
     for (const view of limit > 0 ? views.slice(0, limit) : views) {
       const image = known.get(view.record.imageId) ?? imageOf(view);
       known.set(view.record.imageId, image);
-      shown.push({
-        ...writeContainerSummary(view, image?.config, systemClock.now()),
-        Image: shownImage(view.record.config.spec.image, image),
-        ...(usage !== undefined && (await containerSize(backend, view, usage))),
-      });
+      const asked = view.record.config.spec.image;
+      const Image = names.get(view.record.imageId + asked) ?? shownImage(asked, image);
+      names.set(view.record.imageId + asked, Image);
+      const summary = Object.assign(writeContainerSummary(view, image?.config, now), { Image });
+      shown.push(
+        usage === undefined ? summary : { ...summary, ...(await containerSize(backend, view, usage)) },
+      );
     }
     return shown;
   });
