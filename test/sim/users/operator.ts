@@ -31,6 +31,8 @@ export class Operator {
   replaced = 0;
   /** True when a machine will be lost as soon as the others can do without it. */
   private doomed = false;
+  /** Losses that will be tried again. The cluster is not at rest before. */
+  private putOff = 0;
   private rolesChangedAt = 0;
   private underWay = 0;
 
@@ -42,6 +44,9 @@ export class Operator {
   get todo(): string | undefined {
     if (this.underWay > 0) {
       return `${this.underWay} calls under way`;
+    }
+    if (this.putOff > 0) {
+      return 'a machine is about to be lost';
     }
     return this.lost.size === 0 ? undefined : `${[...this.lost].join()} to be removed`;
   }
@@ -71,7 +76,11 @@ export class Operator {
     if (!this.survivesWithout(host)) {
       this.doomed = world.now < giveUpAt;
       if (this.doomed) {
-        world.schedule(scope, LOOK_MS, () => this.replace(host, sameAddress, giveUpAt));
+        this.putOff += 1;
+        world.schedule(scope, LOOK_MS, () => {
+          this.putOff -= 1;
+          this.replace(host, sameAddress, giveUpAt);
+        });
       }
       return;
     }
