@@ -23,6 +23,11 @@ const FLUSH_GAP_MS = 40;
 const REST_PER_NODE_MS = 0.5;
 /** A stopping replica waits for its view, so the rest stays well below that wait's limit. */
 const LONGEST_REST_MS = 500;
+/**
+ * Sessions that get new tasks in one flush. On thousands of nodes, each task would travel in a message of its own. The
+ * others keep their place and collect more tasks meanwhile. Stops, views and secrets never wait.
+ */
+const STARTS_PER_FLUSH = 64;
 const FLUSH_RETRY_MS = 200;
 /** Wait before a slow agent is tried again, ms. */
 const BACKLOG_RETRY_MS = 100;
@@ -54,6 +59,8 @@ export class Distribution {
   private storeVersion = 0;
   /** Sessions with assignments to send. */
   private readonly dirty = new Set<Session>();
+  /** Those among them that have more to hear than tasks to run. */
+  private readonly urgent = new Set<Session>();
   /** Sessions that need the facts about the cluster. */
   private readonly uninformed = new Set<Session>();
   /** Undefined when they must be read from the store again. */
@@ -114,6 +121,7 @@ export class Distribution {
   /** The session has ended, so no task waits for its confirmation. */
   dismiss(session: Session): void {
     this.dirty.delete(session);
+    this.urgent.delete(session);
     this.uninformed.delete(session);
     this.drainsTouched = true;
     this.loop.wake();
@@ -162,7 +170,8 @@ export class Distribution {
         this.drains.follow(task.id, change.action === 'remove' ? undefined : task);
         this.drainsTouched ||= isTerminal(task.desiredState);
         this.refuse(change);
-        this.mark(task.nodeId, (marks) => marks.tasks.add(task.id));
+        const mayWait = change.action !== 'remove' && !isTerminal(task.desiredState);
+        this.mark(task.nodeId, (marks) => marks.tasks.add(task.id), mayWait);
         if (change.action === 'update' && change.previous.nodeId !== task.nodeId) {
           this.mark(change.previous.nodeId, (marks) => marks.tasks.add(task.id));
         }
@@ -224,11 +233,14 @@ export class Distribution {
     }
   }
 
-  private mark(nodeId: Id, set: (marks: Marks) => void): void {
+  private mark(nodeId: Id, set: (marks: Marks) => void, mayWait = false): void {
     const session = this.sessions.get(nodeId);
     if (session !== undefined) {
       set(session.marks);
       this.dirty.add(session);
+      if (!mayWait) {
+        this.urgent.add(session);
+      }
     }
   }
 
@@ -247,17 +259,28 @@ export class Distribution {
       }
     }
     this.inform();
-    for (const session of this.dirty) {
-      if (session.isReady && this.send(session)) {
-        this.dirty.delete(session);
-      }
-    }
+    this.sendChanges();
     this.tellDrained();
     if (this.dirty.size > 0 && this.backlogTimer === undefined) {
       this.backlogTimer = this.dependencies.clock.after(BACKLOG_RETRY_MS, () => {
         this.backlogTimer = undefined;
         this.loop.wake();
       });
+    }
+  }
+
+  private sendChanges(): void {
+    let starts = 0;
+    for (const session of this.dirty) {
+      const mayWait = !this.urgent.has(session) && !session.needsFull;
+      const before = session.sequence;
+      if (mayWait && starts >= STARTS_PER_FLUSH) {
+        this.loop.wake();
+      } else if (session.isReady && this.send(session)) {
+        this.dirty.delete(session);
+        this.urgent.delete(session);
+        starts += Number(mayWait && session.sequence > before);
+      }
     }
   }
 

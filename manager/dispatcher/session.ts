@@ -37,9 +37,10 @@ export class Session {
   hasLeft = false;
   /** When the last message of the node arrived, monotonic ms. */
   heardAt: number;
+  /** The number of the last message with assignments. */
+  sequence = 0;
   private readonly clock: Clock;
   private set: NodeAssignments;
-  private sequence = 0;
   private wantsFull = true;
   private told: DispatcherMessage | undefined;
   private budget = MESSAGE_BURST;

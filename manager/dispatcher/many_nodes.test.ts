@@ -1,0 +1,27 @@
+// Tasks for more nodes than one flush serves.
+import { expect, it } from 'vitest';
+import { placed, setUpCluster, TestAgent } from '../../test/support/dispatcher_agent.ts';
+
+const NODES = 200;
+const isAssignments = ({ kind }: { readonly kind: string }) => kind === 'assignments';
+
+it('new tasks reach many nodes in turn, and a stop does not wait for them', async () => {
+  const { dispatcher, write, clock } = await setUpCluster(NODES);
+  const agents = Array.from({ length: NODES }, (_, at) => new TestAgent(dispatcher, `n${at + 1}`).register());
+  await clock.advance(100);
+  await write((tx) => tx.create('task', placed('old', `n${NODES}`, { networks: [] })));
+  await clock.advance(100);
+  const heard = agents.map((agent) => ({ agent, before: agent.heard.filter(isAssignments).length }));
+  const told = () => heard.map(({ agent, before }) => agent.heard.filter(isAssignments).length > before);
+
+  await write((tx) => {
+    for (let number = 1; number <= NODES; number += 1) {
+      tx.create('task', placed(`t${number}`, `n${number}`, { networks: [] }));
+    }
+    tx.update('task', { ...(tx.get('task', 'old') ?? placed('old', '')), desiredState: 'shutdown' });
+  });
+  await clock.advance(1);
+  expect([told().at(0), told().at(-2), told().at(-1)]).toEqual([true, false, true]);
+  await clock.advance(200);
+  expect(told().every(Boolean)).toBe(true);
+});
