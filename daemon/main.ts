@@ -1,6 +1,6 @@
 // Entry point of skeind: flags in, a daemon until a signal, exit code 1 with one clear line when it cannot start.
 import { errorMessage } from '../shared/errors.ts';
-import { giveSmallHeapRoom } from '../shared/heap_room.ts';
+import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger } from '../shared/log.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Daemon } from './daemon.ts';
@@ -51,7 +51,7 @@ async function run(options: DaemonOptions): Promise<void> {
     process.exit(1);
   });
   await daemon.start();
-  giveSmallHeapRoom();
+  sizeHeapRoom();
 }
 
 function main(): void {

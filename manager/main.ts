@@ -3,7 +3,7 @@
 import { createInterface } from 'node:readline';
 import { systemClock } from '../shared/clock.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
-import { giveSmallHeapRoom } from '../shared/heap_room.ts';
+import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
 import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
@@ -90,7 +90,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
-giveSmallHeapRoom();
+sizeHeapRoom();
 const input = createInterface({ input: process.stdin });
 input.once('line', (line) => {
   const config: ManagerConfig = JSON.parse(line);

@@ -1,21 +1,31 @@
-// Keeps V8 from collecting a small heap again and again while much data passes through the process. V8 counts buffers as
-// growth of the heap. So it marked all objects after every 13 MB of a copy, which took a third of the processor time.
+// Chooses how much the heap may grow between two full collections. V8 counts buffers as growth. So it marked all objects of a
+// small heap after every 13 MB of a copy, which took a third of the processor time.
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /** A larger heap gets enough room by V8's own rule. */
 const SMALL_HEAP_BYTES = 96 * 1024 * 1024;
 /** The most that V8 chooses by itself. It leaves room for the buffers between two of its cheap collections. */
-const GROWTH_PERCENT = 300;
+const SMALL_GROWTH_PERCENT = 300;
+/** By its own rule, V8 would let the heap of a large cluster grow to four times its content. */
+const LARGE_HEAP_BYTES = 192 * 1024 * 1024;
+const LARGE_GROWTH_PERCENT = 25;
+const OWN_RULE = 0;
 
 /** For the entry file of a process. V8 reads the setting at the end of each full collection. */
-export function giveSmallHeapRoom(): void {
-  let wasSmall = false;
+export function sizeHeapRoom(): void {
+  let percent = OWN_RULE;
   const adjust = (): void => {
-    const isSmall = getHeapStatistics().used_heap_size < SMALL_HEAP_BYTES;
-    if (isSmall !== wasSmall) {
-      wasSmall = isSmall;
-      setFlagsFromString(`--heap-growing-percent=${isSmall ? GROWTH_PERCENT : 0}`);
+    const bytes = getHeapStatistics().used_heap_size;
+    const wanted =
+      bytes < SMALL_HEAP_BYTES
+        ? SMALL_GROWTH_PERCENT
+        : bytes < LARGE_HEAP_BYTES
+          ? OWN_RULE
+          : LARGE_GROWTH_PERCENT;
+    if (wanted !== percent) {
+      percent = wanted;
+      setFlagsFromString(`--heap-growing-percent=${percent}`);
     }
   };
   adjust();

@@ -104,6 +104,9 @@ export function verifyCertificate(options: VerifyOptions): CertificateFacts {
 
 /** Throws `certificate-expired` or `certificate-not-yet-valid` with both times. */
 export function checkValidity(facts: Pick<CertificateFacts, 'notBefore' | 'notAfter'>, now: number): void {
+  if (now >= facts.notBefore && now <= facts.notAfter) {
+    return;
+  }
   const data = {
     now: isoTime(now),
     validFrom: isoTime(facts.notBefore),

@@ -89,7 +89,7 @@ export async function signNodeCertificate(
   random: Random,
 ): Promise<SignedCertificate> {
   const publicKey = await readRequest(csrPem);
-  const issuer = new X509Certificate(root.certPem);
+  const issuer = await issuerOf(root);
   const { now, lifeMs, notBefore = now - BACKDATE_MS } = parameters;
   const notAfter = now + lifeMs;
   const certificate = await X509CertificateGenerator.create({
@@ -99,10 +99,10 @@ export async function signNodeCertificate(
       { OU: [ROLE_UNITS[parameters.role]] },
       { CN: [parameters.nodeId] },
     ],
-    issuer: issuer.subjectName,
+    issuer: issuer.name,
     notBefore: new Date(notBefore),
     notAfter: new Date(notAfter),
-    signingKey: (await importRootKey(root.keyPem)).privateKey,
+    signingKey: issuer.signingKey,
     signingAlgorithm: SIGNATURE_ALGORITHM,
     publicKey,
     extensions: [
@@ -114,12 +114,36 @@ export async function signNodeCertificate(
         { type: 'dns', value: parameters.nodeId },
       ]),
       await SubjectKeyIdentifierExtension.create(publicKey),
-      ...authorityKeyOf(issuer),
+      ...issuer.authorityKey,
     ],
   });
   const certificatePem = `${certificate.toString('pem')}\n`;
   const issued = new NodeCertificate(certificatePem);
   return { certificatePem, notAfter: Date.parse(issued.validTo), serial: issued.serialNumber };
+}
+
+interface Issuer extends RootPair {
+  readonly name: X509Certificate['subjectName'];
+  readonly signingKey: webcrypto.CryptoKey;
+  readonly authorityKey: readonly AuthorityKeyIdentifierExtension[];
+}
+
+/** The root that signed last. Reading it takes as long as signing. */
+let lastIssuer: Issuer | undefined;
+
+async function issuerOf({ certPem, keyPem }: RootPair): Promise<Issuer> {
+  if (lastIssuer?.certPem !== certPem || lastIssuer.keyPem !== keyPem) {
+    const certificate = new X509Certificate(certPem);
+    const { privateKey: signingKey } = await importRootKey(keyPem);
+    lastIssuer = {
+      certPem,
+      keyPem,
+      signingKey,
+      name: certificate.subjectName,
+      authorityKey: authorityKeyOf(certificate),
+    };
+  }
+  return lastIssuer;
 }
 
 /**

@@ -1,6 +1,6 @@
 // Parts of a spec that earlier releases silently drop. Each node lists the parts that it knows among its plugins. A
 // manager accepts such a part only when every node knows it, so that no node runs half of a spec.
-import type { EnginePlugin, Node } from './node.ts';
+import type { EnginePlugin, Node, NodeDescription } from './node.ts';
 
 const FEATURES = [
   // Whether what is mounted below a read-only mount is read-only too.
@@ -50,12 +50,27 @@ export function upgradeProblem(
   who = 'node',
 ): string | undefined {
   for (const { id, description } of nodes) {
-    const plugins = description?.engine.plugins ?? [];
-    if (!plugins.some(({ type, name }) => type === PLUGIN_TYPE && name === feature)) {
+    if (description === undefined || !featuresOf(description).has(feature)) {
       return `${part} needs this release on every ${who}: upgrade ${description?.hostname ?? id} first`;
     }
   }
   return undefined;
+}
+
+/** Each new service asks every node. Descriptions never change, and nodes of this release share one set. */
+const featuresByNode = new WeakMap<NodeDescription, ReadonlySet<string>>();
+const ALL_FEATURES: ReadonlySet<string> = new Set(FEATURES);
+
+function featuresOf(description: NodeDescription): ReadonlySet<string> {
+  let features = featuresByNode.get(description);
+  if (features === undefined) {
+    const names = description.engine.plugins
+      .filter(({ type }) => type === PLUGIN_TYPE)
+      .map(({ name }) => name);
+    features = FEATURES.every((feature) => names.includes(feature)) ? ALL_FEATURES : new Set(names);
+    featuresByNode.set(description, features);
+  }
+  return features;
 }
 
 /** Like `upgradeProblem`, for what workers need not know. */
