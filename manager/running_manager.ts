@@ -38,6 +38,7 @@ import { isRevoked } from './ca/server.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
+import { MISSED_PERIODS } from './dispatcher/heartbeat.ts';
 import { clusterWatch } from './hosts/cluster_watch.ts';
 import type { HostWatch } from './hosts/host_watch.ts';
 import { hostLives, sendProbe } from './hosts/probe.ts';
@@ -144,7 +145,9 @@ export class RunningManager {
       { identity: this.identity, clock, log, isRevoked: (nodeId) => isRevoked(store.view, nodeId) },
       hostAndPort(config.listenAddress),
     );
-    this.cluster = new RpcServer({ listener: this.listener, clock, log });
+    // A daemon that stands still keeps its connection nearly as long as its heartbeats may be missed.
+    const patienceMs = () => (MISSED_PERIODS - 1) * dispatcher.periodMs();
+    this.cluster = new RpcServer({ listener: this.listener, clock, log, patienceMs });
     this.local = new RpcServer({ listener: new UnixListener({}, { path: config.socket }), clock, log });
     const manager: ManagerService = { getState: async () => this.state() };
     const atLeaderControl = guardEarlierLeader(atLeader(controlMethods, control), {

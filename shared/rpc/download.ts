@@ -7,6 +7,7 @@ import { type Trust, TrustCredentials } from './credentials.ts';
 import { DOWNLOAD_PROTOCOL, FrameReader } from './download_frames.ts';
 import { connectionLost } from './errors.ts';
 import { framed } from './incoming_call.ts';
+import { KEEPALIVE_PERIOD_MS } from './limits.ts';
 import type { ServerStreamMethod } from './method.ts';
 import { parseCarried } from './status.ts';
 
@@ -23,7 +24,7 @@ export interface DownloadOptions {
   /** `host:port` */
   readonly address: string;
   readonly trust: Trust;
-  /** The caller must end a download that stalls, because nothing pings the server. */
+  /** The caller must end a download that stalls, because only the kernel asks whether the server's host lives. */
   readonly signal: AbortSignal;
 }
 
@@ -50,6 +51,7 @@ export async function* download<Request, Response>(
   socket.once('close', () => receiver.lose('the manager closed the connection'));
   verified
     .then(() => {
+      socket.setKeepAlive(true, KEEPALIVE_PERIOD_MS);
       socket.write(Buffer.concat([Buffer.from(method.path), method.encodeRequest(request)].map(framed)));
     })
     .catch((error: unknown) => receiver.lose(errorMessage(error)));

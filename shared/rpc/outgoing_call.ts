@@ -22,8 +22,13 @@ export class OutgoingCall {
     this.stream = stream;
     this.address = address;
     this.answers = new Inbox(stream, this.reader);
-    // A call that is refused at once has its status in the headers.
-    stream.on('response', (headers) => 'grpc-status' in headers && this.noteStatus(headers));
+    stream.on('response', (headers) => {
+      // A call that is refused at once has its status in the headers, and no messages.
+      if ('grpc-status' in headers) {
+        this.status = headers;
+        this.answers.end(headers['grpc-status'] === '0' ? undefined : errorOfStatus(headers, address));
+      }
+    });
     stream.on('trailers', (trailers) => this.noteStatus(trailers));
     stream.on('end', () => (this.status === undefined ? setImmediate(() => this.settle()) : this.settle()));
     stream.on('close', () => this.settle());

@@ -28,6 +28,8 @@ export interface RpcServerDependencies {
   readonly listener: RpcListener;
   readonly clock: Clock;
   readonly log: Logger;
+  /** A peer may take at least this long to answer a ping. */
+  readonly patienceMs?: () => number;
 }
 
 /** Runs the implementation with (request or messages, context), or with the context alone. */
@@ -106,7 +108,7 @@ export class RpcServer implements Startable {
   }
 
   private connect({ socket, key, isStranger, isDownload }: AcceptedConnection): void {
-    const { clock, listener } = this.dependencies;
+    const { clock, listener, patienceMs } = this.dependencies;
     if (this.isStopping) {
       socket.destroy();
       return;
@@ -117,7 +119,7 @@ export class RpcServer implements Startable {
       return;
     }
     const connection: ServerConnection = new ServerConnection(
-      { clock, connectionCount: () => this.connections.size },
+      { clock, patienceMs, connectionCount: () => this.connections.size },
       {
         socket,
         keepalive: !listener.isLocal,

@@ -34,17 +34,19 @@ class HandClock implements Clock {
 
 let clock: HandClock;
 let connections: number;
+let patienceMs: number;
 let server: Server;
 let client: ClientHttp2Session;
 
 beforeEach(async () => {
   clock = new HandClock();
   connections = 1;
+  patienceMs = 0;
   const accepted = new Promise<void>((resolve) => {
     server = createServer((socket) => {
       const hooks = { onCall: () => undefined, onClosed: () => undefined };
       new ServerConnection(
-        { clock, connectionCount: () => connections },
+        { clock, connectionCount: () => connections, patienceMs: () => patienceMs },
         { socket, keepalive: true, maxCalls: 1 },
         hooks,
       );
@@ -91,4 +93,10 @@ it('a silent peer is cut', async () => {
   clock.fire();
   clock.fire();
   await expect.poll(() => client.closed).toBe(true);
+});
+
+it('waits longer for the answer to a ping where the cluster is patient', () => {
+  patienceMs = 12_000;
+  clock.fire();
+  expect(clock.delays).toEqual([12_000]);
 });

@@ -22,6 +22,13 @@ export interface ServerConnectionHooks {
   onClosed(): void;
 }
 
+export interface ServerConnectionDependencies {
+  readonly clock: Clock;
+  readonly connectionCount: () => number;
+  /** A peer may take at least this long to answer a ping. */
+  readonly patienceMs?: (() => number) | undefined;
+}
+
 export interface ServerConnectionOptions {
   readonly socket: Duplex;
   /** Whether to ping the peer. The kernel reports when a peer on this machine is gone. */
@@ -36,7 +43,7 @@ export class ServerConnection {
   private isWide = false;
 
   constructor(
-    dependencies: { readonly clock: Clock; readonly connectionCount: () => number },
+    dependencies: ServerConnectionDependencies,
     options: ServerConnectionOptions,
     hooks: ServerConnectionHooks,
   ) {
@@ -56,7 +63,7 @@ export class ServerConnection {
     if (options.keepalive) {
       keepAlive(dependencies.clock, this.session, () => ({
         periodMs: this.stretched(KEEPALIVE_PERIOD_MS),
-        timeoutMs: this.stretched(KEEPALIVE_TIMEOUT_MS),
+        timeoutMs: Math.max(this.stretched(KEEPALIVE_TIMEOUT_MS), dependencies.patienceMs?.() ?? 0),
       }));
     }
   }
