@@ -1,6 +1,7 @@
 // An image on one node reaches five others: through the cluster, and from Debian's registry on that node, in turn. The time runs
 // from the creation of a service until its five tasks run.
 // Build, then as root: node dist/bench/image_travel.js [--megabytes 300] [--rounds 3] [--from manager|worker] [--mbit 1000]
+//   [--tls]
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,6 +28,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '3' },
     from: { type: 'string', default: 'manager' },
     mbit: { type: 'string' },
+    tls: { type: 'boolean', default: false },
   },
 });
 const source = values.from === 'worker' ? 'h2' : 'h1';
@@ -91,6 +93,15 @@ async function makeImages(raised: Promise<void>): Promise<void> {
   ]);
 }
 
+/** The registry encrypts from now on, as the cluster always does. */
+async function secureRegistry(): Promise<void> {
+  const [certificate, key] = [join(directory, 'registry.crt'), join(directory, 'registry.key')];
+  const words = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=registry'.split(' ');
+  await run('openssl', [...words, '-out', certificate, '-keyout', key]);
+  await registry.stop();
+  await registry.start({ certificate, key });
+}
+
 /** Bytes that the last host has received. It is a worker, so it relays nothing. */
 async function receivedBytes(): Promise<number> {
   const pid = (await readFile(`/run/${lab.options.name}-lab/h6/skeind.pid`, 'utf8')).trim();
@@ -150,6 +161,9 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 try {
   say('raising six hosts, and making the image');
   await makeImages(raise());
+  if (values.tls) {
+    await secureRegistry();
+  }
   const ways = [
     { name: `from a ${values.from}`, image: 'built', samples: [] as (readonly number[])[] },
     { name: 'from its registry', image: 'bench/pushed', samples: [] as (readonly number[])[] },

@@ -42,8 +42,11 @@ export class LocalRegistry {
     this.address = options.address;
   }
 
-  /** @throws Error with its last words when it does not listen in time */
-  async start(): Promise<void> {
+  /**
+   * @param tls paths of PEM files. `push` only works without them.
+   * @throws Error with its last words when it does not listen in time
+   */
+  async start(tls?: { readonly certificate: string; readonly key: string }): Promise<void> {
     const { directory, address, namespace, users } = this.options;
     const path = join(directory, `${namespace ?? 'registry'}.yml`);
     // YAML takes JSON.
@@ -53,7 +56,7 @@ export class LocalRegistry {
         version: 0.1,
         log: { level: 'info' },
         storage: { filesystem: { rootdirectory: join(directory, 'data') } },
-        http: { addr: address },
+        http: { addr: address, tls },
         ...(users !== undefined && { auth: { htpasswd: { realm: 'registry', path: users.file } } }),
       }),
     );
