@@ -145,7 +145,7 @@ export class RunningManager {
       { identity: this.identity, clock, log, isRevoked: (nodeId) => isRevoked(store.view, nodeId) },
       hostAndPort(config.listenAddress),
     );
-    // A daemon that stands still keeps its connection nearly as long as its heartbeats may be missed.
+    // A stalled daemon may answer a ping late. The limit is one period below that of its heartbeats.
     const patienceMs = () => (MISSED_PERIODS - 1) * dispatcher.periodMs();
     this.cluster = new RpcServer({ listener: this.listener, clock, log, patienceMs });
     this.local = new RpcServer({ listener: new UnixListener({}, { path: config.socket }), clock, log });

@@ -10,19 +10,13 @@ const SMALL_GROWTH_PERCENT = 300;
 /** By its own rule, V8 would let the heap of a large cluster grow to four times its content. */
 const LARGE_HEAP_BYTES = 192 * 1024 * 1024;
 const LARGE_GROWTH_PERCENT = 25;
-const OWN_RULE = 0;
+const V8_DECIDES = 0;
 
 /** For the entry file of a process. V8 reads the setting at the end of each full collection. */
 export function sizeHeapRoom(): void {
-  let percent = OWN_RULE;
+  let percent = V8_DECIDES;
   const adjust = (): void => {
-    const bytes = getHeapStatistics().used_heap_size;
-    const wanted =
-      bytes < SMALL_HEAP_BYTES
-        ? SMALL_GROWTH_PERCENT
-        : bytes < LARGE_HEAP_BYTES
-          ? OWN_RULE
-          : LARGE_GROWTH_PERCENT;
+    const wanted = growthPercent(getHeapStatistics().used_heap_size);
     if (wanted !== percent) {
       percent = wanted;
       setFlagsFromString(`--heap-growing-percent=${percent}`);
@@ -30,4 +24,11 @@ export function sizeHeapRoom(): void {
   };
   adjust();
   new PerformanceObserver(adjust).observe({ type: 'gc' });
+}
+
+function growthPercent(heapBytes: number): number {
+  if (heapBytes < SMALL_HEAP_BYTES) {
+    return SMALL_GROWTH_PERCENT;
+  }
+  return heapBytes < LARGE_HEAP_BYTES ? V8_DECIDES : LARGE_GROWTH_PERCENT;
 }

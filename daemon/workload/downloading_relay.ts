@@ -13,14 +13,12 @@ export function downloadingRelay(
   return {
     async *fetch(request, context) {
       const options = { ...target, signal: context.signal };
-      let hasData = false;
       try {
         for await (const data of download(dependencies, imageRelayMethods.fetch, request, options)) {
-          hasData ||= data.length > 0;
           yield { kind: 'data', data };
         }
       } catch (error) {
-        if (hasData || !(error instanceof SkeinError && error.code === 'download-refused')) {
+        if (!(error instanceof SkeinError && error.code === 'download-refused')) {
           throw error;
         }
         yield* ordinary.fetch(request, context);

@@ -59,7 +59,7 @@ export class Distribution {
   private storeVersion = 0;
   /** Sessions with assignments to send. */
   private readonly dirty = new Set<Session>();
-  /** Those among them that have more to hear than tasks to run. */
+  /** Dirty sessions that must not wait, because they have a stop, a view, a secret or a config to send. */
   private readonly urgent = new Set<Session>();
   /** Sessions that need the facts about the cluster. */
   private readonly uninformed = new Set<Session>();

@@ -4,7 +4,7 @@ import type { Id } from '../model/meta.ts';
 import type { ManagerPeer } from './dispatcher.ts';
 import type { CallContext } from './peer.ts';
 
-/** Largest piece of data in one message: large enough for speed, small enough to share a connection. */
+/** Largest piece of data in one message of a channel: large enough for speed, small enough to share a connection. */
 export const MAX_CHANNEL_DATA_BYTES = 256 * 1024;
 
 export type ChannelMessage =

@@ -9,13 +9,13 @@ type Done = (error?: Error | null) => void;
 
 /** Writes that wait for one message. Each takes memory besides its bytes. */
 const WRITES_MAX = 256;
-/** So many bytes in one turn are part of a copy. They wait a moment for the next ones. */
+/** This many bytes in one turn mean that a copy runs. They wait LINGER_MS for more. */
 const COPY_BYTES = 16 * 1024;
 const LINGER_MS = 2;
 
 export class ChannelStream extends Duplex {
   private readonly call = new AbortController();
-  /** Writes of one turn of the event loop travel together, because each message costs three processes a turn. */
+  /** Writes of one turn of the event loop travel together, because each message wakes three processes. */
   private written: Buffer[] = [];
   private writtenBytes = 0;
   private turnEnd: NodeJS.Immediate | undefined;

@@ -1,5 +1,5 @@
 // The wire format of downloads. A download is a call with a stream of bytes as its answer, on a TLS connection of its own.
-// Without HTTP/2 and gRPC, a megabyte costs both ends a third of the processor time.
+// That saves both ends the processor time of HTTP/2 and of gRPC's messages.
 //
 // A frame is one byte for its kind, four for its length, and that many bytes. The caller sends two frames of kind 0, as gRPC
 // would: the method's path and the request. The server sends `data` frames and then one `end`.

@@ -51,7 +51,7 @@ export class OutgoingCall {
 
   private noteStatus(status: IncomingHttpHeaders): void {
     this.status = status;
-    // The rest has arrived, and a connection that closes now would drop it.
+    // All messages have arrived. Read them now, because a closing connection drops unread ones.
     this.stream.on('pause', () => this.stream.resume()).resume();
   }
 

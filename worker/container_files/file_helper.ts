@@ -116,13 +116,13 @@ export class FileHelper {
   }
 }
 
-/** What a helper says, over all its requests. */
-interface Voice {
+/** The readers of a helper's pipes. They last over all its requests. */
+interface HelperOutput {
   readonly answers: AsyncGenerator<string>;
   readonly problem: Promise<string>;
 }
 
-const voices = new WeakMap<SpawnedProcess, Voice>();
+const outputs = new WeakMap<SpawnedProcess, HelperOutput>();
 
 /** @returns the helper's last answer to the request */
 async function follow(
@@ -134,18 +134,18 @@ async function follow(
   if (input === undefined || output === undefined || answers === undefined) {
     throw new Error('the helper has no pipes');
   }
-  const voice = voices.get(child) ?? {
+  const said = outputs.get(child) ?? {
     answers: linesOf(answers),
     problem: textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => ''),
   };
-  voices.set(child, voice);
+  outputs.set(child, said);
   child.pipes.get(REQUEST_FD)?.write(`${JSON.stringify(request)}\n`);
-  for (let line = await voice.answers.next(); line.done !== true; line = await voice.answers.next()) {
+  for (let line = await said.answers.next(); line.done !== true; line = await said.answers.next()) {
     const answer: FileAnswer = JSON.parse(line.value);
     if (answer.kind !== 'ready') {
       return answer;
     }
     onReady({ pid: child.pid, ready: answer, input, output });
   }
-  throw helperFailed(await voice.problem);
+  throw helperFailed(await said.problem);
 }

@@ -1,4 +1,4 @@
-// Removes directories with half the trips through the thread pool that Node's `rm` takes. A container's end removes five.
+// Removes directories with fewer trips through the thread pool than Node's `rm`. The end of each container removes several.
 import { readdir, rm, rmdir, unlink } from 'node:fs/promises';
 import { hasErrno } from './errors.ts';
 

@@ -106,7 +106,7 @@ export class Forwarder {
     const headers = answer.rawHeaders.filter((_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''));
     const makesCommand = raw.method === 'POST' && MAKES_COMMAND.test(request.url) && statusCode === 201;
     if (makesCommand || Number(answer.headers['content-length']) <= BODY_MAX_BYTES) {
-      // One write wakes the client once.
+      // A short answer goes out in one write, so the client wakes once.
       await bodyOf(answer).then(
         (body) => {
           if (makesCommand) {
@@ -147,11 +147,7 @@ export class Forwarder {
         channel.off('error', reject);
         this.channels.give(nodeId, channel);
       });
-      // `pipeline` would cost a short request as much as all the rest here.
-      raw.pipe(there);
-      raw.once('close', () => raw.readableEnded || there.destroy(new Error('the client is gone')));
-      // A client reads no error before it has sent all.
-      there.once('close', () => raw.unpipe(there).resume());
+      pipeline(raw, there).catch(reject);
     });
   }
 
@@ -226,23 +222,17 @@ function refusal(error: unknown): string {
   );
 }
 
-function bodyOf(message: IncomingMessage): Promise<Buffer> {
+async function bodyOf(message: IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  return new Promise((resolve, reject) => {
-    message.on('data', (chunk: Buffer) => {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes > BODY_MAX_BYTES) {
-        message.destroy(
-          new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`),
-        );
-      }
-    });
-    message.once('end', () => resolve(Buffer.concat(chunks)));
-    message.on('error', reject);
-    message.once('close', () => message.readableEnded || reject(new Error('the body was cut')));
-  });
+  for await (const chunk of message) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > BODY_MAX_BYTES) {
+      throw new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`);
+    }
+  }
+  return Buffer.concat(chunks);
 }
 
 /** A name with a broken escape stays as it is. No container has such a name. */

@@ -38,19 +38,23 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
     const usage = query.boolean('size') ? await backend.imageUsage() : undefined;
     const shown: unknown[] = [];
     const now = systemClock.now();
-    // Most containers share their image with others.
-    const known = new Map<string, ReturnType<typeof imageOf>>();
-    const names = new Map<string, string>();
-    for (const view of limit > 0 ? views.slice(0, limit) : views) {
-      const image = known.get(view.record.imageId) ?? imageOf(view);
-      known.set(view.record.imageId, image);
+    // Most containers share their image and its name with others.
+    const known = new Map<string, { readonly image: ReturnType<typeof imageOf>; readonly name: string }>();
+    const describeImage = (view: ContainerView) => {
       const asked = view.record.config.spec.image;
-      const Image = names.get(view.record.imageId + asked) ?? shownImage(asked, image);
-      names.set(view.record.imageId + asked, Image);
-      const summary = Object.assign(writeContainerSummary(view, image?.config, now), { Image });
-      shown.push(
-        usage === undefined ? summary : { ...summary, ...(await containerSize(backend, view, usage)) },
-      );
+      const key = `${view.record.imageId} ${asked}`;
+      let described = known.get(key);
+      if (described === undefined) {
+        const image = imageOf(view);
+        described = { image, name: shownImage(asked, image) };
+        known.set(key, described);
+      }
+      return described;
+    };
+    for (const view of limit > 0 ? views.slice(0, limit) : views) {
+      const { image, name } = describeImage(view);
+      const size = usage === undefined ? undefined : await containerSize(backend, view, usage);
+      shown.push(Object.assign(writeContainerSummary(view, image?.config, now), { Image: name }, size));
     }
     return shown;
   });

@@ -17,7 +17,7 @@ export class CrunShortcuts {
   private readonly stateRoot: string;
   /** What crun compiled, by the text of the rules. */
   private readonly filters = new BoundedMap<string, string>(FILTERS_MAX);
-  /** Containers without hooks, because only crun runs those. */
+  /** Containers without hooks. The others need crun, because it runs their hooks. */
   private readonly hookless = new Map<string, 'created' | 'started'>();
 
   constructor({ stateRoot }: { readonly stateRoot: string }) {

@@ -16,8 +16,8 @@ const CALL_TIMEOUT_MS = 30_000;
 /** As much of a health probe's output as Docker keeps. */
 const EXEC_OUTPUT_MAX_BYTES = 4096;
 /**
- * Hides the hierarchy that crun cannot work with (see `RuntimePrograms.hideUnified`). crun writes files there all the same.
- * On a tmpfs of their own they end with the namespace.
+ * Hides the hierarchy that crun cannot work with (see `RuntimePrograms.hideUnified`). crun still writes files there, so
+ * a new tmpfs covers it. That tmpfs ends with the mount namespace.
  */
 const HIDE_UNIFIED = 'mount -cin -t tmpfs none /sys/fs/cgroup/unified && exec "$0" "$@"';
 /** runc and crun only need a PATH for their helpers. */

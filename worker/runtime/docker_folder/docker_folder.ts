@@ -133,15 +133,18 @@ export class DockerFolder {
 
   /**
    * Leaves all that is not named like a container, because shippers keep their own files beside the logs.
-   * @param empty removes what the folder should hold, which is quicker than looking
+   * @param empty removes the one entry that skein made there. That is quicker than a recursive removal.
    */
   private async delete(parent: string, id: string, empty?: (path: string) => Promise<void>): Promise<void> {
-    if (/^[\da-f]{64}$/.test(id)) {
-      const path = join(this.folder, parent, id);
-      const removeAll = () => rm(path, { recursive: true, force: true });
-      await (empty?.(path)
-        .then(() => rmdir(path))
-        .catch(removeAll) ?? removeAll());
+    if (!/^[\da-f]{64}$/.test(id)) {
+      return;
+    }
+    const path = join(this.folder, parent, id);
+    try {
+      await empty?.(path);
+      await rmdir(path);
+    } catch {
+      await rm(path, { recursive: true, force: true });
     }
   }
 
