@@ -35,6 +35,7 @@ export async function createApiBackend(
     builder: parts.builder,
     living: parts.runtime.living,
     files: parts.files,
+    directChannels: parts.directChannels,
     measures: parts.measures,
     figures: () => node.figures(),
     metrics,

@@ -4,11 +4,13 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
 import { Enrolment } from '../shared/enrolment/enrolment.ts';
-import { errorMessage } from '../shared/errors.ts';
+import { assert, errorMessage } from '../shared/errors.ts';
+import type { CurrentIdentity } from '../shared/identity/identity.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { NodeDescription } from '../shared/model/node.ts';
 import type { Random } from '../shared/random.ts';
+import { DirectChannels } from '../shared/rpc/direct_channel.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
 import { ClaimFile } from '../worker/address_claim/claim_file.ts';
 import { NodeClaims } from '../worker/address_claim/node_claims.ts';
@@ -84,6 +86,7 @@ export interface DaemonParts {
   readonly files: ContainerFiles;
   readonly builder: Builder;
   readonly node: SwarmNode;
+  readonly directChannels: DirectChannels;
   /** The program that balances virtual addresses. */
   readonly balancer: 'ipvs' | 'nft';
   /** What this node tells about itself. @param trustRootPem root certificate of its cluster, or empty */
@@ -161,7 +164,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     ...{ images: clusterImages, volumes, runtime, sampler, claims, network, userNetworks, describe },
     acceptChannel: dependencies.acceptChannel,
   };
-  const { node, tasks, unsentStates } = createNode(agentParts, events, log, options);
+  const { node, directChannels, tasks, unsentStates } = createNode(agentParts, events, log, options);
   const taskContainers: TaskContainers = new TaskContainers({
     ...{ runtime, images, tasks },
     networkName: (networkId) => network.nameOf(networkId),
@@ -175,7 +178,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const builder = new Builder({ clock, random, log, images, containers }, { root, execRoot });
   return {
     ...{ events, images, volumes, runtime, measures, network, userNetworks, containers, taskContainers },
-    ...{ node, sampler, unsentStates, balancer, describe },
+    ...{ node, directChannels, sampler, unsentStates, balancer, describe },
     clusterImages,
     files,
     builder,
@@ -269,31 +272,44 @@ function createNode(
   events: EventBus,
   log: Logger,
   options: DaemonOptions,
-): AgentView & { readonly node: SwarmNode } {
+): AgentView & Pick<DaemonParts, 'node' | 'directChannels'> {
   const { clock, random, describe } = agentParts;
   const { root, execRoot, logLevel, dataPathPort } = options;
   let current: AgentView | undefined;
-  const node = new SwarmNode(
+  let member: CurrentIdentity | undefined;
+  const directChannels = new DirectChannels({
+    ...{ clock, random, open: (nodeId) => node.openChannel(nodeId) },
+    identity: () => {
+      assert(member !== undefined, 'a node with channels is in a cluster');
+      return member;
+    },
+  });
+  const node: SwarmNode = new SwarmNode(
     {
       ...{ clock, random, log: log.child({ part: 'node' }) },
       enrolment: new Enrolment({ clock, random, caMethods }),
       createAgent: (identity, state) => {
         const agent = createAgent(agentParts, { root, identity, state });
-        current = agent;
+        [current, member] = [agent, identity];
         return agent;
       },
       describe: () => describe(''),
       endRemains: () => endRemains(agentParts, { root }),
       createManager: (listeners) =>
         new ManagerProcess(
-          { clock, log },
+          { clock, log, takeDirect: (ticket, socket) => directChannels.take(ticket, socket) },
           { entry: join(import.meta.dirname, '..', 'manager', 'main.js'), ...listeners },
         ),
       connectLocal: (socket) => withClusterEvents({ clock, log, events }, connectLocalManager(clock, socket)),
     },
     { root, managerSocket: join(execRoot, 'manager.sock'), logLevel, dataPathPort },
   );
-  return { node, tasks: () => current?.tasks() ?? [], unsentStates: () => current?.unsentStates() ?? 0 };
+  return {
+    node,
+    directChannels,
+    tasks: () => current?.tasks() ?? [],
+    unsentStates: () => current?.unsentStates() ?? 0,
+  };
 }
 
 /** Checks the configs of images, and the layers that earlier versions unpacked, while the daemon works. */

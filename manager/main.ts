@@ -1,11 +1,13 @@
 // Entry point of the manager process. It reads one line of configuration from standard input and writes reports as
 // lines to standard output. It ends when its input closes.
+import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { systemClock } from '../shared/clock.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
 import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
 import { StallAlarm } from '../shared/async/stall_alarm.ts';
+import type { Id } from '../shared/model/meta.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
 import { emptyCoreDumps } from './core_dump.ts';
@@ -15,6 +17,24 @@ import { Manager } from './manager.ts';
 const STOP_TIMEOUT_MS = 8_000;
 /** After a disk failure: long enough to answer the waiting callers with the reason. */
 const FAILED_STOP_TIMEOUT_MS = 2_000;
+/** Connections that wait for the daemon. Strangers can make them too. A refused copy takes an ordinary channel. */
+const HANDOVERS_MAX = 64;
+
+let handovers = 0;
+
+/** Gives the connection of a direct channel to the daemon. */
+function handOver(ticket: Id, socket: Socket): void {
+  if (process.send === undefined || handovers >= HANDOVERS_MAX) {
+    socket.destroy();
+    return;
+  }
+  handovers += 1;
+  // Without `keepOpen`, this process would read on until the daemon has confirmed.
+  process.send(ticket, socket, { keepOpen: true }, () => {
+    handovers -= 1;
+    socket.destroy();
+  });
+}
 
 function report(line: ManagerReport): void {
   process.stdout.write(`${JSON.stringify(line)}\n`);
@@ -49,6 +69,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
       random: systemRandom,
       log,
       onLock: (lockKey) => report({ event: 'lock', lockKey: Buffer.from(lockKey).toString('base64') }),
+      handOver,
       onFatal: (error) => {
         log.error(
           { error: error instanceof Error ? (error.stack ?? error.message) : String(error) },

@@ -16,7 +16,7 @@ import type { Random } from '../shared/random.ts';
 import { client } from '../shared/rpc/client.ts';
 import { type LeaderRoute, toLeader } from '../shared/rpc/forward.ts';
 import { hostAndPort } from '../shared/rpc/host_and_port.ts';
-import { TlsListener } from '../shared/rpc/listener_tls.ts';
+import { TlsListener, type TlsListenerDependencies } from '../shared/rpc/listener_tls.ts';
 import { UnixListener } from '../shared/rpc/listener_unix.ts';
 import type { MethodTable } from '../shared/rpc/method.ts';
 import { RpcServer } from '../shared/rpc/server.ts';
@@ -67,7 +67,7 @@ import { requireFreeDisk } from './free_disk.ts';
 import type { ReadView, StoreChange } from './store/api.ts';
 import type { ReplicatedStore } from './store/store.ts';
 
-export interface ManagerDependencies {
+export interface ManagerDependencies extends Pick<TlsListenerDependencies, 'handOver'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -142,7 +142,7 @@ export class RunningManager {
         { raft, clock },
       );
     this.listener = new TlsListener(
-      { identity: this.identity, clock, log, isRevoked: (nodeId) => isRevoked(store.view, nodeId) },
+      { ...dependencies, identity: this.identity, isRevoked: (nodeId) => isRevoked(store.view, nodeId) },
       hostAndPort(config.listenAddress),
     );
     // A stalled daemon may answer a ping late. The limit is one period below that of its heartbeats.

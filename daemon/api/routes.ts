@@ -7,6 +7,7 @@ import { attachRoutes } from './routes/attach.ts';
 import { authRoutes } from './routes/auth.ts';
 import { backupRoutes } from './routes/backup.ts';
 import { clusterImageRoutes } from './routes/cluster_images.ts';
+import type { RemoteBackend } from './remote/remote_containers.ts';
 import { type CommitBackend, commitRoutes } from './routes/commit.ts';
 import { containerChangeRoutes } from './routes/container_changes.ts';
 import { containerListRoutes } from './routes/container_list.ts';
@@ -51,6 +52,7 @@ export interface Backend
     FigureBackend,
     BuildBackend,
     ExecBackend,
+    RemoteBackend,
     CommitBackend {}
 
 export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [

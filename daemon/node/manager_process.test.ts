@@ -28,7 +28,7 @@ async function processOf(script: string) {
   await writeFile(entry, `process.stdin.resume().once('end', () => process.exit()); ${script}`);
   const clock = new VirtualClock();
   const played = new ManagerProcess(
-    { clock, log: silentLogger },
+    { clock, log: silentLogger, takeDirect: () => undefined },
     { entry, onCrash: () => undefined, onLock: () => undefined },
   );
   const start = (how: ManagerStart) => played.start({ start: how } as ManagerConfig);

@@ -1,6 +1,7 @@
 // Starts, watches and ends the manager as a process of its own, so that no container work delays a Raft
 // heartbeat. It knows the process and its one line of configuration, nothing of what a manager does.
 import { spawn, type ChildProcess } from 'node:child_process';
+import { Socket } from 'node:net';
 import { setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import type { Clock } from '../../shared/clock.ts';
@@ -15,6 +16,8 @@ import {
 export interface ManagerProcessDependencies {
   readonly clock: Clock;
   readonly log: Logger;
+  /** Takes the connection of a direct channel, which came to the manager's port. */
+  readonly takeDirect: (ticket: string, socket: Socket) => void;
 }
 
 export interface ManagerProcessOptions {
@@ -57,7 +60,7 @@ export class ManagerProcess {
   async start(config: ManagerConfig): Promise<string> {
     this.stopping = false;
     const child = spawn(process.execPath, [...MANAGER_NODE_ARGUMENTS, this.options.entry], {
-      stdio: ['pipe', 'pipe', 'inherit'],
+      stdio: ['pipe', 'pipe', 'inherit', 'ipc'],
       cwd: '/',
     });
     this.child = child;
@@ -82,6 +85,11 @@ export class ManagerProcess {
           this.options.onCrash(reason || `the manager ended (${signal ?? `exit code ${code}`})`);
         }
       });
+    });
+    child.on('message', (ticket, socket) => {
+      if (socket instanceof Socket) {
+        this.dependencies.takeDirect(String(ticket), socket);
+      }
     });
     // If the child has just died, its exit reports that.
     child.stdin?.on('error', (error) =>

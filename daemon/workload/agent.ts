@@ -11,6 +11,7 @@ import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
+import { joinDirectly } from '../../shared/rpc/direct_channel.ts';
 import { Agent } from '../../worker/agent/agent.ts';
 import { ChannelJoiner } from '../../worker/agent/channel_joiner.ts';
 import { ElectionListener } from '../../worker/agent/election_listener.ts';
@@ -90,6 +91,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       channels: new ChannelJoiner({
         log,
         dial: (address) => connections.channels(address),
+        dialDirectly: (invitation) => joinDirectly({ clock, identity }, invitation),
         accept: parts.acceptChannel,
       }),
       elections: new ElectionListener({

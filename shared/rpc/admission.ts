@@ -2,6 +2,8 @@
 // the established connections with them. A caller waits here at almost no cost, and addresses take turns.
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../clock.ts';
+import type { Id } from '../model/meta.ts';
+import { ticketIn } from './direct_channel.ts';
 import {
   HANDSHAKE_PLACE_MS,
   HANDSHAKE_TIMEOUT_MS,
@@ -14,6 +16,8 @@ export interface AdmissionDependencies {
   readonly clock: Clock;
   /** Begins the handshake. All that the caller has sent can be read from the socket. */
   readonly begin: (socket: Socket) => void;
+  /** Takes the connection of a direct channel, whose handshake is not this process's. Absent: they are cut. */
+  readonly handOver?: ((ticket: Id, socket: Socket) => void) | undefined;
 }
 
 /** Begins the handshake of a waiting caller. */
@@ -32,7 +36,7 @@ export class Admission {
 
   /** The socket is read while it waits, so a caller that is silent or has given up takes no place. */
   add(key: string, socket: Socket): void {
-    const { clock, begin } = this.dependencies;
+    const { clock, begin, handOver } = this.dependencies;
     const address = socket.remoteAddress ?? '';
     const cut = () => void socket.destroy();
     let timer = clock.after(HANDSHAKE_TIMEOUT_MS, cut);
@@ -61,8 +65,12 @@ export class Admission {
     const read = (bytes: Buffer) => {
       const isFirst = hello.length === 0;
       hello = Buffer.concat([hello, bytes]);
+      const ticket = isFirst ? ticketIn(bytes) : undefined;
       if (hello.length > MAX_HELLO_BYTES) {
         cut();
+      } else if (ticket !== undefined && handOver !== undefined) {
+        leave();
+        handOver(ticket, socket);
       } else if (isFirst) {
         timer.cancel();
         timer = clock.after(HANDSHAKE_WAIT_MS, cut);

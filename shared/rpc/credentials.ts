@@ -1,11 +1,11 @@
-// The client side of TLS. It presents this node's certificate and checks that the server is the right manager: by
+// TLS towards a known peer. It presents this node's certificate and checks that the other end is the right node: by
 // root, cluster and role, never by host name. Each new connection uses the present identity.
 import type { X509Certificate } from 'node:crypto';
 import type { OnReadOpts, Socket } from 'node:net';
 import {
   type ConnectionOptions,
   type SecureContext,
-  type TLSSocket,
+  TLSSocket,
   connect,
   createSecureContext,
 } from 'node:tls';
@@ -28,7 +28,7 @@ export type Trust =
       readonly kind: 'member';
       readonly identity: CurrentIdentity;
       readonly nodeId?: Id;
-      readonly role?: NodeRole;
+      readonly role?: NodeRole | 'any';
     }
   /** A joining node that knows only the root. */
   | { readonly kind: 'pinned-root'; readonly rootPem: string }
@@ -49,13 +49,22 @@ export class TrustCredentials {
     this.trust = options.trust;
   }
 
-  /** Secures a connected socket for HTTP/2. @throws SkeinError `tls-failed`, or an error about the server's certificate */
+  /** Secures a connected socket. @throws SkeinError `tls-failed`, or an error about the server's certificate */
   async upgrade(socket: Socket): Promise<TLSSocket> {
     try {
       return await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] }));
     } catch (error) {
       throw asTlsError(error);
     }
+  }
+
+  /** As `upgrade`, but the other end begins the handshake. */
+  answer(socket: Socket): Promise<TLSSocket> {
+    const options = { isServer: true, requestCert: true, rejectUnauthorized: false };
+    return this.handshake(
+      new TLSSocket(socket, { ...options, secureContext: this.secureContext() }),
+      'secure',
+    );
   }
 
   /**
@@ -72,7 +81,10 @@ export class TrustCredentials {
     return connect({ ...options, secureContext: this.secureContext(), rejectUnauthorized: false });
   }
 
-  private handshake(secured: TLSSocket): Promise<TLSSocket> {
+  private handshake(
+    secured: TLSSocket,
+    done: 'secure' | 'secureConnect' = 'secureConnect',
+  ): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const fail = (error: unknown) => {
         timer.cancel();
@@ -86,7 +98,7 @@ export class TrustCredentials {
       // It stays for errors that come before the next owner listens.
       secured.on('error', fail);
       secured.once('close', onClose);
-      secured.once('secureConnect', () => {
+      secured.once(done, () => {
         timer.cancel();
         secured.off('close', onClose);
         try {
@@ -144,8 +156,8 @@ export class TrustCredentials {
   }
 }
 
-function checkRole(actual: NodeRole, expected: NodeRole): void {
-  if (actual !== expected) {
+function checkRole(actual: NodeRole, expected: NodeRole | 'any'): void {
+  if (expected !== 'any' && actual !== expected) {
     throw certificateRefused('certificate-unexpected', `a ${actual} answered where a ${expected} should`);
   }
 }

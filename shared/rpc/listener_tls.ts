@@ -17,7 +17,7 @@ import type { CurrentIdentity, Identity } from '../identity/identity.ts';
 import type { Logger } from '../log.ts';
 import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
-import { Admission } from './admission.ts';
+import { Admission, type AdmissionDependencies } from './admission.ts';
 import { Crowd } from './crowd.ts';
 import { DOWNLOAD_PROTOCOL } from './download_frames.ts';
 import {
@@ -37,7 +37,7 @@ import { type AcceptedConnection, type RpcListener, connectionKey } from './list
 import { peerChain } from './peer_chain.ts';
 import { TLS_SETTINGS } from './tls_settings.ts';
 
-export interface TlsListenerDependencies {
+export interface TlsListenerDependencies extends Pick<AdmissionDependencies, 'handOver'> {
   readonly identity: CurrentIdentity;
   readonly clock: Clock;
   readonly log: Logger;
@@ -97,7 +97,7 @@ export class TlsListener implements RpcListener {
   }
 
   async start(accept: Accept): Promise<void> {
-    const { identity, clock } = this.dependencies;
+    const { identity, clock, handOver } = this.dependencies;
     const tls = createServer({
       ...secureContextOptions(identity.get()),
       requestCert: true,
@@ -105,7 +105,7 @@ export class TlsListener implements RpcListener {
       ALPNProtocols: ['h2', DOWNLOAD_PROTOCOL],
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
-    const admission = new Admission({ clock, begin: (socket) => tls.emit('connection', socket) });
+    const admission = new Admission({ clock, handOver, begin: (socket) => tls.emit('connection', socket) });
     const server = createTcpServer((socket) => this.onArrival(socket, admission));
     server.maxConnections = MAX_CONNECTIONS;
     tls.on('secureConnection', (socket) => {

@@ -1,7 +1,8 @@
 // On a manager, docker's commands reach the containers of every node: both clients, real daemons, one of them killed.
 import { execFile, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -75,6 +76,19 @@ test('both logs say who ran what where, whatever the client claims', async () =>
   expect((await logOf('h2')).findLast((line) => line.includes('/exec"'))).toMatch(
     /"client":"uid 0[^"]*","node":"\w{25}"/,
   );
+});
+
+test('a large copy takes a direct channel in both directions, and arrives whole', async () => {
+  const docker = new Docker(dockerClients()[0] ?? expect.unreachable(), socketOf('h2'));
+  const folder = await mkdtemp(join(tmpdir(), 'skt-copy-'));
+  onTestFinished(() => rm(folder, { recursive: true }).finally(() => docker.close()));
+  const [name, bytes] = [await replicaOn('h3'), randomBytes(20_000_000)];
+  await writeFile(join(folder, 'sent'), bytes);
+  await docker.ok(['cp', join(folder, 'sent'), `${name}:/tmp/large`]);
+  await docker.ok(['cp', `${name}:/tmp/large`, join(folder, 'back')]);
+  expect(bytes.equals(await readFile(join(folder, 'back')))).toBe(true);
+  expect(await docker.fails(['cp', `${name}:/no/such`, folder])).toMatch(/no\/such/);
+  expect((await logOf('h2')).filter((line) => line.includes('no direct channel'))).toEqual([]);
 });
 
 test('skein reaches a replica of a service through ssh', async () => {

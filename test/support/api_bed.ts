@@ -285,6 +285,7 @@ function backendOf(
   const files = new ContainerFiles({ clock: systemClock, runtime, images, volumes });
   return {
     node: played,
+    directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
     volumes,
     images,

@@ -7,6 +7,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
+import { type joinDirectly, ticketIn } from '../../shared/rpc/direct_channel.ts';
 
 /** Below MAX_CALLS_PER_WORKER, because the session and the logs need calls too. */
 const CHANNELS_MAX = 200;
@@ -15,6 +16,8 @@ export interface ChannelJoinerDependencies {
   readonly log: Logger;
   /** Makes a client that has a connection of its own. */
   readonly dial: (address: string) => ChannelService;
+  /** Makes the connection of a direct channel. */
+  readonly dialDirectly: (invitation: Parameters<typeof joinDirectly>[1]) => Promise<Duplex>;
   /** Serves the bytes that come from a client of that manager. */
   readonly accept: (stream: Duplex, manager: ManagerPeer) => void;
 }
@@ -28,7 +31,7 @@ export class ChannelJoiner {
   }
 
   join({ channelId, manager }: { readonly channelId: Id; readonly manager: ManagerPeer }): void {
-    const { log, dial, accept } = this.dependencies;
+    const { log, dial } = this.dependencies;
     if (this.open.size >= CHANNELS_MAX) {
       log.warn(
         { manager: manager.nodeId, limit: CHANNELS_MAX },
@@ -47,7 +50,23 @@ export class ChannelJoiner {
       signal: stream.signal,
     });
     stream.receive(messages[Symbol.asyncIterator]());
-    accept(stream, manager);
+    stream.once('data', (first: Buffer) => this.serve(stream, first, manager));
+  }
+
+  /** The first bytes are a request for the API, or they ask for a direct channel. */
+  private serve(channel: ChannelStream, first: Buffer, manager: ManagerPeer): void {
+    const { dialDirectly, accept } = this.dependencies;
+    const ticket = ticketIn(first);
+    if (ticket === undefined) {
+      channel.pause().unshift(first);
+      accept(channel, manager);
+      channel.resume();
+    } else {
+      dialDirectly({ channel, manager, ticket }).then(
+        (direct) => accept(direct, manager),
+        (error: unknown) => channel.destroy(new Error(`no direct channel: ${errorMessage(error)}`)),
+      );
+    }
   }
 
   /** Cuts all channels, because the node leaves or the daemon stops. */

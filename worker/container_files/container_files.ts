@@ -4,6 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { inBatches } from '../../shared/async/batches.ts';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { decompressed } from '../image/compression.ts';
@@ -16,7 +17,6 @@ import { resolveInRoot } from '../runtime/bundle/rootfs.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
-import { inBatches } from './batches.ts';
 import { containerEnded } from './errors.ts';
 import { FileHelper, type FileHelperOptions, type FileWork } from './file_helper.ts';
 import {

@@ -1,9 +1,10 @@
 // Forwards requests about containers of other nodes to those nodes, and returns the answers. Connections that leave
 // HTTP are joined byte by byte. remote_containers.ts finds the node.
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import type { Duplex } from 'node:stream';
+import type { Duplex, Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { inBatches } from '../../../shared/async/batches.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
@@ -26,6 +27,8 @@ const LIST_CALL =
 const MAKES_COMMAND = /^\/containers\/[^/?]+\/exec(?:\?|$)/;
 /** Calls whose connection leaves HTTP, also when the client did not ask for an upgrade. */
 const TAKES_CONNECTION = /^\/(?:containers\/[^/?]+\/attach|exec\/[^/?]+\/start)(?:\?|$)/;
+/** Calls that may move gigabytes. */
+const COPIES = /^(?:GET|PUT) \/containers\/[^/?]+\/(?:archive|export)(?:\?|$)/;
 /** Largest body that is read whole. Requests that start a command and answers with its id are much shorter. */
 const BODY_MAX_BYTES = 64 * 1024;
 /** Status line and headers of an answer to an upgrade. */
@@ -36,12 +39,14 @@ const HOP_HEADERS = /^(?:connection|keep-alive|proxy-.*|te|trailer)$/i;
 export class Forwarder {
   private readonly remote: RemoteContainers;
   private readonly channels: ChannelPool;
+  private readonly directChannels: RemoteBackend['directChannels'];
   private readonly log: Logger;
 
   constructor(dependencies: { readonly backend: RemoteBackend; readonly log: Logger }, app: FastifyInstance) {
     const open = (nodeId: Id): Duplex => dependencies.backend.node.openChannel(nodeId);
     this.channels = new ChannelPool({ clock: systemClock, open });
     app.addHook('onClose', async () => this.channels.stop());
+    this.directChannels = dependencies.backend.directChannels;
     this.log = dependencies.log;
     this.remote = new RemoteContainers(dependencies.backend);
     app.addHook('onRequest', async (request, reply) => {
@@ -100,7 +105,10 @@ export class Forwarder {
       return;
     }
     const { raw } = request;
-    const answer = await this.ask(nodeId, request);
+    const direct = COPIES.test(`${request.method} ${request.url}`)
+      ? await this.openDirect(nodeId)
+      : undefined;
+    const answer = await this.ask(nodeId, request, direct);
     reply.hijack();
     const { statusCode = 502 } = answer;
     const headers = answer.rawHeaders.filter((_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''));
@@ -121,14 +129,22 @@ export class Forwarder {
     reply.raw.writeHead(statusCode, headers);
     // Clients of a stream wait for the headers, which may come long before the first output.
     reply.raw.flushHeaders();
-    await pipeline(answer, reply.raw).catch((error: unknown) =>
+    await relay(answer, reply.raw, direct !== undefined).catch((error: unknown) =>
       this.log.debug({ node: nodeId, error: errorMessage(error) }, 'a forwarded answer was cut'),
     );
   }
 
+  /** Undefined if there is none. An ordinary channel then does the work, or tells the client what is wrong. */
+  private openDirect(nodeId: Id): Promise<Duplex | undefined> {
+    return this.directChannels.open(nodeId).catch((error: unknown) => {
+      this.log.info({ node: nodeId, error: errorMessage(error) }, 'a copy gets no direct channel');
+      return undefined;
+    });
+  }
+
   /** Resolves when the headers of the answer are here. The body of the request is sent meanwhile. */
-  private ask(nodeId: Id, { raw, url }: FastifyRequest): Promise<IncomingMessage> {
-    const channel = this.channels.take(nodeId);
+  private ask(nodeId: Id, { raw, url }: FastifyRequest, direct?: Duplex): Promise<IncomingMessage> {
+    const channel = direct ?? this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
       const headers = headersWithClient(raw).filter(
         (_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''),
@@ -145,9 +161,13 @@ export class Forwarder {
       // Node's HTTP client says this when the request and the answer are complete.
       channel.once('free', () => {
         channel.off('error', reject);
-        this.channels.give(nodeId, channel);
+        if (direct === undefined) {
+          this.channels.give(nodeId, channel);
+        } else {
+          direct.destroy();
+        }
       });
-      pipeline(raw, there).catch(reject);
+      relay(raw, there, direct !== undefined).catch(reject);
     });
   }
 
@@ -198,6 +218,11 @@ export class Forwarder {
       // The client gets the same answer, and cannot use it either.
     }
   }
+}
+
+/** @param isDirect an ordinary channel joins small chunks by itself */
+function relay(from: Readable, to: Writable, isDirect: boolean): Promise<void> {
+  return isDirect ? pipeline(from, inBatches(systemClock), to) : pipeline(from, to);
 }
 
 function requestHead({ method = 'GET' }: IncomingMessage, url: string, headers: readonly string[]): string {

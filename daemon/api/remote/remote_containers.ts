@@ -1,5 +1,6 @@
 // Finds the node of a task's container that runs on another node. Only managers can do it, because it asks the leader
 // for the tasks. Knows nothing of HTTP.
+import type { Duplex } from 'node:stream';
 import { BoundedMap } from '../../../shared/bounded_map.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
@@ -24,6 +25,7 @@ const TASK_ID = /^(?:[0-9a-z]{12}|[0-9a-z]{25})$/;
 
 export interface RemoteBackend extends ContainerSource {
   readonly node: NodeBackend;
+  readonly directChannels: { open(nodeId: Id): Promise<Duplex> };
 }
 
 export class RemoteContainers {

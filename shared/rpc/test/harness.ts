@@ -1,12 +1,12 @@
 // For tests: real servers and clients over TLS on loopback, closed again after each test.
-import { type Clock, systemClock } from '../../clock.ts';
+import { systemClock } from '../../clock.ts';
 import { CurrentIdentity, type Identity } from '../../identity/identity.ts';
-import { type Logger, silentLogger } from '../../log.ts';
+import { silentLogger } from '../../log.ts';
 import { client } from '../client.ts';
 import type { RpcTarget } from '../client_link.ts';
 import { RpcConnection } from '../connection.ts';
 import type { Trust } from '../credentials.ts';
-import { TlsListener } from '../listener_tls.ts';
+import { TlsListener, type TlsListenerDependencies } from '../listener_tls.ts';
 import { RpcServer } from '../server.ts';
 import { type Echo, echoMethods, echoService } from './echo.ts';
 
@@ -24,13 +24,20 @@ export class Harness {
   async server(
     identity: Identity,
     service: Echo = echoService(),
-    options: { readonly log?: Logger; readonly port?: number; readonly clock?: Clock } = {},
+    options: Partial<
+      Pick<TlsListenerDependencies, 'log' | 'clock' | 'handOver'> & { readonly port: number }
+    > = {},
   ): Promise<RunningServer> {
     const current = new CurrentIdentity(identity);
     const revoked = new Set<string>();
     const shared = { clock: options.clock ?? systemClock, log: options.log ?? silentLogger };
     const listener = new TlsListener(
-      { ...shared, identity: current, isRevoked: (nodeId) => revoked.has(nodeId) },
+      {
+        ...shared,
+        handOver: options.handOver,
+        identity: current,
+        isRevoked: (nodeId) => revoked.has(nodeId),
+      },
       { host: '127.0.0.1', port: options.port ?? 0 },
     );
     const server = new RpcServer({ ...shared, listener });

@@ -1,8 +1,8 @@
-// Joins the chunks of an upload. Clients send 32 KiB at a time, and waking a helper for each costs more than its bytes do.
+// Joins the chunks of a copy. Clients send 32 KiB at a time and TLS 16, and waking a reader for each costs more than its bytes do.
 import { Transform } from 'node:stream';
-import type { Clock, Timer } from '../../shared/clock.ts';
+import type { Clock, Timer } from '../clock.ts';
 
-/** Half of the helper's pipe. */
+/** Half of a helper's pipe. */
 const BATCH_BYTES = 512 * 1024;
 /** The longest that a byte waits for others. */
 const WAIT_MS = 5;
