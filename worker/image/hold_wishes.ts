@@ -8,6 +8,26 @@ export interface HoldWish {
   readonly imageId: string | undefined;
 }
 
+/** The disk policy counts in hours, so the time of an image's last use may be this old. */
+const LAST_USE_SLACK_MS = 60_000;
+const PLAIN_CONTAINER_ID = /^[0-9a-f]{64}$/;
+
+/**
+ * Whether the index must be written now. Plain containers can wait for its next write, because each start of the daemon
+ * takes their holds again from their records.
+ * @param released the images that lose a hold
+ */
+export function needsWrite(
+  { imageNotes }: Pick<ImageIndex, 'imageNotes'>,
+  { wishes, released }: { readonly wishes: readonly HoldWish[]; readonly released: readonly string[] },
+  now: number,
+): boolean {
+  return (
+    wishes.some(({ holder }) => !PLAIN_CONTAINER_ID.test(holder)) ||
+    released.some((id) => now - (imageNotes[id]?.at ?? 0) > LAST_USE_SLACK_MS)
+  );
+}
+
 /**
  * Of several wishes of one holder only the first counts, because its caller must see it come true.
  * @returns the new holds, and the images that lost one

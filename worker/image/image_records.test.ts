@@ -8,7 +8,8 @@ import { ContentStore, digestOf } from './content.ts';
 import { parseImageConfig } from './documents.ts';
 import { ImageRecords } from './image_records.ts';
 import { LayerStore } from './layers.ts';
-import { systemClock } from '../../shared/clock.ts';
+import { type Clock, systemClock } from '../../shared/clock.ts';
+import { VirtualClock } from '../../test/support/virtual_clock.ts';
 
 /** An image of one layer, whose blob is also the config. */
 const LAYER = digestOf(Buffer.from('layer'));
@@ -35,11 +36,8 @@ describe('the parts of an image', () => {
   let layers: LayerStore;
   let records: ImageRecords;
 
-  async function openRecords(): Promise<ImageRecords> {
-    const opened = new ImageRecords(
-      { content, layers, clock: systemClock, log: silentLogger },
-      { directory },
-    );
+  async function openRecords(clock: Clock = systemClock): Promise<ImageRecords> {
+    const opened = new ImageRecords({ content, layers, clock, log: silentLogger }, { directory });
     await opened.open();
     return opened;
   }
@@ -114,6 +112,25 @@ describe('the parts of an image', () => {
     await expect.poll(() => existsSync(layers.path(LAYER))).toBe(false);
     await bring();
     expect((await openRecords()).find('web:1')?.id).toBe(ID);
+  });
+
+  it('are held for a plain container without a write of the index, but for a task with one', async () => {
+    const container = 'c'.repeat(64);
+    await bring();
+    await records.hold(ID, container);
+    expect([records.heldBy(container)?.id, (await openRecords()).heldBy(container)]).toEqual([ID, undefined]);
+    await records.hold(ID, 'task1');
+    expect(Object.keys((await openRecords()).current.holds)).toEqual([container, 'task1']);
+  });
+
+  it('count as used when a plain container lets go of them after a long time', async () => {
+    const clock = new VirtualClock(Date.now());
+    records = await openRecords(clock);
+    await bring();
+    await records.hold(ID, 'c'.repeat(64));
+    await clock.advance(3_600_000);
+    await records.release('c'.repeat(64));
+    expect((await openRecords()).current.imageNotes[ID]?.at).toBe(clock.now());
   });
 
   it('are deleted after the last holder if the config is lost', async () => {

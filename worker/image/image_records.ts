@@ -7,7 +7,7 @@ import { fullName, invalidReference, parseReference, type Reference } from '../.
 import type { Logger } from '../../shared/log.ts';
 import type { HistoryStep, LocalImage } from './api.ts';
 import type { ArchivedParts } from './assemble.ts';
-import { type FoundImage, findImage, findToSave, namesOf, usedParts, without } from './catalog.ts';
+import { type FoundImage, findImage, findToSave, namesOf, without } from './catalog.ts';
 import type { ContentStore } from './content.ts';
 import type { ParsedConfig } from './documents.ts';
 import { describeImage, familiar } from './describe_image.ts';
@@ -21,9 +21,10 @@ import { cachedSteps, imagesInUse, namesToRemove, type RemovalOptions, sparedIma
 import type { Clock } from '../../shared/clock.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
 import { explainFullDisk } from './disk_space.ts';
-import { grantHolds, type HoldWish } from './hold_wishes.ts';
+import { grantHolds, type HoldWish, needsWrite } from './hold_wishes.ts';
 import { ImageConfigs } from './image_configs.ts';
 import { IndexWriter } from './index_writer.ts';
+import { sweepParts } from './sweep.ts';
 import { keptImage, tagOrigin, withFreshNotes, withNames } from './origins.ts';
 
 export interface ImageRecordsDependencies {
@@ -193,8 +194,13 @@ export class ImageRecords {
     return this.changes.run(async () => {
       this.wishes.delete(wish);
       if (this.index.holds[wish.holder] !== wish.imageId) {
-        const { holds, released } = grantHolds(this.index, [wish, ...this.wishes]);
-        await this.replace({ ...this.index, holds });
+        const wishes = [wish, ...this.wishes];
+        const { holds, released } = grantHolds(this.index, wishes);
+        if (needsWrite(this.index, { wishes, released }, this.dependencies.clock.now())) {
+          await this.replace({ ...this.index, holds });
+        } else {
+          this.index = { ...this.index, holds };
+        }
         await this.dropLeaving(released);
       }
       return answer();
@@ -332,19 +338,14 @@ export class ImageRecords {
     }
   }
 
-  /** Deletes all layers and blobs that no image needs. */
   private async sweep(): Promise<void> {
-    if (this.adding > 0) {
-      // An addition may need them. The last one sweeps.
-      return;
-    }
-    const used = usedParts(Object.values(this.index.images));
-    await this.layers.retain(used.layers);
-    this.layerSizes.retain(used.layers);
-    for (const blob of await this.content.list()) {
-      if (!used.blobs.has(blob)) {
-        await this.content.remove(blob);
-      }
+    // An addition may need the parts. The last one sweeps.
+    if (this.adding === 0) {
+      await sweepParts(this.index, {
+        content: this.content,
+        layers: this.layers,
+        layerSizes: this.layerSizes,
+      });
     }
   }
 

@@ -85,10 +85,11 @@ export class Containers implements Startable {
         await runtime.remove(id);
       }
     }
-    await images.retainHolders(new Set(this.containers.keys()), isContainerId);
     const all = [...this.containers.values()];
-    // The last daemon may have been killed between a record and its hold. A lost image fails the container's start.
+    // The index may lack their holds. These come first, because a removed image goes with its last holder.
+    // A lost image fails the container's start.
     await Promise.allSettled(all.map(({ id, record }) => images.hold(record.imageId, id)));
+    await images.retainHolders(new Set(this.containers.keys()), isContainerId);
     await holdVolumes(
       volumes,
       all.map(({ id, record }) => ({ id, mounts: record.config.spec.mounts })),
