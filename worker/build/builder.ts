@@ -123,7 +123,8 @@ export class Builder implements Startable {
     return [
       ...images
         .list()
-        .filter(({ id }) => stepSizes.has(id))
+        // The empty image of `FROM scratch` is no step, and has no date.
+        .filter(({ id, createdAt }) => stepSizes.has(id) && createdAt > 0)
         .map(ofStep),
       ...(await caches.usage()),
     ];
