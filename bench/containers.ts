@@ -39,6 +39,13 @@ function measures(file: string, megabytes: number, containers: number): readonly
   ];
 }
 
+/** Milliseconds in which the disk takes the same bytes, with nothing between. */
+async function diskMs(file: string): Promise<number> {
+  const started = performance.now();
+  await run('dd', [`if=${file}`, `of=${file}.back`, 'bs=1M', 'conv=fsync']);
+  return performance.now() - started;
+}
+
 async function prepare(contender: Contender, archive: Buffer, containers: number): Promise<void> {
   await importWebImage(contender.engine, archive);
   await docker(contender, ['run', '-d', '--name', 'box', IMAGE]);
@@ -109,14 +116,15 @@ async function main(): Promise<void> {
         }
       }
     }
+    const disk = median([await diskMs(file), await diskMs(file), await diskMs(file)]);
     const plain = Object.fromEntries([...samples].map(([name, own]) => [name, Object.fromEntries(own)]));
     process.stdout.write(
       values.format === 'json'
-        ? `${JSON.stringify({ dockerd: version, samples: plain })}\n`
+        ? `${JSON.stringify({ dockerd: version, samples: plain, diskMs: disk })}\n`
         : `dockerd ${version ?? 'is not installed'}; a ratio is its time over skein's\n\n${report(
             samples,
             chosen.map(({ name }) => name),
-          )}\n`,
+          )}\n\nThe disk takes the ${megabytes} MB in ${disk.toFixed(0)} ms (dd with fsync).\n`,
     );
   } finally {
     await clear();
