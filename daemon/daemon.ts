@@ -1,5 +1,6 @@
 // One run of the daemon: it locks its folders, builds its parts, starts them in order and stops them in reverse.
 import { type FileHandle, mkdir, rm, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { endsWithin } from '../shared/async/time_limit.ts';
 import { systemClock } from '../shared/clock.ts';
@@ -46,6 +47,8 @@ export class Daemon implements Startable {
   /** In the order in which they were started. */
   private started: Startable[] = [];
   private survivors: readonly Survivor[] = [];
+  /** Reads the API's certificates again. Does nothing before the daemon is ready. */
+  reload: () => Promise<void> = async () => undefined;
 
   constructor(dependencies: DaemonDependencies, options: DaemonOptions) {
     this.log = dependencies.log;
@@ -91,6 +94,11 @@ export class Daemon implements Startable {
       await part.start();
       this.started.push(part);
     }
+    this.reload = async () => {
+      await api.reloadTls();
+      const attributes = { name: hostname() };
+      parts.events.emit({ type: 'daemon', action: 'reload', id: backend.daemonId, attributes });
+    };
     const { balancer } = parts;
     log.info({ version: SKEIN_VERSION, runtime: host.programs.name, balancer }, 'skeind is ready');
   }

@@ -41,8 +41,12 @@ async function run(options: DaemonOptions): Promise<void> {
       }
     });
   }
-  // A lost terminal or a closed pipe of the log is no reason to end.
-  process.on('SIGHUP', () => log.info({}, 'ignoring SIGHUP: skeind has no file to reload'));
+  process.on('SIGHUP', () => {
+    daemon.reload().then(
+      () => log.info({}, 'reloaded'),
+      (error: unknown) => log.error({ error: errorMessage(error) }, 'cannot reload; nothing has changed'),
+    );
+  });
   process.on('unhandledRejection', (reason) => {
     log.error(
       { error: reason instanceof Error ? (reason.stack ?? reason.message) : String(reason) },

@@ -1,5 +1,7 @@
 // Listens for the Engine API: on the unix sockets that the daemon opened, and on `tcp://` hosts with client certificates.
+import { Server as HttpsServer } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { createSecureContext } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
@@ -60,6 +62,19 @@ export class ApiServer implements Startable {
     this.dependencies.log.debug({ manager: manager.nodeId }, 'a client of a manager connects');
     markChannel(stream, manager.nodeId);
     this.forChannels.server.emit('connection', stream);
+  }
+
+  /** New connections to `tcp://` hosts get the certificates that the files have now. @throws if one is unusable */
+  async reloadTls(): Promise<void> {
+    const servers = this.apps.flatMap(({ server }) => (server instanceof HttpsServer ? [server] : []));
+    if (servers.length > 0) {
+      const material = await this.readTls();
+      // Checked first, because a server that fails halfway keeps a mixture.
+      createSecureContext(material);
+      for (const server of servers) {
+        server.setSecureContext(material);
+      }
+    }
   }
 
   async stop(): Promise<void> {

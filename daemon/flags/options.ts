@@ -83,6 +83,7 @@ Options:
 ${IMAGE_USAGE}
       --tlscacert, --tlscert, --tlskey FILE
                                Certificates of tcp:// hosts; clients must present one of this CA
+      --tlsverify              Accepted as by dockerd: skeind always verifies clients
   -v, --version                Print the version
       --help                   Print this
 
@@ -163,6 +164,7 @@ export const FLAGS = {
   'default-registry': { type: 'string' },
   'registry-mirror': { type: 'string', multiple: true },
   ...IMAGE_FLAGS,
+  tlsverify: { type: 'boolean' },
   tlscacert: { type: 'string' },
   tlscert: { type: 'string' },
   tlskey: { type: 'string' },

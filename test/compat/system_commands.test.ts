@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
-import { lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
+import { daemonPid, lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { Docker, dockerClients } from '../support/docker_client.ts';
 import { table } from '../support/docker_face.ts';
 
@@ -61,6 +61,12 @@ describe.each(dockerClients())('docker $version', (client) => {
     expect(line).toMatch(
       /^\d{4}-\S+ container die [0-9a-f]{64} \(execDuration=\d+, exitCode=0, image=box:1, name=one\)$/,
     );
+  });
+
+  it('the daemon reports that it has reloaded', async () => {
+    const since = Date.now();
+    process.kill(await daemonPid('h1'), 'SIGHUP');
+    await expect.poll(() => happened(since, 'daemon=h1')).toEqual(['daemon reload']);
   });
 
   it('events of the cluster and of its tasks come in the same stream', async () => {
