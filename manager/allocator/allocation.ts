@@ -65,18 +65,9 @@ export class Allocation {
   }
 
   /** Tries everything that waits again, in case no event announced what became free. */
-  retryAll(view: ReadView): void {
-    for (const table of ['network', 'service'] as const) {
-      for (const object of view.all(table)) {
-        if (this.waiting.reasonOf(object.id) !== undefined) {
-          this.dirty[table].add(object.id);
-        }
-      }
-    }
-    for (const task of view.all('task')) {
-      if (needsAllocation(task)) {
-        this.dirty.task.add(task.id);
-      }
+  retryAll(): void {
+    for (const { table, id } of this.waiting.all()) {
+      this.dirty[table].add(id);
     }
   }
 

@@ -123,7 +123,7 @@ export class Allocator implements Startable {
   private scheduleCheck(delayMs: number): void {
     this.timer?.cancel();
     this.timer = this.clock.after(delayMs, () => {
-      this.allocation?.retryAll(this.store.view);
+      this.allocation?.retryAll();
       this.kick();
       this.scheduleCheck(RECHECK_MS);
     });

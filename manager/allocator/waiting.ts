@@ -21,15 +21,19 @@ export type Waiter = { readonly table: 'network' | 'node' | 'service' | 'task'; 
 
 export class WaitingList {
   private readonly byKey = new Map<WaitKey, Map<Id, Waiter>>();
-  private readonly byId = new Map<Id, Wait>();
+  private readonly byId = new Map<Id, Wait & Waiter>();
 
   reasonOf(id: Id): string | undefined {
     return this.byId.get(id)?.reason;
   }
 
+  all(): Iterable<Waiter> {
+    return this.byId.values();
+  }
+
   set(waiter: Waiter, wait: Wait): void {
     this.delete(waiter.id);
-    this.byId.set(waiter.id, wait);
+    this.byId.set(waiter.id, { ...wait, ...waiter });
     for (const key of wait.keys) {
       const waiters = this.byKey.get(key) ?? new Map<Id, Waiter>();
       waiters.set(waiter.id, waiter);

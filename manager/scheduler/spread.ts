@@ -6,15 +6,32 @@ import type { Demand } from './group.ts';
 import { Heap } from './heap.ts';
 import type { NodeEntry } from './node_entry.ts';
 
+/** What decides a node's place in the order. It is read once, because a heap compares each node several times. */
+interface Rank {
+  readonly entry: NodeEntry;
+  readonly penalty: number;
+  readonly serviceLoad: number;
+  readonly load: number;
+}
+
+function rankOf(entry: NodeEntry, demand: Demand, now: number): Rank {
+  const { load } = entry;
+  return { entry, penalty: entry.penalty(demand, now), serviceLoad: entry.serviceLoad(demand.serviceId), load };
+}
+
+function compareRanks(a: Rank, b: Rank): number {
+  return (
+    a.penalty - b.penalty ||
+    a.serviceLoad - b.serviceLoad ||
+    a.load - b.load ||
+    a.entry.tieBreak - b.entry.tieBreak ||
+    (a.entry.node.id < b.entry.node.id ? -1 : 1)
+  );
+}
+
 /** Negative when `a` is the better node. */
 export function compareNodes(demand: Demand, now: number): (a: NodeEntry, b: NodeEntry) => number {
-  const { serviceId } = demand;
-  return (a, b) =>
-    a.penalty(demand, now) - b.penalty(demand, now) ||
-    a.serviceLoad(serviceId) - b.serviceLoad(serviceId) ||
-    a.load - b.load ||
-    a.tieBreak - b.tieBreak ||
-    (a.node.id < b.node.id ? -1 : 1);
+  return (a, b) => compareRanks(rankOf(a, demand, now), rankOf(b, demand, now));
 }
 
 /** A set of nodes from which the best one is taken and to which it may be given back. */
@@ -22,20 +39,21 @@ export class Spread {
   private readonly root: Branch;
   private readonly labels: readonly LabelOf[];
   private readonly demand: Demand;
+  private readonly now: number;
 
   /**
-   * @param suitable nodes to choose from; the array is taken over
+   * @param suitable nodes to choose from. Their bookings may change only while they are taken out
    * @param others nodes that cannot be chosen but whose tasks count in their branches
    */
-  constructor(demand: Demand, suitable: NodeEntry[], others: Iterable<NodeEntry>, now: number) {
+  constructor(demand: Demand, suitable: readonly NodeEntry[], others: Iterable<NodeEntry>, now: number) {
     this.demand = demand;
-    const compare = compareNodes(demand, now);
+    this.now = now;
     this.labels = preferenceLabels(demand);
     if (this.labels.length === 0) {
-      this.root = new Branch(compare, suitable);
+      this.root = new Branch(suitable.map((entry) => rankOf(entry, demand, now)));
       return;
     }
-    this.root = new Branch(compare, []);
+    this.root = new Branch([]);
     for (const entry of suitable) {
       this.add(entry, true);
     }
@@ -58,7 +76,7 @@ export class Spread {
     }
     branch.available -= 1;
     branch.tasks += 1;
-    return branch.heap.pop();
+    return branch.heap.pop()?.entry;
   }
 
   /** Puts a node that still suits back, with its new load. */
@@ -66,7 +84,7 @@ export class Spread {
     for (const branch of this.path(entry)) {
       branch.available += 1;
     }
-    this.leafOf(entry).heap.push(entry);
+    this.leafOf(entry).heap.push(rankOf(entry, this.demand, this.now));
   }
 
   private add(entry: NodeEntry, suitable: boolean): void {
@@ -77,7 +95,7 @@ export class Spread {
       branch.tieBreak = Math.min(branch.tieBreak, entry.tieBreak);
     }
     if (suitable) {
-      this.leafOf(entry).heap.push(entry);
+      this.leafOf(entry).heap.push(rankOf(entry, this.demand, this.now));
     }
   }
 
@@ -98,24 +116,22 @@ export class Spread {
 
 class Branch {
   readonly children = new Map<string, Branch>();
-  readonly heap: Heap<NodeEntry>;
+  readonly heap: Heap<Rank>;
   /** Tasks of the service below. */
   tasks = 0;
   /** Nodes below that can be taken. */
   available: number;
   tieBreak = 1;
-  private readonly compare: (a: NodeEntry, b: NodeEntry) => number;
 
-  constructor(compare: (a: NodeEntry, b: NodeEntry) => number, entries: NodeEntry[]) {
-    this.compare = compare;
-    this.available = entries.length;
-    this.heap = new Heap(entries, compare);
+  constructor(ranks: Rank[]) {
+    this.available = ranks.length;
+    this.heap = new Heap(ranks, compareRanks);
   }
 
   child(value: string): Branch {
     let child = this.children.get(value);
     if (child === undefined) {
-      child = new Branch(this.compare, []);
+      child = new Branch([]);
       this.children.set(value, child);
     }
     return child;

@@ -19,6 +19,11 @@ export interface PassLoopOptions {
   readonly retryMs: number;
 }
 
+/** After a pass of this length, no other loop begins one before the event loop has turned. */
+const LONG_PASS_MS = 4;
+/** The clocks of processes whose present turn had a long pass. */
+const busy = new WeakSet<Clock>();
+
 /**
  * `wake` is cheap, so store listeners may call it.
  * @example
@@ -80,9 +85,19 @@ export class PassLoop {
     if (this.state !== 'scheduled') {
       return;
     }
+    const { clock } = this.dependencies;
+    if (busy.has(clock)) {
+      this.schedule(1);
+      return;
+    }
     this.state = 'running';
     this.again = false;
+    const begunMs = clock.monotonic();
     this.current = this.run();
+    if (clock.monotonic() - begunMs >= LONG_PASS_MS) {
+      busy.add(clock);
+      clock.after(0, () => busy.delete(clock));
+    }
   }
 
   private async run(): Promise<void> {
