@@ -129,7 +129,7 @@ class Exchange {
     if (this.failure !== undefined) {
       throw this.failure.reason;
     }
-    this.call = link.call(headers);
+    this.call = link.call(headers, only === undefined);
     if (only === undefined) {
       this.send(this.call, request as AsyncIterable<unknown>);
     } else {

@@ -93,13 +93,14 @@ export class ClientLink {
   }
 
   /** @throws SkeinError `connection-lost` */
-  call(headers: OutgoingHttpHeaders): OutgoingCall {
+  call(headers: OutgoingHttpHeaders, sendsMany: boolean): OutgoingCall {
     const { session, address } = this;
     if (session === undefined || session.closed || session.destroyed) {
       throw connectionLost(address, 'it closed before the call');
     }
     this.calls += 1;
-    return new OutgoingCall(session.request(headers), address);
+    const reset = sendsMany ? new AbortController() : undefined;
+    return new OutgoingCall(session.request(headers, reset && { signal: reset.signal }), address, reset);
   }
 
   /** No more callers will come. */

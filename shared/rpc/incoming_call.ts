@@ -32,13 +32,12 @@ export class IncomingCall {
       stream.sendTrailers(this.trailers);
       hangUp(stream);
     });
+    // A stream that was reset gets `end` before `close`. That must not look like the end of the request.
+    stream.once('aborted', () => this.cancel());
     stream.once('close', () => {
       this.reader.release();
       admission.leave();
-      if (this.state === 'open') {
-        this.state = 'cancelled';
-        this.cancelListener?.();
-      }
+      this.cancel();
     });
   }
 
@@ -91,8 +90,11 @@ export class IncomingCall {
   async *messages(): AsyncGenerator<Buffer, void, undefined> {
     const { stream, reader } = this;
     const inbox = new Inbox(stream, reader);
-    const onEnd = () => inbox.end(reader.isWithin ? requestIncomplete('ends within a message') : undefined);
     const onClose = () => inbox.end(cancelled());
+    const onEnd = () =>
+      this.cancelled
+        ? onClose()
+        : inbox.end(reader.isWithin ? requestIncomplete('ends within a message') : undefined);
     stream.once('end', onEnd).once('close', onClose);
     if (stream.readableEnded || stream.destroyed) {
       (stream.readableEnded ? onEnd : onClose)();
@@ -142,6 +144,13 @@ export class IncomingCall {
       turnAway(this.stream, status);
     }
     this.state = 'answered';
+  }
+
+  private cancel(): void {
+    if (this.state === 'open') {
+      this.state = 'cancelled';
+      this.cancelListener?.();
+    }
   }
 
   /** True while the caller can still get an answer. */

@@ -14,11 +14,16 @@ export class OutgoingCall {
   readonly stream: ClientHttp2Stream;
   readonly answers: Inbox;
   private readonly address: string;
+  private readonly reset: AbortController | undefined;
   private readonly reader = new MessageReader({ budget: UNCOUNTED }, ANSWER_LIMITS);
   private status: IncomingHttpHeaders | undefined;
 
-  /** @param address names the server in errors */
-  constructor(stream: ClientHttp2Stream, address: string) {
+  /**
+   * @param address names the server in errors
+   * @param reset resets a stream whose request goes on. `close` of Node 20 would first tell the server that it is complete
+   */
+  constructor(stream: ClientHttp2Stream, address: string, reset?: AbortController) {
+    this.reset = reset;
     this.stream = stream;
     this.address = address;
     this.answers = new Inbox(stream, this.reader);
@@ -40,6 +45,7 @@ export class OutgoingCall {
   leave(): void {
     const { stream } = this;
     if (this.status === undefined) {
+      this.reset?.abort();
       stream.close(constants.NGHTTP2_CANCEL);
     } else if (!stream.writableEnded && !stream.destroyed) {
       // Servers limit how many streams a client may reset.

@@ -1,4 +1,5 @@
 // Streams over real TLS: both directions, the pace of the slower side, and every way in which one ends.
+import { once } from 'node:events';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { SkeinError } from '../errors.ts';
 import type { Identity } from '../identity/identity.ts';
@@ -71,6 +72,30 @@ describe('streams', () => {
     await answers.next();
     expect(await settledValue(() => produced)).toBeLessThan(100);
     await answers.return?.(undefined);
+  });
+
+  it('the server never takes an aborted stream for a complete one', async () => {
+    let outcome = '';
+    const service = echoService({
+      async *chat(messages) {
+        try {
+          yield* messages;
+          outcome = 'complete';
+        } finally {
+          outcome ||= 'cut';
+        }
+      },
+    });
+    const { address } = await harness.server(manager, service);
+    const controller = new AbortController();
+    const onePing = async function* () {
+      yield 'ping';
+      await once(controller.signal, 'abort');
+    };
+    const answers = harness.member(address, worker).chat(onePing(), callContext(controller.signal));
+    await answers[Symbol.asyncIterator]().next();
+    controller.abort(new Error('the agent stops'));
+    await expect.poll(() => outcome).toBe('cut');
   });
 
   it('an aborted stream gives the caller its own reason, and ends on the server', async () => {
