@@ -16,7 +16,12 @@ interface Rank {
 
 function rankOf(entry: NodeEntry, demand: Demand, now: number): Rank {
   const { load } = entry;
-  return { entry, penalty: entry.penalty(demand, now), serviceLoad: entry.serviceLoad(demand.serviceId), load };
+  return {
+    entry,
+    penalty: entry.penalty(demand, now),
+    serviceLoad: entry.serviceLoad(demand.serviceId),
+    load,
+  };
 }
 
 function compareRanks(a: Rank, b: Rank): number {

@@ -1,7 +1,7 @@
 // Forwards requests about containers of other nodes to those nodes, and returns the answers. Connections that leave
 // HTTP are joined byte by byte. remote_containers.ts finds the node.
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import type { Duplex, Readable, Writable } from 'node:stream';
+import { type Duplex, type Readable, Transform, type TransformCallback, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { inBatches } from '../../../shared/async/batches.ts';
@@ -11,7 +11,7 @@ import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { clientName, headersWithClient } from '../client_name.ts';
 import { callContext } from '../request.ts';
-import { takeConnection } from '../streams/hijack.ts';
+import { readUpgradeBody, takeConnection, takeUpgraded } from '../streams/hijack.ts';
 import { frame } from '../streams/log_stream.ts';
 import type { ForwardableUpgrade } from '../upgrades.ts';
 import { drain } from '../streams/upload.ts';
@@ -35,6 +35,12 @@ const BODY_MAX_BYTES = 64 * 1024;
 const ANSWER_HEAD_BYTES = 1_024;
 /** Headers of one connection, not of the request. */
 const HOP_HEADERS = /^(?:connection|keep-alive|proxy-.*|te|trailer)$/i;
+
+interface TakenConnection {
+  readonly connection: Duplex;
+  /** Returns the part of the client's bytes that is input. Absent: all of them. */
+  readonly input?: (chunk: Buffer) => Buffer;
+}
 
 export class Forwarder {
   private readonly remote: RemoteContainers;
@@ -69,10 +75,13 @@ export class Forwarder {
       return false;
     }
     this.note(nodeId, request);
+    // Versions of Node leave a body in different places, so it is taken out here. Only a command's start needs it.
+    const hasOptions = COMMAND_CALL.test(url);
+    const body = hasOptions ? await readUpgradeBody(request, socket, head) : '';
+    const client = hasOptions ? { connection: socket } : takeUpgraded({ request, socket, head });
     const channel = this.channels.take(nodeId);
-    channel.write(requestHead(request, url, headersWithClient(request)));
-    socket.unshift(head);
-    this.join(socket, channel, url);
+    channel.write(wholeRequest(request, url, headersWithClient(request), body));
+    this.join(client, channel, url);
     return true;
   }
 
@@ -111,7 +120,7 @@ export class Forwarder {
     const answer = await this.ask(nodeId, request, direct);
     reply.hijack();
     const { statusCode = 502 } = answer;
-    const headers = answer.rawHeaders.filter((_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''));
+    const headers = without(answer.rawHeaders, HOP_HEADERS);
     const makesCommand = raw.method === 'POST' && MAKES_COMMAND.test(request.url) && statusCode === 201;
     if (makesCommand || Number(answer.headers['content-length']) <= BODY_MAX_BYTES) {
       // A short answer goes out in one write, so the client wakes once.
@@ -146,9 +155,7 @@ export class Forwarder {
   private ask(nodeId: Id, { raw, url }: FastifyRequest, direct?: Duplex): Promise<IncomingMessage> {
     const channel = direct ?? this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
-      const headers = headersWithClient(raw).filter(
-        (_, at, all) => !HOP_HEADERS.test(all[at - (at % 2)] ?? ''),
-      );
+      const headers = without(headersWithClient(raw), HOP_HEADERS);
       const there = httpRequest({
         ...{ method: raw.method, path: url, setDefaultHeaders: false },
         headers: [...headers, 'Connection', 'keep-alive'],
@@ -180,16 +187,12 @@ export class Forwarder {
     reply.hijack();
     const socket = takeConnection(raw);
     const channel = this.channels.take(nodeId);
-    const headers = named.filter(
-      (_, at, all) => !/^(?:connection|transfer-encoding|content-length)$/i.test(all[at - (at % 2)] ?? ''),
-    );
-    const length = ['Connection', 'close', 'Content-Length', String(Buffer.byteLength(body))];
-    channel.write(requestHead(raw, url, [...headers, ...length]) + body);
-    this.join(socket, channel, url);
+    channel.write(wholeRequest(raw, url, [...without(named, /^connection$/i), 'Connection', 'close'], body));
+    this.join({ connection: socket }, channel, url);
   }
 
   /** Copies bytes in both directions until both sides have ended. */
-  private join(client: Duplex, channel: Duplex, url: string): void {
+  private join({ connection: client, input }: TakenConnection, channel: Duplex, url: string): void {
     let begun = '';
     channel.once('data', (chunk: Buffer) => {
       begun = chunk.toString('latin1', 0, ANSWER_HEAD_BYTES);
@@ -204,7 +207,8 @@ export class Forwarder {
     client.on('error', () => channel.destroy());
     client.once('close', () => channel.destroy());
     channel.once('error', cut);
-    client.pipe(channel);
+    const transform = (chunk: Buffer, _: unknown, done: TransformCallback) => done(null, input?.(chunk));
+    (input === undefined ? client : client.pipe(new Transform({ transform }))).pipe(channel);
     channel.pipe(client);
   }
 
@@ -225,9 +229,21 @@ function relay(from: Readable, to: Writable, isDirect: boolean): Promise<void> {
   return isDirect ? pipeline(from, inBatches(systemClock), to) : pipeline(from, to);
 }
 
-function requestHead({ method = 'GET' }: IncomingMessage, url: string, headers: readonly string[]): string {
+/** @param headers names and values in turn */
+function without(headers: readonly string[], names: RegExp): string[] {
+  return headers.filter((_, at) => !names.test(headers[at - (at % 2)] ?? ''));
+}
+
+function wholeRequest(
+  { method = 'GET' }: IncomingMessage,
+  url: string,
+  given: readonly string[],
+  body: string,
+): string {
+  const length = ['Content-Length', String(Buffer.byteLength(body))];
+  const headers = [...without(given, /^(?:transfer-encoding|content-length)$/i), ...length];
   const lines = headers.flatMap((name, at) => (at % 2 === 0 ? [`${name}: ${headers[at + 1] ?? ''}`] : []));
-  return `${method} ${url} HTTP/1.1\r\n${lines.join('\r\n')}\r\n\r\n`;
+  return `${method} ${url} HTTP/1.1\r\n${lines.join('\r\n')}\r\n\r\n${body}`;
 }
 
 /**
