@@ -30,6 +30,7 @@ import { ManagerBook } from './manager_book.ts';
 import { RetryPause } from './retry_pause.ts';
 import { anyRuns, untilNoneRuns } from './running_tasks.ts';
 import { DispatcherSession, type SessionMessage } from './session.ts';
+import { StatusPace } from './status_pace.ts';
 import { StatusQueue } from './status_queue.ts';
 import type { TaskManager } from './task_manager.ts';
 import { type VolumeSource, VolumeTeller } from './volume_teller.ts';
@@ -111,7 +112,7 @@ export class Agent implements Startable {
   private leaving = false;
   private handingOver = false;
   private readonly unsubscribe: (() => void)[] = [];
-  private flushing = false;
+  private readonly pace: StatusPace;
 
   constructor(dependencies: AgentDependencies, options: AgentOptions) {
     this.dependencies = dependencies;
@@ -119,6 +120,10 @@ export class Agent implements Startable {
     this.description = options.description;
     this.book = new ManagerBook(options.managers);
     this.volumes = new VolumeTeller(dependencies);
+    this.pace = new StatusPace({
+      ...{ clock: dependencies.clock, present: () => dependencies.tasks.statuses() },
+      ...{ unsent: () => this.statuses.unsent, send: () => this.sendStatuses() },
+    });
   }
 
   async start(): Promise<void> {
@@ -129,7 +134,7 @@ export class Agent implements Startable {
     this.unsubscribe.push(
       tasks.onStatus((update) => {
         this.statuses.add(update);
-        this.flush();
+        this.pace.wake();
       }),
       network.onApplied((networkId, version) => {
         this.applied.set(networkId, version);
@@ -153,6 +158,7 @@ export class Agent implements Startable {
       stop();
     }
     await this.done;
+    this.pace.stop();
     this.dependencies.channels.stop();
     this.volumes.stop();
     this.dependencies.claims.exit();
@@ -251,7 +257,7 @@ export class Agent implements Startable {
         if (this.encryption !== undefined) {
           session.send({ kind: 'encryption', encryption: this.encryption });
         }
-        this.flush();
+        this.pace.wake();
         if (this.handingOver) {
           // The leader before this one may not have moved all tasks.
           session.send({ kind: 'leaving' });
@@ -271,7 +277,7 @@ export class Agent implements Startable {
       onChannel: (message) => this.dependencies.channels.join(message),
       onStatusAck: (sequence) => {
         this.statuses.acknowledge(sequence);
-        this.flush();
+        this.pace.wake();
       },
     });
     try {
@@ -353,7 +359,7 @@ export class Agent implements Startable {
       this.statuses.add(update);
     }
     claims.unassigned((taskId) => !set.tasks.has(taskId));
-    this.flush();
+    this.pace.wake();
   }
 
   private sendApplied(): void {
@@ -363,18 +369,10 @@ export class Agent implements Startable {
     }
   }
 
-  /** Sends all states of one turn of the event loop in one message. */
-  private flush(): void {
-    if (this.flushing || this.current === undefined) {
-      return;
+  private sendStatuses(): void {
+    for (const message of this.current === undefined ? [] : this.statuses.take()) {
+      this.current?.send(message);
     }
-    this.flushing = true;
-    queueMicrotask(() => {
-      this.flushing = false;
-      for (const message of this.current === undefined ? [] : this.statuses.take()) {
-        this.current?.send(message);
-      }
-    });
   }
 
   private serveLogs(address: string, signal: AbortSignal): void {

@@ -21,6 +21,10 @@ export class StatusQueue {
     return this.pending.length + this.inFlight.reduce((sum, message) => sum + message.updates.length, 0);
   }
 
+  get unsent(): readonly StatusUpdate[] {
+    return this.pending;
+  }
+
   add(update: StatusUpdate): void {
     this.pending.push(update);
     if (this.pending.length > PENDING_MAX) {

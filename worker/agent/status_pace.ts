@@ -1,0 +1,65 @@
+// Decides when the states of tasks leave for the leader. They leave at the end of the turn, unless many tasks wait for their
+// start here. Then good news waits for more, because each commit takes processor time from these starts.
+import type { Clock, Timer } from '../../shared/clock.ts';
+import { isPassingStatus, type TaskStatus, taskStateRank } from '../../shared/model/task.ts';
+import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
+
+/** Twice as many as a node starts at a time, so the last ones of a crowd are reported at once. */
+const CROWD_TASKS = 8;
+/** About ten starts. */
+const CROWD_WAIT_MS = 200;
+
+export interface StatusPaceDependencies {
+  readonly clock: Clock;
+  /** The present states of all tasks. */
+  readonly present: () => readonly StatusUpdate[];
+  /** The states that have not been sent. */
+  readonly unsent: () => readonly StatusUpdate[];
+  readonly send: () => void;
+}
+
+export class StatusPace {
+  private readonly dependencies: StatusPaceDependencies;
+  private isAsked = false;
+  private timer: Timer | undefined;
+
+  constructor(dependencies: StatusPaceDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** There may be something to send. */
+  wake(): void {
+    if (!this.isAsked) {
+      this.isAsked = true;
+      queueMicrotask(() => this.decide());
+    }
+  }
+
+  stop(): void {
+    this.timer?.cancel();
+    this.timer = undefined;
+  }
+
+  private decide(): void {
+    const { clock, present, unsent } = this.dependencies;
+    this.isAsked = false;
+    if (unsent().length === 0) {
+      return;
+    }
+    const mayWait = unsent().every(({ status }) => isGoodNews(status));
+    if (mayWait && present().filter(({ status }) => isPassingStatus(status)).length >= CROWD_TASKS) {
+      this.timer ??= clock.after(CROWD_WAIT_MS, () => this.send());
+    } else {
+      this.send();
+    }
+  }
+
+  private send(): void {
+    this.stop();
+    this.dependencies.send();
+  }
+}
+
+function isGoodNews({ state, error, unready, unhealthy }: TaskStatus): boolean {
+  return taskStateRank(state) <= taskStateRank('running') && error === '' && !unready && !unhealthy;
+}
