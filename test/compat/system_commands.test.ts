@@ -72,7 +72,17 @@ describe.each(dockerClients())('docker $version', (client) => {
   it('events of the cluster and of its tasks come in the same stream', async () => {
     const since = Date.now();
     await docker.ok(['swarm', 'init', '--advertise-addr', 'eth0']);
-    await docker.ok(['service', 'create', '--name', 'web', 'box:1', 'sleep', '1000']);
+    await docker.ok([
+      'service',
+      'create',
+      '--name',
+      'web',
+      '--stop-signal',
+      'KILL',
+      'box:1',
+      'sleep',
+      '1000',
+    ]);
     await docker.ok(['service', 'rm', 'web']);
     const events = await happened(since, 'service=web', 'type=service');
     expect([events.at(0), events.at(-1)]).toEqual(['service create', 'service remove']);
