@@ -2,6 +2,9 @@
 // other containers. `skein run` does the same.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync, rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import Dockerode from 'dockerode';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -175,4 +178,32 @@ it('dockerode runs a container, enters it, copies its files and reads its figure
   expect((await container.stats({ stream: false, 'one-shot': true })).pids_stats?.current).toBe(1);
   await container.kill();
   expect(await container.wait()).toEqual({ StatusCode: 137 });
+});
+
+it.each(['crun', 'runc'])('with %s, mounts propagate as a bind asks', async (runtime) => {
+  const docker = new Docker(dockerClients()[0] ?? expect.unreachable(), socketOf('h1'));
+  const folder = await mkdtemp(join(tmpdir(), 'skt-shared-'));
+  const onHost = (script: string) => run('sh', ['-ec', `cd ${folder}; ${script}`]);
+  const mounting = (at: string) => `mkdir ${at}; mount -t tmpfs none ${at}; touch ${at}/file`;
+  onTestFinished(async () => {
+    await docker.run(['rm', '-f', 'mounts']);
+    docker.close();
+    await run('sh', ['-c', `umount -R ${folder}; rmdir ${folder}`]);
+  });
+  await run('mount', ['--make-shared', '-t', 'tmpfs', 'none', folder]);
+  const binds = ['rprivate', 'rslave', 'rshared'].flatMap((how) => ['-v', `${folder}:/${how}:${how}`]);
+  const options = ['--name', 'mounts', '--runtime', runtime, '--privileged', ...binds];
+  await docker.ok(['run', '-d', ...options, 'box:1', 'sleep', '1000']);
+  await onHost(mounting('host'));
+  expect(await docker.ok(['exec', 'mounts', 'sh', '-c', 'echo /r*/host/file'])).toBe(
+    '/rshared/host/file /rslave/host/file',
+  );
+  await docker.ok([
+    'exec',
+    'mounts',
+    'sh',
+    '-ec',
+    `${mounting('/rslave/kept')}; ${mounting('/rshared/told')}`,
+  ]);
+  expect((await onHost('echo */file')).stdout).toBe('host/file told/file\n');
 });

@@ -165,7 +165,7 @@ export class ContainerBundles {
       const keep = desired.keep?.() ?? [];
       const pid = await createWithMonitor(
         { clock: this.clock, conmon: this.programs.conmon },
-        this.monitorRequest(desired, state, keep),
+        { ...this.monitorRequest(desired, state, keep), runtime: this.oci.prefix(desired.id, final) },
       ).catch((error: unknown) => Promise.reject(startError(error, commandOf(desired)[0] ?? '')));
       return { pid, keep };
     });
@@ -227,7 +227,6 @@ export class ContainerBundles {
     return {
       id: desired.id,
       bundle,
-      runtime: this.oci.prefix(desired.id),
       pidFile: join(run, 'pid'),
       monitorPidFile: join(run, 'conmon.pid'),
       logPath: state.log.maxFiles === 0 ? undefined : join(bundle, LOG_FILE),

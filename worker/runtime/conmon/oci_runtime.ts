@@ -15,11 +15,6 @@ import { CrunShortcuts } from './crun_shortcuts.ts';
 const CALL_TIMEOUT_MS = 30_000;
 /** As much of a health probe's output as Docker keeps. */
 const EXEC_OUTPUT_MAX_BYTES = 4096;
-/**
- * Hides the hierarchy that crun cannot work with (see `RuntimePrograms.hideUnified`). crun still writes files there, so
- * a new tmpfs covers it. That tmpfs ends with the mount namespace.
- */
-const HIDE_UNIFIED = 'mount -cin -t tmpfs none /sys/fs/cgroup/unified && exec "$0" "$@"';
 /** runc and crun only need a PATH for their helpers. */
 const ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
 
@@ -53,13 +48,16 @@ export class OciRuntime {
     this.crun = new CrunShortcuts(options);
   }
 
-  /** The command line for conmon, which adds the verb and its arguments. */
-  prefix(id: string): CommandLine {
+  /**
+   * The command line for conmon, which adds the verb and its arguments.
+   * @param config of a container that is being created
+   */
+  prefix(id: string, config?: OciSpec): CommandLine {
     const { hideUnified, path } = this.programsOf(id);
-    const global = ['--root', this.stateRoot];
-    return hideUnified === undefined
-      ? { file: path, args: global }
-      : { file: hideUnified.unshare, args: ['-m', hideUnified.shell, '-c', HIDE_UNIFIED, path, ...global] };
+    const propagates = (config?.linux.rootfsPropagation ?? 'rprivate') !== 'rprivate';
+    const before = hideUnified?.[propagates ? 'propagating' : 'plain'] ?? [];
+    const [file, ...args] = [...before, path, '--root', this.stateRoot];
+    return { file, args };
   }
 
   /** @param create has conmon create the container with the config that it is given */

@@ -14,6 +14,7 @@ import { badSpec, runtimeMissing } from '../errors.ts';
 import { CDI_FOLDERS } from './cdi.ts';
 import { hardLimits } from './daemon_limits.ts';
 import { type LimitSupport, readLimitSupport } from './limit_support.ts';
+import { type HideUnified, hideUnifiedWith } from './hide_unified.ts';
 
 const CGROUP_ROOT = '/sys/fs/cgroup';
 /** linux/magic.h */
@@ -58,11 +59,8 @@ export interface RuntimePrograms {
   readonly name: OciRuntimeName;
   readonly path: string;
   readonly conmon: string;
-  /**
-   * crun refuses hybrid cgroups. On such a host, each call of crun gets a mount namespace without the unified hierarchy.
-   * Undefined: not needed.
-   */
-  readonly hideUnified: { readonly unshare: string; readonly shell: string } | undefined;
+  /** Undefined: not needed. */
+  readonly hideUnified: HideUnified | undefined;
   /** The other one of the two, if it works here. A container may ask for it. */
   readonly other?: RuntimePrograms | undefined;
 }
@@ -104,11 +102,10 @@ export async function findPrograms(
   if (conmon === undefined) {
     throw runtimeMissing('conmon', 'conmon');
   }
-  const [crun, runc, unshare, shell] = await Promise.all(['crun', 'runc', 'unshare', 'sh'].map(findProgram));
-  const hide =
-    facts.cgroupMode === 'hybrid' && unshare !== undefined && shell !== undefined
-      ? { unshare, shell }
-      : undefined;
+  const names = ['crun', 'runc', 'busybox', 'unshare', 'sh'];
+  const [crun, runc, busybox, unshare, shell] = await Promise.all(names.map(findProgram));
+  const mustHide = facts.cgroupMode === 'hybrid' && crun !== undefined;
+  const hide = mustHide ? await hideUnifiedWith({ busybox, unshare, shell }) : undefined;
   const crunWorks = crun !== undefined && (facts.cgroupMode !== 'hybrid' || hide !== undefined);
   const working: readonly RuntimePrograms[] = [
     ...(crunWorks ? [{ name: 'crun', path: crun, conmon, hideUnified: hide } as const] : []),

@@ -1,0 +1,47 @@
+// crun refuses hybrid cgroups. On such a host, each call of crun gets a mount namespace in which a new tmpfs covers the
+// unified hierarchy. crun still writes files there, and they end with the namespace.
+import { execFile } from 'node:child_process';
+
+const UNIFIED = '/sys/fs/cgroup/unified';
+/** The trial takes 3 ms. */
+const TRIAL_LIMIT_MS = 10_000;
+
+/** A program and its arguments. The program to run in the namespace follows them. */
+type Words = readonly [string, ...string[]];
+
+export interface HideUnified {
+  readonly plain: Words;
+  /** For a container whose mounts follow the host's, or reach the host. */
+  readonly propagating: Words;
+}
+
+/**
+ * @param programs their paths
+ * @returns undefined if util-linux's `unshare` or a shell is missing
+ */
+export async function hideUnifiedWith(
+  programs: Readonly<Record<'busybox' | 'unshare' | 'shell', string | undefined>>,
+): Promise<HideUnified | undefined> {
+  const { busybox, unshare, shell } = programs;
+  if (unshare === undefined || shell === undefined) {
+    return undefined;
+  }
+  const cover = `-t tmpfs none ${UNIFIED} && exec "$@"`;
+  // The cover itself must not reach the host.
+  const apart = `mount --make-private ${UNIFIED} && mount -cin ${cover}`;
+  const propagating: Words = [unshare, '-m', '--propagation', 'unchanged', shell, '-c', apart, shell];
+  if (busybox !== undefined) {
+    // Its three starts take half the time. Version 1.35 fails with `--propagation unchanged`.
+    const plain: Words = [busybox, 'unshare', '-m', busybox, 'sh', '-c', `"$0" mount -n ${cover}`, busybox];
+    if (await succeeds([...plain, busybox, 'true'])) {
+      return { plain, propagating };
+    }
+  }
+  return { plain: [unshare, '-m', shell, '-c', `mount -cin ${cover}`, shell], propagating };
+}
+
+function succeeds([file, ...args]: Words): Promise<boolean> {
+  return new Promise((resolve) => {
+    execFile(file, args, { timeout: TRIAL_LIMIT_MS }, (error) => resolve(error === null));
+  });
+}
