@@ -1,6 +1,7 @@
 // Refuses values of a service that no node could use. The user then gets the error from the command, not from a rejected
 // task.
 import { endpointProblems } from '../../shared/container/endpoint_options.ts';
+import { subpathProblem } from '../../shared/container/mounts.ts';
 import { valueProblems } from '../../shared/container/values.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isImageId, parseReference } from '../../shared/image_reference.ts';
@@ -93,6 +94,13 @@ const CHECKS: readonly ServiceCheck[] = [
     ({ type, target }) => {
       const problem = mountTargetProblem(target);
       return problem === undefined ? undefined : `invalid mount config for type "${type}": ${problem}`;
+    },
+  ),
+  inContainer(
+    ({ mounts }) => mounts.map(({ target, volume }) => ({ target, subpath: volume?.subpath })),
+    ({ target, subpath }) => {
+      const problem = subpathProblem(subpath);
+      return problem === undefined ? undefined : `invalid volume at ${target}: ${problem}`;
     },
   ),
   inContainer(

@@ -1,4 +1,5 @@
 // Finds what is wrong with a mount of a container, in Docker's words. Pure.
+import { posix } from 'node:path';
 import type { Mount } from '../model/container.ts';
 import { cleanTarget } from '../mount_target.ts';
 
@@ -6,6 +7,13 @@ import { cleanTarget } from '../mount_target.ts';
 export function mountProblem(mount: Mount): string | undefined {
   const problem = targetProblem(mount.target) ?? sourceProblem(mount);
   return problem === undefined ? undefined : `invalid mount config for type "${mount.type}": ${problem}`;
+}
+
+/** Apart from `mountProblem`, because earlier releases stored services with such a subpath. */
+export function subpathProblem(subpath = ''): string | undefined {
+  return /^(?:\/|\.\.(?:\/|$))/.test(posix.normalize(subpath))
+    ? 'subpath must be a relative path within the volume'
+    : undefined;
 }
 
 function targetProblem(target: string): string | undefined {

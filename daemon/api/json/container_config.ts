@@ -1,7 +1,7 @@
 // Reads the body of POST /containers/create: Docker's Config, HostConfig and NetworkingConfig. A field that skein
 // does not support is refused by name if it would change the container.
 import { healthcheckProblem } from '../../../shared/container/healthcheck.ts';
-import { mountProblem } from '../../../shared/container/mounts.ts';
+import { mountProblem, subpathProblem } from '../../../shared/container/mounts.ts';
 import { valueProblems } from '../../../shared/container/values.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { logDriverMistake, withNodeDefault } from '../../../shared/log_driver.ts';
@@ -112,6 +112,7 @@ function problemOfMount(mount: Mount): string | undefined {
   const { type, target, volume } = mount;
   const problem =
     mountTargetProblem(target) ??
+    subpathProblem(volume?.subpath) ??
     (volume?.driver && volumeProblem(volume.driver.name, volume.driver.options));
   return mountProblem(mount) ?? (problem && `invalid mount config for type "${type}": ${problem}`);
 }
