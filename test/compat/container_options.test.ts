@@ -47,6 +47,18 @@ describe.each(dockerClients())('docker $version', (client) => {
     expect(text).toBe(`CapEff:\t${own}\nSeccomp:\t0\n/dev/loop-control`);
   });
 
+  it('a command of another user can open its streams by name', async () => {
+    await docker.ok(['run', '-d', '--name', 'streams', 'box:1', 'sleep', '1000']);
+    const script = 'cat /dev/stdin >/dev/stdout; echo err >/dev/stderr';
+    expect(await docker.run(['exec', '-i', '-u', '1000', 'streams', 'sh', '-c', script], 'in')).toMatchObject(
+      {
+        stdout: 'in',
+        stderr: 'err\n',
+      },
+    );
+    await docker.ok(['rm', '-f', 'streams']);
+  });
+
   it('namespaces of the host and of other containers', async () => {
     const own = await box(['--pid', 'host', '--uts', 'host'], 'readlink /proc/self/ns/pid; hostname');
     const name = await docker.ok(['info', '--format', '{{.Name}}']);

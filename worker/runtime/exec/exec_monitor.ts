@@ -1,7 +1,7 @@
 // Starts conmon for one command in a running container. conmon holds the command's streams and outlives the daemon.
 // It waits for a byte on the start pipe, reports on the attach pipe that clients can attach, and waits for another
 // byte. Then it writes the pid and later the exit code to the sync pipe, each as a line of JSON.
-import { readFile, rm } from 'node:fs/promises';
+import { chmod, readdir, readFile, readlink, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -32,6 +32,8 @@ export interface ExecMonitorRequest {
   readonly stdin: boolean;
   /** False when no client takes the output. */
   readonly attached: boolean;
+  /** The command does not run as the container's own user. */
+  readonly isOtherUser: boolean;
 }
 
 export interface StartedExec {
@@ -59,6 +61,10 @@ export async function startExec(
       if (request.attached) {
         await firstWord(child.pipes.get(ATTACH_FD));
         console = new ContainerConsole(request.directory);
+        if (request.isOtherUser && !request.terminal) {
+          // The command can run without it.
+          await sharePipes(child, request.directory).catch(() => undefined);
+        }
         start?.write('1');
       }
       start?.end();
@@ -126,6 +132,22 @@ function execArguments(request: ExecMonitorRequest): readonly string[] {
     ...(request.terminal ? ['-t'] : []),
     ...(request.stdin ? ['-i'] : []),
   ];
+}
+
+/**
+ * Lets the command open /dev/stdout and its like. crun 1.8 gives these pipes to the container's user, whoever runs the
+ * command. They have no names, so only who may trace a process that holds them can open them.
+ * @param child conmon's first process, which ends when it has written the pid of the second
+ */
+async function sharePipes(child: SpawnedProcess, directory: string): Promise<void> {
+  await child.exited;
+  const descriptors = `/proc/${Number(await readFile(join(directory, 'conmon.pid'), 'utf8'))}/fd`;
+  const share = async (path: string): Promise<void> => {
+    if ((await readlink(path)).startsWith('pipe:')) {
+      await chmod(path, 0o666);
+    }
+  };
+  await Promise.allSettled((await readdir(descriptors)).map((name) => share(join(descriptors, name))));
 }
 
 /** Ends conmon. A command that conmon has not started yet ends with its pipes. */

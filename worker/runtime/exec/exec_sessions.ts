@@ -200,6 +200,7 @@ export class ExecSessions {
             attached: options.attached,
           },
           terminal: spec.tty,
+          isOtherUser: spec.user !== '',
           stdin: spec.attachStdin && options.attached,
         },
       );
