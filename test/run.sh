@@ -105,6 +105,18 @@ await_simulator() {
   count sim "$(cat "$reports/sim.status" 2>/dev/null || echo 1)"
 }
 
+# HTTP and HTTP/2 differ most between versions of Node.js. So their tests also run on the newest long-term one, which is
+# conda-forge's build here.
+newest_node=/var/cache/skein-test/node-26
+on_newest_node() {
+  [ -x "$newest_node/bin/node" ] ||
+    timeout 300 micromamba create --quiet --yes --prefix "$newest_node" --channel conda-forge nodejs=26 >/dev/null 2>&1 ||
+    { say 'tests on Node.js 26: SKIPPED, micromamba cannot install it here'; return; }
+  mkdir "$reports/bin" && ln -s "$newest_node/bin/node" "$reports/bin/node"
+  PATH=$reports/bin:$PATH suite node-26-unit 300 --config vitest.config.ts shared/rpc/
+  PATH=$reports/bin:$PATH suite node-26-cluster 300 --config test/cluster.config.ts test/compat/any_node.test.ts
+}
+
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
 
@@ -127,6 +139,7 @@ else
   start_simulator 500
   lab_used=1
   suite cluster 2700 --config test/cluster.config.ts
+  on_newest_node
   await_simulator
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1

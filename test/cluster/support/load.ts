@@ -3,6 +3,7 @@
 // containers that borrow this machine's node by bind mounts, a client in whatever namespace it is put. All count
 // strictly: a connection that is refused, reset or late, and any answer but 200, is a failure, told with its time.
 import type { ChildProcess } from 'node:child_process';
+import { dirname } from 'node:path';
 import { beside } from './command.ts';
 import type { ServiceParts } from './services.ts';
 import { SECOND } from './services.ts';
@@ -108,7 +109,9 @@ Promise.all(Array.from({ length: Number(connections) }, loop)).then(() => {
 const DEFAULT_LIMIT_MS = 10_000;
 const HEALTH_INTERVAL_NS = SECOND / 4;
 const GRACE_NS = 10 * SECOND;
-const borrowed = ['/usr', '/lib', '/lib64'].map((path) => ({
+/** Node may be installed elsewhere, with libraries of its own beside its `bin`. */
+const nodeHome = process.execPath.startsWith('/usr/') ? [] : [dirname(dirname(process.execPath))];
+const borrowed = ['/usr', '/lib', '/lib64', ...nodeHome].map((path) => ({
   Type: 'bind',
   Source: path,
   Target: path,
