@@ -114,7 +114,7 @@ function pause(milliseconds: number): Promise<void> {
 }
 
 function report(losses: readonly Loss[]): string {
-  const rows = VICTIMS.flatMap((victim) =>
+  const rows = [...new Set(losses.map(({ victim }) => victim))].flatMap((victim) =>
     GAUGES.map(([what, gauge]) => {
       const values = losses.filter((loss) => loss.victim === victim).map((loss) => loss[gauge]);
       return [
