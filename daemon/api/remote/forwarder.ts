@@ -1,7 +1,7 @@
 // Forwards requests about containers of other nodes to those nodes, and returns the answers. Connections that leave
 // HTTP are joined byte by byte. remote_containers.ts finds the node.
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { type Duplex, type Readable, Transform, type TransformCallback, type Writable } from 'node:stream';
+import { type Duplex, Transform, type TransformCallback } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { inBatches } from '../../../shared/async/batches.ts';
@@ -117,6 +117,10 @@ export class Forwarder {
     const direct = COPIES.test(`${request.method} ${request.url}`)
       ? await this.openDirect(nodeId)
       : undefined;
+    if (direct !== undefined && request.method === 'GET') {
+      await this.forwardDownload(direct, request, reply);
+      return;
+    }
     const answer = await this.ask(nodeId, request, direct);
     reply.hijack();
     const { statusCode = 502 } = answer;
@@ -138,7 +142,7 @@ export class Forwarder {
     reply.raw.writeHead(statusCode, headers);
     // Clients of a stream wait for the headers, which may come long before the first output.
     reply.raw.flushHeaders();
-    await relay(answer, reply.raw, direct !== undefined).catch((error: unknown) =>
+    await pipeline(answer, reply.raw).catch((error: unknown) =>
       this.log.debug({ node: nodeId, error: errorMessage(error) }, 'a forwarded answer was cut'),
     );
   }
@@ -149,6 +153,23 @@ export class Forwarder {
       this.log.info({ node: nodeId, error: errorMessage(error) }, 'a copy gets no direct channel');
       return undefined;
     });
+  }
+
+  /** The answer passes as it comes, because reading its HTTP would cost a tenth of the time. It ends the connection. */
+  private async forwardDownload(
+    direct: Duplex,
+    { raw, url }: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<void> {
+    const headers = [...without(headersWithClient(raw), HOP_HEADERS), 'Connection', 'close'];
+    reply.hijack();
+    const socket = takeConnection(raw);
+    direct.write(wholeRequest(raw, url, headers, ''));
+    await pipeline(direct, inBatches(systemClock), socket).catch((error: unknown) =>
+      this.log.debug({ error: errorMessage(error) }, 'a forwarded answer was cut'),
+    );
+    direct.destroy();
+    socket.destroy();
   }
 
   /** Resolves when the headers of the answer are here. The body of the request is sent meanwhile. */
@@ -174,7 +195,10 @@ export class Forwarder {
           direct.destroy();
         }
       });
-      relay(raw, there, direct !== undefined).catch(reject);
+      // An ordinary channel joins small chunks by itself.
+      (direct === undefined ? pipeline(raw, there) : pipeline(raw, inBatches(systemClock), there)).catch(
+        reject,
+      );
     });
   }
 
@@ -222,11 +246,6 @@ export class Forwarder {
       // The client gets the same answer, and cannot use it either.
     }
   }
-}
-
-/** @param isDirect an ordinary channel joins small chunks by itself */
-function relay(from: Readable, to: Writable, isDirect: boolean): Promise<void> {
-  return isDirect ? pipeline(from, inBatches(systemClock), to) : pipeline(from, to);
 }
 
 /** @param headers names and values in turn */
