@@ -3,7 +3,7 @@
 import type { Clock } from '../shared/clock.ts';
 import type { Random } from '../shared/random.ts';
 import { proxySettings } from '../worker/image/registry/proxy.ts';
-import { isContainerId } from '../worker/plain_container/api.ts';
+import { isContainerId } from '../shared/ids.ts';
 import type { ContainerCounts } from './api/backend.ts';
 import type { Backend } from './api/routes.ts';
 import { SKEIN_VERSION } from './api/version.ts';

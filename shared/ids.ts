@@ -37,3 +37,8 @@ export function shownContainerId(id: string): string {
 export function isId(text: string): boolean {
   return /^[0-9a-z]{25}$/.test(text);
 }
+
+/** True for what the runtime and the images know a plain container by. They know a task's container by the task's id. */
+export function isContainerId(text: string): boolean {
+  return /^[0-9a-f]{64}$/.test(text);
+}

@@ -1,8 +1,6 @@
 // The API on a `tcp://` host takes new certificates without a restart.
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -11,16 +9,9 @@ import { silentLogger } from '../../shared/log.ts';
 import { apiBed } from '../../test/support/api_bed.ts';
 import { selfSigned } from '../../test/support/self_signed.ts';
 import { ApiServer } from './server.ts';
+import { freePort } from '../../test/support/free_port.ts';
 
 type Pair = Awaited<ReturnType<typeof selfSigned>>;
-
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), 'close');
-  return port;
-}
 
 it('a reload replaces the certificates, and unusable files change nothing', async () => {
   const [bed, folder, port] = [

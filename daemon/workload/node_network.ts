@@ -9,7 +9,7 @@ import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import type { EmitEvent } from '../../worker/events/api.ts';
-import { isContainerId } from '../../worker/plain_container/api.ts';
+import { isContainerId } from '../../shared/ids.ts';
 import type { NamespaceRef } from '../../worker/kernel/namespace.ts';
 import type { AttachRequest, NamespaceMaker } from '../../worker/network/api.ts';
 import { namespaceName } from '../../worker/network/namespace/strays.ts';

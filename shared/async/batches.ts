@@ -1,4 +1,5 @@
-// Joins the chunks of a copy. Clients send 32 KiB at a time and TLS 16, and waking a reader for each costs more than its bytes do.
+// Joins the chunks of a copy, because waking a reader for each costs more than its bytes do. Clients send 32 KiB at a time,
+// and TLS delivers 16 KiB.
 import { Transform } from 'node:stream';
 import type { Clock, Timer } from '../clock.ts';
 

@@ -16,7 +16,7 @@ export interface AdmissionDependencies {
   readonly clock: Clock;
   /** Begins the handshake. All that the caller has sent can be read from the socket. */
   readonly begin: (socket: Socket) => void;
-  /** Takes the connection of a direct channel, whose handshake is not this process's. Absent: they are cut. */
+  /** Gives the connection of a direct channel to the daemon, which does its handshake. Absent: the handshake fails. */
   readonly handOver?: ((ticket: Id, socket: Socket) => void) | undefined;
 }
 

@@ -19,7 +19,7 @@ import { unlessAborted } from './flow.ts';
 import { hostAndPort } from './host_and_port.ts';
 import { CONNECT_TIMEOUT_MS } from './limits.ts';
 
-/** Neither TLS nor HTTP begins so. A node of an earlier release answers "400 Bad Request" at once. */
+/** Neither TLS nor HTTP begins so. A node of an earlier release refuses it at once. */
 const LINE = /^skein-direct\/1 ([0-9a-z]{25})\r\n$/;
 const LINE_MAX_BYTES = 64;
 

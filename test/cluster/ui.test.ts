@@ -1,7 +1,5 @@
 // The web page in Chromium, on three managers, used by clicks and keys. The tests build on each other.
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
@@ -13,6 +11,7 @@ import { LOCAL_SSH } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { lab, projectRoot, socketOf } from './support/lab.ts';
 import { measured } from './support/measures.ts';
+import { freePort } from '../support/free_port.ts';
 
 const LOSS_LIMIT_MS = 4_000;
 const SECRET = 'correct-horse-battery';
@@ -202,11 +201,3 @@ describe('the web page', { retry: 0 }, () => {
     await see('web was created');
   });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}

@@ -1,5 +1,6 @@
 // The holds and releases of images that wait for their turn. One write of the index serves all of them, because a hundred
 // containers that start together would otherwise write it a hundred times.
+import { isContainerId } from '../../shared/ids.ts';
 import type { ImageIndex } from './index_file.ts';
 
 export interface HoldWish {
@@ -10,7 +11,6 @@ export interface HoldWish {
 
 /** The disk policy counts in hours, so the time of an image's last use may be this old. */
 const LAST_USE_SLACK_MS = 60_000;
-const PLAIN_CONTAINER_ID = /^[0-9a-f]{64}$/;
 
 /**
  * Whether the index must be written now. Plain containers can wait for its next write, because each start of the daemon
@@ -23,7 +23,7 @@ export function needsWrite(
   now: number,
 ): boolean {
   return (
-    wishes.some(({ holder }) => !PLAIN_CONTAINER_ID.test(holder)) ||
+    wishes.some(({ holder }) => !isContainerId(holder)) ||
     released.some((id) => now - (imageNotes[id]?.at ?? 0) > LAST_USE_SLACK_MS)
   );
 }

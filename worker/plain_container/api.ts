@@ -163,8 +163,3 @@ export function networkNames(networking: ContainerNetworking): readonly string[]
       return [networking.kind];
   }
 }
-
-/** True for what the runtime and the images know a plain container by. They know a task's container by the task's id. */
-export function isContainerId(text: string): boolean {
-  return /^[0-9a-f]{64}$/.test(text);
-}

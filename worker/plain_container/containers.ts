@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
-import { isId } from '../../shared/ids.ts';
+import { isContainerId, isId } from '../../shared/ids.ts';
 import { allEnded } from '../../shared/async/all_ended.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -19,13 +19,7 @@ import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { foreseeMounts, holdVolumes } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { freeProject } from '../volume/size_limit.ts';
-import {
-  type ContainerConfig,
-  type ContainerRecord,
-  type ContainerView,
-  isContainerId,
-  isUp,
-} from './api.ts';
+import { type ContainerConfig, type ContainerRecord, type ContainerView, isUp } from './api.ts';
 import { ambiguousContainer, badName, nameTaken, noSuchContainer, tooMany } from './errors.ts';
 import { joinedNames } from './joined_containers.ts';
 import { type ContainerPlane, giveBack } from './launch.ts';
@@ -86,7 +80,7 @@ export class Containers implements Startable {
       }
     }
     const all = [...this.containers.values()];
-    // The index may lack their holds. These come first, because a removed image goes with its last holder.
+    // The image index may lack holds. Take them before stale ones are dropped, because a removed image is deleted with its last hold.
     // A lost image fails the container's start.
     await Promise.allSettled(all.map(({ id, record }) => images.hold(record.imageId, id)));
     await images.retainHolders(new Set(this.containers.keys()), isContainerId);

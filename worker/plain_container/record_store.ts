@@ -1,5 +1,6 @@
 // The records of this node's plain containers on disk, one directory each below `<root>/standalone`: the record, and
 // beside it what the container wrote to its root. Written atomically; a damaged record is told and left alone.
+import { isContainerId } from '../../shared/ids.ts';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeDurably } from '../../shared/durable_file.ts';
@@ -7,7 +8,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { hasErrno } from '../kernel/errors.ts';
 import { removeTree } from '../kernel/remove_tree.ts';
-import { type ContainerRecord, isContainerId } from './api.ts';
+import type { ContainerRecord } from './api.ts';
 
 const FORMAT = 1;
 const FILE = 'record.json';

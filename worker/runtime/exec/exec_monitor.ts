@@ -32,7 +32,7 @@ export interface ExecMonitorRequest {
   readonly stdin: boolean;
   /** False when no client takes the output. */
   readonly attached: boolean;
-  /** The command does not run as the container's own user. */
+  /** The request names a user, who may differ from the container's. */
   readonly isOtherUser: boolean;
 }
 
@@ -136,7 +136,7 @@ function execArguments(request: ExecMonitorRequest): readonly string[] {
 
 /**
  * Lets the command open /dev/stdout and its like. crun 1.8 gives these pipes to the container's user, whoever runs the
- * command. They have no names, so only who may trace a process that holds them can open them.
+ * command. The wider mode is safe, because opening a pipe through /proc needs the right to trace its process.
  * @param child conmon's first process, which ends when it has written the pid of the second
  */
 async function sharePipes(child: SpawnedProcess, directory: string): Promise<void> {

@@ -31,7 +31,7 @@ export async function hideUnifiedWith(
   const apart = `mount --make-private ${UNIFIED} && mount -cin ${cover}`;
   const propagating: Words = [unshare, '-m', '--propagation', 'unchanged', shell, '-c', apart, shell];
   if (busybox !== undefined) {
-    // Its three starts take half the time. Version 1.35 fails with `--propagation unchanged`.
+    // busybox starts in half the time. Its version 1.35 fails with `--propagation unchanged`.
     const plain: Words = [busybox, 'unshare', '-m', busybox, 'sh', '-c', `"$0" mount -n ${cover}`, busybox];
     if (await succeeds([...plain, busybox, 'true'])) {
       return { plain, propagating };
