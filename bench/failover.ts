@@ -60,11 +60,9 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
   await until(LIMIT_MS, 'an answer everywhere', async () => watches.every((watch) => watch.up > 0));
   const wait = new ProcessorWait();
   const lostAt = Date.now();
-  const killing = cluster.lab.command('kill', lost.Description.Hostname);
-  const [leaderMs, wholeMs] = await Promise.all([
-    whenLed([one, other], lost.ID),
-    whenWhole(web, one, lost.ID),
-  ]);
+  await cluster.lab.unplug(lost.Description.Hostname);
+  const leaderMs = await whenLed([one, other], lost.ID);
+  const wholeMs = await whenWhole(web, one, lost.ID);
   await pause(Math.max(0, lostAt + WATCHED_MS - Date.now()));
   const failedAt = worst(watches.map((watch) => watch.failed));
   const loss = {
@@ -75,7 +73,7 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
     wait: wait.read(),
   };
   endWatches();
-  await killing;
+  await cluster.lab.command('kill', lost.Description.Hostname);
   await cluster.lab.command('boot', lost.Description.Hostname);
   await cluster.ready(one);
   await cluster.ready();

@@ -42,6 +42,11 @@ export class Lab {
     return `${this.options.subnet}.${host.slice(1)}`;
   }
 
+  /** To the other hosts, this is the host's death. `kill` would also take their processor time for its cleaning up. */
+  async unplug(host: string): Promise<void> {
+    await run('ip', ['-n', `${this.options.name}-switch`, 'link', 'set', host, 'down']);
+  }
+
   async raise(hosts: number): Promise<void> {
     await this.command('down');
     await this.command('up', String(hosts));

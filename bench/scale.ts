@@ -1,6 +1,6 @@
 // What many nodes and large services cost the leader. The manager is real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
-//   [--figures] [--stall SECONDS] [--beside OTHER/bin/skeind] [--format json]
+//   [--figures] [--stall SECONDS] [--restart] [--beside OTHER/bin/skeind] [--format json]
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
@@ -25,6 +25,7 @@ const { values } = parseArgs({
     overlay: { type: 'boolean', default: false },
     figures: { type: 'boolean', default: false },
     stall: { type: 'string' },
+    restart: { type: 'boolean', default: false },
     beside: { type: 'string' },
     format: { type: 'string', default: 'table' },
   },
@@ -44,6 +45,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   }
   if (values.stall !== undefined) {
     yield [`the leader stalls ${values.stall} s`, () => on.stall(Number(values.stall))];
+  }
+  if (values.restart) {
+    yield ['a new leader has all nodes', () => on.restart()];
   }
 }
 

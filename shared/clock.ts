@@ -12,6 +12,8 @@ export interface Clock {
   after(delayMs: number, callback: () => void): Timer;
   /** Resolves after the delay; rejects with the signal's reason when it is aborted first. */
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>;
+  /** For a clock on which work takes no time: 0 interrupts long work after each step (`async/slices.ts`). */
+  readonly sliceMs?: number | undefined;
 }
 
 /** setTimeout fires at once for delays over 2^31-1 ms, so longer ones are cut to this. */

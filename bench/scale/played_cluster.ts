@@ -68,11 +68,12 @@ export class PlayedCluster {
     const lost = () => this.nodes.reduce((sum, node) => sum + node.lostSessions, 0);
     const [marks, lostBefore] = [this.downMarks, lost()];
     await longestTurnMs();
-    const [spentMs, started] = [await processorMs([this.leader]), performance.now()];
+    const { leader } = this;
+    const [spentMs, started] = [await processorMs([leader]), performance.now()];
     await step();
     return {
       seconds: (performance.now() - started) / 1_000,
-      processorSeconds: ((await processorMs([this.leader])) - spentMs) / 1_000,
+      processorSeconds: ((await processorMs([this.leader])) - (this.leader === leader ? spentMs : 0)) / 1_000,
       longestTurnMs: await longestTurnMs(),
       mebibytes: (await memoryOf(this.leader)).rssKib / 1024,
       lostSessions: lost() - lostBefore,
@@ -140,6 +141,16 @@ export class PlayedCluster {
     process.kill(this.leader, 'SIGCONT');
     await clock.sleep(AFTERMATH_MS);
     await until(STEP_LIMIT_MS, 'all nodes are back', async () => this.nodes.every((node) => node.isReady));
+  }
+
+  /** skeind starts the manager again. It reads its log, and then begins to lead as after an election. */
+  async restart(): Promise<void> {
+    const lost = this.nodes.map((node) => node.lostSessions);
+    process.kill(this.leader, 'SIGKILL');
+    const areBack = async () =>
+      this.nodes.every((node, at) => node.isReady && node.lostSessions !== lost[at]);
+    await until(STEP_LIMIT_MS, 'all nodes are back', areBack, LOOK_MS);
+    this.leader = (await this.host.daemons()).get('manager') ?? 0;
   }
 
   async readFigures(): Promise<void> {

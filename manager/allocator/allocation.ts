@@ -1,9 +1,10 @@
 // Decides which objects need something, what each gets, and what the others wait for. It records what is in use, and
 // follows the store commit by commit, so that its work is in proportion to the change. It runs inside the loop's
 // transactions and knows no clock, promise or raft.
+import type { Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network } from '../../shared/model/network.ts';
-import type { Commit, ReadView, StoreChange, WriteTransaction } from '../store/api.ts';
+import type { Commit, ReadView, Store, StoreChange, WriteTransaction } from '../store/api.ts';
 import { isAllocated, UsedAddresses } from './used_addresses.ts';
 import { allocateNetwork } from './networks.ts';
 import { allocateService } from './services.ts';
@@ -26,20 +27,29 @@ export class Allocation {
   private readonly refused: ReadonlySet<Id>;
 
   /**
-   * Reads the whole view. Objects that are not allocated there are served next.
+   * Reads the whole state. Objects that are not allocated there are served next. Commits that come meanwhile must be
+   * followed afterwards.
    * @param refused objects to skip, because no transaction can hold them
    */
-  constructor(view: ReadView, refused: ReadonlySet<Id> = new Set()) {
+  static *read(store: Pick<Store, 'view' | 'scan'>, refused: ReadonlySet<Id>): Sliced<Allocation> {
+    const allocation = new Allocation(store.view, refused);
+    for (const task of store.scan('task', {})) {
+      allocation.used.noteTask(task);
+      if (needsAllocation(task)) {
+        allocation.dirty.task.add(task.id);
+      }
+      yield;
+    }
+    allocation.used.begin();
+    return allocation;
+  }
+
+  private constructor(view: ReadView, refused: ReadonlySet<Id>) {
     this.refused = refused;
     this.used = new UsedAddresses(view);
     for (const table of ['network', 'node', 'service'] as const) {
       for (const object of view.all(table)) {
         this.dirty[table].add(object.id);
-      }
-    }
-    for (const task of view.all('task')) {
-      if (needsAllocation(task)) {
-        this.dirty.task.add(task.id);
       }
     }
   }

@@ -1,11 +1,12 @@
 // The allocator's loop. Commits wake it, and it runs one transaction of bounded size after another. `allocation.ts` makes
 // all decisions. If a transaction fails, the allocator drops its memory and reads the store again.
+import { inSlices } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { MAX_CHANGES_PER_TRANSACTION, type Store, type StoreEvent } from '../store/api.ts';
+import { type Commit, MAX_CHANGES_PER_TRANSACTION, type Store, type StoreEvent } from '../store/api.ts';
 import { Allocation } from './allocation.ts';
 import type { Waiter } from './waiting.ts';
 
@@ -25,7 +26,10 @@ export class Allocator implements Startable {
   private readonly store: Store;
   private readonly clock: Clock;
   private readonly log: Logger;
+  /** Undefined until the store is read. */
   private allocation: Allocation | undefined;
+  /** The commits that came while the store is being read. */
+  private missed: Commit[] | undefined;
   private unwatch: (() => void) | undefined;
   private running: Promise<void> | undefined;
   private timer: Timer | undefined;
@@ -46,7 +50,6 @@ export class Allocator implements Startable {
     if (this.unwatch !== undefined) {
       return;
     }
-    this.allocation = new Allocation(this.store.view, this.refused);
     this.unwatch = this.store.watch((event) => this.follow(event));
     this.scheduleCheck(RECHECK_MS);
     this.kick();
@@ -56,21 +59,44 @@ export class Allocator implements Startable {
     this.unwatch?.();
     this.unwatch = undefined;
     this.timer?.cancel();
-    this.allocation = undefined;
+    this.forget();
     await this.running;
   }
 
   private follow(event: StoreEvent): void {
     if (event.kind === 'restored') {
-      this.allocation = new Allocation(this.store.view, this.refused);
+      this.forget();
     } else {
+      this.missed?.push(event.commit);
       this.allocation?.follow(event.commit);
     }
     this.kick();
   }
 
+  private forget(): void {
+    this.allocation = undefined;
+    this.missed = undefined;
+  }
+
+  private async read(): Promise<void> {
+    const missed: Commit[] = [];
+    this.missed = missed;
+    const allocation = await inSlices(this.clock, Allocation.read(this.store, this.refused));
+    if (this.missed === missed) {
+      this.missed = undefined;
+      this.allocation = allocation;
+      for (const commit of missed) {
+        allocation.follow(commit);
+      }
+    }
+  }
+
+  private get hasWork(): boolean {
+    return this.unwatch !== undefined && this.allocation?.pending !== 0;
+  }
+
   private kick(): void {
-    if (this.running === undefined && (this.allocation?.pending ?? 0) > 0) {
+    if (this.running === undefined && this.hasWork) {
       this.running = this.serve().finally(() => {
         this.running = undefined;
       });
@@ -79,8 +105,12 @@ export class Allocator implements Startable {
 
   /** Serves until nothing is left to do. Never rejects. */
   private async serve(): Promise<void> {
-    while (this.allocation !== undefined && this.allocation.pending > 0) {
-      const allocation = this.allocation;
+    while (this.hasWork) {
+      const { allocation } = this;
+      if (allocation === undefined) {
+        await this.read();
+        continue;
+      }
       try {
         await this.store.update((tx) => {
           // After a restore or stop, this allocation is out of date.
@@ -99,7 +129,7 @@ export class Allocator implements Startable {
 
   /** True to go on at once with smaller transactions. Otherwise the next event or timer wakes the loop. */
   private recover(error: unknown): boolean {
-    if (this.allocation === undefined) {
+    if (this.unwatch === undefined) {
       return false;
     }
     const tooLarge = error instanceof SkeinError && error.code === 'transaction-too-large';
@@ -111,7 +141,7 @@ export class Allocator implements Startable {
         this.refused.add(id);
       }
     }
-    this.allocation = new Allocation(this.store.view, this.refused);
+    this.forget();
     if (tooLarge) {
       return true;
     }

@@ -44,6 +44,7 @@ export class UsedAddresses {
   private readonly subnets = new Map<Id, readonly Cidr[]>();
   private ingress: Id | undefined;
 
+  /** `noteTask` and `begin` complete it. */
   constructor(view: ReadView) {
     for (const network of view.all('network')) {
       this.noteNetwork(network);
@@ -55,9 +56,14 @@ export class UsedAddresses {
       this.claimAll(holdingsOfService(service), service.id);
       this.claimPorts(service);
     }
-    for (const task of view.all('task')) {
-      this.claimAll(holdingsOfTask(task), task.id);
-    }
+  }
+
+  noteTask(task: Task): void {
+    this.claimAll(holdingsOfTask(task), task.id);
+  }
+
+  /** Call it when all stored tasks are noted. */
+  begin(): void {
     for (const pools of this.pools.values()) {
       for (const pool of pools) {
         pool.continueAfterHighest();

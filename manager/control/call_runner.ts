@@ -1,4 +1,5 @@
 // Runs the reads and writes of all control calls. Reads see everything committed before the call, and writes have a deadline.
+import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Cluster, ClusterSpec, SigningCa } from '../../shared/model/cluster.ts';
@@ -9,7 +10,7 @@ import type { Forecast, TaskExplanation } from '../../shared/protocol/advice.ts'
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { CallEnd, whenEnded } from '../../shared/rpc/call_end.ts';
-import type { ReadView, Scanner, Store, TableName, Tables, WriteTransaction } from '../store/api.ts';
+import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../store/api.ts';
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { deadlineExceeded, notFound } from './errors.ts';
@@ -29,16 +30,16 @@ export interface Membership {
 /** The part of the scheduler that answers questions. */
 export interface PlacementAdvisor {
   /** The moves that even out the replicas, or why there can be none now. */
-  rebalance(service: Service, view: ReadView): readonly Move[] | string;
+  rebalance(service: Service, store: Store): Sliced<readonly Move[] | string>;
   explain(task: Task, view: ReadView): TaskExplanation;
 }
 
 export interface ControlDependencies {
-  readonly store: Store & Scanner;
+  readonly store: Store;
   readonly membership: Membership;
   readonly advisor: PlacementAdvisor;
   /** What would happen to the tasks if this service were stored. */
-  readonly forecast: (service: Service, view: ReadView) => Forecast;
+  readonly forecast: (service: Service, tasks: Iterable<Task>, view: ReadView) => Sliced<Forecast>;
   readonly clock: Clock;
   readonly random: Random;
   /** A new join token that carries the digest of the root certificate. */
@@ -67,7 +68,7 @@ const REQUEST_TIMEOUT_MS = 20_000;
 export class CallRunner {
   readonly clock: Clock;
   readonly random: Random;
-  readonly store: Store & Scanner;
+  readonly store: Store;
   readonly membership: Membership;
 
   constructor(dependencies: ControlDependencies) {

@@ -1,4 +1,5 @@
 // The calls that ask for moves: the drain of a node, and the rebalance of a service. The orchestrator carries them out.
+import { inSlices } from '../../shared/async/slices.ts';
 import {
   immobility,
   movesProblem,
@@ -65,17 +66,28 @@ export class MoveCalls {
     });
   }
 
-  rebalance(
+  async rebalance(
     { ref, dryRun }: Reference & { readonly dryRun: boolean },
     context: CallContext,
   ): Promise<Rebalance> {
+    const planned = await this.calls.read(context, (view) => {
+      const service = resolve(view, 'service', ref);
+      if (!dryRun) {
+        checkRelease(view, 'a rebalance');
+      }
+      return service;
+    });
+    const plan = await this.plan(planned, context);
     if (dryRun) {
-      return this.calls.read(context, (view) => this.plan(resolve(view, 'service', ref), view));
+      return plan;
     }
     return this.calls.write(context, (tx) => {
-      const service = resolve(tx, 'service', ref);
+      const service = resolve(tx, 'service', planned.id);
       checkRelease(tx, 'a rebalance');
-      const rebalance = this.plan(service, tx);
+      if (service.specVersion !== planned.specVersion) {
+        throw precondition(`service ${service.spec.name} was updated meanwhile: try again`);
+      }
+      const rebalance = { ...plan, moves: runningRebalance(service)?.moves ?? plan.moves };
       tx.update('service', rebalance.moves.length === 0 ? service : { ...service, rebalance });
       return rebalance;
     });
@@ -95,8 +107,11 @@ export class MoveCalls {
     });
   }
 
-  private plan(service: Service, view: ReadView): Rebalance {
-    const moves = runningRebalance(service)?.moves ?? this.advisor.rebalance(service, view);
+  private async plan(service: Service, { signal }: CallContext): Promise<Rebalance> {
+    const { clock, store } = this.calls;
+    const moves =
+      runningRebalance(service)?.moves ??
+      (await inSlices(clock, this.advisor.rebalance(service, store), signal));
     if (typeof moves === 'string') {
       throw precondition(`service ${service.spec.name} cannot be rebalanced, because ${moves}`);
     }

@@ -1,13 +1,12 @@
 // Reads a page of a list in slices. The event loop gets turns in between, and the page still shows one moment's state.
+import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Page } from '../../shared/protocol/control.ts';
 
 /** A slice fits a message even if each object has 100 KB. */
 const SLICE_OBJECTS = 128;
-/** Objects that are tested, and perhaps encoded, in one turn. Tasks take some 10 ms. */
-const OBJECTS_PER_TURN = 2_048;
 
-/** No slice is empty. @param objects from `Scanner.scan` */
+/** No slice is empty. @param objects from `Store.scan` */
 export async function* slicesOf<V>(
   objects: Iterable<V>,
   matches: (object: V) => boolean,
@@ -15,7 +14,8 @@ export async function* slicesOf<V>(
   clock: Clock,
 ): AsyncGenerator<readonly V[]> {
   let slice: V[] = [];
-  let [tested, found] = [0, 0];
+  let found = 0;
+  const time = new Slice(clock);
   for (const object of objects) {
     if (matches(object)) {
       slice.push(object);
@@ -28,9 +28,8 @@ export async function* slicesOf<V>(
       yield slice;
       slice = [];
     }
-    tested += 1;
-    if (tested % OBJECTS_PER_TURN === 0) {
-      await clock.sleep(0);
+    if (time.isOver) {
+      await time.next();
     }
   }
   if (slice.length > 0) {

@@ -1,4 +1,5 @@
 // The calls on services. Removing a service removes only the object. The orchestrator then ends its tasks.
+import { inSlices } from '../../shared/async/slices.ts';
 import { newId } from '../../shared/ids.ts';
 import { isOfNewestRun } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
@@ -14,6 +15,7 @@ import type {
 } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
+import { scanService } from '../store/task_scans.ts';
 import type { CallRunner, ControlDependencies } from './call_runner.ts';
 import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from './defaults.ts';
@@ -124,14 +126,14 @@ export class ServiceCalls {
     return this.play(context, (view, now) => decideUpdate(view, request, now));
   }
 
-  private play(
+  private async play(
     context: CallContext,
     decide: (view: ReadView, now: number) => ServiceResult,
   ): Promise<DryRun> {
-    return this.calls.read(context, (view) => {
-      const { service, warnings } = decide(view, this.calls.clock.now());
-      return { spec: service.spec, warnings, ...this.forecast(service, view) };
-    });
+    const { clock, store } = this.calls;
+    const { service, warnings } = await this.calls.read(context, (view) => decide(view, clock.now()));
+    const played = this.forecast(service, scanService(store, service.id), store.view);
+    return { spec: service.spec, warnings, ...(await inSlices(clock, played, context.signal)) };
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {

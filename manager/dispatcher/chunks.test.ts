@@ -26,7 +26,7 @@ describe('messages of a set', () => {
       taskOf('t1', { status: status('failed') }),
       taskOf('t2'),
     ];
-    const parts = chunks(changes, 'full');
+    const { parts } = chunks(changes, 'full');
     expect(parts.map((part) => part.length)).toEqual([6, 4, 2]);
     expect(parts[0]?.slice(0, 2)).toEqual([changes.at(-1), changes.at(-2)]);
     expect(parts.flat()).toHaveLength(12);
@@ -37,7 +37,7 @@ describe('messages of a set', () => {
     ['labels', { labels: { note: 'ö'.repeat(8_000) } }],
   ])('tasks of much %s are as many messages as a stream can carry', (_what, much) => {
     const changes = Array.from({ length: 1_000 }, (_, n) => taskOf(`t${n}`, much));
-    const parts = chunks(changes, 'full');
+    const { parts } = chunks(changes, 'full');
     expect(parts.flat()).toEqual(changes);
     for (const part of parts) {
       const head = { kind: 'assignments', mode: 'full', base: 0, sequence: 1, more: false } as const;
@@ -50,12 +50,12 @@ describe('messages of a set', () => {
       { length: 250 },
       (_, n): AssignmentChange => ({ action: 'remove', kind: 'task', id: `t${n}` }),
     );
-    const parts = chunks(removals, 'increment');
+    const { parts } = chunks(removals, 'increment');
     expect(parts.map((part) => part.length)).toEqual([100, 100, 50]);
     expect(parts.flat()).toEqual(removals);
   });
 
   it('an empty full set is a message too', () => {
-    expect(chunks([], 'full')).toEqual([[]]);
+    expect(chunks([], 'full').parts).toEqual([[]]);
   });
 });

@@ -13,14 +13,19 @@ const MAX_BYTES_PER_MESSAGE = 2 * 1024 * 1024;
 const BYTES_PER_ENDPOINT = 160;
 const BYTES_PER_VIEW_NODE = 64;
 
-/** Never empty. */
-export function chunks(
-  changes: readonly AssignmentChange[],
-  mode: 'full' | 'increment',
-): readonly (readonly AssignmentChange[])[] {
+export interface Chunks {
+  /** Never empty. */
+  readonly parts: readonly (readonly AssignmentChange[])[];
+  /** The estimate for all parts. */
+  readonly bytes: number;
+}
+
+const viewBytes = new WeakMap<NetworkView, number>();
+
+export function chunks(changes: readonly AssignmentChange[], mode: 'full' | 'increment'): Chunks {
   const first: AssignmentChange[] = [];
   const messages: AssignmentChange[][] = [first];
-  let bytes = 0;
+  let [bytes, allBytes] = [0, 0];
   let last = first;
   for (const change of mode === 'full' ? changes.toSorted((a, b) => place(a) - place(b)) : changes) {
     const size = bytesOf(change);
@@ -32,8 +37,9 @@ export function chunks(
     }
     last.push(change);
     bytes += size;
+    allBytes += size;
   }
-  return messages;
+  return { parts: messages, bytes: allBytes };
 }
 
 /**
@@ -56,7 +62,7 @@ function bytesOf(change: AssignmentChange): number {
     return 0;
   }
   if (change.action === 'revise') {
-    return bytesOfView(change.revision.view);
+    return bytesOfView(change.revision.view) + change.revision.goneEndpoints.length * BYTES_PER_ENDPOINT;
   }
   switch (change.item.kind) {
     case 'secret':
@@ -70,7 +76,14 @@ function bytesOf(change: AssignmentChange): number {
   }
 }
 
-function bytesOfView({ nodes, services }: NetworkView): number {
+/** Counted once, although many nodes get the view. */
+function bytesOfView(view: NetworkView): number {
+  const bytes = viewBytes.get(view) ?? countView(view);
+  viewBytes.set(view, bytes);
+  return bytes;
+}
+
+function countView({ nodes, services }: NetworkView): number {
   return services.reduce(
     (sum, { endpoints }) =>
       endpoints.reduce((bytes, { aliases }) => bytes + BYTES_PER_ENDPOINT + lengthOf(aliases), sum) +

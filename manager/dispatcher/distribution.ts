@@ -6,13 +6,15 @@ import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, TASK_STATES } from '../../shared/model/task.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
+import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
 import type { Store, StoreChange, StoreEvent } from '../store/api.ts';
+import { presentTasks } from '../store/task_scans.ts';
 import { rejectionOf } from './address_claims.ts';
+import { AssignmentSender } from './assignment_sender.ts';
 import { Drains } from './drains.ts';
-import { Marks } from './node_assignments.ts';
+import type { Marks } from './node_assignments.ts';
 import type { Session } from './session.ts';
 import { clusterOf, managersOf, sessionInfo } from './session_info.ts';
 import { Views } from './views.ts';
@@ -23,11 +25,6 @@ const FLUSH_GAP_MS = 40;
 const REST_PER_NODE_MS = 0.5;
 /** A stopping replica waits for its view, so the rest stays well below that wait's limit. */
 const LONGEST_REST_MS = 500;
-/**
- * Sessions that get new tasks in one flush. On thousands of nodes, each task would travel in a message of its own. The
- * others keep their place and collect more tasks meanwhile. Stops, views and secrets never wait.
- */
-const STARTS_PER_FLUSH = 64;
 const FLUSH_RETRY_MS = 200;
 /** Wait before a slow agent is tried again, ms. */
 const BACKLOG_RETRY_MS = 100;
@@ -50,6 +47,7 @@ export class Distribution {
   private readonly sessions: ReadonlyMap<Id, Session>;
   private readonly views: Views;
   private readonly drains: Drains;
+  private readonly sender: AssignmentSender;
   private readonly loop: PassLoop;
   private readonly unwatch: () => void;
   /**
@@ -57,10 +55,6 @@ export class Distribution {
    * are the versions of views greater than those of earlier leaders. Each registration is a commit.
    */
   private storeVersion = 0;
-  /** Sessions with assignments to send. */
-  private readonly dirty = new Set<Session>();
-  /** Dirty sessions that must not wait, because they have a stop, a view, a secret or a config to send. */
-  private readonly urgent = new Set<Session>();
   /** Sessions that need the facts about the cluster. */
   private readonly uninformed = new Set<Session>();
   /** Undefined when they must be read from the store again. */
@@ -76,19 +70,17 @@ export class Distribution {
     this.sessions = sessions;
     this.views = new Views(store);
     this.drains = new Drains({
+      covers: (networkId, version) => this.views.covers(networkId, version),
       versionOf: (networkId) => this.views.versionOf(networkId),
       lowestApplied: (networkId) => this.lowestApplied(networkId),
     });
-    for (const state of TASK_STATES.filter(isTerminal)) {
-      for (const task of store.view.tasksByDesiredState(state)) {
-        this.drains.follow(task.id, task);
-      }
-    }
+    this.sender = new AssignmentSender({ store, views: this.views, drains: this.drains });
     this.loop = new PassLoop(
-      { clock, log, pass: async () => this.flush() },
+      { clock, log, pass: () => this.flush() },
       { gapMs: FLUSH_GAP_MS, retryMs: FLUSH_RETRY_MS },
     );
     this.unwatch = store.watch((event) => this.follow(event));
+    void inSlices(clock, this.findDrains());
   }
 
   async stop(): Promise<void> {
@@ -114,14 +106,13 @@ export class Distribution {
   /** The session sends a full set next. */
   resync(session: Session): void {
     session.resync();
-    this.dirty.add(session);
+    this.sender.add(session, true);
     this.loop.wake();
   }
 
   /** The session has ended, so no task waits for its confirmation. */
   dismiss(session: Session): void {
-    this.dirty.delete(session);
-    this.urgent.delete(session);
+    this.sender.remove(session);
     this.uninformed.delete(session);
     this.drainsTouched = true;
     this.loop.wake();
@@ -150,7 +141,7 @@ export class Distribution {
       this.managers = undefined;
       for (const session of this.sessions.values()) {
         session.resync();
-        this.dirty.add(session);
+        this.sender.add(session, true);
         this.uninformed.add(session);
       }
     } else {
@@ -167,7 +158,7 @@ export class Distribution {
     switch (change.table) {
       case 'task': {
         const { object: task } = change;
-        this.drains.follow(task.id, change.action === 'remove' ? undefined : task);
+        this.drains.follow(task.id, change.action === 'remove' ? undefined : task, this.storeVersion);
         this.drainsTouched ||= isTerminal(task.desiredState);
         this.refuse(change);
         const mayWait = change.action !== 'remove' && !isTerminal(task.desiredState);
@@ -237,31 +228,29 @@ export class Distribution {
     const session = this.sessions.get(nodeId);
     if (session !== undefined) {
       set(session.marks);
-      this.dirty.add(session);
-      if (!mayWait) {
-        this.urgent.add(session);
-      }
+      this.sender.add(session, mayWait);
     }
   }
 
-  /** Builds the changed views and sends the changes. Synchronous, so that all sessions see one state of the store. */
-  private flush(): void {
+  /** Builds the changed views and sends the changes. Commits may come between its slices. */
+  private async flush(): Promise<void> {
     if (this.storeVersion === 0) {
       return;
     }
-    if (this.views.isDirty) {
-      for (const { networkId, nodeIds } of this.views.rebuild(this.storeVersion)) {
-        this.loop.rest(Math.min(nodeIds.size * REST_PER_NODE_MS, LONGEST_REST_MS));
-        for (const nodeId of nodeIds) {
-          this.mark(nodeId, (marks) => marks.views.add(networkId));
-        }
-        this.drainsTouched = true;
+    const slice = new Slice(this.dependencies.clock);
+    const { newcomers } = this.sender;
+    this.inform();
+    for (const networkId of this.views.marked) {
+      this.rebuild(networkId);
+      if (slice.isOver) {
+        await slice.next();
       }
     }
-    this.inform();
-    this.sendChanges();
+    if (await this.sender.sendAll(newcomers, slice)) {
+      this.loop.wake();
+    }
     this.tellDrained();
-    if (this.dirty.size > 0 && this.backlogTimer === undefined) {
+    if (this.sender.hasWork && this.backlogTimer === undefined && !this.loop.stopped) {
       this.backlogTimer = this.dependencies.clock.after(BACKLOG_RETRY_MS, () => {
         this.backlogTimer = undefined;
         this.loop.wake();
@@ -269,19 +258,28 @@ export class Distribution {
     }
   }
 
-  private sendChanges(): void {
-    let starts = 0;
-    for (const session of this.dirty) {
-      const mayWait = !this.urgent.has(session) && !session.needsFull;
-      const before = session.sequence;
-      if (mayWait && starts >= STARTS_PER_FLUSH) {
-        this.loop.wake();
-      } else if (session.isReady && this.send(session)) {
-        this.dirty.delete(session);
-        this.urgent.delete(session);
-        starts += Number(mayWait && session.sequence > before);
+  private rebuild(networkId: Id): void {
+    const nodeIds = this.views.rebuild(networkId, this.storeVersion);
+    this.loop.rest(Math.min(nodeIds.size * REST_PER_NODE_MS, LONGEST_REST_MS));
+    for (const nodeId of nodeIds) {
+      this.mark(nodeId, (marks) => marks.views.add(networkId));
+    }
+    this.drainsTouched = true;
+  }
+
+  /** Finds the tasks that an earlier leader has begun to stop. */
+  private *findDrains(): Sliced<void> {
+    for (const key of TASK_STATES.filter(isTerminal)) {
+      for (const task of presentTasks(this.store, { within: { index: 'desiredState', key } })) {
+        if (this.loop.stopped) {
+          return;
+        }
+        this.drains.follow(task.id, task, this.storeVersion);
+        yield;
       }
     }
+    this.drainsTouched = true;
+    this.loop.wake();
   }
 
   private inform(): void {
@@ -297,32 +295,6 @@ export class Distribution {
         this.uninformed.delete(session);
       }
     }
-  }
-
-  private send(session: Session): boolean {
-    const { nodeId, needsFull, takesRevisions } = session;
-    const sources = {
-      view: this.store.view,
-      viewFor: (networkId: Id) => this.views.viewFor(nodeId, networkId),
-      revisionOf: (known: NetworkView) => (takesRevisions ? this.views.revisionOf(known) : undefined),
-    };
-    const isSent = session.flush(sources, () => {
-      const all = new Marks();
-      for (const { id } of this.store.view.tasksByNode(nodeId)) {
-        all.tasks.add(id);
-      }
-      for (const networkId of this.views.networksOf(nodeId)) {
-        all.views.add(networkId);
-      }
-      return all;
-    });
-    if (isSent && needsFull) {
-      const taskIds = this.drains.drainedOn(nodeId);
-      if (taskIds.length > 0) {
-        session.queue.push({ kind: 'drained', taskIds });
-      }
-    }
-    return isSent;
   }
 
   private tellDrained(): void {

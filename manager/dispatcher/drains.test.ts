@@ -6,15 +6,28 @@ describe('drains', () => {
   it('wait for the version in which the task drained, not for later ones', () => {
     let version = 5;
     let applied = 4;
-    const drains = new Drains({ versionOf: () => version, lowestApplied: () => applied });
+    const drains = new Drains({ covers: () => true, versionOf: () => version, lowestApplied: () => applied });
     const leaving = placed('t1', 'n1', { status: status('running'), desiredState: 'shutdown' });
-    drains.follow('t1', leaving);
+    drains.follow('t1', leaving, 1);
     expect(drains.settle()).toEqual([]);
     version = 9;
     applied = 5;
     expect(drains.settle()).toEqual([{ taskId: 't1', nodeId: 'n1' }]);
     expect(drains.drainedOn('n1')).toEqual(['t1']);
-    drains.follow('t1', { ...leaving, status: status('shutdown') });
+    drains.follow('t1', { ...leaving, status: status('shutdown') }, 2);
     expect(drains.drainedOn('n1')).toEqual([]);
+  });
+
+  it('do not count a view that was built before the task began to stop', () => {
+    let builtAt = 6;
+    const drains = new Drains({
+      covers: (_id, since) => builtAt >= since,
+      versionOf: () => builtAt,
+      lowestApplied: () => builtAt,
+    });
+    drains.follow('t1', placed('t1', 'n1', { status: status('running'), desiredState: 'shutdown' }), 7);
+    expect(drains.settle()).toEqual([]);
+    builtAt = 7;
+    expect(drains.settle()).toEqual([{ taskId: 't1', nodeId: 'n1' }]);
   });
 });

@@ -5,6 +5,8 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isPlaced } from './endpoint_view.ts';
 
 export interface DrainQuestions {
+  /** True when the network's newest view has every change up to this version of the store. */
+  readonly covers: (networkId: Id, storeVersion: number) => boolean;
   /** Version of the network's newest view; undefined when there is none to wait for. */
   readonly versionOf: (networkId: Id) => number | undefined;
   /** Lowest version applied by the connected nodes of the network; Infinity without any. */
@@ -13,6 +15,8 @@ export interface DrainQuestions {
 
 interface Drain {
   readonly nodeId: Id;
+  /** A version of the store in which the task is being stopped. */
+  readonly since: number;
   /** Networks that have not confirmed, with the version in which the task drains; undefined before that is built. */
   readonly needs: Map<Id, number | undefined>;
 }
@@ -29,23 +33,26 @@ export class Drains {
   }
 
   /** @param task as it is now; undefined when it was removed */
-  follow(taskId: Id, task: Task | undefined): void {
+  follow(taskId: Id, task: Task | undefined, storeVersion: number): void {
     if (task === undefined || !isPlaced(task) || !isTerminal(task.desiredState)) {
       this.waiting.delete(taskId);
       this.forgetDrained(taskId);
     } else if (!this.waiting.has(taskId) && !this.drained.has(taskId)) {
       const overlays = task.networks.filter(({ addresses }) => addresses.length > 0);
       const needs = new Map(overlays.map(({ networkId }) => [networkId, undefined]));
-      this.waiting.set(taskId, { nodeId: task.nodeId, needs });
+      this.waiting.set(taskId, { nodeId: task.nodeId, since: storeVersion, needs });
     }
   }
 
-  /** Returns the tasks that are drained now. Call it when all changed views are built. */
+  /** Returns the tasks that are drained now. */
   settle(): readonly { readonly taskId: Id; readonly nodeId: Id }[] {
     const done: { taskId: Id; nodeId: Id }[] = [];
     const lowest = new Map<Id, number>();
-    for (const [taskId, { nodeId, needs }] of this.waiting) {
+    for (const [taskId, { nodeId, since, needs }] of this.waiting) {
       for (const [networkId, noted] of needs) {
+        if (noted === undefined && !this.questions.covers(networkId, since)) {
+          continue;
+        }
         const version = noted ?? this.questions.versionOf(networkId);
         const applied = lowest.get(networkId) ?? this.questions.lowestApplied(networkId);
         lowest.set(networkId, applied);

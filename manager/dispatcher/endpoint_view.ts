@@ -64,13 +64,17 @@ function isMeshKept(view: ReadView, ingressId: Id): boolean {
 }
 
 /** The nodes that need the view: those with tasks on the network. For the ingress network, all that are up. */
-export function recipientsOf(view: ReadView, networkId: Id): ReadonlySet<Id> {
+export function recipientsOf(
+  view: ReadView,
+  networkId: Id,
+  tasks = view.tasksByNetwork(networkId),
+): ReadonlySet<Id> {
   const network = view.get('network', networkId);
   const recipients = new Set<Id>();
   if (network?.vni === undefined) {
     return recipients;
   }
-  for (const task of view.tasksByNetwork(networkId)) {
+  for (const task of tasks) {
     if (isPlaced(task)) {
       recipients.add(task.nodeId);
     }
@@ -89,7 +93,8 @@ export function recipientsOf(view: ReadView, networkId: Id): ReadonlySet<Id> {
 export function buildView(
   view: ReadView,
   networkId: Id,
-  recipients = recipientsOf(view, networkId),
+  tasks = view.tasksByNetwork(networkId),
+  recipients = recipientsOf(view, networkId, tasks),
 ): ViewContent | undefined {
   const network = view.get('network', networkId);
   if (network?.vni === undefined || network.subnets.length === 0) {
@@ -100,6 +105,7 @@ export function buildView(
     return undefined;
   }
   const nodes = viewNodes(view, recipients, encryption !== undefined);
+  const reachable = new Set(nodes.map(({ nodeId }) => nodeId));
   return {
     networkId,
     name: network.spec.name,
@@ -109,7 +115,11 @@ export function buildView(
     ingress: network.spec.ingress,
     driverOptions: network.spec.driverOptions,
     nodes,
-    services: viewServices(view, network, new Set(nodes.map(({ nodeId }) => nodeId))),
+    services: viewServices(
+      view,
+      network,
+      tasks.filter((task) => isPlaced(task) && reachable.has(task.nodeId)),
+    ),
     ...(encryption === undefined ? {} : { encryption }),
   };
 }
@@ -138,12 +148,9 @@ function viewNodes(view: ReadView, nodeIds: ReadonlySet<Id>, isEncryptedView: bo
   return nodes;
 }
 
-function viewServices(view: ReadView, network: Network, reachable: ReadonlySet<Id>): readonly ViewService[] {
+function viewServices(view: ReadView, network: Network, placed: readonly Task[]): readonly ViewService[] {
   const endpoints = new Map<Id, Task[]>();
   const containers: AddressClaimTask[] = [];
-  const placed = view
-    .tasksByNetwork(network.id)
-    .filter((task) => isPlaced(task) && reachable.has(task.nodeId));
   for (const task of placed) {
     if (task.work === 'address-claim') {
       containers.push(task);
@@ -217,7 +224,10 @@ function meshPorts(endpoint: Endpoint | undefined): readonly PortConfig[] {
   return (endpoint?.ports ?? []).filter(({ mode }) => mode === 'ingress');
 }
 
-/** @param published what the tasks' service publishes on this network now */
+/**
+ * @param tasks in the order of ids
+ * @param published what the tasks' service publishes on this network now
+ */
 function viewEndpoints(
   view: ReadView,
   network: Network,
@@ -232,7 +242,7 @@ function viewEndpoints(
       endpoints.push(ports === undefined ? endpoint : { ...endpoint, ports });
     }
   }
-  return endpoints.sort((a, b) => (a.taskId < b.taskId ? -1 : 1));
+  return endpoints;
 }
 
 /** A task that has not changed keeps its endpoint object. So two views are compared by identity, not field by field. */

@@ -6,6 +6,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import type { DispatcherMessage } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
+import type { Slice } from '../../shared/async/slices.ts';
 import { chunks } from './chunks.ts';
 import { sessionFlooded } from './errors.ts';
 import { Marks, NodeAssignments, type NodeSources } from './node_assignments.ts';
@@ -17,6 +18,9 @@ const BACKLOG_MESSAGES = 16;
 /** Messages that an agent may send at once, after a restart. */
 const MESSAGE_BURST = 1_000;
 const MESSAGES_PER_SECOND = 200;
+/** What it takes to encode, encrypt and write a message after it was queued. */
+const MS_PER_MESSAGE = 0.05;
+const BYTES_PER_MS = 200_000;
 
 export class Session {
   /** The IP address from which the session comes. */
@@ -103,28 +107,30 @@ export class Session {
   /**
    * Sends the marked changes, or a full set if one is due. False when the agent is slow, and then the marks stay.
    * @param all marks everything that the node may have, for a full set
+   * @param slice is charged with the work that the messages cause later
    */
-  flush(sources: NodeSources, all: () => Marks): boolean {
+  flush(sources: NodeSources, all: () => Marks, slice: Slice): boolean {
     if (this.queue.size >= BACKLOG_MESSAGES) {
       return false;
     }
     if (this.wantsFull) {
       this.wantsFull = false;
       this.set = new NodeAssignments(this.nodeId);
-      this.send('full', this.set.changes(all(), sources));
+      this.send('full', this.set.changes(all(), sources), slice);
     } else if (!this.marks.isEmpty) {
       const changes = this.set.changes(this.marks, sources);
       if (changes.length > 0) {
-        this.send('increment', changes);
+        this.send('increment', changes, slice);
       }
     }
     this.marks.clear();
     return true;
   }
 
-  private send(mode: 'full' | 'increment', changes: Parameters<typeof chunks>[0]): void {
+  private send(mode: 'full' | 'increment', changes: Parameters<typeof chunks>[0], slice: Slice): void {
     let kind = mode;
-    const parts = chunks(changes, mode);
+    const { parts, bytes } = chunks(changes, mode);
+    slice.charge(parts.length * MS_PER_MESSAGE + bytes / BYTES_PER_MS);
     for (const [index, part] of parts.entries()) {
       const base = kind === 'full' ? 0 : this.sequence;
       const more = mode === 'full' && index < parts.length - 1;

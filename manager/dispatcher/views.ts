@@ -11,7 +11,7 @@ import type { NetworkView } from '../../shared/model/view.ts';
 import { reviseView, type ViewRevision } from '../../shared/model/view_revision.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { avoiding } from './avoided_hosts.ts';
-import { buildView, endpointState, isUp, recipientsOf } from './endpoint_view.ts';
+import { buildView, endpointState, isPlaced, isUp, recipientsOf } from './endpoint_view.ts';
 
 interface Entry {
   readonly view: NetworkView | undefined;
@@ -22,18 +22,14 @@ interface Entry {
   readonly revisions: Map<number, ViewRevision>;
 }
 
-/** The nodes that need a network's new view, or must drop the view. */
-export interface ViewUpdate {
-  readonly networkId: Id;
-  readonly nodeIds: ReadonlySet<Id>;
-}
-
 const NOTHING: Entry = { view: undefined, recipients: new Set(), version: 0, revisions: new Map() };
 
 export class Views {
   private readonly store: { readonly view: ReadView };
   private readonly entries = new Map<Id, Entry>();
   private readonly dirty = new Set<Id>();
+  /** The version of the store from which each view was built. */
+  private readonly builtAt = new Map<Id, number>();
   /** Nodes whose hosts do not answer probes. */
   private readonly avoided = new Set<Id>();
 
@@ -45,6 +41,26 @@ export class Views {
 
   get isDirty(): boolean {
     return this.dirty.size > 0;
+  }
+
+  /** The networks whose views must be built. */
+  get marked(): readonly Id[] {
+    return [...this.dirty];
+  }
+
+  /** True when the network's view has every change up to this version of the store. */
+  covers(networkId: Id, storeVersion: number): boolean {
+    return !this.dirty.has(networkId) || (this.builtAt.get(networkId) ?? -1) >= storeVersion;
+  }
+
+  /** True when only the next build will give the task's node the view of one of its networks. */
+  isAwaitedBy(task: Task): boolean {
+    return (
+      isPlaced(task) &&
+      task.networks.some(
+        ({ networkId }) => this.dirty.has(networkId) && !this.recipients(networkId).has(task.nodeId),
+      )
+    );
   }
 
   markAll(): void {
@@ -131,34 +147,31 @@ export class Views {
   }
 
   /**
-   * Builds the marked views.
-   * @param storeVersion version of the newest commit. Changed views get this version or a greater one.
+   * Builds a marked view.
+   * @param storeVersion version of the newest commit. A changed view gets this version or a greater one.
+   * @returns the nodes that need the new view, or must drop the view
    */
-  rebuild(storeVersion: number): readonly ViewUpdate[] {
-    const updates: ViewUpdate[] = [];
-    for (const networkId of this.dirty) {
-      const before = this.entries.get(networkId) ?? NOTHING;
-      const after = this.next(networkId, before, storeVersion);
-      if (after.view === undefined && this.store.view.get('network', networkId) === undefined) {
-        this.entries.delete(networkId);
-      } else {
-        this.entries.set(networkId, after);
-      }
-      const nodeIds =
-        before.view === after.view
-          ? difference(before.recipients, after.recipients)
-          : new Set([...before.recipients, ...after.recipients]);
-      if (nodeIds.size > 0) {
-        updates.push({ networkId, nodeIds });
-      }
+  rebuild(networkId: Id, storeVersion: number): ReadonlySet<Id> {
+    const before = this.entries.get(networkId) ?? NOTHING;
+    const after = this.next(networkId, before, storeVersion);
+    this.dirty.delete(networkId);
+    if (after.view === undefined && this.store.view.get('network', networkId) === undefined) {
+      this.entries.delete(networkId);
+      this.builtAt.delete(networkId);
+    } else {
+      this.entries.set(networkId, after);
+      this.builtAt.set(networkId, storeVersion);
     }
-    this.dirty.clear();
-    return updates;
+    return before.view === after.view
+      ? difference(before.recipients, after.recipients)
+      : new Set([...before.recipients, ...after.recipients]);
   }
 
   private next(networkId: Id, before: Entry, storeVersion: number): Entry {
-    const recipients = recipientsOf(this.store.view, networkId);
-    const built = buildView(this.store.view, networkId, recipients);
+    const { view } = this.store;
+    const tasks = view.tasksByNetwork(networkId);
+    const recipients = recipientsOf(view, networkId, tasks);
+    const built = buildView(view, networkId, tasks, recipients);
     const content = built && { ...built, services: built.services.map((one) => avoiding(one, this.avoided)) };
     if (content === undefined) {
       return { view: undefined, recipients, version: before.version, revisions: new Map() };

@@ -1,6 +1,7 @@
 // Plays a change of a service on a copy of the scheduler's bookings, for `--dry-run`. The orchestrator's own functions choose
 // the tasks, and the scheduler's place them. It assumes that every placed task starts. Pure.
 import { counted } from '../../shared/amount_text.ts';
+import { filtered, type Sliced } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { Service, ServiceMode } from '../../shared/model/service.ts';
@@ -15,31 +16,49 @@ import type { DataSources } from '../scheduler/data_placement.ts';
 import { unmetDependency } from '../scheduler/start_order.ts';
 import { type Place, type Replaced, Trial } from './trial.ts';
 
-/** New tasks that are played, and looks at a node in the rounds of an update. Both keep the leader's event loop free. */
+/** New tasks that are played, and looks at a node in the rounds of an update. Both keep the answer quick. */
 const MAX_NEW_TASKS = 5_000;
 const MAX_NODE_LOOKS = 100_000;
 const MAX_ROUNDS = 1_000;
 
-export function forecast(service: Service, sources: DataSources, now: number): Forecast {
-  const trial = new Trial(service, sources, now);
-  const { keep, drop, missing, unplayed } = choose(service, sources);
-  trial.stop(drop.flatMap(liveTasks));
+/** @param tasks those that the service has now */
+export function* forecast(
+  service: Service,
+  tasks: Iterable<Task>,
+  sources: DataSources,
+  now: number,
+): Sliced<Forecast> {
+  const instances = yield* instancesOf(tasks, isPerNode(service.spec.mode));
+  const trial = new Trial(service, { ...sources, resources: yield* sources.resources.copy() }, now);
+  const { keep, drop, missing, unplayed } = choose(service, instances, sources);
+  for (const instance of drop) {
+    trial.stop(liveTasks(instance));
+    yield;
+  }
   const nodeOf = (id: string) => sources.resources.get(id)?.node;
   const isOutdated = (task: Task) => isDirty(service, task, nodeOf);
-  const outdated = new Set(keep.filter((one) => hasOnly(currentTasks(one), isOutdated)));
-  const current = keep.filter((one) => !outdated.has(one));
-  // After an update that paused, an instance may have a task of each version. The current one stays.
-  trial.stop(current.flatMap(liveTasks).filter(isOutdated));
-  const unplaced = current.filter((one) =>
+  const outdated: Instance[] = [];
+  const current: Instance[] = [];
+  for (const instance of keep) {
+    if (hasOnly(currentTasks(instance), isOutdated)) {
+      outdated.push(instance);
+    } else {
+      current.push(instance);
+      // After an update that paused, an instance may have a task of each version. The current one stays.
+      trial.stop(liveTasks(instance).filter(isOutdated));
+    }
+    yield;
+  }
+  const unplaced = yield* filtered(current, (one) =>
     liveTasks(one).some((task) => isUnassigned(task) && !isOutdated(task)),
   );
-  trial.giveUp(trial.start([...unplaced.slice(0, MAX_NEW_TASKS), ...missing]));
+  trial.giveUp(yield* trial.start([...unplaced.slice(0, MAX_NEW_TASKS), ...missing]));
   const rounds = Math.min(MAX_ROUNDS, MAX_NODE_LOOKS / [...sources.resources.nodes()].length);
   const notes = [
     ...(isJob(service.spec.mode) ? ["These are the first tasks of the job's next run."] : []),
     ...(unplayed > 0 ? [`${counted(unplayed, 'more new task')} would follow. They were not tried.`] : []),
-    ...update(trial, service, [...outdated], rounds),
-    ...canaryNotes(service, current.length + missing.length, outdated.size),
+    ...(yield* update(trial, service, outdated, rounds)),
+    ...canaryNotes(service, current.length + missing.length, outdated.length),
   ];
   const result = trial.result();
   const hold = unmetDependency(service.spec, sources.view);
@@ -74,9 +93,32 @@ function isServing(instance: Instance): boolean {
   return liveTasks(instance).some(({ status }) => status.state === 'running');
 }
 
-function choose(service: Service, { view, resources }: DataSources) {
+/** `groupInstances` for a large service. Slots come in ascending order. */
+function* instancesOf(tasks: Iterable<Task>, global: boolean): Sliced<ReadonlyMap<string, Instance>> {
+  const byNode = new Map<string, Task[]>();
+  const bySlot: Task[][] = [];
+  for (const task of tasks) {
+    const group = (global ? byNode.get(task.nodeId) : bySlot[task.slot]) ?? [];
+    group.push(task);
+    if (global) {
+      byNode.set(task.nodeId, group);
+    } else {
+      bySlot[task.slot] = group;
+    }
+    yield;
+  }
+  const instances = new Map<string, Instance>();
+  for (const group of global ? byNode.values() : Object.values(bySlot)) {
+    for (const [key, instance] of groupInstances(group, global)) {
+      instances.set(key, instance);
+    }
+    yield;
+  }
+  return instances;
+}
+
+function choose(service: Service, all: ReadonlyMap<string, Instance>, { resources }: DataSources) {
   const { mode } = service.spec;
-  const all = groupInstances(view.tasksByService(service.id), isPerNode(mode));
   // A run of a job begins without the tasks of the last.
   const [present, replaced] = isJob(mode) ? [new Map<string, Instance>(), [...all.values()]] : [all, []];
   if (isPerNode(mode)) {
@@ -92,16 +134,13 @@ function choose(service: Service, { view, resources }: DataSources) {
       unplayed: 0,
     };
   }
-  const { keep, drop } = chooseSlots(present.values(), slotsOf(mode));
-  const taken = new Set(keep.map(({ slot }) => slot));
-  const wanted = slotsOf(mode) - keep.length;
-  const missing: Place[] = [];
-  for (let slot = 1; missing.length < Math.min(wanted, MAX_NEW_TASKS); slot += 1) {
-    if (!taken.has(slot)) {
-      missing.push({ slot, nodeId: '' });
-    }
-  }
-  return { keep, drop: [...drop, ...replaced], missing, unplayed: wanted - missing.length };
+  const { keep, drop, missing } = chooseSlots(present.values(), slotsOf(mode));
+  return {
+    keep,
+    drop: [...drop, ...replaced],
+    missing: missing.map((slot): Place => ({ slot, nodeId: '' })),
+    unplayed: slotsOf(mode) - keep.length - missing.length,
+  };
 }
 
 function slotsOf(mode: ServiceMode): number {
@@ -112,23 +151,24 @@ function slotsOf(mode: ServiceMode): number {
 }
 
 /** A new task without a node keeps its place in the update's parallelism. @returns notes */
-function update(
+function* update(
   trial: Trial,
   service: Service,
   outdated: readonly Instance[],
   rounds: number,
-): readonly string[] {
+): Sliced<readonly string[]> {
   if (outdated.length === 0) {
     return [];
   }
   const { parallelism, order } = updateConfig(service);
-  const queue = outdated.toSorted((a, b) => Number(isServing(a)) - Number(isServing(b)) || a.slot - b.slot);
+  const idle = yield* filtered(outdated, (one) => !isServing(one));
+  const queue = idle.concat(yield* filtered(outdated, isServing));
   const unplayed = queue.splice(MAX_NEW_TASKS).length;
   const atOnce = parallelism || Infinity;
   let stuck: readonly Replaced[] = [];
   for (let round = 0; round < rounds && stuck.length < atOnce && queue.length > 0; round += 1) {
     const batch = queue.splice(0, atOnce - stuck.length).map((one) => ({ ...one, old: liveTasks(one) }));
-    stuck = trial.replace([...stuck, ...batch], order);
+    stuck = yield* trial.replace([...stuck, ...batch], order);
   }
   const stalls = stuck.length >= atOnce;
   trial.giveUp([...stuck, ...(stalls ? queue.filter((one) => liveTasks(one).some(isUnassigned)) : [])]);

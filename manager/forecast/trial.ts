@@ -1,4 +1,5 @@
 // The tasks of one service on a copy of the scheduler's bookings. It counts what stops, starts and finds no node.
+import type { Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, UpdateOrder } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -6,6 +7,7 @@ import type { Forecast } from '../../shared/protocol/advice.ts';
 import { isUnassigned } from '../orchestrator/instance.ts';
 import { newTask } from '../orchestrator/new_task.ts';
 import type { DataSources } from '../scheduler/data_placement.ts';
+import { TASKS_PER_PASS } from '../scheduler/waiting.ts';
 import { hostnameOf, verdicts, weigh } from '../scheduler/explanation.ts';
 import { demandOf } from '../scheduler/group.ts';
 import { blockerOf, confirmNode, placeGroup } from '../scheduler/placement.ts';
@@ -32,9 +34,10 @@ export class Trial {
   private readonly stopped = new Set<Id>();
   private obstacle = '';
 
+  /** @param sources with a copy of the bookings */
   constructor(service: Service, sources: DataSources, now: number) {
     this.service = service;
-    this.sources = { ...sources, resources: sources.resources.copy() };
+    this.sources = sources;
     this.now = now;
     for (const entry of sources.resources.nodes()) {
       this.counts.set(entry.node.id, { before: entry.serviceLoad(service.id), stopped: 0, started: 0 });
@@ -51,7 +54,16 @@ export class Trial {
   }
 
   /** @returns the places whose task found no node */
-  start<P extends Place>(places: readonly P[]): readonly P[] {
+  *start<P extends Place>(places: readonly P[]): Sliced<readonly P[]> {
+    const left: P[] = [];
+    for (let from = 0; from < places.length; from += TASKS_PER_PASS) {
+      left.push(...this.place(places.slice(from, from + TASKS_PER_PASS)));
+      yield;
+    }
+    return left;
+  }
+
+  private place<P extends Place>(places: readonly P[]): readonly P[] {
     const { resources } = this.sources;
     const tasks = new Map(places.map((place) => [this.taskFor(place), place]));
     const plans =
@@ -72,15 +84,15 @@ export class Trial {
    * The scheduler sees a new task while the old one still holds its resources, and once more when that has stopped.
    * @returns the places whose task found no node
    */
-  replace(places: readonly Replaced[], order: UpdateOrder): readonly Replaced[] {
+  *replace(places: readonly Replaced[], order: UpdateOrder): Sliced<readonly Replaced[]> {
     let left = places;
     for (let pass = 0; pass < PASSES && left.length > 0; pass += 1) {
-      left = this.pass(left, order);
+      left = yield* this.pass(left, order);
     }
     return left;
   }
 
-  private pass(places: readonly Replaced[], order: UpdateOrder): readonly Replaced[] {
+  private *pass(places: readonly Replaced[], order: UpdateOrder): Sliced<readonly Replaced[]> {
     const { resources } = this.sources;
     const servesOn = ({ status }: Task) => order === 'start-first' && status.state === 'running';
     for (const task of places
@@ -88,16 +100,17 @@ export class Trial {
       .filter((task) => !servesOn(task) && !isUnassigned(task) && !this.stopped.has(task.id))) {
       resources.get(task.nodeId)?.book(task, false);
     }
-    const left = [...this.start(places)];
+    const left = [...(yield* this.start(places))];
     const waits = new Set(left);
     for (const place of places) {
       const isDue = !waits.has(place) || blockerOf(resources, this.taskFor(place), place.old) !== undefined;
       this.stop(place.old.filter((task) => isDue || !servesOn(task)));
+      yield;
     }
     // Each old task that stops may make room for one more. Trying only so many keeps the cost linear.
     for (let room = places.length; room > 0; ) {
       const tried = left.splice(0, room);
-      const failed = new Set(this.start(tried));
+      const failed = new Set(yield* this.start(tried));
       this.stop(tried.flatMap((place) => (failed.has(place) ? [] : place.old)));
       left.push(...failed);
       room = tried.length - failed.size;

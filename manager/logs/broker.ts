@@ -5,6 +5,7 @@ import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Task } from '../../shared/model/task.ts';
 import {
   type LogMessage,
   type LogOptions,
@@ -96,10 +97,12 @@ export class LogBroker implements LogService, Startable {
     if (serviceIds.length + taskIds.length + nodeIds.length > MAX_SELECTED) {
       throw badRequest(`more than ${MAX_SELECTED} services, tasks and nodes`);
     }
+    const nodes = await nodesOf(request.selector, this.store, this.dependencies.clock);
+    this.requireLeader();
     if (this.subscriptions.size >= MAX_SUBSCRIPTIONS) {
       throw tooManySubscriptions(MAX_SUBSCRIPTIONS);
     }
-    const subscription = this.open(request);
+    const subscription = this.open(request, nodes);
     const onAbort = () => subscription.channel.close();
     signal.addEventListener('abort', onAbort, { once: true });
     try {
@@ -203,7 +206,10 @@ export class LogBroker implements LogService, Startable {
     return accepted;
   }
 
-  private open(request: { readonly selector: LogSelector; readonly options: LogOptions }): Subscription {
+  private open(
+    request: { readonly selector: LogSelector; readonly options: LogOptions },
+    nodes: ReadonlyMap<Id, Task>,
+  ): Subscription {
     const id = newId(this.dependencies.random);
     const nameOf = (nodeId: Id) => this.store.view.get('node', nodeId)?.description?.hostname ?? nodeId;
     const subscription = new Subscription(
@@ -212,7 +218,6 @@ export class LogBroker implements LogService, Startable {
     );
     this.subscriptions.set(id, subscription);
     // Every node is expected before the first is asked. Otherwise the answer that the first is down would end the reading.
-    const nodes = nodesOf(request.selector, this.store.view);
     for (const [nodeId, task] of nodes) {
       subscription.expect(nodeId, task);
     }

@@ -15,5 +15,5 @@ test.each<[Service['spec']['mode'], number]>([
     tx.create('node', node({ id: 'b', status: { state: 'down', message: '', address: '' } }));
     tx.create('service', service({ id: 's', spec: serviceSpec({ name: 'web', mode }) }));
   });
-  expect(clusterMetrics(store.view)).toContain(`skein_service_desired_replicas{service="web"} ${wanted}\n`);
+  expect(clusterMetrics(store)).toContain(`skein_service_desired_replicas{service="web"} ${wanted}\n`);
 });

@@ -3,11 +3,11 @@
 import { labelText, metric, type Series, seriesBy } from '../../shared/metrics/exposition.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
-import type { ReadView } from '../store/api.ts';
+import type { ReplicatedStore } from '../store/store.ts';
 
-export function clusterMetrics(view: ReadView): string {
+export function clusterMetrics({ view, wantedTasks }: Pick<ReplicatedStore, 'view' | 'wantedTasks'>): string {
   const nodes = countStates(['ready', 'down', 'unknown', 'disconnected'], view.all('node'));
-  const tasks = countStates(TASK_STATES, view.tasksByDesiredState('running'));
+  const tasks = Object.fromEntries(TASK_STATES.map((state) => [state, wantedTasks.get(state) ?? 0]));
   const desired: Series[] = [];
   const running: Series[] = [];
   for (const service of view.all('service')) {

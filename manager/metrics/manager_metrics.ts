@@ -63,7 +63,7 @@ export class ManagerMetrics implements ManagerMetricsService {
       metric('skein_dispatcher_sessions', 'Nodes that are connected.', dispatcher.sessions.size),
       metric('skein_dispatcher_queued_messages', 'Messages that wait to be sent to nodes.', queued),
       metric('skein_dispatcher_lost_nodes_total', 'Times that a node was marked as down.', lostNodes),
-      ...(isLeader() ? [clusterMetrics(store.view), this.failureMetric()] : []),
+      ...(isLeader() ? [clusterMetrics(store), this.failureMetric()] : []),
     ].join('');
   }
 

@@ -1,5 +1,6 @@
 // Shuts down tasks that may not stay on their node after its labels or resources changed. The service loop replaces them on
 // other nodes. A changed service spec is handled by the update.
+import { Slice } from '../../shared/async/slices.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { hasLostNames } from '../../shared/model/named_resources.ts';
@@ -105,6 +106,7 @@ export class ConstraintEnforcer implements Startable {
   }
 
   private async pass(): Promise<void> {
+    const slice = new Slice(this.dependencies.clock);
     for (const id of [...this.dirty]) {
       if (this.loop.stopped) {
         return;
@@ -116,6 +118,9 @@ export class ConstraintEnforcer implements Startable {
       } catch (error) {
         this.dirty.add(id);
         throw error;
+      }
+      if (slice.isOver) {
+        await slice.next();
       }
     }
   }

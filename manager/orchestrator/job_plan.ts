@@ -107,7 +107,8 @@ function planRun(
     mode.kind === 'replicated-job' && mode.maxConcurrent > 0 ? mode.maxConcurrent : Number.POSITIVE_INFINITY;
   const steps = settled.flatMap(({ tasks }) => stopSteps('ended', tasks, nodes));
   for (const key of missing.slice(0, Math.max(0, limit - working.length))) {
-    steps.push({ reason: 'job', changes: [replacement(emptyInstance(key, isPerNode(mode)), context)] });
+    const create = replacement(emptyInstance(key, isPerNode(mode)), context);
+    steps.push({ reason: 'job', changes: [create], ...(!isPerNode(mode) && { isLasting: true }) });
   }
   const awaitsNodes = isPerNode(mode) && instances.size === 0;
   const next = working.length + missing.length > 0 || awaitsNodes ? reopened(run) : ended(run, settled, now);

@@ -18,15 +18,13 @@ export const MAX_NEW_SLOTS = 5_000;
  */
 export function chooseSlots(instances: Iterable<Instance>, replicas: number): SlotChoice {
   const occupied = [...instances].filter(({ tasks }) => tasks.length > 0);
-  const ranked = rank(
-    occupied.sort((a, b) => a.slot - b.slot),
-    servingNode,
-  );
+  occupied.sort((a, b) => a.slot - b.slot);
+  const ranked = occupied.length > replicas ? rank(occupied, servingNode) : occupied;
   const keep = ranked.slice(0, replicas).sort((a, b) => a.slot - b.slot);
   const drop = ranked.slice(replicas);
-  const taken = new Set(keep.map((instance) => instance.slot));
   const missing: number[] = [];
-  const wanted = Math.min(replicas - taken.size, MAX_NEW_SLOTS);
+  const wanted = Math.min(replicas - keep.length, MAX_NEW_SLOTS);
+  const taken = new Set(wanted > 0 ? keep.map((instance) => instance.slot) : []);
   for (let slot = 1; missing.length < wanted; slot += 1) {
     if (!taken.has(slot)) {
       missing.push(slot);

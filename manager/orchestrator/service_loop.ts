@@ -1,10 +1,12 @@
 // The shell around `planService`. It remembers which services may differ from their desired state, plans each inside a
 // transaction and applies the steps. It decides nothing by itself.
+import { Slice } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
@@ -44,6 +46,8 @@ export class ServiceLoop implements Startable {
   private readonly memories = new Map<Id, ServiceMemory>();
   private readonly timers = new Map<Id, Timer>();
   private readonly censuses = new Map<Id, SlotCensus>();
+  /** Censuses that lack slots until the loop has read all tasks. No plan may use them before. */
+  private readonly begun = new Map<Id, SlotCensus>();
 
   constructor(dependencies: LoopDependencies) {
     this.dependencies = dependencies;
@@ -51,6 +55,7 @@ export class ServiceLoop implements Startable {
       dependencies,
       {
         noteAll: () => this.noteAll(),
+        noteTask: (task) => this.noteTask(task),
         noteChange: (change) => this.noteChange(change),
         hasWork: () => this.dirty.size > 0,
         pass: () => this.pass(),
@@ -74,12 +79,22 @@ export class ServiceLoop implements Startable {
   private noteAll(): void {
     const { view } = this.dependencies.store;
     this.censuses.clear();
+    this.begun.clear();
     for (const service of view.all('service')) {
       this.dirty.add(service.id);
+      if (this.isLarge(service)) {
+        this.begun.set(service.id, new SlotCensus(service, []));
+      }
     }
-    for (const task of view.all('task')) {
-      this.dirty.add(task.serviceId);
-    }
+  }
+
+  private noteTask(task: Task): void {
+    this.noteSlot(task);
+    this.dirty.add(task.serviceId);
+  }
+
+  private noteSlot({ serviceId, slot }: Task): void {
+    (this.begun.get(serviceId) ?? this.censuses.get(serviceId))?.note(slot);
   }
 
   private noteChange(change: StoreChange): void {
@@ -87,7 +102,7 @@ export class ServiceLoop implements Startable {
       this.dirty.add(change.object.id);
     } else if (change.table === 'task') {
       const { object: task } = change;
-      this.censuses.get(task.serviceId)?.note(task.slot);
+      this.noteSlot(task);
       if (
         change.action !== 'update' ||
         decides(change.previous, task) ||
@@ -110,8 +125,7 @@ export class ServiceLoop implements Startable {
   private noteNode(nodeId: Id): void {
     const { view } = this.dependencies.store;
     for (const task of view.tasksByNode(nodeId)) {
-      this.censuses.get(task.serviceId)?.note(task.slot);
-      this.dirty.add(task.serviceId);
+      this.noteTask(task);
     }
     for (const service of view.all('service')) {
       if (isPerNode(service.spec.mode)) {
@@ -122,30 +136,41 @@ export class ServiceLoop implements Startable {
 
   /** Services that become dirty during the pass wait for the next one. */
   private async pass(): Promise<void> {
+    for (const [id, census] of this.begun) {
+      this.censuses.set(id, census);
+    }
+    this.begun.clear();
     const due = [...this.dirty];
     this.dirty.clear();
-    let failure: PromiseRejectedResult | undefined;
-    for (let from = 0; from < due.length && !this.loop.stopped; from += SERVICES_AT_ONCE) {
-      const ids = due.slice(from, from + SERVICES_AT_ONCE);
-      const results = await Promise.allSettled(ids.map((id) => this.reconcile(id)));
-      for (const [index, result] of results.entries()) {
-        const id = ids[index];
-        if (result.status === 'rejected' && id !== undefined) {
-          this.dirty.add(id);
-          failure = result;
-        }
+    const errors: unknown[] = [];
+    const running: Promise<void>[] = [];
+    const slice = new Slice(this.dependencies.clock);
+    for (const id of due) {
+      if (this.loop.stopped) {
+        break;
+      }
+      const reconciled = this.reconcile(id, slice).catch((error: unknown) => {
+        this.dirty.add(id);
+        errors.push(error);
+      });
+      if (running.push(reconciled) === SERVICES_AT_ONCE) {
+        await Promise.all(running.splice(0));
+      }
+      if (slice.isOver) {
+        await slice.next();
       }
     }
-    if (failure !== undefined) {
-      throw failure.reason;
+    await Promise.all(running);
+    if (errors.length > 0) {
+      throw errors[0];
     }
   }
 
   /** Plans from the applied state first, and opens a transaction only when the plan has steps. */
-  private async reconcile(id: Id): Promise<void> {
+  private async reconcile(id: Id, slice: Slice): Promise<void> {
     const { store, random, log } = this.dependencies;
     const census = this.censusOf(id);
-    if (census?.survey(store.view, store.now(), this.memoryOf(id)) === false) {
+    if (census?.survey(store.view, store.now(), this.memoryOf(id), slice) === false) {
       this.planAgain(id);
       return;
     }
@@ -183,13 +208,16 @@ export class ServiceLoop implements Startable {
 
   /** A service keeps its census when it shrinks, and after its removal until no slot is left. */
   private censusOf(id: Id): SlotCensus | undefined {
-    const { store, wholePlanReplicas = WHOLE_PLAN_REPLICAS } = this.dependencies;
-    const { view } = store;
+    const { view } = this.dependencies.store;
     const service = view.get('service', id);
-    if (service !== undefined && replicasOf(service) > wholePlanReplicas && !this.censuses.has(id)) {
+    if (service !== undefined && this.isLarge(service) && !this.censuses.has(id)) {
       this.censuses.set(id, new SlotCensus(service, view.tasksByService(id)));
     }
     return this.censuses.get(id);
+  }
+
+  private isLarge(service: Service): boolean {
+    return replicasOf(service) > (this.dependencies.wholePlanReplicas ?? WHOLE_PLAN_REPLICAS);
   }
 
   private plan(id: Id, view: ReadView, now: number): ServicePlan {

@@ -1,5 +1,6 @@
 // Keeps the facts of every slot of a large replicated service, so that a plan reads only the tasks that matter now.
 // Slots that changed are read again in slices. A new leader builds the census from the store in the same way.
+import type { Slice } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { runningRebalance } from '../../shared/model/move.ts';
 import { same } from '../../shared/model/same.ts';
@@ -13,8 +14,8 @@ import { choosePart, type FactsContext, factsOf, surplusSlots } from './slot_cho
 import { SlotTable } from './slot_table.ts';
 import { progressOf } from './update_run.ts';
 
-/** Slots read in one turn of the event loop. They take about 10 ms. */
-const SLOTS_PER_TURN = 1_000;
+/** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
+const LEAST_SLOTS = 200;
 
 export class SlotCensus {
   /** As of the last survey, or the last one before the service was removed. */
@@ -37,7 +38,7 @@ export class SlotCensus {
   }
 
   /** Reads a slice of the changed slots. True when none is left, so that `plan` may follow. */
-  survey(view: ReadView, now: number, memory: ServiceMemory): boolean {
+  survey(view: ReadView, now: number, memory: ServiceMemory, slice: Pick<Slice, 'isOver'>): boolean {
     const service = view.get('service', this.service.id) ?? this.service;
     const isAllChanged = !hasSameAim(service, this.service);
     // The facts of a slot belong to one run of an update.
@@ -54,12 +55,12 @@ export class SlotCensus {
       this.note(slot);
     }
     const context = this.context(view, now, memory);
-    let left = SLOTS_PER_TURN;
+    let left = LEAST_SLOTS;
     for (const slot of this.changed) {
       this.changed.delete(slot);
       this.read(slot, view, context, true);
       left -= 1;
-      if (left === 0) {
+      if (left <= 0 && slice.isOver) {
         break;
       }
     }

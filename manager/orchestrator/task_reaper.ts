@@ -1,7 +1,8 @@
 // Deletes obsolete task objects in batches. `obsolete_tasks.ts` decides which.
+import { Slice } from '../../shared/async/slices.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { isTerminal } from '../../shared/model/task.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
 import {
   MAX_CHANGES_PER_TRANSACTION,
   type ReadView,
@@ -16,8 +17,7 @@ import type { LoopDependencies } from './service_loop.ts';
 /** Rest between passes, ms, as in Swarm. Deleting history is never urgent, and batches need fewer raft entries. */
 const PASS_GAP_MS = 250;
 const PASS_RETRY_MS = 1_000;
-/** Tasks checked in one turn of the event loop. They take a few milliseconds. */
-const TASKS_PER_TURN = 1_000;
+/** Rest after a pass that left tasks unchecked, ms. */
 const TURN_GAP_MS = 1;
 
 export class TaskReaper implements Startable {
@@ -32,7 +32,8 @@ export class TaskReaper implements Startable {
     this.loop = new WatchLoop(
       dependencies,
       {
-        noteAll: () => this.noteAll(),
+        noteAll: () => this.noteLimit(),
+        noteTask: (task) => this.noteTask(task),
         noteChange: (change) => this.noteChange(change),
         hasWork: () => this.tasks.size > 0,
         pass: () => this.pass(),
@@ -65,27 +66,31 @@ export class TaskReaper implements Startable {
         this.tasks.add(task.id);
       }
     } else if (change.table === 'cluster' && historyLimit(view) !== this.limit) {
-      this.noteAll();
+      this.loop.noteAll();
     }
   }
 
-  private noteAll(): void {
-    const { view } = this.dependencies.store;
-    this.limit = historyLimit(view);
-    for (const task of view.all('task')) {
-      if (!isWanted(task) || isTerminal(task.status.state) || task.work === 'address-claim') {
-        this.tasks.add(task.id);
-      }
+  private noteLimit(): void {
+    this.limit = historyLimit(this.dependencies.store.view);
+  }
+
+  private noteTask(task: Task): void {
+    if (!isWanted(task) || isTerminal(task.status.state) || task.work === 'address-claim') {
+      this.tasks.add(task.id);
     }
   }
 
   /** A task that cannot be deleted yet is checked again when it changes. */
   private async pass(): Promise<void> {
-    const { view } = this.dependencies.store;
-    const taken: Id[] = [];
+    const { store, clock } = this.dependencies;
+    const doomed = new Set<Id>();
+    const slice = new Slice(clock);
     for (const id of this.tasks) {
       this.tasks.delete(id);
-      if (taken.push(id) === TASKS_PER_TURN) {
+      for (const obsolete of doomedWith(store.view, id, this.limit)) {
+        doomed.add(obsolete);
+      }
+      if (slice.isOver) {
         break;
       }
     }
@@ -94,7 +99,7 @@ export class TaskReaper implements Startable {
     } else {
       this.loop.rest(PASS_GAP_MS);
     }
-    const ids = [...new Set(taken.flatMap((id) => doomedWith(view, id, this.limit)))];
+    const ids = [...doomed];
     try {
       for (let from = 0; from < ids.length && !this.loop.stopped; from += MAX_CHANGES_PER_TRANSACTION) {
         await this.remove(ids.slice(from, from + MAX_CHANGES_PER_TRANSACTION));

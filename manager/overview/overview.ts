@@ -18,7 +18,7 @@ const MAX_OBJECTS_PER_LINE = 500;
 const GATHER_MS = 100;
 /** A follower gets no event when it loses its leader, so it looks this often. */
 const LEADER_CHECK_MS = 2_000;
-/** A reader that falls so many more objects behind than it began with must watch again. */
+/** A reader that falls so many more objects behind than there were tasks must watch again. */
 const MAX_BACKLOG = 100_000;
 
 export interface OverviewDependencies {
@@ -43,14 +43,14 @@ export class Overview implements OverviewService {
 
   async *watch({ signal }: CallContext): AsyncGenerator<OverviewPart> {
     const { store, clock, hasLeader } = this.dependencies;
-    const unsent = new Unsent(store.view);
-    const limit = unsent.size + MAX_BACKLOG;
+    const unsent = new Unsent(store);
+    const limit = store.view.count('task') + MAX_BACKLOG;
     let isLost = false;
     let idle: AbortController | undefined;
     const wake = () => idle?.abort();
     const unwatch = store.watch((event) => {
-      if (event.kind === 'commit' && unsent.size < limit) {
-        unsent.add(store.view, event.commit);
+      if (event.kind === 'commit' && unsent.backlog < limit) {
+        unsent.add(event.commit);
       } else {
         isLost = true;
       }
@@ -64,7 +64,7 @@ export class Overview implements OverviewService {
         if (isLost) {
           throw eventsLost();
         }
-        if (unsent.size === 0 && hadLeader === hasLeader()) {
+        if (unsent.isEmpty && hadLeader === hasLeader()) {
           idle = new AbortController();
           await clock.sleep(LEADER_CHECK_MS, idle.signal).catch(() => undefined);
           continue;
@@ -94,7 +94,7 @@ export class Overview implements OverviewService {
     return {
       Time: now,
       HasLeader: hasLeader(),
-      More: unsent.size > 0,
+      More: !unsent.isEmpty,
       Nodes: present('node').map((node) => summarizeNode(node, this.timeline.downSince(node.id))),
       Services: present('service').map((service) => summarizeService(view, service)),
       Tasks: present('task')

@@ -1,59 +1,91 @@
 // The objects that one reader of the overview has yet to get. It holds ids, so a task that changes ten times is sent once.
+// Whole tables and services are read only as they are taken.
 import type { Id } from '../../shared/model/meta.ts';
-import type { Commit, ReadView, TableName } from '../store/api.ts';
+import type { Commit, Store, TableName } from '../store/api.ts';
+import { scanService } from '../store/task_scans.ts';
 
 const SHOWN = ['node', 'network', 'service', 'task'] as const;
 export type ShownTable = (typeof SHOWN)[number];
+type Entry = readonly [Id, ShownTable];
 
 export class Unsent {
-  private readonly tables = new Map<Id, ShownTable>();
+  private readonly store: Store;
+  private first: Iterator<Entry> | undefined;
+  private readonly changed = new Map<Id, ShownTable>();
+  /** The tasks of services with a new spec, by service. */
+  private readonly outdated = new Map<Id, Iterator<{ readonly id: Id }>>();
 
   /** Begins with everything. */
-  constructor(view: ReadView) {
-    for (const table of SHOWN) {
-      for (const { id } of view.all(table)) {
-        this.tables.set(id, table);
-      }
-    }
+  constructor(store: Store) {
+    this.store = store;
+    this.first = everything(store);
   }
 
-  get size(): number {
-    return this.tables.size;
+  get isEmpty(): boolean {
+    return this.first === undefined && this.changed.size + this.outdated.size === 0;
   }
 
-  add(view: ReadView, { changes }: Commit): void {
+  /** Objects that have changed since they were taken. */
+  get backlog(): number {
+    return this.changed.size;
+  }
+
+  add({ changes }: Commit): void {
     for (const change of changes) {
+      const { id } = change.object;
       if (isShown(change.table)) {
-        this.tables.set(change.object.id, change.table);
+        this.changed.set(id, change.table);
       }
       // A service counts its tasks, and a task says whether it has its service's spec.
       if (change.table === 'task' && change.object.serviceId !== '') {
-        this.tables.set(change.object.serviceId, 'service');
+        this.changed.set(change.object.serviceId, 'service');
       }
       if (
         change.table === 'service' &&
         change.action === 'update' &&
         change.previous.specVersion !== change.object.specVersion
       ) {
-        for (const { id } of view.tasksByService(change.object.id)) {
-          this.tables.set(id, 'task');
-        }
+        this.outdated.set(id, scanService(this.store, id)[Symbol.iterator]());
       }
     }
   }
 
-  /** Removes those that have waited longest, and returns them by table. */
+  /** Removes the next objects, and returns them by table. */
   take(most: number): Readonly<Record<ShownTable, readonly Id[]>> {
     const taken: Record<ShownTable, Id[]> = { node: [], network: [], service: [], task: [] };
-    const rest = this.tables.size - most;
-    for (const [id, table] of this.tables) {
-      if (this.tables.size <= rest) {
+    const seen = new Set<Id>();
+    for (const [id, table] of this.entries()) {
+      this.changed.delete(id);
+      if (!seen.has(id)) {
+        taken[table].push(id);
+      }
+      if (seen.add(id).size >= most) {
         break;
       }
-      this.tables.delete(id);
-      taken[table].push(id);
     }
     return taken;
+  }
+
+  private *entries(): Generator<Entry, void, undefined> {
+    for (let next = this.first?.next(); next?.done === false; next = this.first?.next()) {
+      yield next.value;
+    }
+    this.first = undefined;
+    yield* this.changed;
+    for (const [serviceId, tasks] of this.outdated) {
+      for (let next = tasks.next(); next.done !== true; next = tasks.next()) {
+        yield [next.value.id, 'task'];
+      }
+      this.outdated.delete(serviceId);
+    }
+  }
+}
+
+function* everything(store: Store): Generator<Entry, void, undefined> {
+  for (const table of SHOWN) {
+    for (const { id } of store.scan(table, {})) {
+      yield [id, table];
+    }
   }
 }
 

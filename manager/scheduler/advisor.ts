@@ -1,10 +1,12 @@
 // Answers operators' questions about placement, and changes nothing. It reads the bookings of the running scheduler, so an
 // answer costs one pass over the nodes and none over the tasks.
+import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { Random } from '../../shared/random.ts';
-import type { ReadView } from '../store/api.ts';
+import type { ReadView, Store } from '../store/api.ts';
+import { scanService } from '../store/task_scans.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import type { DataSources } from './data_placement.ts';
 import { explainTask } from './explanation.ts';
@@ -42,10 +44,11 @@ export class Advisor {
     return explainTask(task, this.sources(view), this.dependencies.clock.now());
   }
 
-  rebalance(service: Service, view: ReadView): readonly Move[] | string {
+  rebalance(service: Service, store: Store): Sliced<readonly Move[] | string> {
+    const { view } = store;
     return planRebalance(
       service,
-      view.tasksByService(service.id),
+      scanService(store, service.id),
       this.sources(view).resources,
       this.dependencies.clock.now(),
     );
@@ -56,7 +59,10 @@ export class Advisor {
     const { clock, random, volumes } = this.dependencies;
     const resources = this.live ?? new NodeResources(random);
     if (this.live === undefined) {
-      resources.rebuild(view, clock.now());
+      resources.reset(view.all('node'));
+      for (const task of view.all('task')) {
+        resources.noteTask(task, clock.now());
+      }
     }
     return { view, resources, places: volumes };
   }

@@ -1,7 +1,9 @@
 // Rebalances the services that ask for it, once the nodes have been steady for a while. A new leader looks at each of them once.
 // A rebalance that fails is not repeated before the next change of a node.
+import { inSlices } from '../../shared/async/slices.ts';
+import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
+import { type Move, movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
@@ -14,6 +16,7 @@ export const STEADY_MS = 30_000;
 
 export interface AutoRebalanceDependencies {
   readonly store: Store;
+  readonly clock: Clock;
   readonly advisor: Advisor;
 }
 
@@ -47,26 +50,36 @@ export class AutoRebalance implements DueWork {
   }
 
   async handle(id: Id): Promise<number | undefined> {
-    const { store } = this.dependencies;
-    return store.now() < this.steadyAt ? this.steadyAt : store.update((tx) => this.begin(tx, id));
-  }
-
-  /** @returns when to try again */
-  private begin(tx: WriteTransaction, id: Id): number | undefined {
-    const service = tx.get('service', id);
-    if (service === undefined || !isAuto(service)) {
+    const { store, clock, advisor } = this.dependencies;
+    if (store.now() < this.steadyAt) {
+      return this.steadyAt;
+    }
+    const planned = store.view.get('service', id);
+    if (planned === undefined || !isAuto(planned)) {
       return undefined;
     }
-    const moves =
-      movesProblem(tx.all('node'), 'a rebalance') ?? this.dependencies.advisor.rebalance(service, tx);
-    if (typeof moves === 'string' || runningRebalance(service) !== undefined) {
-      return tx.now + STEADY_MS;
-    }
-    if (moves.length > 0) {
-      tx.update('service', { ...service, rebalance: { moves, error: '' } });
-    }
+    const moves = await inSlices(clock, advisor.rebalance(planned, store));
+    return store.update((tx) => begin(tx, planned, moves));
+  }
+}
+
+/** @returns when to try again */
+function begin(tx: WriteTransaction, planned: Service, moves: readonly Move[] | string): number | undefined {
+  const service = tx.get('service', planned.id);
+  if (service === undefined || !isAuto(service)) {
     return undefined;
   }
+  const isHeld =
+    service.specVersion !== planned.specVersion ||
+    runningRebalance(service) !== undefined ||
+    movesProblem(tx.all('node'), 'a rebalance') !== undefined;
+  if (typeof moves === 'string' || isHeld) {
+    return tx.now + STEADY_MS;
+  }
+  if (moves.length > 0) {
+    tx.update('service', { ...service, rebalance: { moves, error: '' } });
+  }
+  return undefined;
 }
 
 function isAuto({ spec }: Service): boolean {

@@ -1,9 +1,9 @@
 // Records what tasks use on every node. It follows the store's changes, so a placement never has to read all tasks.
+import type { Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
-import type { ReadView } from '../store/api.ts';
 import { FAILURE_MEMORY_MS, NodeEntry } from './node_entry.ts';
 
 const ASSIGNED = taskStateRank('assigned');
@@ -31,22 +31,20 @@ export class NodeResources {
     return this.entries.get(nodeId);
   }
 
-  copy(): NodeResources {
+  *copy(): Sliced<NodeResources> {
     const copy = new NodeResources(this.random);
     for (const [id, entry] of this.entries) {
       copy.entries.set(id, entry.copy());
+      yield;
     }
     return copy;
   }
 
-  /** Reads everything from the store again. */
-  rebuild(view: ReadView, now: number): void {
+  /** Begins again with these nodes and no bookings. */
+  reset(nodes: Iterable<Node>): void {
     this.entries.clear();
-    for (const node of view.all('node')) {
+    for (const node of nodes) {
       this.putNode(node);
-    }
-    for (const task of view.all('task')) {
-      this.noteTask(task, now);
     }
   }
 

@@ -1,5 +1,6 @@
 // Plans the moves that spread a service's replicas as evenly as the scheduler would place them. A replica only leaves a branch
 // of the placement preferences, or a node, that has at least two more than its target. So no plan undoes another.
+import { filtered, type Sliced } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { immobility, type Move } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -27,16 +28,17 @@ interface Branch {
 }
 
 /** @returns the moves, or why the service cannot be rebalanced now. The bookings are left as they were. */
-export function planRebalance(
+export function* planRebalance(
   service: Service,
-  all: readonly Task[],
+  all: Iterable<Task>,
   resources: NodeResources,
   now: number,
-): readonly Move[] | string {
-  const tasks = all.filter(
+): Sliced<readonly Move[] | string> {
+  const tasks = yield* filtered(
+    all,
     (task) => taskStateRank(task.desiredState) <= taskStateRank('running') && !isTerminal(task.status.state),
   );
-  const obstacle = immobility(service.spec) ?? unrest(service, tasks, resources);
+  const obstacle = immobility(service.spec) ?? (yield* unrest(service, tasks, resources));
   if (obstacle !== undefined || tasks[0] === undefined) {
     return obstacle ?? [];
   }
@@ -45,9 +47,15 @@ export function planRebalance(
   const suits = (entry: NodeEntry) =>
     refusal(filters, demand, entry) === undefined && entry.penalty(demand, now) === 0;
   const onNode = new Map([...resources.nodes()].map(({ node }): [string, Task[]] => [node.id, []]));
-  for (const task of tasks.toSorted((a, b) => a.slot - b.slot)) {
+  for (const task of tasks) {
     onNode.get(task.nodeId)?.push(task);
+    yield;
   }
+  for (const ofNode of onNode.values()) {
+    ofNode.sort((a, b) => a.slot - b.slot);
+    yield;
+  }
+  // No pause from here on, because the scheduler must not see the bookings of this plan.
   const root = newBranch();
   const labels = preferenceLabels(demand);
   // Of equal nodes the first is chosen, so that a dry run shows what the real one does.
@@ -79,18 +87,26 @@ export function planRebalance(
   return moves.sort((a, b) => a.slot - b.slot);
 }
 
-function unrest(service: Service, tasks: readonly Task[], resources: NodeResources): string | undefined {
+function* unrest(
+  service: Service,
+  tasks: readonly Task[],
+  resources: NodeResources,
+): Sliced<string | undefined> {
   const [volume] = tasks.slice(0, 1).flatMap(dataVolumes);
   if (volume !== undefined) {
     return `a replica would leave the data of volume ${volume.name} behind`;
   }
-  if (tasks.some((task) => isDirty(service, task, (id) => resources.get(id)?.node))) {
-    return 'its update has not completed';
+  const running = new Set<number>();
+  for (const task of tasks) {
+    if (isDirty(service, task, (id) => resources.get(id)?.node)) {
+      return 'its update has not completed';
+    }
+    if (task.status.state === 'running') {
+      running.add(task.slot);
+    }
+    yield;
   }
-  const isSettled =
-    tasks.every(({ status }) => status.state === 'running') &&
-    new Set(tasks.map(({ slot }) => slot)).size === tasks.length;
-  return isSettled ? undefined : 'some of its replicas are starting or moving';
+  return running.size === tasks.length ? undefined : 'some of its replicas are starting or moving';
 }
 
 function newBranch(): Branch {

@@ -45,6 +45,7 @@ function setUpWith(change: (store: Store) => Promise<unknown>) {
   let isFirst = true;
   return setUp((inner) => ({
     view: inner.view,
+    scan: (table, range) => inner.scan(table, range),
     now: () => inner.now(),
     watch: (listener) => inner.watch(listener),
     update: (write) => {
@@ -133,6 +134,7 @@ it('frees what it had planned when a commit fails, and tries again', async () =>
   let failures = 1;
   const { clock, store, scheduler, state } = setUp((inner) => ({
     view: inner.view,
+    scan: (table, range) => inner.scan(table, range),
     now: () => inner.now(),
     watch: (listener) => inner.watch(listener),
     update: (write) => {

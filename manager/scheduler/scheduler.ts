@@ -65,6 +65,7 @@ export class Scheduler implements Startable {
       dependencies,
       {
         noteAll: () => this.rebuild(),
+        noteTask: (task) => this.noteTask(task),
         noteChange: (change) => this.noteChange(change),
         hasWork: () => this.waiting.hasDue(this.resources.epoch),
         pass: () => this.pass(),
@@ -83,13 +84,15 @@ export class Scheduler implements Startable {
   }
 
   private rebuild(): void {
-    const { store, clock } = this.dependencies;
-    this.resources.rebuild(store.view, clock.now());
-    this.dependencies.advisor?.follow(this.resources);
+    const { store, advisor } = this.dependencies;
+    advisor?.follow(undefined);
+    this.resources.reset(store.view.all('node'));
     this.waiting.clear();
-    for (const task of store.view.all('task')) {
-      this.waiting.note(task);
-    }
+  }
+
+  private noteTask(task: Task): void {
+    this.resources.noteTask(task, this.dependencies.clock.now());
+    this.waiting.note(task);
   }
 
   private noteChange(change: StoreChange): void {
@@ -107,13 +110,14 @@ export class Scheduler implements Startable {
         this.resources.release(change.object.id, change.object.nodeId);
         this.waiting.forget(change.object.id);
       } else {
-        this.resources.noteTask(change.object, this.dependencies.clock.now());
-        this.waiting.note(change.object);
+        this.noteTask(change.object);
       }
     }
   }
 
   private async pass(): Promise<void> {
+    // The bookings are complete only now.
+    this.dependencies.advisor?.follow(this.resources);
     const now = this.dependencies.clock.now();
     const assignments: Assignment[] = [];
     const unplaced: Explained[] = [];

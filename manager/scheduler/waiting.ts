@@ -11,7 +11,7 @@ interface WaitingGroup {
 
 const RUNNING = taskStateRank('running');
 /** Placing and writing this many takes about 15 ms. */
-const TASKS_PER_PASS = 400;
+export const TASKS_PER_PASS = 400;
 
 /** True for a task that has its addresses, should run, and has no node yet. */
 export function isWaiting(task: Task): boolean {

@@ -78,15 +78,11 @@ export interface Range {
   readonly within?: { readonly index: IndexName; readonly key: string } | undefined;
 }
 
-/** What long lists need from the store. */
-export interface Scanner {
-  /** For one iteration over many turns, in the order of ids. It shows the state at its first step. */
-  scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]>;
-}
-
 export interface Store {
   /** The state that this manager has applied. Valid until the next await. */
   readonly view: ReadView;
+  /** For one iteration over many turns, in the order of ids. It shows the state at its first step. */
+  scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]>;
   /**
    * The `now` of a transaction that begins now. Compare stored times with this, not with the clock of this host.
    */

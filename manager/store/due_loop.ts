@@ -1,5 +1,6 @@
 // A control loop for objects that need attention after a change and also at a time of their own. It keeps the notes and the
 // timers. Its owner says which objects to note, and handles one at a time.
+import { Slice } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -72,6 +73,7 @@ export class DueLoop implements Startable {
     const ids = [...this.due];
     this.due.clear();
     const errors: unknown[] = [];
+    const slice = new Slice(this.dependencies.clock);
     for (let from = 0; from < ids.length && !this.loop.stopped; from += AT_ONCE) {
       await Promise.all(
         ids.slice(from, from + AT_ONCE).map((id) =>
@@ -81,6 +83,9 @@ export class DueLoop implements Startable {
           }),
         ),
       );
+      if (slice.isOver) {
+        await slice.next();
+      }
     }
     if (errors.length > 0) {
       throw errors[0];

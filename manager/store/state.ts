@@ -1,6 +1,7 @@
 // The committed tables: objects by id, sorted ids, and indexes. Only applied raft entries change them.
 import { assert } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { TaskState } from '../../shared/model/task.ts';
 import type { Range, TableName, Tables } from './api.ts';
 import { INDEXES, INDEX_NAMES, type IndexName, keepsKeys, keysOf } from './indexes.ts';
 import { SortedIds } from './sorted_ids.ts';
@@ -201,11 +202,16 @@ function emptyTables(): AllTables {
 export class State implements Source {
   private tables: AllTables = emptyTables();
   private countsByService = new Map<Id, TaskCounts>();
+  private wantedByState = new Map<TaskState, number>();
   private newest = 0;
 
   /** The time of the newest write, epoch ms, including removed objects; 0 at first. */
   get latestTime(): number {
     return this.newest;
+  }
+
+  get wantedTasks(): ReadonlyMap<TaskState, number> {
+    return this.wantedByState;
   }
 
   get<T extends TableName>(table: T, id: Id): Tables[T] | undefined {
@@ -259,7 +265,14 @@ export class State implements Source {
   }
 
   private countTask(object: Tables[TableName] | undefined, step: 1 | -1): void {
-    if (object === undefined || !('work' in object) || object.serviceId === '') {
+    if (object === undefined || !('work' in object)) {
+      return;
+    }
+    if (object.desiredState === 'running') {
+      const { state } = object.status;
+      this.wantedByState.set(state, (this.wantedByState.get(state) ?? 0) + step);
+    }
+    if (object.serviceId === '') {
       return;
     }
     const counts = counted(this.taskCounts(object.serviceId), object, step);
@@ -274,6 +287,7 @@ export class State implements Source {
   adopt(other: State): void {
     this.tables = other.tables;
     this.countsByService = other.countsByService;
+    this.wantedByState = other.wantedByState;
     this.newest = Math.max(this.newest, other.newest);
   }
 }

@@ -4,12 +4,12 @@ import type { Clock } from '../../shared/clock.ts';
 import { assert } from '../../shared/errors.ts';
 import { Tally } from '../../shared/metrics/tally.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { TaskState } from '../../shared/model/task.ts';
 import type { AppliedEntry, StateMachine } from '../raft/api.ts';
 import type {
   Commit,
   Range,
   ReadView,
-  Scanner,
   Store,
   StoreChange,
   StoreEvent,
@@ -33,7 +33,7 @@ export interface StoreDependencies {
   readonly defer?: ((callback: () => void) => void) | undefined;
 }
 
-export class ReplicatedStore implements Store, Scanner, StateMachine {
+export class ReplicatedStore implements Store, StateMachine {
   readonly view: ReadView;
   readonly transactions: Tally;
   private readonly codec: StoreCodec;
@@ -54,6 +54,11 @@ export class ReplicatedStore implements Store, Scanner, StateMachine {
   /** The raft index of the newest entry or snapshot in the tables; 0 at first. */
   get version(): number {
     return this.appliedIndex;
+  }
+
+  /** How many of the tasks that should run are in each state. */
+  get wantedTasks(): ReadonlyMap<TaskState, number> {
+    return this.state.wantedTasks;
   }
 
   scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]> {

@@ -3,6 +3,7 @@
 import type { Clock, Timer } from '../clock.ts';
 import { errorMessage, SkeinError } from '../errors.ts';
 import type { Logger } from '../log.ts';
+import { inFreeTurn } from './slices.ts';
 import { namedWork } from './stall_alarm.ts';
 
 export interface PassLoopDependencies {
@@ -18,11 +19,6 @@ export interface PassLoopOptions {
   /** Wait after a pass that failed, ms. */
   readonly retryMs: number;
 }
-
-/** After a pass of this length, no other loop begins one before the event loop has turned. */
-const LONG_PASS_MS = 4;
-/** The clocks of processes whose present turn had a long pass. */
-const busy = new WeakSet<Clock>();
 
 /**
  * `wake` is cheap, so store listeners may call it.
@@ -82,22 +78,13 @@ export class PassLoop {
   }
 
   private begin(): void {
-    if (this.state !== 'scheduled') {
-      return;
-    }
-    const { clock } = this.dependencies;
-    if (busy.has(clock)) {
-      this.schedule(1);
-      return;
-    }
-    this.state = 'running';
-    this.again = false;
-    const begunMs = clock.monotonic();
-    this.current = this.run();
-    if (clock.monotonic() - begunMs >= LONG_PASS_MS) {
-      busy.add(clock);
-      clock.after(0, () => busy.delete(clock));
-    }
+    inFreeTurn(this.dependencies.clock, () => {
+      if (this.state === 'scheduled') {
+        this.state = 'running';
+        this.again = false;
+        this.current = this.run();
+      }
+    });
   }
 
   private async run(): Promise<void> {

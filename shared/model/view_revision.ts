@@ -60,15 +60,28 @@ export function revisedView(known: NetworkView, revision: ViewRevision): Network
   };
 }
 
+/** Walks both lists side by side, because they are in the order of ids and most of their objects are identical. */
 function difference<T>(
   before: readonly T[],
   after: readonly T[],
   idOf: (one: T) => Id,
 ): { readonly changed: readonly T[]; readonly gone: readonly Id[] } {
-  const known = new Map(before.map((one) => [idOf(one), one]));
-  const changed = after.filter((one) => !same(known.get(idOf(one)), one));
-  const left = new Set(after.map(idOf));
-  return { changed, gone: before.map(idOf).filter((id) => !left.has(id)) };
+  const changed: T[] = [];
+  const gone: Id[] = [];
+  let at = 0;
+  for (const one of after) {
+    let known = before[at];
+    for (; known !== undefined && known !== one && idOf(known) < idOf(one); known = before[at]) {
+      gone.push(idOf(known));
+      at += 1;
+    }
+    const isKnown = known !== undefined && (known === one || idOf(known) === idOf(one));
+    if (!isKnown || !same(known, one)) {
+      changed.push(one);
+    }
+    at += Number(isKnown);
+  }
+  return { changed, gone: gone.concat(before.slice(at).map(idOf)) };
 }
 
 /** In the order of ids, as views have them. */

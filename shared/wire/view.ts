@@ -1,6 +1,7 @@
 // Codec of endpoint views: what a node is told of a network it takes part in.
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from '../model/view.ts';
 import { decodePort, encodePort, endpointMode } from './endpoint.ts';
+import { type FieldWriter, written } from './field_writer.ts';
 import { enumCodec, integer, nonEmpty } from './fields.ts';
 import type { EndpointState__Output } from './generated/skein/v1/EndpointState.ts';
 import type { NetworkView__Output } from './generated/skein/v1/NetworkView.ts';
@@ -11,6 +12,20 @@ import { messages } from './messages.ts';
 import { decodeSubnet, encodeSubnet } from './network.ts';
 import { decodeViewEncryption, encodeViewEncryption } from './network_keys.ts';
 import type { Encoded } from './schema.ts';
+
+// Numbers of objects.proto. A new field of endpoints does not compile until it is listed here.
+const VIEW = { services: 10 };
+const SERVICE = { endpoints: 7 };
+const ENDPOINT: Record<Exclude<keyof ViewEndpoint, 'ports'>, number> = {
+  taskId: 1,
+  taskName: 2,
+  slot: 3,
+  nodeId: 4,
+  addresses: 5,
+  state: 6,
+  aliases: 7,
+};
+const STATE_NUMBERS: Record<EndpointState, number> = { starting: 1, serving: 2, draining: 3 };
 
 const endpointState = enumCodec<EndpointState__Output, EndpointState>()({
   ENDPOINT_STATE_UNSPECIFIED: undefined,
@@ -63,6 +78,7 @@ function decodeEndpoint(wire: ViewEndpoint__Output): ViewEndpoint {
   };
 }
 
+/** Without its endpoints. */
 function encodeService(service: ViewService): Encoded<ViewService__Output> {
   return {
     serviceId: service.serviceId,
@@ -71,7 +87,7 @@ function encodeService(service: ViewService): Encoded<ViewService__Output> {
     virtualIps: service.virtualIps,
     aliases: service.aliases,
     ports: service.ports.map(encodePort),
-    endpoints: service.endpoints.map(encodeEndpoint),
+    endpoints: [],
   };
 }
 
@@ -87,6 +103,7 @@ function decodeService(wire: ViewService__Output): ViewService {
   };
 }
 
+/** Without its services. */
 function encodeView(view: NetworkView): Encoded<NetworkView__Output> {
   return {
     networkId: view.networkId,
@@ -98,7 +115,7 @@ function encodeView(view: NetworkView): Encoded<NetworkView__Output> {
     ingress: view.ingress,
     driverOptions: view.driverOptions,
     nodes: view.nodes.map(encodeNode),
-    services: view.services.map(encodeService),
+    services: [],
     encryption: view.encryption && encodeViewEncryption(view.encryption),
   };
 }
@@ -120,13 +137,48 @@ function decodeView(wire: NetworkView__Output): NetworkView {
 }
 
 const codec = messages.message('NetworkView');
+const serviceCodec = messages.message('ViewService');
+const endpointCodec = messages.message('ViewEndpoint');
 const known = new WeakMap<NetworkView, Buffer>();
 
 /** Encodes a view once, although many nodes get it. */
 export function networkViewToBytes(view: NetworkView): Buffer {
-  const bytes = known.get(view) ?? codec.encode(encodeView(view));
+  const bytes = known.get(view) ?? written((writer) => writeView(writer, view));
   known.set(view, bytes);
   return bytes;
+}
+
+/** Endpoints are written by hand, because a view may have thousands. That is five times as fast. */
+function writeView(writer: FieldWriter, view: NetworkView): void {
+  writer.fields(codec.encode(encodeView(view)));
+  for (const service of view.services) {
+    const start = writer.open(VIEW.services);
+    writer.fields(serviceCodec.encode(encodeService(service)));
+    for (const endpoint of service.endpoints) {
+      writeEndpoint(writer, endpoint);
+    }
+    writer.close(start);
+  }
+}
+
+function writeEndpoint(writer: FieldWriter, endpoint: ViewEndpoint): void {
+  if (endpoint.ports !== undefined) {
+    writer.message(SERVICE.endpoints, endpointCodec.encode(encodeEndpoint(endpoint)));
+    return;
+  }
+  const start = writer.open(SERVICE.endpoints);
+  writer.text(ENDPOINT.taskId, endpoint.taskId);
+  writer.text(ENDPOINT.taskName, endpoint.taskName);
+  writer.integer(ENDPOINT.slot, endpoint.slot);
+  writer.text(ENDPOINT.nodeId, endpoint.nodeId);
+  for (const address of endpoint.addresses) {
+    writer.text(ENDPOINT.addresses, address);
+  }
+  writer.integer(ENDPOINT.state, STATE_NUMBERS[endpoint.state]);
+  for (const alias of endpoint.aliases) {
+    writer.text(ENDPOINT.aliases, alias);
+  }
+  writer.close(start);
 }
 
 /** Throws `malformed-message`. */

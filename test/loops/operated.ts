@@ -22,7 +22,8 @@ export class OperatedLoops extends Loops {
     store: this.store,
     advisor: this.advisor,
     membership: { readBarrier: async () => undefined, status: () => ({ members: [], active: [] }) },
-    forecast: (service, view) => forecast(service, new Advisor(this.common).sources(view), this.clock.now()),
+    forecast: (service, tasks, view) =>
+      forecast(service, tasks, new Advisor(this.common).sources(view), this.clock.now()),
     makeToken: () => '',
     prepareRoot: async (cluster) => cluster,
   });

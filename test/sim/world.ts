@@ -276,8 +276,10 @@ export class SimClock implements Clock {
   private readonly world: World;
   private readonly scope: Scope;
   private readonly time: HostTime;
+  readonly sliceMs: number | undefined;
 
-  constructor(world: World, scope: Scope, time: HostTime) {
+  constructor(world: World, scope: Scope, time: HostTime, sliceMs?: number) {
+    this.sliceMs = sliceMs;
     this.world = world;
     this.scope = scope;
     this.time = time;

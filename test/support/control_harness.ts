@@ -36,7 +36,7 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
     clock,
     random: seededRandom(1),
     advisor,
-    forecast: (service, view) => forecast(service, advisor.sources(view), clock.now()),
+    forecast: (service, tasks, view) => forecast(service, tasks, advisor.sources(view), clock.now()),
     membership: {
       readBarrier: () => raft.barrier(),
       status: () => ({ members: raft.members, active: raft.active }),

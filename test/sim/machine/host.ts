@@ -194,7 +194,9 @@ export class Host {
     this.lives += 1;
     const scope = new Scope(`${this.name}.m${this.lives}`);
     this.managerScope = scope;
-    const clock = new SimClock(world, scope, this.time);
+    // Every other manager interrupts long work after each step, as those of a large cluster do now and then.
+    const sliceMs = world.random(`${scope.name}.slices`).next() < 0.5 ? 0 : undefined;
+    const clock = new SimClock(world, scope, this.time, sliceMs);
     const random = world.random(scope.name);
     const { rpc, hostAt } = this.dependencies;
     const sendProbe = probesFrom(this.place, rpc.network, clock, (place) => hostAt(place)?.down === false);

@@ -1,0 +1,136 @@
+// Splits long work into slices of a few milliseconds, and gives each turn of the event loop one slice at most. A slice is
+// measured in time, because the same work takes ten times as long while V8 marks the heap.
+import type { Clock } from '../clock.ts';
+
+/** The step that is under way when a slice ends comes on top. */
+const SLICE_MS = 4;
+
+/** The long work of one process, which takes turns in the order of its arrival. */
+class Turns {
+  private readonly clock: Clock;
+  private readonly waiting: (() => void)[] = [];
+  private isTaken = false;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  run(work: () => void): void {
+    if (this.isTaken) {
+      this.waiting.push(work);
+    } else {
+      work();
+    }
+  }
+
+  take(): void {
+    if (!this.isTaken) {
+      this.isTaken = true;
+      this.clock.after(0, () => this.release());
+    }
+  }
+
+  private release(): void {
+    this.isTaken = false;
+    while (!this.isTaken && this.waiting.length > 0) {
+      this.waiting.shift()?.();
+    }
+  }
+}
+
+const turnsByClock = new WeakMap<Clock, Turns>();
+
+function turnsOf(clock: Clock): Turns {
+  const turns = turnsByClock.get(clock) ?? new Turns(clock);
+  turnsByClock.set(clock, turns);
+  return turns;
+}
+
+/** Runs work that may be long: at once, unless this turn has had its slice. */
+export function inFreeTurn(clock: Clock, work: () => void): void {
+  const turns = turnsOf(clock);
+  turns.run(() => {
+    const slice = new Slice(clock);
+    work();
+    if (slice.isOver) {
+      turns.take();
+    }
+  });
+}
+
+/**
+ * @example
+ * const slice = new Slice(clock);
+ * for (const task of tasks) {
+ *   look(task);
+ *   if (slice.isOver) await slice.next();
+ * }
+ */
+export class Slice {
+  private readonly clock: Clock;
+  private endMs = 0;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+    this.begin();
+  }
+
+  get isOver(): boolean {
+    return this.clock.monotonic() >= this.endMs;
+  }
+
+  /** Counts work that follows later in this turn. */
+  charge(ms: number): void {
+    this.endMs -= ms;
+  }
+
+  /** Resolves in a later turn, with a new slice. */
+  async next(): Promise<void> {
+    const turns = turnsOf(this.clock);
+    turns.take();
+    await new Promise<void>((resolve) =>
+      turns.run(() => {
+        turns.take();
+        resolve();
+      }),
+    );
+    this.begin();
+  }
+
+  private begin(): void {
+    this.endMs = this.clock.monotonic() + (this.clock.sliceMs ?? SLICE_MS);
+  }
+}
+
+/** Work that knows no clock. It may be interrupted at each `yield`. */
+export type Sliced<Result> = Generator<void, Result, void>;
+
+/** Runs the first slice at once. Rejects with the signal's reason when that is aborted between two slices. */
+export async function inSlices<Result>(
+  clock: Clock,
+  work: Sliced<Result>,
+  signal?: AbortSignal,
+): Promise<Result> {
+  const slice = new Slice(clock);
+  for (let step = work.next(); ; step = work.next()) {
+    if (step.done === true) {
+      return step.value;
+    }
+    if (slice.isOver) {
+      await slice.next();
+      signal?.throwIfAborted();
+    }
+  }
+}
+
+/** `Array.filter` for long lists. */
+export function* filtered<T>(items: Iterable<T>, holds: (item: T) => boolean): Sliced<T[]> {
+  const found: T[] = [];
+  for (const item of items) {
+    if (holds(item)) {
+      found.push(item);
+    }
+    yield;
+  }
+  return found;
+}
