@@ -102,6 +102,8 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   const membership = new MembershipService({ store, raft, random, log, probe });
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [
+    // First, because lists of nodes name the old leader until it has written.
+    new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
     new Allocator({ ...loop('allocator'), log: log.child({ part: 'allocator' }) }),
     new Scheduler({ ...loop('scheduler'), volumes, advisor }),
     figures,
@@ -112,7 +114,6 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),
-    new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
   ];
   return { store, ca, control, dispatcher, logs, figures, membership, createLoops };
 }

@@ -81,11 +81,19 @@ const TURN_TICKS = 2;
 /**
  * Like `doubtLeader`, for a leader that has been silent for a while already. All members notice that together, so they
  * stand in the order of their ids and do not split the vote. Members that still hear the leader ignore the pre-vote.
+ * The first stands at once, and asks again with each report, because the others may notice a moment later.
  */
-export function abandonLeader(state: RaftState): void {
-  const ahead = state.members.voters().filter((id) => id !== state.leader && id < state.id).length;
-  state.leader = NOBODY;
-  state.electionElapsed = Math.max(state.electionElapsed, state.electionTimeout - 1 - TURN_TICKS * ahead);
+export function abandonLeader(state: RaftState, silent: number): void {
+  const ahead = state.members.voters().filter((id) => id !== silent && id < state.id).length;
+  if (state.role === 'follower' && state.leader === silent) {
+    state.leader = NOBODY;
+    state.electionElapsed = Math.max(state.electionElapsed, state.electionTimeout - 1 - TURN_TICKS * ahead);
+    if (ahead === 0) {
+      campaign(state, 'pre-vote');
+    }
+  } else if (state.role === 'pre-candidate' && ahead === 0) {
+    askForVotes(state, 'pre-vote', false);
+  }
 }
 
 /** The no-op of the new term commits the entries of earlier terms (Raft paper, section 5.4.2). */

@@ -94,15 +94,18 @@ describe('an election', () => {
     expect(group.core(3).status()).toMatchObject({ role: 'leader', term: 2 });
   });
 
-  it("comes with the next tick when a majority finds the leader's host silent", () => {
-    const group = lead(new Group(3));
-    group.down.add(1);
-    for (const id of [2, 3]) {
-      group.do(id, (core) => core.reportSilent(1));
-    }
-    group.run(1);
-    expect(group.core(2).status()).toMatchObject({ role: 'leader', term: 2 });
-  });
+  it.each([[[3, 2]], [[2, 3, 2]]])(
+    "needs no tick when members %j find the leader's host silent in turn",
+    (reports) => {
+      const group = lead(new Group(3));
+      group.down.add(1);
+      for (const id of reports) {
+        group.do(id, (core) => core.reportSilent(1));
+        group.deliver();
+      }
+      expect(group.core(2).status()).toMatchObject({ role: 'leader', term: 2 });
+    },
+  );
 
   it("does not come when one member is wrong about the leader's host", () => {
     const group = lead(new Group(3));

@@ -168,9 +168,7 @@ export class RaftCore {
 
   /** The host of this member seems dead. If it is the leader, the election comes sooner. */
   reportSilent(id: RaftId): void {
-    if (this.state.role === 'follower' && this.state.leader === id) {
-      abandonLeader(this.state);
-    }
+    abandonLeader(this.state, id);
   }
 
   reportSnapshot(id: RaftId, delivered: boolean): void {
