@@ -11,6 +11,7 @@ import {
 } from '../../shared/model/resource_math.ts';
 import type { ResourceSet } from '../../shared/model/resources.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { type Demand, hostPortsOf } from './group.ts';
 
 /** Failures older than this do not count, ms (Swarm's value). */
@@ -27,6 +28,17 @@ interface Booking {
   /** False for a task that is being stopped. It still holds resources and ports, but is no load. */
   readonly wanted: boolean;
 }
+
+function bookingOf(task: Task, wanted: boolean): Booking {
+  return {
+    serviceId: task.serviceId,
+    reserved: reservationsOf(taskSpecOf(task)),
+    hostPorts: hostPortsOf(task),
+    wanted,
+  };
+}
+
+const wantedBooking = oncePerSiblings((task) => bookingOf(task, true));
 
 export class NodeEntry {
   node: Node;
@@ -81,12 +93,7 @@ export class NodeEntry {
       return;
     }
     this.release(task.id);
-    const booking: Booking = {
-      serviceId: task.serviceId,
-      reserved: reservationsOf(taskSpecOf(task)),
-      hostPorts: hostPortsOf(task),
-      wanted,
-    };
+    const booking = wanted && task.work === 'container' ? wantedBooking(task) : bookingOf(task, wanted);
     this.bookings.set(task.id, booking);
     this.count(booking, 1);
   }

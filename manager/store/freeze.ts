@@ -1,6 +1,8 @@
 // All readers share the objects of the store, so each object is frozen with all its parts when it is written.
 import type { Meta } from '../../shared/model/meta.ts';
 import { isPlain, joinParts, oncePerSiblings } from '../../shared/model/task_parts.ts';
+import type { ContainerTask, TaskStatus } from '../../shared/model/task.ts';
+import type { Mutable } from '../../shared/wire/fields.ts';
 import type { TableName, Tables } from './api.ts';
 
 /**
@@ -26,6 +28,15 @@ function frozenCopy<V>(value: V): V {
   return Object.isFrozen(value) ? value : deepFreeze(Object.assign({}, value));
 }
 
+/** Most tasks have no ports, and many no networks. One list for all is less for the garbage collector to mark. */
+const NONE: readonly never[] = Object.freeze([]);
+
+function frozenStatus(status: TaskStatus): TaskStatus {
+  return Object.isFrozen(status) || status.ports.length > 0
+    ? frozenCopy(status)
+    : deepFreeze(Object.assign({}, status, { ports: NONE }));
+}
+
 const freezeSharedPart = oncePerSiblings(deepFreeze);
 
 /** Returns the object with other metadata, frozen with all its parts. */
@@ -33,9 +44,14 @@ export function withMeta<V extends Tables[TableName]>(object: V, meta: Meta): V 
   if (!('work' in object && isPlain(object))) {
     return frozenCopy({ ...object, meta, ...('status' in object && { status: frozenCopy(object.status) }) });
   }
-  const task = joinParts(object, object, Object.freeze(meta), frozenCopy(object.status));
+  const task: Mutable<ContainerTask> = joinParts(
+    object,
+    object,
+    Object.freeze(meta),
+    frozenStatus(object.status),
+  );
+  task.networks = task.networks.length === 0 ? NONE : deepFreeze(task.networks);
   freezeSharedPart(task);
-  deepFreeze(task.networks);
   return Object.freeze(task) as V;
 }
 

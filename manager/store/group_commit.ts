@@ -1,6 +1,8 @@
 // Group commit. Waiting transactions run in order, each on top of those before it, and share one raft entry. Each
 // still succeeds or fails on its own. While one group is on its way to a majority, the next one runs on top of it
 // (`pipeline.ts`). So the log has the changes in the order in which they were computed.
+import { Slice } from '../../shared/async/slices.ts';
+import type { Clock } from '../../shared/clock.ts';
 import { assert, SkeinError } from '../../shared/errors.ts';
 import { MAX_ENTRY_BYTES, type TableName, type Tables, type WriteTransaction } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
@@ -49,8 +51,8 @@ const MAX_IN_FLIGHT = 4;
  * their next calls come together too, and this manager is idle in between.
  */
 const MAX_GROUP_TRANSACTIONS = 64;
-/** An entry and a turn of the event loop take no further transaction after this many changes, some 10 ms. */
-const MAX_BATCH_CHANGES = 400;
+/** An entry takes no further transaction after this many changes, because it is applied in one step. */
+const MAX_BATCH_CHANGES = 200;
 /**
  * Up to this estimate a transaction is not measured by encoding it. The estimate is never wrong by as much as the
  * remaining space.
@@ -93,6 +95,7 @@ interface Group {
 export class GroupCommit {
   private readonly proposer: Proposer;
   private readonly codec: StoreCodec;
+  private readonly clock: Clock;
   private readonly time: StoreTime;
   private waiting: Waiting[] = [];
   /** Transactions that ran in an earlier group but did not fit in its entry. They come first in the next one. */
@@ -108,12 +111,14 @@ export class GroupCommit {
   constructor(dependencies: {
     readonly proposer: Proposer;
     readonly codec: StoreCodec;
+    readonly clock: Clock;
     readonly time: StoreTime;
     readonly state: Source;
     readonly defer?: ((callback: () => void) => void) | undefined;
   }) {
     this.proposer = dependencies.proposer;
     this.codec = dependencies.codec;
+    this.clock = dependencies.clock;
     this.time = dependencies.time;
     this.pipeline = new Pipeline(dependencies.state);
     this.defer = dependencies.defer ?? queueMicrotask;
@@ -167,11 +172,11 @@ export class GroupCommit {
 
   /** Never throws. Each failure goes to its callers. */
   private run(): void {
-    for (let changes = 0; changes < MAX_BATCH_CHANGES && this.mayRun(); ) {
+    const slice = new Slice(this.clock);
+    while (this.mayRun()) {
       const overlay = new Overlay(this.pipeline.base);
-      const group = this.collect(overlay);
+      const group = this.collect(overlay, slice);
       const below = this.pipeline.last;
-      changes += group.changes;
       if (group.executed.length > 0) {
         void this.commit(group, overlay);
       } else if (below !== undefined) {
@@ -179,6 +184,9 @@ export class GroupCommit {
       } else if (group.settled.length > 0) {
         // These ran on the applied state, and no other group depends on them.
         void this.confirm(group);
+      }
+      if (slice.isOver) {
+        break;
       }
     }
     this.ask();
@@ -267,8 +275,8 @@ export class GroupCommit {
     }
   }
 
-  /** Runs waiting transactions until an entry is full. */
-  private collect(overlay: Overlay): Group {
+  /** Runs waiting transactions until an entry is full or the slice is over. */
+  private collect(overlay: Overlay, slice: Slice): Group {
     const { carried } = this;
     const now = carried[0]?.now ?? this.time.now();
     const group: Group = { now, executed: [], settled: this.carriedSettled, changes: 0, bytes: 0 };
@@ -283,6 +291,9 @@ export class GroupCommit {
         break;
       }
       this.execute(group, caller, overlay);
+      if (slice.isOver) {
+        break;
+      }
     }
     return group;
   }
