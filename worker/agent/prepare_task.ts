@@ -10,11 +10,12 @@ import { type TemplateNode, expandSpec, templateData } from '../../shared/task_t
 import type { AgentImages } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
-import type { TaskPlane } from '../network/api.ts';
+import type { Sandbox, TaskPlane } from '../network/api.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
+import type { StartLine } from './start_line.ts';
 import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './task_container.ts';
 
 export interface PrepareDependencies {
@@ -24,6 +25,7 @@ export interface PrepareDependencies {
   readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
   readonly payloads: PayloadSource;
+  readonly line: StartLine;
   readonly node: () => TemplateNode;
   /** Of this node. Absent: none. */
   readonly genericResources?: readonly GenericResource[];
@@ -43,7 +45,7 @@ export async function prepareTask(
   signal: AbortSignal,
   onProgress: (message: string) => void,
 ): Promise<PreparedTask> {
-  const { images, network, volumes, runtime, payloads } = dependencies;
+  const { images, network, volumes, runtime, payloads, line } = dependencies;
   if (lacksNames(task, dependencies.genericResources ?? [])) {
     const message = 'the task got no names for its generic resources: upgrade every manager to this release';
     throw new SkeinError('unavailable', 'resource-names-missing', message);
@@ -58,25 +60,22 @@ export async function prepareTask(
     ...(spec.imagePin !== undefined && { pin: spec.imagePin }),
     ...(auth !== undefined && { auth }),
   });
-  const [{ lowerDirs }, sandbox] = await allEnded([
-    images.hold(image.id, task.id),
-    network.attach(attachRequest(task, spec), signal),
-  ]);
-  const mounts = await resolveMounts(volumes, task.id, spec, image.config.volumes, signal);
-  signal.throwIfAborted();
-  const { defaultLogDriver } = runtime;
-  const desired = taskContainer({
-    task,
-    spec,
-    image,
-    lowerDirs,
-    sandbox,
-    mounts,
-    defaultLogDriver,
-    ...files,
-  });
-  for (const warning of [...platformWarnings(image), ...(await runtime.create(desired))]) {
-    dependencies.log.warn({ task: task.id }, warning);
-  }
-  return { ports: sandbox.ports, health: healthSettings(spec.healthcheck, image.config) };
+  // Before the wait, so that the image stays, and so that tasks that come together share one write of the image index.
+  const held = images.hold(image.id, task.id);
+  const create = async (): Promise<Sandbox> => {
+    const [{ lowerDirs }, sandbox] = await allEnded([
+      held,
+      network.attach(attachRequest(task, spec), signal),
+    ]);
+    const mounts = await resolveMounts(volumes, task.id, spec, image.config.volumes, signal);
+    signal.throwIfAborted();
+    const { defaultLogDriver } = runtime;
+    const parts = { task, spec, image, lowerDirs, sandbox, mounts, defaultLogDriver, ...files };
+    for (const warning of [...platformWarnings(image), ...(await runtime.create(taskContainer(parts)))]) {
+      dependencies.log.warn({ task: task.id }, warning);
+    }
+    return sandbox;
+  };
+  const [, { ports }] = await allEnded([held, line.run(signal, create)]);
+  return { ports, health: healthSettings(spec.healthcheck, image.config) };
 }

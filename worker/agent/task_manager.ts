@@ -15,6 +15,7 @@ import type { ContainerInfo } from '../runtime/api.ts';
 import { holdVolumes } from '../runtime/spec_mounts.ts';
 import { type AssignmentDelta, type AssignmentSet, EMPTY_SET } from './assignment_set.ts';
 import { untilNoneRuns } from './running_tasks.ts';
+import { StartLine } from './start_line.ts';
 import type { TaskDatabase } from './task_database.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { attachRequest } from './task_container.ts';
@@ -35,7 +36,10 @@ const PAYLOAD_WAIT_MS = 15_000;
 const SAVE_AGAIN_MS = 5_000;
 const EXIT_UNKNOWN = 137;
 
-export type TaskManagerDependencies = Omit<RunnerDependencies, 'payloads' | 'onStatus' | 'onForgotten'> & {
+export type TaskManagerDependencies = Omit<
+  RunnerDependencies,
+  'payloads' | 'line' | 'onStatus' | 'onForgotten'
+> & {
   readonly database: TaskDatabase;
 };
 
@@ -51,9 +55,11 @@ export class TaskManager implements Startable {
   private readonly unsaved = new Set<Id>();
   private savingAgain: Timer | undefined;
   private stopping = false;
+  private readonly line: StartLine;
 
   constructor(dependencies: TaskManagerDependencies) {
     this.dependencies = dependencies;
+    this.line = new StartLine(dependencies.clock);
   }
 
   /**
@@ -223,6 +229,7 @@ export class TaskManager implements Startable {
     const runner = new TaskRunner(
       {
         ...this.dependencies,
+        line: this.line,
         payloads: {
           secret: (id) => this.assignments.secrets.get(id),
           config: (id) => this.assignments.configs.get(id),

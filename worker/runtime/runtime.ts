@@ -195,7 +195,7 @@ export class ContainerRuntime implements Startable {
   /** Starts the container's program. */
   async startContainer(id: string): Promise<ContainerInfo> {
     const state = this.states.require(id);
-    await this.slots.run(() => this.oci.start(id));
+    await this.oci.start(id);
     // The program may have ended already. The exit that was recorded then must stay.
     const latest = this.states.get(id) ?? state;
     const startedAt = this.clock.now();
