@@ -48,8 +48,13 @@ export class OciRuntime {
     this.crun = new CrunShortcuts(options);
   }
 
+  /** The command line up to the verb. On hybrid cgroups it serves only the verbs that neither make nor change a cgroup. */
+  program(id: string): CommandLine {
+    return { file: this.programsOf(id).path, args: ['--root', this.stateRoot] };
+  }
+
   /**
-   * The command line for conmon, which adds the verb and its arguments.
+   * The command line up to the verb `create` or `update`.
    * @param config of a container that is being created
    */
   prefix(id: string, config?: OciSpec): CommandLine {
@@ -81,11 +86,8 @@ export class OciRuntime {
     if (await this.crun.start(id)) {
       return;
     }
-    // `start` touches no cgroup, so crun does not mind their layout.
-    await this.expect(id, 'start', {
-      file: this.programsOf(id).path,
-      args: ['--root', this.stateRoot, 'start', id],
-    });
+    const { file, args } = this.program(id);
+    await this.expect(id, 'start', { file, args: [...args, 'start', id] });
   }
 
   /**
@@ -105,11 +107,8 @@ export class OciRuntime {
     if (await this.crun.delete(id, isEmpty)) {
       return;
     }
-    const line = {
-      file: this.programsOf(id).path,
-      args: ['--root', this.stateRoot, 'delete', '--force', id],
-    };
-    const result = await this.call(line, CALL_TIMEOUT_MS);
+    const { file, args } = this.program(id);
+    const result = await this.call({ file, args: [...args, 'delete', '--force', id] }, CALL_TIMEOUT_MS);
     if (result.exitCode !== 0 && !/does not exist|No such file/i.test(result.output)) {
       throw runtimeFailed(`${this.programsOf(id).name} delete`, result.output);
     }
@@ -117,7 +116,7 @@ export class OciRuntime {
 
   /** Runs one more process in a container. An abort kills it. */
   async exec(id: string, command: ProbeCommand, signal: AbortSignal): Promise<ExecResult> {
-    const { file, args } = this.prefix(id);
+    const { file, args } = this.program(id);
     const probe = ['exec', '--process', command.processFile, '--pid-file', command.pidFile, id];
     return await this.call({ file, args: [...args, ...probe] }, command.timeoutMs, signal);
   }

@@ -196,7 +196,7 @@ export class ExecSessions {
             containerId,
             execId: id,
             directory,
-            runtime: oci.prefix(containerId),
+            runtime: oci.program(containerId),
             attached: options.attached,
           },
           terminal: spec.tty,

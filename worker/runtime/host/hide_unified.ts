@@ -1,5 +1,5 @@
-// crun refuses hybrid cgroups. On such a host, each call of crun gets a mount namespace in which a new tmpfs covers the
-// unified hierarchy. crun still writes files there, and they end with the namespace.
+// crun refuses to create a container on hybrid cgroups. On such a host, it gets a mount namespace in which a new tmpfs
+// covers the unified hierarchy. crun still writes files there, and they end with the namespace.
 import { execFile } from 'node:child_process';
 
 const UNIFIED = '/sys/fs/cgroup/unified';
