@@ -239,7 +239,7 @@ export class Distribution {
     }
     const slice = new Slice(this.dependencies.clock);
     const { newcomers } = this.sender;
-    this.inform();
+    await this.inform(slice);
     for (const networkId of this.views.marked) {
       this.rebuild(networkId);
       if (slice.isOver) {
@@ -249,7 +249,7 @@ export class Distribution {
     if (await this.sender.sendAll(newcomers, slice)) {
       this.loop.wake();
     }
-    this.tellDrained();
+    await this.tellDrained(slice);
     if (this.sender.hasWork && this.backlogTimer === undefined && !this.loop.stopped) {
       this.backlogTimer = this.dependencies.clock.after(BACKLOG_RETRY_MS, () => {
         this.backlogTimer = undefined;
@@ -282,22 +282,22 @@ export class Distribution {
     this.loop.wake();
   }
 
-  private inform(): void {
-    const cluster = clusterOf(this.store.view);
-    if (this.uninformed.size === 0 || cluster === undefined) {
-      return;
-    }
-    this.managers ??= managersOf(this.store.view);
-    for (const session of this.uninformed) {
-      const node = this.store.view.get('node', session.nodeId);
-      if (session.isReady && node !== undefined) {
-        session.tell(sessionInfo(node, cluster, this.managers));
+  private async inform(slice: Slice): Promise<void> {
+    const { view } = this.store;
+    for (const session of [...this.uninformed]) {
+      const [cluster, node] = [clusterOf(view), view.get('node', session.nodeId)];
+      if (session.isReady && node !== undefined && cluster !== undefined) {
+        this.managers ??= managersOf(view);
+        session.tell(sessionInfo(node, cluster, this.managers), slice);
         this.uninformed.delete(session);
+      }
+      if (slice.isOver) {
+        await slice.next();
       }
     }
   }
 
-  private tellDrained(): void {
+  private async tellDrained(slice: Slice): Promise<void> {
     if (!this.drainsTouched) {
       return;
     }
@@ -307,7 +307,10 @@ export class Distribution {
       byNode.set(nodeId, [...(byNode.get(nodeId) ?? []), taskId]);
     }
     for (const [nodeId, taskIds] of byNode) {
-      this.sessions.get(nodeId)?.queue.push({ kind: 'drained', taskIds });
+      this.sessions.get(nodeId)?.push({ kind: 'drained', taskIds }, slice);
+      if (slice.isOver) {
+        await slice.next();
+      }
     }
   }
 

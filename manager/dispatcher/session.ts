@@ -19,7 +19,7 @@ const BACKLOG_MESSAGES = 16;
 const MESSAGE_BURST = 1_000;
 const MESSAGES_PER_SECOND = 200;
 /** What it takes to encode, encrypt and write a message after it was queued. */
-const MS_PER_MESSAGE = 0.05;
+const MS_PER_MESSAGE = 0.1;
 const BYTES_PER_MS = 200_000;
 
 export class Session {
@@ -90,11 +90,17 @@ export class Session {
   }
 
   /** Sends the message if it differs from the last one. */
-  tell(message: DispatcherMessage): void {
+  tell(message: DispatcherMessage, slice: Slice): void {
     if (!same(message, this.told)) {
       this.told = message;
-      this.queue.push(message);
+      this.push(message, slice);
     }
+  }
+
+  /** For a message that many sessions may get in one turn. */
+  push(message: DispatcherMessage, slice: Slice): void {
+    this.queue.push(message);
+    slice.charge(MS_PER_MESSAGE);
   }
 
   /** Tells of claims that cannot be served. */
@@ -130,19 +136,15 @@ export class Session {
   private send(mode: 'full' | 'increment', changes: Parameters<typeof chunks>[0], slice: Slice): void {
     let kind = mode;
     const { parts, bytes } = chunks(changes, mode);
-    slice.charge(parts.length * MS_PER_MESSAGE + bytes / BYTES_PER_MS);
+    slice.charge(bytes / BYTES_PER_MS);
     for (const [index, part] of parts.entries()) {
       const base = kind === 'full' ? 0 : this.sequence;
       const more = mode === 'full' && index < parts.length - 1;
       this.sequence += 1;
-      this.queue.push({
-        kind: 'assignments',
-        mode: kind,
-        base,
-        sequence: this.sequence,
-        changes: part,
-        more,
-      });
+      this.push(
+        { kind: 'assignments', mode: kind, base, sequence: this.sequence, changes: part, more },
+        slice,
+      );
       kind = 'increment';
     }
   }

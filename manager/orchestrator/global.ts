@@ -2,7 +2,9 @@
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
-import { type Instance, mustLeave } from './instance.ts';
+import { orphanChanges } from './heal.ts';
+import { type Instance, isWanted, mustLeave, type NodeLookup } from './instance.ts';
+import { type Change, removalSteps, type Step } from './plan.ts';
 
 export interface NodeChoice {
   /** Instances on nodes that may keep their task. `mayCreate` is false on paused nodes. */
@@ -36,4 +38,16 @@ export function chooseNodes(
     }
   }
   return { keep, drop: [...instances.values()].filter((instance) => !kept.has(instance.key)), missing };
+}
+
+/** The service may not run on this node any more, so its tasks stop. If the node left the cluster, they are removed. */
+export function leaveSteps(instance: Instance, nodes: NodeLookup): Step[] {
+  if (nodes(instance.key) === undefined) {
+    return removalSteps('node removed', instance.tasks);
+  }
+  const changes: Change[] = instance.tasks
+    .filter(isWanted)
+    .map((task) => ({ kind: 'desire', taskId: task.id, state: 'shutdown' }));
+  changes.push(...orphanChanges(instance.tasks, nodes));
+  return changes.length > 0 ? [{ reason: 'node not eligible', changes }] : [];
 }

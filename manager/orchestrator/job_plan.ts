@@ -25,7 +25,44 @@ import type { ServicePlan, ServiceSnapshot } from './service_plan.ts';
 /** Characters of a task's error that a run keeps, because the service carries the errors of many runs. */
 const MAX_ERROR_LENGTH = 200;
 
-export function planJob(service: Service, snapshot: ServiceSnapshot): ServicePlan {
+/** What a plan of some places must know about the rest of a job. */
+export interface JobPart {
+  /** How long the tasks of earlier runs may take to stop. */
+  readonly stopMs: number;
+  /** Counts the places of a run that have tasks and that the plan does not look at. */
+  unseen(iteration: number): { readonly all: number; readonly working: number };
+  /** The next places of a run that lack a task. */
+  missing(iteration: number): readonly string[];
+}
+
+/** What one place adds to the plans of its job. `runs` has the open runs, by iteration. */
+interface JobFacts extends ServicePlan {
+  readonly stopMs: number;
+  readonly runs: ReadonlyMap<number, Readonly<Record<'begun' | 'working' | 'failed' | 'missing', boolean>>>;
+}
+
+/** Beside a place that works and without missing ones, a plan has only the steps of its own places. */
+const AMONG_OTHERS: JobPart = { stopMs: 0, unseen: () => ({ all: 1, working: 1 }), missing: () => [] };
+
+/** @param snapshot with the tasks of one place, and for a global job with its node alone */
+export function jobFactsOf(service: Service, snapshot: ServiceSnapshot): JobFacts {
+  const { steps, ...plan } = planJob(service, { ...snapshot, jobPart: AMONG_OTHERS });
+  const { open, instancesOf, stopMs } = sortOut(service, snapshot);
+  const runs = open.map((run) => {
+    const instances = instancesOf(run);
+    const { working, settled, missing } = placesOf(service, instances, snapshot, () => []);
+    const failed = settled.some((instance) => !isComplete(instance));
+    return [
+      run.iteration,
+      { begun: instances.size > 0, working: working.length > 0, failed, missing: missing.length > 0 },
+    ] as const;
+  });
+  const own = steps.filter(({ changes }) => changes.every(({ kind }) => kind !== 'run'));
+  return { ...plan, steps: own, stopMs, runs: new Map(runs) };
+}
+
+/** Sorts the tasks into those of each open run, and those of runs that are over. */
+function sortOut(service: Service, snapshot: ServiceSnapshot) {
   const byRun = groupByRun(snapshot.tasks);
   const open = (service.runs ?? []).filter((run) => isOpen(service, run));
   const past = snapshot.tasks.filter(
@@ -33,14 +70,22 @@ export function planJob(service: Service, snapshot: ServiceSnapshot): ServicePla
   );
   const stopping = past.filter((task) => !isStopped(task, snapshot.node));
   const stopMs = stopping.reduce((most, task) => Math.max(most, stopLimitMs(task)), 0);
+  const instancesOf = ({ iteration }: JobRun) =>
+    groupInstances(byRun.get(iteration) ?? [], isPerNode(service.spec.mode));
+  return { open, instancesOf, past, stopMs: Math.max(stopMs, snapshot.jobPart?.stopMs ?? 0) };
+}
+
+export function planJob(service: Service, snapshot: ServiceSnapshot): ServicePlan {
+  const { open, instancesOf, past, stopMs } = sortOut(service, snapshot);
   const decisions: Decision[] = [{ steps: pastSteps(service, past, snapshot) }];
   let rejections: Rejections = new Map();
   for (const run of open) {
-    const instances = groupInstances(byRun.get(run.iteration) ?? [], isPerNode(service.spec.mode));
+    const instances = instancesOf(run);
     if (run === open[0]) {
       rejections = noteRejections(snapshot.memory.rejections, instances.values());
     }
-    const waitsForPast = instances.size === 0 && snapshot.now < run.startedAt + stopMs;
+    const begun = instances.size + (snapshot.jobPart?.unseen(run.iteration).all ?? 0);
+    const waitsForPast = begun === 0 && snapshot.now < run.startedAt + stopMs;
     decisions.push(
       waitsForPast
         ? { steps: [], wakeAtMs: run.startedAt + stopMs }
@@ -83,7 +128,7 @@ function planRun(
   snapshot: ServiceSnapshot,
   rejections: Rejections,
 ): Decision {
-  const { node: nodes, now } = snapshot;
+  const { node: nodes, now, jobPart } = snapshot;
   const { mode, task: taskSpec } = service.spec;
   const context: HealContext = {
     nodes,
@@ -94,24 +139,21 @@ function planRun(
     rejections,
     jobIteration: run.iteration,
   };
-  const { keep, drop, missing } =
-    mode.kind === 'replicated-job'
-      ? jobSlots(instances, mode.totalCompletions)
-      : chooseNodes(service, instances, snapshot.allNodes());
-  const working = keep.filter(({ instance }) => !isSettled(instance, nodes));
-  const settled = [
-    ...keep.map(({ instance }) => instance).filter((instance) => isSettled(instance, nodes)),
-    ...drop,
-  ];
+  const places = placesOf(service, instances, snapshot, (total) =>
+    jobPart ? [] : freeSlots(instances, total),
+  );
+  const { working, settled } = places;
+  const missing = jobPart?.missing(run.iteration) ?? places.missing;
+  const unseen = jobPart?.unseen(run.iteration) ?? { all: 0, working: 0 };
+  const busy = working.length + unseen.working;
   const limit =
     mode.kind === 'replicated-job' && mode.maxConcurrent > 0 ? mode.maxConcurrent : Number.POSITIVE_INFINITY;
   const steps = settled.flatMap(({ tasks }) => stopSteps('ended', tasks, nodes));
-  for (const key of missing.slice(0, Math.max(0, limit - working.length))) {
-    const create = replacement(emptyInstance(key, isPerNode(mode)), context);
-    steps.push({ reason: 'job', changes: [create], ...(!isPerNode(mode) && { isLasting: true }) });
+  for (const key of missing.slice(0, Math.max(0, limit - busy))) {
+    steps.push({ reason: 'job', changes: [replacement(emptyInstance(key, isPerNode(mode)), context)] });
   }
-  const awaitsNodes = isPerNode(mode) && instances.size === 0;
-  const next = working.length + missing.length > 0 || awaitsNodes ? reopened(run) : ended(run, settled, now);
+  const awaitsNodes = isPerNode(mode) && instances.size + unseen.all === 0;
+  const next = busy + missing.length > 0 || awaitsNodes ? reopened(run) : ended(run, settled, now);
   if (next.state !== run.state) {
     steps.push({ reason: 'job status', changes: [{ kind: 'run', run: next }] });
   }
@@ -121,19 +163,36 @@ function planRun(
   ]);
 }
 
-/** Slots are filled in ascending order, and a slot that has begun is never dropped. */
-function jobSlots(instances: ReadonlyMap<string, Instance>, total: number): ReturnType<typeof chooseNodes> {
+/** A slot that has begun is never dropped. @param free chooses the missing slots of a replicated job */
+function placesOf(
+  service: Service,
+  instances: ReadonlyMap<string, Instance>,
+  { node: nodes, allNodes }: ServiceSnapshot,
+  free: (total: number) => readonly string[],
+) {
+  const { mode } = service.spec;
+  const { keep, drop, missing } =
+    mode.kind === 'replicated-job'
+      ? {
+          keep: [...instances.values()].map((instance) => ({ instance, mayCreate: true })),
+          drop: [],
+          missing: free(mode.totalCompletions),
+        }
+      : chooseNodes(service, instances, allNodes());
+  const working = keep.filter(({ instance }) => !isSettled(instance, nodes));
+  const settled = keep.map(({ instance }) => instance).filter((instance) => isSettled(instance, nodes));
+  return { working, settled: [...settled, ...drop], missing };
+}
+
+/** Slots are filled in ascending order. */
+function freeSlots(instances: ReadonlyMap<string, Instance>, total: number): readonly string[] {
   const missing: string[] = [];
   for (let slot = 1; slot <= total && missing.length < MAX_NEW_SLOTS; slot += 1) {
     if (!instances.has(String(slot))) {
       missing.push(String(slot));
     }
   }
-  return {
-    keep: [...instances.values()].map((instance) => ({ instance, mayCreate: true })),
-    drop: [],
-    missing,
-  };
+  return missing;
 }
 
 /** Any task counts, because a node that seemed lost may return with a completed one. */

@@ -4,7 +4,7 @@ import { Slice } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
-import { isPerNode } from '../../shared/model/job.ts';
+import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
@@ -13,12 +13,13 @@ import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { applySteps } from './apply.ts';
 import { isUnassigned } from './instance.ts';
+import { JobCensus } from './job_census.ts';
 import { applyLasting } from './lasting_steps.ts';
 import { matters } from './node_change.ts';
 import { printStep } from './plan.ts';
 import { replicasOf } from './replicated.ts';
 import { NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
-import { SlotCensus } from './slot_census.ts';
+import { type Census, SlotCensus } from './slot_census.ts';
 import { historyLimit } from './task_reaper.ts';
 
 export interface LoopDependencies {
@@ -36,7 +37,7 @@ const PASS_GAP_MS = 5;
 const PASS_RETRY_MS = 1_000;
 /** Services planned at once: enough that their transactions ride in one raft entry, few enough to keep memory flat. */
 const SERVICES_AT_ONCE = 64;
-/** A service with more replicas gets a census. A whole plan for this many takes a millisecond or two. */
+/** A service with more slots, or nodes to run on, gets a census. A whole plan for this many takes a millisecond or two. */
 const WHOLE_PLAN_REPLICAS = 200;
 
 export class ServiceLoop implements Startable {
@@ -45,9 +46,9 @@ export class ServiceLoop implements Startable {
   private readonly dirty = new Set<Id>();
   private readonly memories = new Map<Id, ServiceMemory>();
   private readonly timers = new Map<Id, Timer>();
-  private readonly censuses = new Map<Id, SlotCensus>();
+  private readonly censuses = new Map<Id, Census>();
   /** Censuses that lack slots until the loop has read all tasks. No plan may use them before. */
-  private readonly begun = new Map<Id, SlotCensus>();
+  private readonly begun = new Map<Id, Census>();
 
   constructor(dependencies: LoopDependencies) {
     this.dependencies = dependencies;
@@ -83,18 +84,18 @@ export class ServiceLoop implements Startable {
     for (const service of view.all('service')) {
       this.dirty.add(service.id);
       if (this.isLarge(service)) {
-        this.begun.set(service.id, new SlotCensus(service, []));
+        this.begun.set(service.id, newCensus(service, [], view));
       }
     }
   }
 
   private noteTask(task: Task): void {
-    this.noteSlot(task);
+    this.noted(task.serviceId)?.note(task);
     this.dirty.add(task.serviceId);
   }
 
-  private noteSlot({ serviceId, slot }: Task): void {
-    (this.begun.get(serviceId) ?? this.censuses.get(serviceId))?.note(slot);
+  private noted(serviceId: Id): Census | undefined {
+    return this.begun.get(serviceId) ?? this.censuses.get(serviceId);
   }
 
   private noteChange(change: StoreChange): void {
@@ -102,7 +103,7 @@ export class ServiceLoop implements Startable {
       this.dirty.add(change.object.id);
     } else if (change.table === 'task') {
       const { object: task } = change;
-      this.noteSlot(task);
+      this.noted(task.serviceId)?.note(task);
       if (
         change.action !== 'update' ||
         decides(change.previous, task) ||
@@ -129,6 +130,7 @@ export class ServiceLoop implements Startable {
     }
     for (const service of view.all('service')) {
       if (isPerNode(service.spec.mode)) {
+        this.noted(service.id)?.noteNode(nodeId);
         this.dirty.add(service.id);
       }
     }
@@ -207,17 +209,20 @@ export class ServiceLoop implements Startable {
   }
 
   /** A service keeps its census when it shrinks, and after its removal until no slot is left. */
-  private censusOf(id: Id): SlotCensus | undefined {
+  private censusOf(id: Id): Census | undefined {
     const { view } = this.dependencies.store;
     const service = view.get('service', id);
     if (service !== undefined && this.isLarge(service) && !this.censuses.has(id)) {
-      this.censuses.set(id, new SlotCensus(service, view.tasksByService(id)));
+      this.censuses.set(id, newCensus(service, view.tasksByService(id), view));
     }
     return this.censuses.get(id);
   }
 
   private isLarge(service: Service): boolean {
-    return replicasOf(service) > (this.dependencies.wholePlanReplicas ?? WHOLE_PLAN_REPLICAS);
+    const { store, wholePlanReplicas = WHOLE_PLAN_REPLICAS } = this.dependencies;
+    const { mode } = service.spec;
+    const slots = mode.kind === 'replicated-job' ? mode.totalCompletions : replicasOf(service);
+    return (isPerNode(mode) ? store.view.count('node') : slots) > wholePlanReplicas;
   }
 
   private plan(id: Id, view: ReadView, now: number): ServicePlan {
@@ -253,6 +258,10 @@ export class ServiceLoop implements Startable {
       this.timers.set(id, timer);
     }
   }
+}
+
+function newCensus(service: Service, tasks: readonly Task[], view: ReadView): Census {
+  return new (isJob(service.spec.mode) ? JobCensus : SlotCensus)(service, tasks, view.all('node'));
 }
 
 /** True when a change of the task can change the plan. Of the states on the way to `running`, only a move awaits one. */

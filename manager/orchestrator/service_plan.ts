@@ -4,19 +4,19 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
-import { chooseNodes } from './global.ts';
+import { chooseNodes, leaveSteps } from './global.ts';
 import { decideHandovers } from './handover.ts';
-import { type HealContext, healInstance, orphanChanges, replacement } from './heal.ts';
-import { emptyInstance, groupInstances, type Instance, isWanted, type NodeLookup } from './instance.ts';
-import { planJob } from './job_plan.ts';
+import { type HealContext, healInstance, replacement } from './heal.ts';
+import { emptyInstance, groupInstances, type Instance, type NodeLookup } from './instance.ts';
+import { type JobPart, planJob } from './job_plan.ts';
 import { decideMoves, withoutMove } from './moves.ts';
-import { type Change, type Decision, earlier, removalSteps, type Step } from './plan.ts';
+import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
 import { decideUpdate, type Unseen, updateConfig } from './update.ts';
 import type { UpdateRun } from './update_run.ts';
 
-/** What a plan of some slots must know about the rest of a replicated service. The service has no surplus slot. */
+/** What a plan of some slots must know about the rest of its service. The service has no surplus slot. */
 export interface Part {
   /** The free slots to fill. */
   readonly missing: readonly number[];
@@ -29,8 +29,10 @@ export interface ServiceSnapshot {
   /** All tasks of the service, or with `part` all tasks of some slots. */
   readonly tasks: readonly Task[];
   readonly part?: Part;
+  /** As `part`, for a job. */
+  readonly jobPart?: JobPart;
   readonly node: NodeLookup;
-  /** All nodes; walked for global services only. */
+  /** All nodes, or with `part` those of its slots; walked for global services only. */
   readonly allNodes: () => Iterable<Node>;
   readonly now: number;
   /** The cluster's `--task-history-limit`. A job keeps the tasks of this many runs. */
@@ -150,16 +152,4 @@ function globalPlaces(
     })),
     steps,
   };
-}
-
-/** The service may not run on this node any more, so its tasks stop. If the node left the cluster, they are removed. */
-function leaveSteps(instance: Instance, nodes: NodeLookup): Step[] {
-  if (nodes(instance.key) === undefined) {
-    return removalSteps('node removed', instance.tasks);
-  }
-  const changes: Change[] = instance.tasks
-    .filter(isWanted)
-    .map((task) => ({ kind: 'desire', taskId: task.id, state: 'shutdown' }));
-  changes.push(...orphanChanges(instance.tasks, nodes));
-  return changes.length > 0 ? [{ reason: 'node not eligible', changes }] : [];
 }

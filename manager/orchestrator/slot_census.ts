@@ -1,43 +1,93 @@
-// Keeps the facts of every slot of a large replicated service, so that a plan reads only the tasks that matter now.
+// Keeps the facts of every slot of a large replicated or global service, so that a plan reads only the tasks that matter now.
 // Slots that changed are read again in slices. A new leader builds the census from the store in the same way.
 import type { Slice } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { runningRebalance } from '../../shared/model/move.ts';
+import type { Node } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
 import { groupInstances } from './instance.ts';
+import { NodeSlots } from './node_slots.ts';
 import { earlier, removalSteps } from './plan.ts';
 import { healContext, NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
-import { choosePart, type FactsContext, factsOf, surplusSlots } from './slot_choice.ts';
+import {
+  choosePart,
+  type FactsContext,
+  factsOf,
+  firstSlice,
+  nodeFactsOf,
+  surplusSlots,
+} from './slot_choice.ts';
 import { SlotTable } from './slot_table.ts';
 import { progressOf } from './update_run.ts';
 
 /** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
 const LEAST_SLOTS = 200;
 
-export class SlotCensus {
+export interface Census {
+  /** The task has changed, or its node. */
+  note(task: Task): void;
+  /** A node has come, gone or changed. This matters only to a service with a task on each node. */
+  noteNode(nodeId: Id): void;
+  /** Reads a slice of the changed slots. True when none is left, so that `plan` may follow. */
+  survey(view: ReadView, now: number, memory: ServiceMemory, slice: Pick<Slice, 'isOver'>): boolean;
+  /** The next steps of the plan that `planService` makes from all tasks. */
+  plan(view: ReadView, now: number, memory: ServiceMemory): ServicePlan;
+  /** Call it when the last plan was applied, with its memory. True when slots still wait for a plan. */
+  settle(view: ReadView, now: number, memory: ServiceMemory): boolean;
+}
+
+/** Takes slots out of the set and reads them, until the slice is over. True when none is left. */
+export function readChanged<Slot>(
+  changed: Set<Slot>,
+  slice: Pick<Slice, 'isOver'>,
+  read: (slot: Slot) => void,
+): boolean {
+  let left = LEAST_SLOTS;
+  for (const slot of changed) {
+    changed.delete(slot);
+    read(slot);
+    left -= 1;
+    if (left <= 0 && slice.isOver) {
+      break;
+    }
+  }
+  return changed.size === 0;
+}
+
+export class SlotCensus implements Census {
   /** As of the last survey, or the last one before the service was removed. */
   private service: Service;
   private run: ServiceMemory['run'];
   private readonly table = new SlotTable();
+  /** Set for a global service. */
+  private readonly nodes: NodeSlots | undefined;
   private readonly changed = new Set<number>();
   private planned: readonly number[] = [];
 
-  constructor(service: Service, tasks: readonly Task[]) {
+  constructor(service: Service, tasks: readonly Task[], nodes: Iterable<Node>) {
     this.service = service;
-    for (const { slot } of tasks) {
-      this.note(slot);
+    this.nodes = service.spec.mode.kind === 'global' ? new NodeSlots() : undefined;
+    for (const { id } of this.nodes === undefined ? [] : nodes) {
+      this.noteNode(id);
+    }
+    for (const task of tasks) {
+      this.note(task);
     }
   }
 
-  /** A task of the slot has changed, or its node. */
-  note(slot: number): void {
-    this.changed.add(slot);
+  note({ slot, nodeId }: Task): void {
+    this.changed.add(this.nodes?.slotOf(nodeId) ?? slot);
   }
 
-  /** Reads a slice of the changed slots. True when none is left, so that `plan` may follow. */
+  noteNode(nodeId: Id): void {
+    if (this.nodes !== undefined) {
+      this.changed.add(this.nodes.slotOf(nodeId));
+    }
+  }
+
   survey(view: ReadView, now: number, memory: ServiceMemory, slice: Pick<Slice, 'isOver'>): boolean {
     const service = view.get('service', this.service.id) ?? this.service;
     const isAllChanged = !hasSameAim(service, this.service);
@@ -52,22 +102,16 @@ export class SlotCensus {
       ...this.table.find('expiring').filter(({ wakeAtMs = now }) => wakeAtMs <= now),
     ];
     for (const { slot } of stale) {
-      this.note(slot);
+      this.changed.add(slot);
+    }
+    for (const slot of (isAllChanged && this.nodes?.all) || []) {
+      this.changed.add(slot);
     }
     const context = this.context(view, now, memory);
-    let left = LEAST_SLOTS;
-    for (const slot of this.changed) {
-      this.changed.delete(slot);
-      this.read(slot, view, context, true);
-      left -= 1;
-      if (left <= 0 && slice.isOver) {
-        break;
-      }
-    }
-    return this.changed.size === 0;
+    return readChanged(this.changed, slice, (slot) => this.read(slot, view, context, true));
   }
 
-  /** The next steps of the plan that `planService` makes from all tasks. Surplus slots go before anything else. */
+  /** Surplus slots go before anything else. */
   plan(view: ReadView, now: number, memory: ServiceMemory): ServicePlan {
     const service = view.get('service', this.service.id);
     this.planned = [];
@@ -76,28 +120,39 @@ export class SlotCensus {
       return { steps: [], memory, wakeAtMs: now };
     }
     const tasksOf = (slots: readonly number[]): Task[] =>
-      slots.flatMap((slot) => view.tasksBySlot(this.service.id, slot));
-    const surplus = surplusSlots(service, this.table);
+      slots.flatMap((slot) => view.tasksBySlot(this.service.id, this.keyOf(slot)));
     if (service === undefined) {
-      return { steps: removalSteps('service removed', tasksOf(surplus)), memory: NO_MEMORY };
+      const slots = [...surplusSlots(service, this.table), ...firstSlice(this.nodes?.left)];
+      return { steps: removalSteps('service removed', tasksOf(slots)), memory: NO_MEMORY };
     }
+    const surplus = this.nodes === undefined ? surplusSlots(service, this.table) : [];
     if (surplus.length > 0) {
       const steps = surplus.flatMap((slot) => removalSteps('scale down', tasksOf([slot])));
       return { steps, memory, wakeAtMs: now };
     }
-    const snapshot = { service, node: (id: Id) => view.get('node', id), allNodes: () => [], now, memory };
+    const snapshot = { service, node: (id: Id) => view.get('node', id), now, memory };
     const progress = progressOf(service, memory.run);
     if (memory.run === undefined && (progress === 'updating' || progress === 'rollback_started')) {
       // A new leader finds out once which slots the update has replaced.
-      this.planned = this.table.find('occupied').map(({ slot }) => slot);
-      return planService({ ...snapshot, tasks: view.tasksByService(service.id) });
+      this.planned = [...this.table.find('occupied').map(({ slot }) => slot), ...(this.nodes?.due ?? [])];
+      return planService({
+        ...snapshot,
+        allNodes: () => view.all('node'),
+        tasks: view.tasksByService(service.id),
+      });
     }
     const part = choosePart(service, this.table, memory.run);
-    this.planned = part.slots;
-    const plan = planService({ ...snapshot, part, tasks: tasksOf([...part.slots, ...part.missing]) });
-    const seen = new Set(part.slots);
+    this.planned = [...part.slots, ...firstSlice(this.nodes?.due)];
+    const seen = new Set(this.planned.map((slot) => String(this.keyOf(slot))));
+    const allNodes = () => [...seen].sort().flatMap((id) => view.get('node', id) ?? []);
+    const plan = planService({
+      ...snapshot,
+      allNodes,
+      part,
+      tasks: tasksOf([...this.planned, ...part.missing]),
+    });
     const unseen = [...memory.rejections].filter(
-      ([key]) => this.table.has(Number(key)) && !seen.has(Number(key)),
+      ([key]) => !seen.has(key) && (this.nodes !== undefined || this.table.has(Number(key))),
     );
     const wakeAtMs = earlier(plan.wakeAtMs, part.wakeAtMs);
     return {
@@ -107,13 +162,12 @@ export class SlotCensus {
     };
   }
 
-  /** Call it when the last plan was applied, with its memory. True when slots still wait for a plan. */
   settle(view: ReadView, now: number, memory: ServiceMemory): boolean {
     const context = this.context(view, now, memory);
     for (const slot of this.planned.filter((one) => !this.changed.has(one))) {
       this.read(slot, view, context, false);
     }
-    return this.table.count('due') > 0;
+    return this.table.count('due') + (this.nodes?.due.size ?? 0) > 0;
   }
 
   private context(view: ReadView, now: number, { run, rejections }: ServiceMemory): FactsContext {
@@ -127,9 +181,26 @@ export class SlotCensus {
     };
   }
 
+  private keyOf(slot: number): number | Id {
+    return this.nodes?.nodeOf(slot) ?? slot;
+  }
+
   private read(slot: number, view: ReadView, context: FactsContext, isChanged: boolean): void {
-    const [instance] = groupInstances(view.tasksBySlot(this.service.id, slot), false).values();
-    this.table.set(slot, instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined);
+    const { nodes } = this;
+    const tasks = view.tasksBySlot(this.service.id, this.keyOf(slot));
+    const instances = groupInstances(tasks, nodes !== undefined);
+    if (nodes === undefined) {
+      const [instance] = instances.values();
+      this.table.set(slot, instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined);
+      return;
+    }
+    const { facts, isDue, isLeft } = nodeFactsOf(nodes.nodeOf(slot), instances, context, isChanged);
+    this.table.set(slot, facts && { ...facts, slot });
+    nodes.due[isDue ? 'add' : 'delete'](slot);
+    nodes.left[isLeft ? 'add' : 'delete'](slot);
+    if (!isDue && tasks.length === 0 && context.nodes(nodes.nodeOf(slot)) === undefined) {
+      nodes.release(slot);
+    }
   }
 }
 

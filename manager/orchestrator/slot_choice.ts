@@ -1,10 +1,11 @@
-// Sums up each slot of a replicated service in a few facts, and chooses from them the slots that the next plan must see.
+// Sums up each slot of a service in a few facts, and chooses from them the slots that the next plan must see.
 // A slot that is left out would add no step to the plan and hold none back. Pure.
 import type { Id } from '../../shared/model/meta.ts';
 import { isDraining } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isServing } from '../../shared/model/task.ts';
 import { MAX_CHANGES_PER_TRANSACTION } from '../store/api.ts';
+import { chooseNodes, leaveSteps } from './global.ts';
 import { type HealContext, healInstance } from './heal.ts';
 import type { Instance } from './instance.ts';
 import { afterMoveMs, withoutMove } from './moves.ts';
@@ -55,6 +56,49 @@ export function factsOf(instance: Instance, context: FactsContext, isChanged: bo
     doneAtMs,
     wakeAtMs,
   };
+}
+
+/** A node of a global service has facts only while it keeps a task. */
+export interface NodeFacts {
+  readonly facts: SlotFacts | undefined;
+  /** It has no facts, but it needs a step or has news for the leader's memory. */
+  readonly isDue: boolean;
+  /** It has no facts, but it has tasks. */
+  readonly isLeft: boolean;
+}
+
+/** @param instances that of this node, or none */
+export function nodeFactsOf(
+  nodeId: Id,
+  instances: ReadonlyMap<string, Instance>,
+  context: FactsContext,
+  isChanged: boolean,
+): NodeFacts {
+  const { service, nodes, rejections } = context;
+  const node = nodes(nodeId);
+  const { keep, drop, missing } = chooseNodes(service, instances, node === undefined ? [] : [node]);
+  const [kept] = keep;
+  if (kept !== undefined) {
+    const facts = factsOf(kept.instance, { ...context, mayCreate: kept.mayCreate }, isChanged);
+    return { facts, isDue: false, isLeft: false };
+  }
+  const hasNews = isChanged && (rejections.has(nodeId) || noteRejections(rejections, drop).size > 0);
+  return {
+    facts: undefined,
+    isDue: hasNews || missing.length > 0 || drop.some((instance) => leaveSteps(instance, nodes).length > 0),
+    isLeft: drop.some(({ tasks }) => tasks.length > 0),
+  };
+}
+
+/** As many slots as one plan can change. */
+export function firstSlice<Slot>(slots: Iterable<Slot> = [], most = SLICE): Slot[] {
+  const first: Slot[] = [];
+  for (const slot of slots) {
+    if (first.push(slot) === most) {
+      break;
+    }
+  }
+  return first;
 }
 
 export interface Choice extends Part {

@@ -2,7 +2,7 @@
 import { Slice } from '../../shared/async/slices.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';
 import {
   MAX_CHANGES_PER_TRANSACTION,
   type ReadView,
@@ -134,9 +134,7 @@ function doomedWith(view: ReadView, id: Id, limit: number): readonly Id[] {
     return isRemovable(task, (nodeId) => view.get('node', nodeId)) ? [id] : [];
   }
   const global = task.slot === 0;
-  const peers = global
-    ? view.tasksByNode(task.nodeId).filter((other) => other.serviceId === task.serviceId)
-    : view.tasksBySlot(task.serviceId, task.slot);
+  const peers = view.tasksBySlot(task.serviceId, slotOf(task));
   const ofRun = peers.filter((other) => other.jobIteration === task.jobIteration);
   const instance = groupInstances(ofRun, global).get(global ? task.nodeId : String(task.slot));
   return instance === undefined ? [] : surplusHistory(instance, limit);

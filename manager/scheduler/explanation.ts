@@ -3,7 +3,7 @@
 import { counted } from '../../shared/amount_text.ts';
 import { nodeProperty } from '../../shared/model/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';
 import type { NodeVerdict, TaskExplanation } from '../../shared/protocol/advice.ts';
 import { dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
@@ -151,7 +151,7 @@ function whyThere({ task, demand, weighed, view, now }: Question, own: NodeEntry
     return `${there} because no other node can take it.`;
   }
   const volumes = dataVolumes(task);
-  const before = ranWithData(task, volumes, view.tasksBySlot(task.serviceId, task.slot));
+  const before = ranWithData(task, volumes, view.tasksBySlot(task.serviceId, slotOf(task)));
   if (before.some(({ nodeId }) => nodeId === task.nodeId)) {
     return `${there} because its volume ${volumes[0]?.name} has its data there.`;
   }

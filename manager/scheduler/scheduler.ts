@@ -6,7 +6,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Task } from '../../shared/model/task.ts';
+import { slotOf, type Task } from '../../shared/model/task.ts';
 import { MAX_TRANSACTION_WEIGHT, taskWeight } from '../../shared/model/task_weight.ts';
 import type { Random } from '../../shared/random.ts';
 import {
@@ -166,13 +166,13 @@ export class Scheduler implements Startable {
   }
 
   private explained(unplaced: Unplaced): Explained {
-    const { id, serviceId, slot, nodeId } = unplaced.task;
+    const { id, serviceId, nodeId } = unplaced.task;
     const { placement } = taskSpecOf(unplaced.task);
     if (hostPortsOf(unplaced.task).length === 0 && (placement?.maxReplicas ?? 0) === 0) {
       return { ...unplaced, blockedBy: undefined };
     }
     const before = this.dependencies.store.view
-      .tasksBySlot(serviceId, slot)
+      .tasksBySlot(serviceId, slotOf(unplaced.task))
       .filter((other) => other.id !== id && (nodeId === '' || other.nodeId === nodeId));
     return { ...unplaced, blockedBy: blockerOf(this.resources, unplaced.task, before) };
   }

@@ -22,7 +22,8 @@ export interface ReadView {
   tasksByService(serviceId: Id): readonly Task[];
   taskCounts(serviceId: Id): TaskCounts;
   tasksByNode(nodeId: Id): readonly Task[];
-  tasksBySlot(serviceId: Id, slot: number): readonly Task[];
+  /** @param slot see `slotOf` */
+  tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[];
   tasksByDesiredState(state: TaskState): readonly Task[];
   /** Tasks with a network attachment to this network, in any state. */
   tasksByNetwork(networkId: Id): readonly Task[];

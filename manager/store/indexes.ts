@@ -3,7 +3,7 @@
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
+import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { TableName, Tables } from './api.ts';
 
 export const INDEX_NAMES = [
@@ -23,7 +23,7 @@ export type KeysOf<T extends TableName> = (object: Tables[T]) => readonly string
 type TableIndexes = { readonly [T in TableName]: { readonly [I in IndexName]?: KeysOf<T> } };
 
 /** The key of the slot index. */
-export function slotKey(serviceId: string, slot: number): string {
+export function slotKey(serviceId: string, slot: number | string): string {
   return `${serviceId}/${slot}`;
 }
 
@@ -43,7 +43,7 @@ export const INDEXES: TableIndexes = {
     name: (task) => (task.work === 'container' ? [task.name] : []),
     service: (task) => (task.serviceId === '' ? [] : [task.serviceId]),
     node: (task) => (task.nodeId === '' ? [] : [task.nodeId]),
-    slot: (task: Task) => (task.serviceId === '' ? [] : [slotKey(task.serviceId, task.slot)]),
+    slot: (task: Task) => (task.serviceId === '' ? [] : [slotKey(task.serviceId, slotOf(task))]),
     desiredState: (task) => [task.desiredState],
     network: (task) => task.networks.map((attachment) => attachment.networkId),
     secret: (task) => containerSpecOf(task).secrets.map((reference) => reference.secretId),
@@ -64,8 +64,9 @@ export function keepsKeys(index: IndexName, before: Tables[TableName], after: Ta
     case 'name':
       return before.name === after.name;
     case 'service':
+      return before.serviceId === after.serviceId;
     case 'slot':
-      return before.serviceId === after.serviceId && before.slot === after.slot;
+      return before.serviceId === after.serviceId && slotOf(before) === slotOf(after);
     case 'node':
       return before.nodeId === after.nodeId;
     case 'desiredState':

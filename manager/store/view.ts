@@ -47,7 +47,7 @@ export class View implements ReadView {
     return this.source.lookup('task', 'node', nodeId);
   }
 
-  tasksBySlot(serviceId: Id, slot: number): readonly Task[] {
+  tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[] {
     return this.source.lookup('task', 'slot', slotKey(serviceId, slot));
   }
 

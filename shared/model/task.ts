@@ -139,3 +139,8 @@ export function isContainerTask(task: Task): task is ContainerTask {
 export function isAddressClaimTask(task: Task): task is AddressClaimTask {
   return task.work === 'address-claim';
 }
+
+/** The number of the task's slot. A service with a task on each node has no numbers, so there it is the node. */
+export function slotOf({ slot, nodeId }: Task): number | Id {
+  return slot || nodeId;
+}

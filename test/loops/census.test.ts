@@ -4,6 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { printStep } from '../../manager/orchestrator/plan.ts';
 import { planService, type ServicePlan } from '../../manager/orchestrator/service_plan.ts';
 import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
+import type { ServiceMode } from '../../shared/model/service.ts';
 import { Loops, policy } from './harness.ts';
 
 const RUNS = process.env['SKEIN_LONG_TESTS'] === '1' ? 150 : 20;
@@ -18,20 +19,42 @@ const update = fc.record({
 });
 const event = fc.oneof(
   fc.record({ kind: fc.constant('scale'), replicas: fc.nat(10) }),
-  fc.record({ kind: fc.constant('update'), update, version: fc.nat(3) }),
+  fc.record({ kind: fc.constant('update'), update, version: fc.nat(3), zone: fc.constantFrom('a', 'c') }),
   fc.record({ kind: fc.constantFrom('down', 'ready', 'drain'), nodeId }),
+  fc.record({ kind: fc.constant('label'), nodeId, zone: fc.constantFrom('a', 'b') }),
+  fc.record({ kind: fc.constant('remove'), nodeId }),
   fc.record({ kind: fc.constantFrom('fail', 'sicken'), nth: fc.nat(5) }),
   fc.record({ kind: fc.constant('starts'), state: fc.constantFrom('running', 'failed', 'rejected') }),
   fc.record({ kind: fc.constant('leader') }),
 );
 type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
 
+const ANYWHERE = { constraints: [], preferences: [], maxReplicas: 0, platforms: [] };
+
+function isGlobal({ store }: Loops): boolean {
+  return store.view.get('service', 'web')?.spec.mode.kind === 'global';
+}
+
 async function perform(loops: Loops, one: Event): Promise<unknown> {
+  if ('nodeId' in one && loops.store.view.get('node', one.nodeId) === undefined) {
+    return;
+  }
   switch (one.kind) {
     case 'scale':
-      return await loops.change('web', { mode: { kind: 'replicated', replicas: one.replicas } });
+      return isGlobal(loops)
+        ? undefined
+        : await loops.change('web', { mode: { kind: 'replicated', replicas: one.replicas } });
+    case 'label':
+      return loops.setNode(one.nodeId, { labels: { zone: one.zone } });
+    case 'remove':
+      return loops.store.update((tx) => tx.remove('node', one.nodeId));
     case 'update':
-      return loops.change('web', { task: Loops.version(one.version), update: policy(one.update) });
+      return loops.change('web', {
+        task: Loops.version(one.version, {
+          placement: { ...ANYWHERE, constraints: [`node.labels.zone!=${one.zone}`] },
+        }),
+        update: policy(one.update),
+      });
     case 'down':
     case 'ready':
       return loops.setNode(one.nodeId, { state: one.kind });
@@ -59,15 +82,15 @@ async function perform(loops: Loops, one: Event): Promise<unknown> {
   }
 }
 
-/** A census removes tasks before it does anything else. */
-function decided({ steps, memory, wakeAtMs }: ServicePlan): object {
+/** A census removes tasks before it does anything else. Nodes that lose their task have no order. */
+function decided({ steps, memory, wakeAtMs }: ServicePlan, isOrdered: boolean): object {
   const removals = steps.filter(({ reason }) => reason === 'scale down' || reason === 'service removed');
   return removals.length > 0
     ? removals.map(printStep).sort()
-    : { steps: steps.map(printStep), memory, wakeAtMs };
+    : { steps: isOrdered ? steps.map(printStep) : steps.map(printStep).sort(), memory, wakeAtMs };
 }
 
-async function compare(history: readonly (readonly [Event, number])[]): Promise<void> {
+async function compare(mode: ServiceMode, history: readonly (readonly [Event, number])[]): Promise<void> {
   const loops = new Loops({ wholePlanReplicas: 0 });
   loops.behaviour = { ...loops.behaviour, startMs: 200, stopMs: 300 };
   const pairs: [object, object][] = [];
@@ -79,15 +102,18 @@ async function compare(history: readonly (readonly [Event, number])[]): Promise<
       const [service, tasks] = [view.get('service', 'web'), view.tasksByService('web')];
       const node = (id: string) => view.get('node', id);
       pairs.push([
-        decided(partial),
-        decided(planService({ service, tasks, node, allNodes: () => [], now, memory })),
+        decided(partial, !isGlobal(loops)),
+        decided(
+          planService({ service, tasks, node, allNodes: () => view.all('node'), now, memory }),
+          !isGlobal(loops),
+        ),
       ]);
     }
     return partial;
   });
   try {
-    await loops.start(3);
-    await loops.create('web', { mode: { kind: 'replicated', replicas: 8 } });
+    await loops.start(mode.kind === 'global' ? 6 : 3);
+    await loops.create('web', { mode });
     for (const [one, waitMs] of history) {
       await perform(loops, one);
       await loops.clock.advance(waitMs);
@@ -103,10 +129,19 @@ async function compare(history: readonly (readonly [Event, number])[]): Promise<
   }
 }
 
-it('a plan of the chosen slots decides the same as a plan of all tasks', { timeout: 120_000 }, async () => {
-  const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000)), {
-    minLength: 4,
-    maxLength: 10,
-  });
-  await fc.assert(fc.asyncProperty(history, compare), { numRuns: RUNS, seed: 1, endOnFailure: true });
-});
+const MODES: readonly ServiceMode[] = [{ kind: 'replicated', replicas: 8 }, { kind: 'global' }];
+
+it.each(MODES)(
+  'a plan of the chosen slots decides the same as a plan of all tasks: $kind',
+  { timeout: 240_000 },
+  async (mode) => {
+    const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000)), {
+      minLength: 4,
+      maxLength: 10,
+    });
+    await fc.assert(
+      fc.asyncProperty(history, (events) => compare(mode, events)),
+      { numRuns: RUNS, seed: 1, endOnFailure: true },
+    );
+  },
+);

@@ -55,7 +55,9 @@ export class SlotChecks {
   /** @param orphaned tasks as they were before this commit orphaned them */
   private checkSuccessor(view: ReadView, task: Task, now: number, orphaned: readonly Task[]): void {
     const service = view.get('service', task.serviceId);
-    const place = view.tasksBySlot(task.serviceId, task.slot).filter((other) => isSamePlace(task, other));
+    const place = view
+      .tasksBySlot(task.serviceId, task.slot || task.nodeId)
+      .filter((other) => isSamePlace(task, other));
     if (service === undefined || !startsFirst(service) || mustLeave(view.get('node', task.nodeId))) {
       return;
     }

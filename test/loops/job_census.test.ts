@@ -1,0 +1,109 @@
+// Random histories of one job that has a census. Each of its plans is compared with the plan from all tasks.
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+import { JobCensus } from '../../manager/orchestrator/job_census.ts';
+import { printStep } from '../../manager/orchestrator/plan.ts';
+import { planService, type ServicePlan } from '../../manager/orchestrator/service_plan.ts';
+import { historyLimit } from '../../manager/orchestrator/task_reaper.ts';
+import type { ServiceMode } from '../../shared/model/service.ts';
+import { taskSpec } from '../support/objects.ts';
+import { OperatedLoops } from './operated.ts';
+
+const RUNS = process.env['SKEIN_LONG_TESTS'] === '1' ? 300 : 20;
+
+const event = fc.oneof(
+  fc.record({
+    kind: fc.constant('run'),
+    condition: fc.constantFrom('none', 'on-failure'),
+    maxAttempts: fc.nat(2),
+  }),
+  fc.record({ kind: fc.constantFrom('down', 'ready', 'pause'), nodeId: fc.constantFrom('n1', 'n2', 'n3') }),
+  fc.record({ kind: fc.constantFrom('complete', 'failed'), nth: fc.nat(2) }),
+  fc.record({ kind: fc.constant('all'), state: fc.constantFrom('complete', 'failed') }),
+  fc.record({ kind: fc.constant('starts'), state: fc.constantFrom('running', 'failed', 'rejected') }),
+  fc.record({ kind: fc.constant('leader') }),
+);
+type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
+
+async function perform(loops: OperatedLoops, one: Event): Promise<unknown> {
+  switch (one.kind) {
+    case 'run': {
+      const { condition, maxAttempts } = one;
+      return await loops.change('j', {
+        task: taskSpec({ restart: { condition, maxAttempts, delayMs: 1_000 } }),
+      });
+    }
+    case 'down':
+    case 'ready':
+      return loops.setNode(one.nodeId, { state: one.kind, availability: 'active' });
+    case 'pause':
+      return loops.setNode(one.nodeId, { availability: 'pause' });
+    case 'complete':
+    case 'failed':
+      return loops.end(loops.running('j')[one.nth]?.id ?? '', one.kind);
+    case 'all':
+      return loops.endAll('j', one.state);
+    case 'starts':
+      loops.behaviour = { ...loops.behaviour, start: () => one.state };
+      return;
+    case 'leader':
+      return loops.changeLeader();
+  }
+}
+
+function decided({ steps, memory, wakeAtMs }: ServicePlan): object {
+  return { steps: steps.map(printStep).sort(), memory, wakeAtMs };
+}
+
+async function compare(mode: ServiceMode, history: readonly (readonly [Event, number])[]): Promise<void> {
+  const loops = new OperatedLoops({ wholePlanReplicas: 0 });
+  loops.behaviour = { ...loops.behaviour, startMs: 200, stopMs: 300 };
+  const pairs: [object, object][] = [];
+  const { plan } = JobCensus.prototype;
+  const spy = vi.spyOn(JobCensus.prototype, 'plan');
+  spy.mockImplementation(function both(this: JobCensus, view, now, memory) {
+    const partial = plan.call(this, view, now, memory);
+    if (view === loops.store.view) {
+      const [service] = view.all('service');
+      const tasks = [...view.all('task')];
+      const nodes = { node: (id: string) => view.get('node', id), allNodes: () => view.all('node') };
+      const whole = planService({ service, tasks, ...nodes, now, memory, historyLimit: historyLimit(view) });
+      pairs.push([decided(partial), decided(whole)]);
+    }
+    return partial;
+  });
+  try {
+    await loops.start(4, 2);
+    await loops.create('j', { mode });
+    for (const [one, waitMs] of history) {
+      await perform(loops, one);
+      await loops.clock.advance(waitMs);
+    }
+    await loops.remove('j');
+  } finally {
+    await loops.stop();
+    spy.mockRestore();
+  }
+  expect(pairs).not.toEqual([]);
+  for (const [partial, whole] of pairs) {
+    expect(partial).toEqual(whole);
+  }
+}
+
+const MODES: readonly ServiceMode[] = [
+  { kind: 'replicated-job', totalCompletions: 6, maxConcurrent: 3 },
+  { kind: 'global-job' },
+];
+
+it.each(MODES)(
+  'a plan of the chosen places decides the same as a plan of all tasks: $kind',
+  { timeout: 240_000 },
+  async (mode) => {
+    const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500)), {
+      minLength: 5,
+      maxLength: 14,
+    });
+    const holds = fc.asyncProperty(history, (events) => compare(mode, events));
+    await fc.assert(holds, { numRuns: RUNS, seed: 1, endOnFailure: true });
+  },
+);
