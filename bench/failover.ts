@@ -61,6 +61,8 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
   const wait = new ProcessorWait();
   const lostAt = Date.now();
   await cluster.lab.unplug(lost.Description.Hostname);
+  // A dead host checks the health of no replica.
+  const stopping = cluster.lab.command('stop', lost.Description.Hostname, '--hard');
   const leaderMs = await whenLed([one, other], lost.ID);
   const wholeMs = await whenWhole(web, one, lost.ID);
   await pause(Math.max(0, lostAt + WATCHED_MS - Date.now()));
@@ -73,6 +75,7 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
     wait: wait.read(),
   };
   endWatches();
+  await stopping;
   await cluster.lab.command('kill', lost.Description.Hostname);
   await cluster.lab.command('boot', lost.Description.Hostname);
   await cluster.ready(one);

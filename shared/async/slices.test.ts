@@ -35,7 +35,12 @@ function setUp() {
 it('ends short work at once, without a timer', async () => {
   const { clock, work, worked } = setUp();
   expect(await inSlices(clock, work('a', 3))).toBe('a');
-  expect(await inSlices(clock, filtered([1, 2, 3], (one) => one !== 2))).toEqual([1, 3]);
+  expect(
+    await inSlices(
+      clock,
+      filtered([1, 2, 3], (one) => one !== 2),
+    ),
+  ).toEqual([1, 3]);
   expect(worked()).toEqual(['aaa']);
 });
 

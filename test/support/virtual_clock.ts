@@ -12,6 +12,7 @@ interface Pending {
 const SETTLE_TURNS = 4;
 
 export class VirtualClock implements Clock {
+  sliceMs: number | undefined;
   private time: number;
   private order = 0;
   private pending: Pending[] = [];
