@@ -11,7 +11,7 @@ import { canaryRoom } from '../orchestrator/canary.ts';
 import { chooseNodes } from '../orchestrator/global.ts';
 import { groupInstances, type Instance, isUnassigned, isWanted } from '../orchestrator/instance.ts';
 import { chooseSlots } from '../orchestrator/replicated.ts';
-import { updateConfig } from '../orchestrator/update.ts';
+import { updateConfig } from '../orchestrator/update_config.ts';
 import type { DataSources } from '../scheduler/data_placement.ts';
 import { unmetDependency } from '../scheduler/start_order.ts';
 import { type Place, type Replaced, Trial } from './trial.ts';

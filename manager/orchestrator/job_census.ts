@@ -87,7 +87,12 @@ export class JobCensus implements Census {
     }
   }
 
-  survey(view: ReadView, now: number, memory: ServiceMemory, slice: Pick<Slice, 'isOver'>): boolean {
+  survey(
+    view: ReadView,
+    now: number,
+    memory: ServiceMemory,
+    slice: Pick<Slice, 'isOver'>,
+  ): ServiceMemory | undefined {
     const service = view.get('service', this.service.id) ?? this.service;
     if (!hasSameRuns(service, this.service) || this.limit !== historyLimit(view)) {
       this.runs.clear();
@@ -102,7 +107,9 @@ export class JobCensus implements Census {
         this.changed.add(place);
       }
     }
-    return readChanged(this.changed, slice, (place) => this.read(place, view, now, memory, true));
+    return readChanged(this.changed, slice, (place) => this.read(place, view, now, memory, true))
+      ? memory
+      : undefined;
   }
 
   plan(view: ReadView, now: number, memory: ServiceMemory): ServicePlan {

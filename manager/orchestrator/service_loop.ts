@@ -172,9 +172,13 @@ export class ServiceLoop implements Startable {
   private async reconcile(id: Id, slice: Slice): Promise<void> {
     const { store, random, log } = this.dependencies;
     const census = this.censusOf(id);
-    if (census?.survey(store.view, store.now(), this.memoryOf(id), slice) === false) {
-      this.planAgain(id);
-      return;
+    if (census !== undefined) {
+      const memory = census.survey(store.view, store.now(), this.memoryOf(id), slice);
+      if (memory === undefined) {
+        this.planAgain(id);
+        return;
+      }
+      this.memories.set(id, memory);
     }
     let plan = this.plan(id, store.view, store.now());
     if (plan.steps.length > 0) {

@@ -13,7 +13,8 @@ import { decideMoves, withoutMove } from './moves.ts';
 import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
-import { decideUpdate, type Unseen, updateConfig } from './update.ts';
+import { decideUpdate, type Unseen } from './update.ts';
+import { updateConfig } from './update_config.ts';
 import type { UpdateRun } from './update_run.ts';
 
 /** What a plan of some slots must know about the rest of its service. The service has no surplus slot. */

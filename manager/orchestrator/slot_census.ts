@@ -8,7 +8,9 @@ import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
-import { groupInstances } from './instance.ts';
+import { healInstance } from './heal.ts';
+import { groupInstances, type Instance } from './instance.ts';
+import { withoutMove } from './moves.ts';
 import { NodeSlots } from './node_slots.ts';
 import { earlier, removalSteps } from './plan.ts';
 import { healContext, NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
@@ -21,18 +23,26 @@ import {
   surplusSlots,
 } from './slot_choice.ts';
 import { SlotTable } from './slot_table.ts';
-import { progressOf } from './update_run.ts';
+import { updateConfig } from './update_config.ts';
+import { isResumed, newRun, observe, type UpdateRun, withStored } from './update_run.ts';
 
 /** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
 const LEAST_SLOTS = 200;
+/** Slots of an earlier leader's update that one survey looks at. They take about 10 ms. */
+const RESUMED_SLOTS = 400;
 
 export interface Census {
   /** The task has changed, or its node. */
   note(task: Task): void;
   /** A node has come, gone or changed. This matters only to a service with a task on each node. */
   noteNode(nodeId: Id): void;
-  /** Reads a slice of the changed slots. True when none is left, so that `plan` may follow. */
-  survey(view: ReadView, now: number, memory: ServiceMemory, slice: Pick<Slice, 'isOver'>): boolean;
+  /** Reads a slice of the changed slots. When none is left, it returns the memory for `plan`. */
+  survey(
+    view: ReadView,
+    now: number,
+    memory: ServiceMemory,
+    slice: Pick<Slice, 'isOver'>,
+  ): ServiceMemory | undefined;
   /** The next steps of the plan that `planService` makes from all tasks. */
   plan(view: ReadView, now: number, memory: ServiceMemory): ServicePlan;
   /** Call it when the last plan was applied, with its memory. True when slots still wait for a plan. */
@@ -66,6 +76,7 @@ export class SlotCensus implements Census {
   private readonly nodes: NodeSlots | undefined;
   private readonly changed = new Set<number>();
   private planned: readonly number[] = [];
+  private resuming: { readonly left: number[]; readonly run: UpdateRun } | undefined;
 
   constructor(service: Service, tasks: readonly Task[], nodes: Iterable<Node>) {
     this.service = service;
@@ -88,7 +99,12 @@ export class SlotCensus implements Census {
     }
   }
 
-  survey(view: ReadView, now: number, memory: ServiceMemory, slice: Pick<Slice, 'isOver'>): boolean {
+  survey(
+    view: ReadView,
+    now: number,
+    memory: ServiceMemory,
+    slice: Pick<Slice, 'isOver'>,
+  ): ServiceMemory | undefined {
     const service = view.get('service', this.service.id) ?? this.service;
     const isAllChanged = !hasSameAim(service, this.service);
     // The facts of a slot belong to one run of an update.
@@ -107,15 +123,49 @@ export class SlotCensus implements Census {
     for (const slot of (isAllChanged && this.nodes?.all) || []) {
       this.changed.add(slot);
     }
+    const resumes = isResumed(service, memory.run);
+    this.resuming = resumes && !isAllChanged ? this.resuming : undefined;
+    const context = this.context(view, now, { ...memory, run: this.resuming?.run ?? memory.run });
+    if (!readChanged(this.changed, slice, (slot) => this.read(slot, view, context, true))) {
+      return undefined;
+    }
+    return resumes ? this.resume(view, now, memory) : memory;
+  }
+
+  /** A new leader finds out which slots the update has replaced, some slots in each call. */
+  private resume(view: ReadView, now: number, memory: ServiceMemory): ServiceMemory | undefined {
+    const { service } = this;
+    const { left, run: before } = this.resuming ?? {
+      left: this.table.find('occupied').map(({ slot }) => slot),
+      run: newRun(service, service.updateStatus?.startedAt ?? now),
+    };
+    const slots = left.splice(0, RESUMED_SLOTS);
     const context = this.context(view, now, memory);
-    return readChanged(this.changed, slice, (slot) => this.read(slot, view, context, true));
+    const healed = slots
+      .flatMap((slot) => [...this.instancesOf(slot, view).values()])
+      .map((instance) => healInstance(withoutMove(instance, context.nodes), context));
+    const changing = healed.filter((one) => one.dirty || one.isRenewed === true).length;
+    const run = observe(
+      withStored(before, service, healed, changing, now),
+      service,
+      healed,
+      updateConfig(service),
+      now,
+    );
+    const withRun = { ...context, run };
+    for (const slot of slots) {
+      this.read(slot, view, withRun, this.table.get(slot)?.isDue === true);
+    }
+    this.resuming = left.length > 0 ? { left, run } : undefined;
+    this.run = left.length > 0 ? undefined : run;
+    return left.length > 0 ? undefined : { ...memory, run };
   }
 
   /** Surplus slots go before anything else. */
   plan(view: ReadView, now: number, memory: ServiceMemory): ServicePlan {
     const service = view.get('service', this.service.id);
     this.planned = [];
-    if (service !== undefined && !hasSameAim(service, this.service)) {
+    if (service !== undefined && (!hasSameAim(service, this.service) || isResumed(service, memory.run))) {
       // The change is on its way to the applied state, where it asks for the next plan.
       return { steps: [], memory, wakeAtMs: now };
     }
@@ -131,16 +181,6 @@ export class SlotCensus implements Census {
       return { steps, memory, wakeAtMs: now };
     }
     const snapshot = { service, node: (id: Id) => view.get('node', id), now, memory };
-    const progress = progressOf(service, memory.run);
-    if (memory.run === undefined && (progress === 'updating' || progress === 'rollback_started')) {
-      // A new leader finds out once which slots the update has replaced.
-      this.planned = [...this.table.find('occupied').map(({ slot }) => slot), ...(this.nodes?.due ?? [])];
-      return planService({
-        ...snapshot,
-        allNodes: () => view.all('node'),
-        tasks: view.tasksByService(service.id),
-      });
-    }
     const part = choosePart(service, this.table, memory.run);
     this.planned = [...part.slots, ...firstSlice(this.nodes?.due)];
     const seen = new Set(this.planned.map((slot) => String(this.keyOf(slot))));
@@ -152,7 +192,7 @@ export class SlotCensus implements Census {
       tasks: tasksOf([...this.planned, ...part.missing]),
     });
     const unseen = [...memory.rejections].filter(
-      ([key]) => !seen.has(key) && (this.nodes !== undefined || this.table.has(Number(key))),
+      ([key]) => !seen.has(key) && (this.nodes !== undefined || this.table.get(Number(key)) !== undefined),
     );
     const wakeAtMs = earlier(plan.wakeAtMs, part.wakeAtMs);
     return {
@@ -185,10 +225,14 @@ export class SlotCensus implements Census {
     return this.nodes?.nodeOf(slot) ?? slot;
   }
 
+  /** That of the slot, or none. */
+  private instancesOf(slot: number, view: ReadView): ReadonlyMap<string, Instance> {
+    return groupInstances(view.tasksBySlot(this.service.id, this.keyOf(slot)), this.nodes !== undefined);
+  }
+
   private read(slot: number, view: ReadView, context: FactsContext, isChanged: boolean): void {
     const { nodes } = this;
-    const tasks = view.tasksBySlot(this.service.id, this.keyOf(slot));
-    const instances = groupInstances(tasks, nodes !== undefined);
+    const instances = this.instancesOf(slot, view);
     if (nodes === undefined) {
       const [instance] = instances.values();
       this.table.set(slot, instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined);
@@ -198,7 +242,7 @@ export class SlotCensus implements Census {
     this.table.set(slot, facts && { ...facts, slot });
     nodes.due[isDue ? 'add' : 'delete'](slot);
     nodes.left[isLeft ? 'add' : 'delete'](slot);
-    if (!isDue && tasks.length === 0 && context.nodes(nodes.nodeOf(slot)) === undefined) {
+    if (!isDue && instances.size === 0 && context.nodes(nodes.nodeOf(slot)) === undefined) {
       nodes.release(slot);
     }
   }

@@ -14,11 +14,13 @@ import { noteRejections } from './rejections.ts';
 import { rank, replicasOf, servingNode } from './replicated.ts';
 import type { Part } from './service_plan.ts';
 import type { SlotFacts, SlotTable } from './slot_table.ts';
-import { DEFAULT_UPDATE, updateConfig } from './update.ts';
+import { DEFAULT_UPDATE, updateConfig } from './update_config.ts';
 import { progressOf, type UpdateRun } from './update_run.ts';
 
 /** The steps of more slots would not fit into the plan's transaction. */
 const SLICE = MAX_CHANGES_PER_TRANSACTION;
+/** Surplus slots from one ranking. A ranking looks at every slot, and its steps may take several transactions. */
+const RANKED_SLICE = 10 * SLICE;
 
 export interface FactsContext extends HealContext {
   readonly service: Service;
@@ -148,7 +150,7 @@ export function surplusSlots(service: Service | undefined, table: SlotTable): nu
     replicas === 0
       ? table.find('occupied', SLICE)
       : rank(table.find('occupied'), ({ nodeId }) => nodeId).slice(replicas);
-  return surplus.slice(-SLICE).map(({ slot }) => slot);
+  return surplus.slice(-RANKED_SLICE).map(({ slot }) => slot);
 }
 
 /** An update ends when this slot has been watched long enough. */

@@ -78,8 +78,8 @@ export class SlotTable {
     Record<SlotMark, SlotBits>
   >;
 
-  has(slot: number): boolean {
-    return this.facts[slot] !== undefined;
+  get(slot: number): SlotFacts | undefined {
+    return this.facts[slot];
   }
 
   /** @param facts undefined frees the slot */

@@ -12,17 +12,8 @@ import {
   startDeadline,
   type UpdateRun,
 } from './update_run.ts';
+import { updateConfig } from './update_config.ts';
 import { canaryRoom, canaryStatus } from './canary.ts';
-
-/** Docker's defaults. */
-export const DEFAULT_UPDATE: UpdateConfig = {
-  parallelism: 1,
-  delayMs: 0,
-  failureAction: 'pause',
-  monitorMs: 5_000,
-  maxFailureRatio: 0,
-  order: 'stop-first',
-};
 
 export interface UpdateDecision extends Decision {
   /** The caller keeps it until the next decision; undefined when no update runs. */
@@ -62,12 +53,6 @@ export function decideUpdate(
   return proceed(service, healed, unseen, config, progress, run, context);
 }
 
-/** How the service is updated now: a rollback has settings of its own. */
-export function updateConfig({ spec, updateStatus }: Service): UpdateConfig {
-  const isRollback = updateStatus?.state === 'rollback_started' || updateStatus?.state === 'rollback_paused';
-  return (isRollback ? spec.rollback : spec.update) ?? DEFAULT_UPDATE;
-}
-
 /** A paused update left this new task without a place. The update that goes on makes another, by its present settings. */
 function isOfEarlierRun(one: Healed, run: UpdateRun): boolean {
   return waitsBesideOld(one) && (one.unplaced?.meta.createdAt ?? run.startedAtMs) < run.startedAtMs;
@@ -81,7 +66,7 @@ function failureChange(
   progress: Progress,
   now: number,
 ): Change | undefined {
-  const cause = [...run.failed.values()].at(-1);
+  const cause = run.failed.newest;
   if (cause === undefined || config.failureAction === 'continue') {
     return undefined;
   }
@@ -131,7 +116,7 @@ function proceed(
     steps.push({ reason: 'update waits', changes: [newMessage(service, said.message, context.now)] });
   }
   steps.push(...blocked.flatMap((one) => makeRoom(one, service, context)));
-  const touched = new Set([...run.touched, ...[...chosen, ...renewed].map((one) => one.instance.key)]);
+  const touched = run.touched.with([...chosen, ...renewed].map((one) => [one.instance.key, true]));
   const next: UpdateRun = { ...run, touched, waitMessage: said.waitMessage };
   if (due.length + blocked.length + renewed.length + busy.unsettled > 0) {
     return withWake({ steps, run: next }, earlier(busy.wakeAtMs, said.wakeAtMs));

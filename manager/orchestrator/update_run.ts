@@ -3,10 +3,12 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, UpdateConfig } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
+import { GrowingMap } from './growing_map.ts';
 import type { Healed } from './heal.ts';
 import { endedByItself, isWanted } from './instance.ts';
 import { placeDeadlineMs } from './place_wait.ts';
 import { restartPolicy } from './restart.ts';
+import { updateConfig } from './update_config.ts';
 import { updateDeadlineMs } from '../../shared/model/rollout.ts';
 
 export interface UpdateRun {
@@ -16,12 +18,12 @@ export interface UpdateRun {
   /** Instances that were outdated when the update began. The failure ratio is a share of them. */
   readonly total: number;
   /** Instances that this update has replaced. */
-  readonly touched: ReadonlySet<string>;
+  readonly touched: GrowingMap<string, true>;
   /** When an instance's new task was first seen running, ended, or without a place for too long. */
-  readonly doneAtMs: ReadonlyMap<string, number>;
-  readonly runningSinceMs: ReadonlyMap<Id, number>;
+  readonly doneAtMs: GrowingMap<string, number>;
+  readonly runningSinceMs: GrowingMap<Id, number>;
   /** Instances whose new task failed, each with the cause for the update status. */
-  readonly failed: ReadonlyMap<string, string>;
+  readonly failed: GrowingMap<string, string>;
   /** The last status message that named a task without a place. */
   readonly waitMessage: string | undefined;
 }
@@ -58,24 +60,55 @@ export function currentRun(
   if (progress !== 'none' && before?.specVersion === service.specVersion) {
     return before;
   }
-  const startedAtMs = progress === 'none' ? now : (service.updateStatus?.startedAt ?? now);
-  const resumed = progress !== 'none' && before === undefined;
-  const found = resumed
-    ? healed.map(({ instance }) => ({
-        key: instance.key,
-        tasks: instance.tasks.filter((task) => isOfRun(task, service, startedAtMs)),
-      }))
-    : [];
-  const touched = found.filter(({ tasks }) => tasks.length > 0);
+  const run = newRun(service, progress === 'none' ? now : (service.updateStatus?.startedAt ?? now));
+  return withStored(run, service, isResumed(service, before) ? healed : [], changing, now);
+}
+
+/** True when an earlier leader began the update, and this one knows nothing of it yet. */
+export function isResumed(service: Service, run: UpdateRun | undefined): boolean {
+  const progress = progressOf(service, run);
+  return run === undefined && (progress === 'updating' || progress === 'rollback_started');
+}
+
+export function newRun({ specVersion }: Service, startedAtMs: number): UpdateRun {
+  const none = new GrowingMap<never, never>();
   return {
-    specVersion: service.specVersion,
+    specVersion,
     startedAtMs,
-    total: changing + touched.length,
-    touched: new Set(touched.map(({ key }) => key)),
-    doneAtMs: new Map(),
-    runningSinceMs: new Map(touched.flatMap(({ tasks }) => tasks.flatMap((task) => storedStart(task, now)))),
-    failed: new Map(),
+    total: 0,
+    touched: none,
+    doneAtMs: none,
+    runningSinceMs: none,
+    failed: none,
     waitMessage: undefined,
+  };
+}
+
+/**
+ * Adds what the store shows of these instances. A task that has run for the update's delay needs no further wait.
+ * @param changing instances that the update has yet to replace
+ */
+export function withStored(
+  run: UpdateRun,
+  service: Service,
+  healed: readonly Healed[],
+  changing: number,
+  now: number,
+): UpdateRun {
+  const found = healed.flatMap(({ instance: { key, tasks } }) =>
+    tasks.filter((task) => isOfRun(task, service, run.startedAtMs)).map((task) => ({ key, task })),
+  );
+  const touched = run.touched.with(found.map(({ key }) => [key, true]));
+  const delayedBefore = now - updateConfig(service).delayMs;
+  const running = found.filter(
+    ({ task }) => task.status.state === 'running' && task.meta.updatedAt <= delayedBefore,
+  );
+  return {
+    ...run,
+    total: run.total + changing + touched.size - run.touched.size,
+    touched,
+    doneAtMs: run.doneAtMs.with(running.map(({ key, task }) => [key, task.meta.updatedAt])),
+    runningSinceMs: run.runningSinceMs.with(found.flatMap(({ task }) => storedStart(task, now))),
   };
 }
 
@@ -102,33 +135,40 @@ export function observe(
   config: UpdateConfig,
   now: number,
 ): UpdateRun {
-  const doneAtMs = new Map(run.doneAtMs);
-  const runningSinceMs = new Map(run.runningSinceMs);
-  const failed = new Map(run.failed);
+  const done: [string, number][] = [];
+  const running: [Id, number][] = [];
+  const failed: [string, string][] = [];
   for (const one of healed.filter(({ instance }) => run.touched.has(instance.key))) {
     const { key, tasks } = one.instance;
+    const failures = failed.length;
     for (const task of tasks.filter((each) => isOfRun(each, service, run.startedAtMs))) {
-      if (task.status.state === 'running' && !runningSinceMs.has(task.id)) {
-        runningSinceMs.set(task.id, now);
+      const isRunning = task.status.state === 'running';
+      if (isRunning) {
+        running.push([task.id, now]);
       }
-      if (task.status.state === 'running' || endedByItself(task)) {
-        doneAtMs.set(key, doneAtMs.get(key) ?? now);
+      if (isRunning || endedByItself(task)) {
+        done.push([key, now]);
       }
       const endedAtMs = task.meta.updatedAt;
-      const since = runningSinceMs.get(task.id) ?? endedAtMs;
-      if (isFailure(task) && endedAtMs - since <= config.monitorMs && !failed.has(key)) {
+      const since = run.runningSinceMs.get(task.id) ?? (isRunning ? now : endedAtMs);
+      if (isFailure(task) && endedAtMs - since <= config.monitorMs) {
         // Swarm's words, and the reason.
         const reason = task.status.error === '' ? '' : `: ${task.status.error}`;
-        failed.set(key, `due to failure or early termination of task ${task.id}${reason}`);
+        failed.push([key, `due to failure or early termination of task ${task.id}${reason}`]);
       }
     }
     const overdue = overdueCause(one, service, config, now);
-    if (overdue !== undefined && !failed.has(key)) {
-      failed.set(key, overdue);
-      doneAtMs.set(key, doneAtMs.get(key) ?? now);
+    if (overdue !== undefined && failed.length === failures && !run.failed.has(key)) {
+      failed.push([key, overdue]);
+      done.push([key, now]);
     }
   }
-  return { ...run, doneAtMs, runningSinceMs, failed };
+  return {
+    ...run,
+    doneAtMs: run.doneAtMs.with(done),
+    runningSinceMs: run.runningSinceMs.with(running),
+    failed: run.failed.with(failed),
+  };
 }
 
 function overdueCause(one: Healed, service: Service, config: UpdateConfig, now: number): string | undefined {

@@ -1,13 +1,21 @@
 // Random histories of one service that has a census. Each of its plans is compared with the plan from all tasks.
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
+import { GrowingMap } from '../../manager/orchestrator/growing_map.ts';
 import { printStep } from '../../manager/orchestrator/plan.ts';
-import { planService, type ServicePlan } from '../../manager/orchestrator/service_plan.ts';
+import {
+  NO_MEMORY,
+  planService,
+  type ServiceMemory,
+  type ServicePlan,
+} from '../../manager/orchestrator/service_plan.ts';
 import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
 import type { ServiceMode } from '../../shared/model/service.ts';
 import { Loops, policy } from './harness.ts';
 
 const RUNS = process.env['SKEIN_LONG_TESTS'] === '1' ? 150 : 20;
+
+const KEYS = Array.from({ length: 10 }, (_, at) => [`${at + 1}`, `n${at + 1}`]).flat();
 
 const nodeId = fc.constantFrom('n1', 'n2', 'n3');
 const update = fc.record({
@@ -82,19 +90,39 @@ async function perform(loops: Loops, one: Event): Promise<unknown> {
   }
 }
 
+/** Equal maps may have grown in different steps. */
+function withoutLayers({ run, rejections }: ServiceMemory): object {
+  const fields = Object.entries(run ?? {}).map(([name, value]) => [
+    name,
+    value instanceof GrowingMap ? KEYS.map((key) => value.get(key)).concat(value.size) : value,
+  ]);
+  return { run: Object.fromEntries(fields), rejections };
+}
+
 /** A census removes tasks before it does anything else. Nodes that lose their task have no order. */
 function decided({ steps, memory, wakeAtMs }: ServicePlan, isOrdered: boolean): object {
   const removals = steps.filter(({ reason }) => reason === 'scale down' || reason === 'service removed');
   return removals.length > 0
     ? removals.map(printStep).sort()
-    : { steps: isOrdered ? steps.map(printStep) : steps.map(printStep).sort(), memory, wakeAtMs };
+    : {
+        steps: isOrdered ? steps.map(printStep) : steps.map(printStep).sort(),
+        memory: withoutLayers(memory),
+        wakeAtMs,
+      };
 }
 
 async function compare(mode: ServiceMode, history: readonly (readonly [Event, number])[]): Promise<void> {
   const loops = new Loops({ wholePlanReplicas: 0 });
   loops.behaviour = { ...loops.behaviour, startMs: 200, stopMs: 300 };
   const pairs: [object, object][] = [];
-  const { plan } = SlotCensus.prototype;
+  const { plan, survey } = SlotCensus.prototype;
+  /** The whole plan has not seen what the census found out for a new leader. */
+  let before = NO_MEMORY;
+  const surveySpy = vi.spyOn(SlotCensus.prototype, 'survey');
+  surveySpy.mockImplementation(function noting(this: SlotCensus, view, now, memory, slice) {
+    before = memory;
+    return survey.call(this, view, now, memory, slice);
+  });
   const spy = vi.spyOn(SlotCensus.prototype, 'plan');
   spy.mockImplementation(function both(this: SlotCensus, view, now, memory) {
     const partial = plan.call(this, view, now, memory);
@@ -104,7 +132,7 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
       pairs.push([
         decided(partial, !isGlobal(loops)),
         decided(
-          planService({ service, tasks, node, allNodes: () => view.all('node'), now, memory }),
+          planService({ service, tasks, node, allNodes: () => view.all('node'), now, memory: before }),
           !isGlobal(loops),
         ),
       ]);
@@ -122,6 +150,7 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
   } finally {
     await loops.stop();
     spy.mockRestore();
+    surveySpy.mockRestore();
   }
   expect(pairs).not.toEqual([]);
   for (const [partial, whole] of pairs) {
