@@ -1,6 +1,6 @@
 // The shell around `planService`. It remembers which services may differ from their desired state, plans each inside a
 // transaction and applies the steps. It decides nothing by itself.
-import { Slice } from '../../shared/async/slices.ts';
+import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -44,6 +44,7 @@ export class ServiceLoop implements Startable {
   private readonly dependencies: LoopDependencies;
   private readonly loop: WatchLoop;
   private readonly dirty = new Set<Id>();
+  private readonly changedNodes = new Set<Id>();
   private readonly memories = new Map<Id, ServiceMemory>();
   private readonly timers = new Map<Id, Timer>();
   private readonly censuses = new Map<Id, Census>();
@@ -58,7 +59,7 @@ export class ServiceLoop implements Startable {
         noteAll: () => this.noteAll(),
         noteTask: (task) => this.noteTask(task),
         noteChange: (change) => this.noteChange(change),
-        hasWork: () => this.dirty.size > 0,
+        hasWork: () => this.dirty.size + this.changedNodes.size > 0,
         pass: () => this.pass(),
       },
       { gapMs: PASS_GAP_MS, retryMs: PASS_RETRY_MS },
@@ -113,7 +114,7 @@ export class ServiceLoop implements Startable {
       }
     } else if (change.table === 'node') {
       if (change.action !== 'update' || matters(change.previous, change.object)) {
-        this.noteNode(change.object.id);
+        this.changedNodes.add(change.object.id);
       }
     }
   }
@@ -123,15 +124,23 @@ export class ServiceLoop implements Startable {
     return replaces !== undefined || state === 'updating' || state === 'rollback_started';
   }
 
-  private noteNode(nodeId: Id): void {
+  /** Notes the tasks of the changed nodes, and the services that have a task on each node. */
+  private *readNodes(): Sliced<void> {
     const { view } = this.dependencies.store;
-    for (const task of view.tasksByNode(nodeId)) {
-      this.noteTask(task);
+    const nodeIds = [...this.changedNodes];
+    this.changedNodes.clear();
+    for (const nodeId of nodeIds) {
+      for (const task of view.tasksByNode(nodeId)) {
+        this.noteTask(task);
+      }
+      yield;
     }
     for (const service of view.all('service')) {
       if (isPerNode(service.spec.mode)) {
-        this.noted(service.id)?.noteNode(nodeId);
         this.dirty.add(service.id);
+        for (const nodeId of nodeIds) {
+          this.noted(service.id)?.noteNode(nodeId);
+        }
       }
     }
   }
@@ -142,6 +151,9 @@ export class ServiceLoop implements Startable {
       this.censuses.set(id, census);
     }
     this.begun.clear();
+    if (this.changedNodes.size > 0) {
+      await inSlices(this.dependencies.clock, this.readNodes());
+    }
     const due = [...this.dirty];
     this.dirty.clear();
     const errors: unknown[] = [];

@@ -20,7 +20,7 @@ import { progressOf, type UpdateRun } from './update_run.ts';
 /** The steps of more slots would not fit into the plan's transaction. */
 const SLICE = MAX_CHANGES_PER_TRANSACTION;
 /** Surplus slots from one ranking. A ranking looks at every slot, and its steps may take several transactions. */
-const RANKED_SLICE = 10 * SLICE;
+const RANKED_SLICE = 5 * SLICE;
 
 export interface FactsContext extends HealContext {
   readonly service: Service;

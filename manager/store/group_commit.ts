@@ -4,15 +4,23 @@
 import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { assert, SkeinError } from '../../shared/errors.ts';
-import { MAX_ENTRY_BYTES, type TableName, type Tables, type WriteTransaction } from './api.ts';
+import { MAX_ENTRY_BYTES, type WriteTransaction } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
 import { droppedWithGroup, notEncodable, storeBusy, transactionTooLarge } from './errors.ts';
 import { estimateChange } from './estimate.ts';
-import { Overlay, type Touched } from './overlay.ts';
+import {
+  type Executed,
+  type Group,
+  hasRoom,
+  overlayWrite,
+  type Settled,
+  toChange,
+  type Waiting,
+} from './group.ts';
+import { Overlay } from './overlay.ts';
 import { type Flight, Pipeline } from './pipeline.ts';
 import type { Source } from './source.ts';
 import type { StoreTime } from './store_time.ts';
-import { withVersion } from './freeze.ts';
 import { Transaction } from './transaction.ts';
 
 /**
@@ -47,50 +55,10 @@ const MAX_WAITING = 10_000;
  */
 const MAX_IN_FLIGHT = 4;
 /**
- * Transactions in one entry. A larger group saves little more. All callers of a group are answered together, so
- * their next calls come together too, and this manager is idle in between.
- */
-const MAX_GROUP_TRANSACTIONS = 64;
-/** An entry takes no further transaction after this many changes, because it is applied in one step. */
-const MAX_BATCH_CHANGES = 200;
-/**
  * Up to this estimate a transaction is not measured by encoding it. The estimate is never wrong by as much as the
  * remaining space.
  */
 const TRUSTED_ESTIMATE_BYTES = MAX_ENTRY_BYTES / 2;
-
-interface Waiting {
-  /** Runs the function on the transaction and remembers its result. */
-  run(tx: WriteTransaction): void;
-  /** Gives the caller the result. */
-  resolve(): void;
-  reject(error: unknown): void;
-}
-
-/** A transaction that has run and whose changes wait for their entry. */
-interface Executed {
-  readonly caller: Waiting;
-  readonly now: number;
-  readonly touched: readonly Touched[];
-  readonly changes: readonly RecordedChange[];
-  readonly bytes: number;
-}
-
-/** A transaction that has run and changed nothing, or failed. */
-interface Settled {
-  readonly caller: Waiting;
-  readonly settle: () => void;
-}
-
-/** The transactions of one entry. */
-interface Group {
-  readonly now: number;
-  readonly executed: Executed[];
-  /** Transactions that changed nothing or failed, but ran on top of changes that may still be lost. */
-  readonly settled: Settled[];
-  changes: number;
-  bytes: number;
-}
 
 export class GroupCommit {
   private readonly proposer: Proposer;
@@ -381,27 +349,3 @@ export class GroupCommit {
 
 /** Only for use in this file: the codec cannot encode the changes of a group. */
 class NotEncodable extends Error {}
-
-function hasRoom(group: Group): boolean {
-  return group.changes < MAX_BATCH_CHANGES && group.executed.length < MAX_GROUP_TRANSACTIONS;
-}
-
-function toChange(touched: Touched): RecordedChange {
-  const { table, id, before, after } = touched;
-  if (after === undefined) {
-    return { action: 'remove', table, id };
-  }
-  const action = before === undefined ? 'create' : 'update';
-  // Table and object match, but the compiler cannot see that.
-  return { action, table, object: after } as RecordedChange;
-}
-
-/** Shows a transaction's write to later ones, under a version that no stale copy can have. */
-function overlayWrite<T extends TableName>(
-  overlay: Overlay,
-  touched: { readonly table: T; readonly id: string; readonly after: Tables[T] | undefined },
-  version: number,
-): void {
-  const { table, id, after } = touched;
-  overlay.put(table, id, after && withVersion(after, version));
-}

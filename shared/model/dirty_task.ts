@@ -23,13 +23,39 @@ export function isDirty(service: Service, task: Task, nodes: (nodeId: Id) => Nod
   if (task.endpoint !== undefined && !same(task.endpoint.spec, service.spec.endpoint ?? DEFAULT_ENDPOINT)) {
     return true;
   }
-  const [wanted, actual] = hasImage(task)
-    ? [withoutCredentials(service.spec.task), withoutCredentials(task.spec)]
-    : [service.spec.task, task.spec];
-  if (same(wanted, actual)) {
-    return false;
+  const { withImage, withoutImage } = comparison(service.spec.task, task.spec);
+  const difference = hasImage(task) ? withImage : withoutImage;
+  return difference === 'constraints' ? !meetsConstraints(service, task, nodes) : difference === 'more';
+}
+
+type Difference = 'none' | 'constraints' | 'more';
+
+interface Comparison {
+  readonly wanted: TaskSpec;
+  readonly withImage: Difference;
+  readonly withoutImage: Difference;
+}
+
+/** By the task's spec. Siblings share it, and an update asks about each of them many times. */
+const comparisons = new WeakMap<TaskSpec, Comparison>();
+
+function comparison(wanted: TaskSpec, actual: TaskSpec): Comparison {
+  const known = comparisons.get(actual);
+  if (known?.wanted === wanted) {
+    return known;
   }
-  return !onlyConstraintsDiffer(wanted, actual) || !meetsConstraints(service, task, nodes);
+  const withImage = differenceOf(withoutCredentials(wanted), withoutCredentials(actual));
+  const made = { wanted, withImage, withoutImage: differenceOf(wanted, actual) };
+  comparisons.set(actual, made);
+  return made;
+}
+
+/** As in Swarm: if only the constraints differ, a task stays where its node meets the new ones. */
+function differenceOf(wanted: TaskSpec, actual: TaskSpec): Difference {
+  if (same(wanted, actual)) {
+    return 'none';
+  }
+  return same(withoutConstraints(wanted), withoutConstraints(actual)) ? 'constraints' : 'more';
 }
 
 /** As in Swarm: true from ready to running, unless the task should end. */
@@ -42,11 +68,6 @@ function hasImage({ status, desiredState }: Task): boolean {
 function withoutCredentials(spec: TaskSpec): TaskSpec {
   const { registryAuth: _, ...container } = spec.container;
   return { ...spec, container };
-}
-
-/** As in Swarm: a task stays if its node meets the new constraints. */
-function onlyConstraintsDiffer(wanted: TaskSpec, actual: TaskSpec): boolean {
-  return same(withoutConstraints(wanted), withoutConstraints(actual));
 }
 
 function withoutConstraints(spec: TaskSpec): TaskSpec {

@@ -148,7 +148,7 @@ export function networkViewToBytes(view: NetworkView): Buffer {
   return bytes;
 }
 
-/** Endpoints are written by hand, because a view may have thousands. That is five times as fast. */
+/** Endpoints are written by hand, because a view may have thousands. */
 function writeView(writer: FieldWriter, view: NetworkView): void {
   writer.fields(codec.encode(encodeView(view)));
   for (const service of view.services) {

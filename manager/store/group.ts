@@ -1,0 +1,70 @@
+// A group: the transactions that share one raft entry, and how many fit. `group_commit.ts` runs and proposes groups.
+import type { TableName, Tables, WriteTransaction } from './api.ts';
+import type { RecordedChange } from './codec.ts';
+import { withVersion } from './freeze.ts';
+import type { Overlay, Touched } from './overlay.ts';
+
+/**
+ * Transactions in one entry. A larger group saves little more. All callers of a group are answered together, so
+ * their next calls come together too, and this manager is idle in between.
+ */
+const MAX_GROUP_TRANSACTIONS = 64;
+/** An entry takes no further transaction after this many changes, because it is applied in one step. */
+const MAX_BATCH_CHANGES = 200;
+
+export interface Waiting {
+  /** Runs the function on the transaction and remembers its result. */
+  run(tx: WriteTransaction): void;
+  /** Gives the caller the result. */
+  resolve(): void;
+  reject(error: unknown): void;
+}
+
+/** A transaction that has run and whose changes wait for their entry. */
+export interface Executed {
+  readonly caller: Waiting;
+  readonly now: number;
+  readonly touched: readonly Touched[];
+  readonly changes: readonly RecordedChange[];
+  readonly bytes: number;
+}
+
+/** A transaction that has run and changed nothing, or failed. */
+export interface Settled {
+  readonly caller: Waiting;
+  readonly settle: () => void;
+}
+
+/** The transactions of one entry. */
+export interface Group {
+  readonly now: number;
+  readonly executed: Executed[];
+  /** Transactions that changed nothing or failed, but ran on top of changes that may still be lost. */
+  readonly settled: Settled[];
+  changes: number;
+  bytes: number;
+}
+
+export function hasRoom(group: Group): boolean {
+  return group.changes < MAX_BATCH_CHANGES && group.executed.length < MAX_GROUP_TRANSACTIONS;
+}
+
+export function toChange(touched: Touched): RecordedChange {
+  const { table, id, before, after } = touched;
+  if (after === undefined) {
+    return { action: 'remove', table, id };
+  }
+  const action = before === undefined ? 'create' : 'update';
+  // Table and object match, but the compiler cannot see that.
+  return { action, table, object: after } as RecordedChange;
+}
+
+/** Shows a transaction's write to later ones, under a version that no stale copy can have. */
+export function overlayWrite<T extends TableName>(
+  overlay: Overlay,
+  touched: { readonly table: T; readonly id: string; readonly after: Tables[T] | undefined },
+  version: number,
+): void {
+  const { table, id, after } = touched;
+  overlay.put(table, id, after && withVersion(after, version));
+}
