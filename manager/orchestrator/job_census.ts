@@ -119,7 +119,7 @@ export class JobCensus implements Census {
       const { tasks } = this.snapshotOf(firstSlice(this.occupied), view, now, memory);
       return { steps: removalSteps('service removed', tasks), memory: NO_MEMORY };
     }
-    if (!hasSameRuns(service, this.service)) {
+    if (!hasSameRuns(service, this.service) || this.isOvertaken(view, now, memory)) {
       // The change is on its way to the applied state, where it asks for the next plan.
       return { steps: [], memory, wakeAtMs: now };
     }
@@ -152,7 +152,6 @@ export class JobCensus implements Census {
   }
 
   private partBeside(seen: ReadonlySet<Place>): JobPart {
-    const { mode } = this.service.spec;
     const beside = (places: ReadonlySet<Place>) =>
       places.size - [...seen].filter((place) => places.has(place)).length;
     return {
@@ -161,13 +160,26 @@ export class JobCensus implements Census {
         const { begun, working } = this.runOf(iteration);
         return { all: beside(begun), working: beside(working) };
       },
-      missing: (iteration) => {
-        const run = this.runOf(iteration);
-        return firstSlice(
-          mode.kind === 'replicated-job' ? run.freeSlots(mode.totalCompletions) : run.missing,
-        ).map(String);
-      },
+      missing: (iteration) => this.missingOf(this.runOf(iteration)).map(String),
     };
+  }
+
+  private missingOf(run: RunPlaces): readonly Place[] {
+    const { mode } = this.service.spec;
+    return firstSlice(mode.kind === 'replicated-job' ? run.freeSlots(mode.totalCompletions) : run.missing);
+  }
+
+  /** A transaction may see writes that the survey did not. A plan would then fill a place twice, or overlook a failure. */
+  private isOvertaken(view: ReadView, now: number, memory: ServiceMemory): boolean {
+    return [...this.runs].some(([iteration, run]) => {
+      const { tasks } = this.snapshotOf(this.missingOf(run), view, now, memory);
+      const hasFailed = (place: Place) =>
+        jobFactsOf(this.service, this.snapshotOf([place], view, now, memory)).runs.get(iteration)?.failed;
+      return (
+        tasks.some((task) => task.jobIteration === iteration && task.desiredState !== 'remove') ||
+        !firstSlice(run.failed, 1).every(hasFailed)
+      );
+    });
   }
 
   private runOf(iteration: number): RunPlaces {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { JobCensus } from '../../manager/orchestrator/job_census.ts';
 import { printStep } from '../../manager/orchestrator/plan.ts';
-import { planService, type ServicePlan } from '../../manager/orchestrator/service_plan.ts';
+import { NO_MEMORY, planService, type ServicePlan } from '../../manager/orchestrator/service_plan.ts';
 import { historyLimit } from '../../manager/orchestrator/task_reaper.ts';
 import type { ServiceMode } from '../../shared/model/service.ts';
 import { taskSpec } from '../support/objects.ts';
@@ -107,3 +107,31 @@ it.each(MODES)(
     await fc.assert(holds, { numRuns: RUNS, seed: 1, endOnFailure: true });
   },
 );
+
+it('a run does not count as complete because the failed place that a plan reads has just completed', async ({
+  onTestFinished,
+}) => {
+  const loops = new OperatedLoops();
+  onTestFinished(() => loops.stop());
+  await loops.start(1);
+  const task = taskSpec({ restart: { condition: 'none', maxAttempts: 0, delayMs: 0 } });
+  await loops.create('j', { mode: { kind: 'replicated-job', totalCompletions: 2, maxConcurrent: 2 }, task });
+  await loops.stop();
+  await loops.endAll('j', 'failed');
+  const { store } = loops;
+  await store.update((tx) =>
+    [...tx.all('task')].map((one) => tx.update('task', { ...one, desiredState: 'shutdown' })),
+  );
+  const [first] = store.view.all('task');
+  const census = new JobCensus(loops.service('j'), [...store.view.all('task')], []);
+  census.survey(store.view, store.now(), NO_MEMORY, { isOver: false });
+  census.settle(store.view, store.now(), census.plan(store.view, store.now(), NO_MEMORY).memory);
+  const plan = await store.update((tx) => {
+    const stored = tx.get('task', first?.id ?? '');
+    if (stored !== undefined) {
+      tx.update('task', { ...stored, status: { ...stored.status, state: 'complete' } });
+    }
+    return census.plan(tx, tx.now, NO_MEMORY);
+  });
+  expect(plan.steps.map(printStep)).toEqual([]);
+});
