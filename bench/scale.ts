@@ -1,6 +1,6 @@
 // What many nodes and large services cost the leader. The manager is real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
-//   [--figures] [--stall SECONDS] [--restart] [--beside OTHER/bin/skeind] [--format json]
+//   [--global] [--figures] [--stall SECONDS] [--restart] [--beside OTHER/bin/skeind] [--format json]
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
@@ -23,6 +23,7 @@ const { values } = parseArgs({
     'at-once': { type: 'string', default: '500' },
     replicas: { type: 'string', default: '10000,20000' },
     overlay: { type: 'boolean', default: false },
+    global: { type: 'boolean', default: false },
     figures: { type: 'boolean', default: false },
     stall: { type: 'string' },
     restart: { type: 'boolean', default: false },
@@ -36,6 +37,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   for (const size of values.replicas.split(',')) {
     const [replicas = 0, count = 1] = size.split('x').map(Number).reverse();
     yield [`${count} x ${replicas} replicas run`, () => on.runServices(count, replicas, values.overlay)];
+  }
+  if (values.global) {
+    yield ['a global service runs', () => on.runGlobal()];
   }
   yield ['docker service ls', () => on.docker('service', 'ls')];
   yield ['GET /nodes', () => on.get('/nodes')];

@@ -21,6 +21,8 @@ const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
 const AFTERMATH_MS = 20_000;
 
+const ON_WORKERS = { ContainerSpec: { Image: IMAGE }, Placement: { Constraints: ['node.role==worker'] } };
+
 export interface Cost {
   readonly seconds: number;
   readonly processorSeconds: number;
@@ -106,12 +108,25 @@ export class PlayedCluster {
     for (let number = 0; number < count; number += 1) {
       await engine.call('POST', '/services/create', {
         ...{ Name: `${batch}-${number}`, Labels: { batch }, Mode: { Replicated: { Replicas: replicas } } },
-        TaskTemplate: {
-          ...{ ContainerSpec: { Image: IMAGE }, Placement: { Constraints: ['node.role==worker'] } },
-          Networks: onOverlay ? [{ Target: batch }] : [],
-        },
+        TaskTemplate: { ...ON_WORKERS, Networks: onOverlay ? [{ Target: batch }] : [] },
       });
     }
+    await this.untilRunning(batch, count, replicas);
+  }
+
+  async runGlobal(): Promise<void> {
+    const spec = {
+      Name: 'global',
+      Labels: { batch: 'global' },
+      Mode: { Global: {} },
+      TaskTemplate: ON_WORKERS,
+    };
+    await this.host.engine.call('POST', '/services/create', spec);
+    await this.untilRunning('global', 1, this.nodes.length);
+  }
+
+  private async untilRunning(batch: string, count: number, replicas: number): Promise<void> {
+    const { engine } = this.host;
     const path = `/services?status=true&filters=${filters({ label: [`batch=${batch}`] })}`;
     const allRun = async (): Promise<boolean> => {
       const listed = await engine.call<{ ServiceStatus: { RunningTasks: number } }[]>('GET', path);
