@@ -180,6 +180,20 @@ describe('membership', () => {
     expect(group.core(1).status().committed).toBe(2);
   });
 
+  it('ends the campaign of a member that learns of its own removal from a voter', () => {
+    const group = lead(new Group(4));
+    group.do(1, (core) => core.proposeChange({ op: 'remove', raftId: 2 }));
+    group.deliverOnce();
+    group.down.add(2);
+    group.deliver();
+    group.down.add(1).add(4).delete(2);
+    group.do(3, (core) => core.reportUnreachable(1));
+    group.do(2, (core) => core.campaign());
+    group.deliver();
+    expect(group.core(2).members()).toEqual([member(1), member(3), member(4)]);
+    expect(group.core(2).status().role).toBe('follower');
+  });
+
   it('lets a leader remove itself: it steps down when that is committed, and the others continue', () => {
     const group = lead(new Group(3));
     group.transcript();

@@ -33,6 +33,10 @@ export function proposeChange(state: RaftState, change: ConfigChange): ProposeRe
 export function applyChange(state: RaftState, change: ConfigChange): void {
   state.members.apply(change);
   if (state.role !== 'leader') {
+    // A candidate may learn of its own removal from a voter. If it won after that, it would never step down.
+    if (state.role !== 'follower' && !state.members.isVoter(state.id)) {
+      state.becomeFollower(state.term, NOBODY);
+    }
     return;
   }
   if (change.op === 'add-learner') {
