@@ -42,7 +42,7 @@ export class Lab {
     return `${this.options.subnet}.${host.slice(1)}`;
   }
 
-  /** To the other hosts, this is the host's death. `kill` would also take their processor time for its cleaning up. */
+  /** The host looks dead to the others. `kill` would also clean up, which takes processor time from them. */
   async unplug(host: string): Promise<void> {
     await run('ip', ['-n', `${this.options.name}-switch`, 'link', 'set', host, 'down']);
   }

@@ -12,7 +12,7 @@ export interface Clock {
   after(delayMs: number, callback: () => void): Timer;
   /** Resolves after the delay; rejects with the signal's reason when it is aborted first. */
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>;
-  /** For a clock on which work takes no time: 0 interrupts long work after each step (`async/slices.ts`). */
+  /** Length of a slice of long work (`async/slices.ts`). The simulator sets 0 to interrupt such work after each step. */
   readonly sliceMs?: number | undefined;
 }
 

@@ -1,26 +1,11 @@
 // Fills in the defaults of a service's omitted fields when a request asks for it (`insertDefaults`). The values are Docker's.
 import { DEFAULT_STOP_GRACE_MS } from '../../shared/model/container.ts';
 import { isJob } from '../../shared/model/job.ts';
-import type {
-  Placement,
-  RestartPolicy,
-  Service,
-  ServiceSpec,
-  TaskSpec,
-  UpdateConfig,
-} from '../../shared/model/service.ts';
+import type { Placement, RestartPolicy, Service, ServiceSpec, TaskSpec } from '../../shared/model/service.ts';
+import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
 import { taskSpecToRun } from '../../shared/schedule/labels.ts';
 
 const RESTART: RestartPolicy = { condition: 'any', delayMs: 5_000, maxAttempts: 0 };
-
-const UPDATE: UpdateConfig = {
-  parallelism: 1,
-  delayMs: 0,
-  failureAction: 'pause',
-  monitorMs: 5_000,
-  maxFailureRatio: 0,
-  order: 'stop-first',
-};
 
 const PLACEMENT: Placement = { constraints: [], preferences: [], maxReplicas: 0, platforms: [] };
 
@@ -33,7 +18,10 @@ function specWithDefaults(spec: ServiceSpec): ServiceSpec {
   return {
     ...spec,
     task: taskWithDefaults(taskSpecToRun(spec)),
-    ...(!isJob(spec.mode) && { update: spec.update ?? UPDATE, rollback: spec.rollback ?? UPDATE }),
+    ...(!isJob(spec.mode) && {
+      update: spec.update ?? DEFAULT_UPDATE,
+      rollback: spec.rollback ?? DEFAULT_UPDATE,
+    }),
     endpoint: spec.endpoint ?? { mode: 'vip', ports: [] },
   };
 }

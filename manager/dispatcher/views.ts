@@ -18,18 +18,24 @@ interface Entry {
   readonly recipients: ReadonlySet<Id>;
   /** Version of the last view, also after the view is gone. Versions never decrease. */
   readonly version: number;
+  /** The version of the store from which the view was built. */
+  readonly builtAt: number;
   /** Revisions that lead to this view, by the version that they start from. */
   readonly revisions: Map<number, ViewRevision>;
 }
 
-const NOTHING: Entry = { view: undefined, recipients: new Set(), version: 0, revisions: new Map() };
+const NOTHING: Entry = {
+  view: undefined,
+  recipients: new Set(),
+  version: 0,
+  builtAt: -1,
+  revisions: new Map(),
+};
 
 export class Views {
   private readonly store: { readonly view: ReadView };
   private readonly entries = new Map<Id, Entry>();
   private readonly dirty = new Set<Id>();
-  /** The version of the store from which each view was built. */
-  private readonly builtAt = new Map<Id, number>();
   /** Nodes whose hosts do not answer probes. */
   private readonly avoided = new Set<Id>();
 
@@ -50,10 +56,10 @@ export class Views {
 
   /** True when the network's view has every change up to this version of the store. */
   covers(networkId: Id, storeVersion: number): boolean {
-    return !this.dirty.has(networkId) || (this.builtAt.get(networkId) ?? -1) >= storeVersion;
+    return !this.dirty.has(networkId) || (this.entries.get(networkId) ?? NOTHING).builtAt >= storeVersion;
   }
 
-  /** True when only the next build will give the task's node the view of one of its networks. */
+  /** True when the task's node lacks the view of one of its networks until the next build. */
   isAwaitedBy(task: Task): boolean {
     return (
       isPlaced(task) &&
@@ -157,17 +163,15 @@ export class Views {
     this.dirty.delete(networkId);
     if (after.view === undefined && this.store.view.get('network', networkId) === undefined) {
       this.entries.delete(networkId);
-      this.builtAt.delete(networkId);
     } else {
-      this.entries.set(networkId, after);
-      this.builtAt.set(networkId, storeVersion);
+      this.entries.set(networkId, { ...after, builtAt: storeVersion });
     }
     return before.view === after.view
       ? difference(before.recipients, after.recipients)
       : new Set([...before.recipients, ...after.recipients]);
   }
 
-  private next(networkId: Id, before: Entry, storeVersion: number): Entry {
+  private next(networkId: Id, before: Entry, storeVersion: number): Omit<Entry, 'builtAt'> {
     const { view } = this.store;
     const tasks = view.tasksByNetwork(networkId);
     const recipients = recipientsOf(view, networkId, tasks);

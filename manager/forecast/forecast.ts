@@ -10,14 +10,14 @@ import type { Forecast } from '../../shared/protocol/advice.ts';
 import { canaryRoom } from '../orchestrator/canary.ts';
 import { chooseNodes } from '../orchestrator/global.ts';
 import { groupInstances, type Instance, isUnassigned, isWanted } from '../orchestrator/instance.ts';
-import { chooseSlots } from '../orchestrator/replicated.ts';
-import { updateConfig } from '../orchestrator/update_config.ts';
+import { chooseSlots, MAX_NEW_SLOTS } from '../orchestrator/replicated.ts';
+import { updateConfig } from '../../shared/model/update_config.ts';
 import type { DataSources } from '../scheduler/data_placement.ts';
 import { unmetDependency } from '../scheduler/start_order.ts';
 import { type Place, type Replaced, Trial } from './trial.ts';
 
 /** New tasks that are played, and looks at a node in the rounds of an update. Both keep the answer quick. */
-const MAX_NEW_TASKS = 5_000;
+const MAX_NEW_TASKS = MAX_NEW_SLOTS;
 const MAX_NODE_LOOKS = 100_000;
 const MAX_ROUNDS = 1_000;
 

@@ -10,7 +10,7 @@ import { isRemovable, surplusHistory } from './obsolete_tasks.ts';
 import { chooseSlots } from './replicated.ts';
 import { promotion, shouldRestart } from './restart.ts';
 import { NO_MEMORY, planService } from './service_plan.ts';
-import { DEFAULT_UPDATE } from './update_config.ts';
+import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
 
 const PENDING: TaskStatus = { state: 'pending', timestamp: 0, message: '', error: 'no node', ports: [] };
 const N1 = node({ id: 'n1' });

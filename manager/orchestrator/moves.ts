@@ -14,7 +14,7 @@ import { proofMs } from './handover.ts';
 import { type HealContext, type Healed, isLost, shutDown } from './heal.ts';
 import { type Instance, isStopped, isUnassigned, isWanted, type NodeLookup } from './instance.ts';
 import { type Decision, merge, removalSteps, type Step } from './plan.ts';
-import { DEFAULT_UPDATE } from './update_config.ts';
+import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
 
 /** A failed new task stays this long with its error, ms. Then a drain tries again. */
 const RETRY_MS = 10_000;

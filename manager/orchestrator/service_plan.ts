@@ -14,7 +14,7 @@ import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
 import { decideUpdate, type Unseen } from './update.ts';
-import { updateConfig } from './update_config.ts';
+import { updateConfig } from '../../shared/model/update_config.ts';
 import type { UpdateRun } from './update_run.ts';
 
 /** What a plan of some slots must know about the rest of its service. The service has no surplus slot. */

@@ -23,7 +23,7 @@ import {
   surplusSlots,
 } from './slot_choice.ts';
 import { SlotTable } from './slot_table.ts';
-import { updateConfig } from './update_config.ts';
+import { updateConfig } from '../../shared/model/update_config.ts';
 import { isResumed, newRun, observe, type UpdateRun, withStored } from './update_run.ts';
 
 /** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
@@ -225,7 +225,7 @@ export class SlotCensus implements Census {
     return this.nodes?.nodeOf(slot) ?? slot;
   }
 
-  /** That of the slot, or none. */
+  /** The slot's instance. Empty if the slot has no task. */
   private instancesOf(slot: number, view: ReadView): ReadonlyMap<string, Instance> {
     return groupInstances(view.tasksBySlot(this.service.id, this.keyOf(slot)), this.nodes !== undefined);
   }

@@ -14,7 +14,7 @@ import { noteRejections } from './rejections.ts';
 import { rank, replicasOf, servingNode } from './replicated.ts';
 import type { Part } from './service_plan.ts';
 import type { SlotFacts, SlotTable } from './slot_table.ts';
-import { DEFAULT_UPDATE, updateConfig } from './update_config.ts';
+import { DEFAULT_UPDATE, updateConfig } from '../../shared/model/update_config.ts';
 import { progressOf, type UpdateRun } from './update_run.ts';
 
 /** The steps of more slots would not fit into the plan's transaction. */
@@ -61,7 +61,7 @@ export function factsOf(instance: Instance, context: FactsContext, isChanged: bo
 }
 
 /** A node of a global service has facts only while it keeps a task. */
-export interface NodeFacts {
+export interface NodeSlotFacts {
   readonly facts: SlotFacts | undefined;
   /** It has no facts, but it needs a step or has news for the leader's memory. */
   readonly isDue: boolean;
@@ -69,13 +69,13 @@ export interface NodeFacts {
   readonly isLeft: boolean;
 }
 
-/** @param instances that of this node, or none */
+/** @param instances has the node's instance, or is empty */
 export function nodeFactsOf(
   nodeId: Id,
   instances: ReadonlyMap<string, Instance>,
   context: FactsContext,
   isChanged: boolean,
-): NodeFacts {
+): NodeSlotFacts {
   const { service, nodes, rejections } = context;
   const node = nodes(nodeId);
   const { keep, drop, missing } = chooseNodes(service, instances, node === undefined ? [] : [node]);

@@ -12,7 +12,7 @@ import {
   startDeadline,
   type UpdateRun,
 } from './update_run.ts';
-import { updateConfig } from './update_config.ts';
+import { updateConfig } from '../../shared/model/update_config.ts';
 import { canaryRoom, canaryStatus } from './canary.ts';
 
 export interface UpdateDecision extends Decision {

@@ -8,7 +8,7 @@ import type { Healed } from './heal.ts';
 import { endedByItself, isWanted } from './instance.ts';
 import { placeDeadlineMs } from './place_wait.ts';
 import { restartPolicy } from './restart.ts';
-import { updateConfig } from './update_config.ts';
+import { updateConfig } from '../../shared/model/update_config.ts';
 import { updateDeadlineMs } from '../../shared/model/rollout.ts';
 
 export interface UpdateRun {

@@ -18,7 +18,7 @@ const MAX_OBJECTS_PER_LINE = 500;
 const GATHER_MS = 100;
 /** A follower gets no event when it loses its leader, so it looks this often. */
 const LEADER_CHECK_MS = 2_000;
-/** A reader that falls so many more objects behind than there were tasks must watch again. */
+/** A reader must watch again when its backlog is this much larger than the number of tasks at its start. */
 const MAX_BACKLOG = 100_000;
 
 export interface OverviewDependencies {

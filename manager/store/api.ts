@@ -3,7 +3,7 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task, TaskState } from '../../shared/model/task.ts';
+import type { Task } from '../../shared/model/task.ts';
 import type { IndexName } from './indexes.ts';
 import type { TaskCounts } from './task_counts.ts';
 
@@ -22,9 +22,8 @@ export interface ReadView {
   tasksByService(serviceId: Id): readonly Task[];
   taskCounts(serviceId: Id): TaskCounts;
   tasksByNode(nodeId: Id): readonly Task[];
-  /** @param slot see `slotOf` */
+  /** @param slot its number, or the node for a service with a task on each node (`slotOf`) */
   tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[];
-  tasksByDesiredState(state: TaskState): readonly Task[];
   /** Tasks with a network attachment to this network, in any state. */
   tasksByNetwork(networkId: Id): readonly Task[];
   tasksBySecret(secretId: Id): readonly Task[];

@@ -28,7 +28,7 @@ function frozenCopy<V>(value: V): V {
   return Object.isFrozen(value) ? value : deepFreeze(Object.assign({}, value));
 }
 
-/** Most tasks have no ports, and many no networks. One list for all is less for the garbage collector to mark. */
+/** Most tasks have no ports, and many no networks. They share one empty list, which saves the garbage collector work. */
 const NONE: readonly never[] = Object.freeze([]);
 
 function frozenStatus(status: TaskStatus): TaskStatus {

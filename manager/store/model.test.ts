@@ -119,6 +119,17 @@ function bare<V extends { readonly id: string }>(objects: Iterable<V>): readonly
     .map((object) => ({ ...object, meta: undefined }));
 }
 
+function expectStored(store: ReplicatedStore, model: Model): void {
+  expectEqual(store.view, model);
+  const tasks = [...model.task.values()];
+  for (const key of TASK_STATES) {
+    const scanned = store.scan('task', { within: { index: 'desiredState', key } });
+    expect(bare(scanned)).toEqual(bare(tasks.filter((t) => t.desiredState === key)));
+    const wanted = tasks.filter((t) => t.desiredState === 'running' && t.status.state === key);
+    expect(store.wantedTasks.get(key) ?? 0).toBe(wanted.length);
+  }
+}
+
 function expectEqual(view: ReadView, model: Model): void {
   const tasks = [...model.task.values()];
   const services = [...model.service.values()];
@@ -143,11 +154,6 @@ function expectEqual(view: ReadView, model: Model): void {
     expect(bare(view.byName('service', k))).toEqual(bare(services.filter((s) => s.spec.name === k)));
     expect(bare(view.servicesByNetwork(k))).toEqual(
       bare(services.filter((s) => s.spec.task.networks.some((n) => n.target === k))),
-    );
-  }
-  for (const state of TASK_STATES) {
-    expect(bare(view.tasksByDesiredState(state))).toEqual(
-      bare(tasks.filter((t) => t.desiredState === state)),
     );
   }
   for (const prefix of ['', 'a', 'ab', 'b', 'x']) {
@@ -199,11 +205,11 @@ test.each([
           if (waits) {
             await Promise.all(riding);
             riding = [];
-            expectEqual(leader.view, model);
+            expectStored(leader, model);
           }
         }
         await Promise.all(riding);
-        expectEqual(leader.view, model);
+        expectStored(leader, model);
 
         const follower = memoryStore({ codec });
         for (const { index, data } of log) {
@@ -214,7 +220,7 @@ test.each([
         const restored = memoryStore({ codec });
         await restored.restore(leader.version, chunksOf(leader.snapshot(), chunkSize));
         expect(contents(restored)).toEqual(contents(leader));
-        expectEqual(restored.view, model);
+        expectStored(restored, model);
       },
     );
     await fc.assert(property, { numRuns: 60 });

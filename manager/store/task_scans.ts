@@ -3,14 +3,14 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Range, Store } from './api.ts';
 
-/** The tasks of a service, all as they are at the first step. */
+/** The tasks of a service, as they were when the iteration began. */
 export function scanService(store: Pick<Store, 'scan'>, serviceId: Id): Iterable<Task> {
   return store.scan('task', { within: { index: 'service', key: serviceId } });
 }
 
 /**
- * The tasks that exist at the first step, each as it is at its own step. So a reader that also follows the commits never
- * gets an older version after a newer one.
+ * The tasks that existed when the iteration began, each in its newest version. So a reader that also follows the commits
+ * never gets an older version after a newer one.
  */
 export function* presentTasks(
   store: Pick<Store, 'scan' | 'view'>,

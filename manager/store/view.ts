@@ -2,7 +2,7 @@
 // indexes.
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task, TaskState } from '../../shared/model/task.ts';
+import type { Task } from '../../shared/model/task.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
 import { slotKey } from './indexes.ts';
 import type { Source } from './source.ts';
@@ -49,10 +49,6 @@ export class View implements ReadView {
 
   tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[] {
     return this.source.lookup('task', 'slot', slotKey(serviceId, slot));
-  }
-
-  tasksByDesiredState(state: TaskState): readonly Task[] {
-    return this.source.lookup('task', 'desiredState', state);
   }
 
   tasksByNetwork(networkId: Id): readonly Task[] {

@@ -140,7 +140,7 @@ export function isAddressClaimTask(task: Task): task is AddressClaimTask {
   return task.work === 'address-claim';
 }
 
-/** The number of the task's slot. A service with a task on each node has no numbers, so there it is the node. */
+/** The number of the task's slot. For a global service or job, the id of the task's node. */
 export function slotOf({ slot, nodeId }: Task): number | Id {
   return slot || nodeId;
 }

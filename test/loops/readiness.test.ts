@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { DEFAULT_UPDATE } from '../../manager/orchestrator/update_config.ts';
+import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
 import { taskSpec } from '../support/objects.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 

@@ -1,5 +1,5 @@
 // Lets a few tasks at a time get their network and their container. If a hundred began together, skeind would make all
-// their networks on one core first, and no replica would run before the last one was created.
+// their networks on one core first, and the runtime would have nothing to do meanwhile.
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
@@ -17,7 +17,7 @@ export class StartLine {
     this.clock = clock;
   }
 
-  /** Runs the work in the order of the calls. Rejects without running it when the signal is aborted by its turn. */
+  /** Runs the work in the order of the calls. If the signal is aborted during the wait, the work does not run. */
   async run<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
     const { result } = await this.places.run(async () => {
       signal.throwIfAborted();

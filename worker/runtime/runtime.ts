@@ -33,7 +33,7 @@ import { isAlive, signalProcess } from './host/process_identity.ts';
 import { signalNumber } from './spec/signals.ts';
 import { EXIT_KILLED, HALF_CREATED, newState } from './state/new_state.ts';
 
-/** Containers started at a time. More would not finish sooner, because a start is processor work of the kernel. */
+/** Containers created at a time. More would not finish sooner, because this is processor work of the kernel. */
 const DEFAULT_CONCURRENCY = 4;
 /** How often logs and monitors are rechecked. Events report changes at once, so this only finds missed ones. */
 const SWEEP_PERIOD_MS = 5_000;

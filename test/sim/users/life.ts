@@ -1,6 +1,6 @@
 // Simulates the user of jobs, schedules, versions, canaries, drains and rebalances. It also ends the containers of jobs,
 // as their programs would.
-import { DEFAULT_UPDATE } from '../../../manager/orchestrator/update_config.ts';
+import { DEFAULT_UPDATE } from '../../../shared/model/update_config.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { openRuns } from '../../../shared/model/job.ts';
 import { runningRebalance } from '../../../shared/model/move.ts';

@@ -1,5 +1,6 @@
 // Calls the OCI runtime program, runc or crun. Each call has a time limit. `ContainerRuntime` decides when to call it.
 import type { Socket } from 'node:net';
+import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
@@ -13,6 +14,8 @@ import { CrunShortcuts } from './crun_shortcuts.ts';
 
 /** One call takes 5 to 20 ms. A machine under full load may need a thousand times that, but not more. */
 const CALL_TIMEOUT_MS = 30_000;
+/** Calls of `start` at a time. They have a queue of their own, so that they do not wait behind creations. */
+const STARTS_AT_ONCE = 4;
 /** As much of a health probe's output as Docker keeps. */
 const EXEC_OUTPUT_MAX_BYTES = 4096;
 /** runc and crun only need a PATH for their helpers. */
@@ -29,6 +32,7 @@ export class OciRuntime {
   private readonly clock: Clock;
   private readonly stateRoot: string;
   private readonly crun: CrunShortcuts;
+  private readonly starts = new Semaphore(STARTS_AT_ONCE);
   private creations = 0;
 
   /** @param options.stateRoot the directory of the program's own state (`--root`), on a tmpfs */
@@ -48,7 +52,7 @@ export class OciRuntime {
     this.crun = new CrunShortcuts(options);
   }
 
-  /** The command line up to the verb. On hybrid cgroups it serves only the verbs that neither make nor change a cgroup. */
+  /** The command line up to the verb. `create` and `update` need `prefix` instead. */
   program(id: string): CommandLine {
     return { file: this.programsOf(id).path, args: ['--root', this.stateRoot] };
   }
@@ -87,7 +91,7 @@ export class OciRuntime {
       return;
     }
     const { file, args } = this.program(id);
-    await this.expect(id, 'start', { file, args: [...args, 'start', id] });
+    await this.starts.run(() => this.expect(id, 'start', { file, args: [...args, 'start', id] }));
   }
 
   /**

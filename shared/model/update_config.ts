@@ -1,5 +1,5 @@
 // The settings by which a service is updated.
-import type { Service, UpdateConfig } from '../../shared/model/service.ts';
+import type { Service, UpdateConfig } from './service.ts';
 
 /** Docker's defaults. */
 export const DEFAULT_UPDATE: UpdateConfig = {
