@@ -167,7 +167,7 @@ build_product() { # FILE
   # shellcheck disable=SC2064
   trap "rm -rf '$work'" EXIT
   cd "$tree"
-  cp -a bin dist proto package.json "$work/"
+  cp -a bin dist package.json "$work/"
   if [ "${SKEIN_LAB_VM_SOURCES:-}" = 1 ]; then
     cp -a node_modules shared manager worker daemon cli test ./*.ts ./*.json "$work/"
   else

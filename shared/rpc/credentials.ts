@@ -35,6 +35,9 @@ export type Trust =
   /** A joining node that asks for the root, to check it against its token. */
   | { readonly kind: 'unverified' };
 
+/** Without `ca`, Node.js would read its public roots first. That takes 35 ms, and `verify` needs none of them. */
+const CLIENT_SETTINGS = { ...TLS_SETTINGS, ca: [] };
+
 /** Cached, because reading a certificate and its key costs as much as a handshake. */
 const contexts = new WeakMap<Identity, SecureContext>();
 
@@ -113,12 +116,12 @@ export class TrustCredentials {
 
   private secureContext(): SecureContext {
     if (this.trust.kind !== 'member') {
-      return createSecureContext(TLS_SETTINGS);
+      return createSecureContext(CLIENT_SETTINGS);
     }
     const identity = this.trust.identity.get();
     const context =
       contexts.get(identity) ??
-      createSecureContext({ ...TLS_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
+      createSecureContext({ ...CLIENT_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
     contexts.set(identity, context);
     return context;
   }

@@ -1,5 +1,4 @@
-// Writes Protocol Buffers fields straight into a buffer, for the few messages that a manager writes by the hundred
-// thousand. It knows no schema.
+// Writes Protocol Buffers fields straight into a buffer. It knows no schema.
 
 const FIRST_BYTES = 1_024;
 /** A tag and a varint of 64 bits. */
@@ -10,15 +9,25 @@ const SHORT_TEXT = 40;
 /** A writer is used again unless its message was larger than this. */
 const MAX_KEPT_BYTES = 2 * 1024 * 1024;
 
-let spare: FieldWriter | undefined;
+interface Range {
+  readonly least: bigint;
+  readonly most: bigint;
+}
+
+const INT64: Range = { least: -(2n ** 63n), most: 2n ** 63n - 1n };
+const UINT64: Range = { least: 0n, most: 2n ** 64n - 1n };
+
+/** One for each depth of nested calls of `written`. */
+const spare: FieldWriter[] = [];
 
 /** The bytes of one message. `write` must not keep the writer. */
 export function written(write: (writer: FieldWriter) => void): Buffer {
-  const writer = spare ?? new FieldWriter();
-  spare = undefined;
+  const writer = spare.pop() ?? new FieldWriter();
   write(writer);
   const bytes = writer.take();
-  spare = bytes.length > MAX_KEPT_BYTES ? undefined : writer;
+  if (bytes.length <= MAX_KEPT_BYTES) {
+    spare.push(writer);
+  }
   return bytes;
 }
 
@@ -26,15 +35,31 @@ export class FieldWriter {
   private buffer = Buffer.allocUnsafe(FIRST_BYTES);
   private at = 0;
 
-  /** An `int64`, `uint64`, `bool` or enum. Zero is written too. */
+  /** An `int64`, `bool` or enum. Zero is written too. A value beyond the type's range becomes the nearest one. */
   integer(field: number, value: number): void {
+    this.within(field, value, INT64);
+  }
+
+  /** The same for a `uint64`. */
+  unsigned(field: number, value: number): void {
+    this.within(field, value, UINT64);
+  }
+
+  double(field: number, value: number): void {
+    this.reserve(MAX_HEAD_BYTES);
+    this.varint((field << 3) | 1);
+    this.at = this.buffer.writeDoubleLE(value, this.at);
+  }
+
+  private within(field: number, value: number, { least, most }: Range): void {
     this.reserve(MAX_HEAD_BYTES);
     this.varint(field << 3);
     if (value >= 0 && Number.isSafeInteger(value)) {
       this.varint(value);
       return;
     }
-    let rest = BigInt.asUintN(64, BigInt(Math.trunc(value)));
+    const whole = value <= least ? least : value >= most ? most : BigInt(Math.trunc(value) || 0);
+    let rest = BigInt.asUintN(64, whole);
     for (; rest > 0x7fn; rest >>= 7n) {
       this.buffer[this.at++] = Number(rest & 0x7fn) | 0x80;
     }
@@ -48,11 +73,12 @@ export class FieldWriter {
     this.close(start);
   }
 
-  /** A message that is encoded already. */
+  /** Bytes, or a message that is encoded already. */
   message(field: number, bytes: Uint8Array): void {
-    const start = this.open(field);
+    this.reserve(MAX_HEAD_BYTES);
+    this.varint((field << 3) | 2);
+    this.varint(bytes.length);
     this.fields(bytes);
-    this.close(start);
   }
 
   /** Fields that are encoded already. */

@@ -1,4 +1,4 @@
-// The schema of all cluster protocols but raft's own messages: one load of the .proto files for a process.
+// The schema of all cluster protocols but raft's own messages.
 import type { ProtoGrpcType as Backup } from './generated/backup.ts';
 import type { ProtoGrpcType as Ca } from './generated/ca.ts';
 import type { ProtoGrpcType as Channels } from './generated/channels.ts';
@@ -36,19 +36,4 @@ interface Types {
   };
 }
 
-export const messages = openSchema<Types>([
-  'backup.proto',
-  'ca.proto',
-  'channels.proto',
-  'control.proto',
-  'dispatcher.proto',
-  'empty.proto',
-  'figures.proto',
-  'images.proto',
-  'logs.proto',
-  'objects.proto',
-  'overview.proto',
-  'raft_membership.proto',
-  'specs.proto',
-  'store.proto',
-]);
+export const messages = openSchema<Types>();

@@ -20,7 +20,7 @@ import type { RaftSnapshotPart__Output } from './generated/skein/v1/RaftSnapshot
 import { decodeMember, encodeMember } from './raft_membership.ts';
 import { bytesCodec, openSchema, type Encoded } from './schema.ts';
 
-const messages = openSchema<ProtoGrpcType>(['raft.proto']);
+const messages = openSchema<ProtoGrpcType>();
 
 /** Raft's numbers are never negative and exact. */
 const number = (value: number, field: string): number => integer(value, field);

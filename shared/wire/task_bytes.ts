@@ -52,8 +52,8 @@ function writeFields(writer: FieldWriter, task: Task): void {
   }
   writer.text(TASK.id, task.id);
   const meta = writer.open(TASK.meta);
-  // The field has no sign, and the store's provisional versions are negative.
-  writer.integer(META.version, Math.max(0, task.meta.version));
+  // The store's provisional versions are negative.
+  writer.unsigned(META.version, task.meta.version);
   writer.integer(META.createdAt, encodeTime(task.meta.createdAt));
   writer.integer(META.updatedAt, encodeTime(task.meta.updatedAt));
   writer.close(meta);

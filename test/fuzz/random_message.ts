@@ -68,6 +68,8 @@ function fieldOf(protos: Protos, owner: Described, field: Field, random: Random,
     }
     case 'TYPE_BOOL':
       return Buffer.concat([varint(field.number * 8), varint(randomInt(random, 0, 1))]);
+    case 'TYPE_UINT32':
+      return Buffer.concat([varint(field.number * 8), varint(pick(random, NUMBERS) % 2 ** 32)]);
     default:
       return Buffer.concat([varint(field.number * 8), varint(pick(random, NUMBERS))]);
   }

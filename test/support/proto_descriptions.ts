@@ -1,8 +1,10 @@
 // The .proto files as descriptions of their messages, for tests that must know every field there is.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
+import { MESSAGES } from '../../shared/wire/generated/layouts.ts';
+import type { FieldRow } from '../../shared/wire/layout.ts';
 
 export interface Field {
   readonly name: string;
@@ -43,24 +45,15 @@ export function loadProtos(): Protos {
     defaults: true,
     oneofs: true,
   });
-  return { definitions, unions: unionsOf(files.map((file) => readFileSync(join(folder, file), 'utf8'))) };
+  return {
+    definitions,
+    unions: new Map(Object.entries(MESSAGES).map(([name, rows]) => [name, unionsOf(rows)])),
+  };
 }
 
-/**
- * Reads the unions from the text: proto-loader's descriptions give every field a union's number, also those in none.
- */
-function unionsOf(texts: readonly string[]): Protos['unions'] {
-  const found = new Map<string, Map<string, string>>();
-  for (const text of texts) {
-    for (const [, message = '', body = ''] of text.matchAll(/^message (\w+) \{([\s\S]*?)^\}/gm)) {
-      for (const [, union = '', members = ''] of body.matchAll(/oneof (\w+) \{([^}]*)\}/g)) {
-        for (const [, field = ''] of members.matchAll(/(\w+) = \d+;/g)) {
-          found.set(message, (found.get(message) ?? new Map()).set(field, union));
-        }
-      }
-    }
-  }
-  return found;
+/** proto-loader's descriptions give every field a union's number, also those in none. */
+function unionsOf(rows: readonly FieldRow[]): ReadonlyMap<string, string> {
+  return new Map(rows.flatMap(([, name, , , union]) => (union === undefined ? [] : [[name, union]])));
 }
 
 /** @param within the message whose field is of this type: maps are types of their message's own */
