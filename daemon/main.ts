@@ -3,6 +3,7 @@ import { errorMessage } from '../shared/errors.ts';
 import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger } from '../shared/log.ts';
 import { SKEIN_VERSION } from './api/version.ts';
+import { paceCompiler } from './compile_pace.ts';
 import { Daemon } from './daemon.ts';
 import { isMachineStopping, takeEndMark } from './host/machine_state.ts';
 import { type DaemonOptions, parseOptions, USAGE } from './flags/options.ts';
@@ -16,6 +17,7 @@ function fail(error: unknown): never {
 }
 
 async function run(options: DaemonOptions): Promise<void> {
+  paceCompiler();
   const log = createLogger(options.logLevel, { process: 'skeind' });
   const daemon = new Daemon({ log }, options);
   const stop = async (signal: NodeJS.Signals): Promise<void> => {

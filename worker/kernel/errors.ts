@@ -4,6 +4,9 @@ import { constants } from 'node:os';
 import { getSystemErrorMap } from 'node:util';
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 
+/** Node.js builds this map anew for each call. */
+const SYSTEM_ERRORS = getSystemErrorMap();
+
 const KIND_OF: Readonly<Record<string, ErrorKind>> = {
   ENOENT: 'not-found',
   ENODEV: 'not-found',
@@ -25,7 +28,7 @@ const KIND_OF: Readonly<Record<string, ErrorKind>> = {
 /** The name of an errno, e.g. `EBUSY` for 16. `E<number>` if Node does not know it. */
 export function errnoName(errno: number): string {
   return (
-    getSystemErrorMap().get(-errno)?.[0] ??
+    SYSTEM_ERRORS.get(-errno)?.[0] ??
     Object.entries(constants.errno).find(([, value]) => value === errno)?.[0] ??
     `E${errno}`
   );
@@ -33,7 +36,7 @@ export function errnoName(errno: number): string {
 
 /** The text of an errno, by its name. Empty if Node does not know it. */
 export function errnoText(name: string): string {
-  return [...getSystemErrorMap().values()].find(([known]) => known === name)?.[1] ?? '';
+  return [...SYSTEM_ERRORS.values()].find(([known]) => known === name)?.[1] ?? '';
 }
 
 /**
@@ -42,7 +45,7 @@ export function errnoText(name: string): string {
  */
 export function kernelError(call: string, errno: number, subject: string, hint = ''): SkeinError {
   const name = errnoName(errno);
-  const text = getSystemErrorMap().get(-errno)?.[1] ?? 'unknown error';
+  const text = SYSTEM_ERRORS.get(-errno)?.[1] ?? 'unknown error';
   const advice =
     hint !== ''
       ? hint

@@ -33,6 +33,8 @@ export const raw = {
   ),
   recv: bind('int64_t recv(int fd, uint8_t *data, uint64_t length, int flags)'),
   close: bind('int close(int fd)'),
+  memfd_create: bind('int memfd_create(const char *name, uint32_t flags)'),
+  fcntl: bind('int fcntl(int fd, int command, int64_t value)'),
   dup3: bind('int dup3(int fd, int other, int flags)'),
   syscall: bind('int64_t syscall(int64_t number, int64_t a, int64_t b, int64_t c)'),
   // glibc has these three by name only since 2.36.

@@ -1,6 +1,6 @@
 // Creates, enters and removes network namespaces. A bind mount keeps a namespace alive while no process is in it. The home
 // namespace is the one in which skeind was started, which need not be that of pid 1.
-import { closeSync, mkdirSync, openSync, rmSync, statfsSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, rmSync, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { assert } from '../../shared/errors.ts';
 import { hasErrno } from './errors.ts';
@@ -37,7 +37,8 @@ export function openNamespace(path: string): number {
 /** Whether `path` is a pinned namespace. After a reboot only a plain file is left of it. */
 export function isNamespace(path: string): boolean {
   try {
-    return statfsSync(path).type === NSFS_MAGIC;
+    // Most paths are new, and an exception costs more than a second call.
+    return existsSync(path) && statfsSync(path).type === NSFS_MAGIC;
   } catch (error) {
     if (hasErrno(error, 'ENOENT', 'ENOTDIR')) {
       return false;

@@ -38,6 +38,9 @@ const NFNL_MSG_BATCH = { BEGIN: 0x10, END: 0x11 } as const;
 /** The kernel marks the dump of a table that changed meanwhile. Such a dump is repeated, up to this many times. */
 const DUMP_ATTEMPTS = 5;
 
+/** All sockets share it. No answer is left in it when a call returns or yields. */
+const received = Buffer.alloc(RECEIVE_BYTES);
+
 /** The result of one request in a batch. errno 0 is success. */
 export interface Outcome {
   readonly request: Request;
@@ -47,7 +50,6 @@ export interface Outcome {
 
 export class NetlinkSocket {
   private readonly fd: number;
-  private readonly buffer = Buffer.alloc(RECEIVE_BYTES);
   private sequence = 0;
   private closed = false;
 
@@ -212,10 +214,10 @@ export class NetlinkSocket {
   }
 
   private receive(label: string): Message[] {
-    const length = raw.recv(this.fd, this.buffer, this.buffer.length, 0);
+    const length = raw.recv(this.fd, received, received.length, 0);
     if (length < 0) {
       throw kernelError('recv', lastErrno(), label);
     }
-    return decodeMessages(this.buffer.subarray(0, length));
+    return decodeMessages(received.subarray(0, length));
   }
 }

@@ -80,10 +80,7 @@ export class ContainerRuntime implements Startable {
       exits: join(options.execRoot, 'exits'),
     };
     this.cgroupParent = options.cgroupParent ?? 'skein';
-    this.oci = new OciRuntime(
-      { ...dependencies, madeBy: (id) => this.states.get(id)?.runtime },
-      { stateRoot: join(options.execRoot, 'oci') },
-    );
+    this.oci = new OciRuntime({ ...dependencies, madeBy: (id) => this.states.get(id)?.runtime }, options);
     this.bundles = new ContainerBundles({ ...dependencies, oci: this.oci }, this.paths);
     this.execs = new ExecSessions({
       ...{ ...dependencies, oci: this.oci, emit: this.emit },
@@ -115,7 +112,7 @@ export class ContainerRuntime implements Startable {
     for (const directory of [this.paths.bundles, this.paths.runs]) {
       await mkdir(directory, { recursive: true, mode: 0o700 });
     }
-    await this.exits.start();
+    await Promise.all([this.exits.start(), this.oci.followProgram()]);
     this.logs.start();
     this.running = true;
     for (const id of await entriesOf(this.paths.bundles)) {
@@ -137,6 +134,7 @@ export class ContainerRuntime implements Startable {
     this.exits.stop();
     this.execs.stop();
     await this.pending.settled();
+    this.oci.close();
     await this.outlets.stop();
     await this.logs.stop();
     if (this.states.all().every((state) => state.phase === 'exited')) {
@@ -178,7 +176,7 @@ export class ContainerRuntime implements Startable {
     });
     this.states.note(state);
     try {
-      await this.logs.begin(state);
+      await (before && this.logs.begin(state));
       const located = await this.bundles.locate(desired);
       const root = await this.bundles.layOut(located, state);
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
@@ -383,6 +381,7 @@ export class ContainerRuntime implements Startable {
   }
 
   private async sweep(): Promise<void> {
+    await this.oci.followProgram();
     for (const state of this.states.all()) {
       if (state.phase === 'running') {
         await this.logs.follow(state);

@@ -34,6 +34,9 @@ const PROTOCOLS = [
   { number: 6, checksumOffset: 16 },
 ] as const;
 
+/** The requests are the same for every task. All name servers have one address. */
+const translations = new Map<string, readonly Request[]>();
+
 /**
  * Port where a namespace's name server must listen so that programs reach it at port 53 of the address.
  * @returns 53 itself if the kernel refuses the translation. The container then cannot use that port
@@ -58,7 +61,8 @@ export function listeningPort(log: Logger, namespace: NamespaceRef, address: str
 function translatePort(namespace: NamespaceRef, address: string): void {
   const socket = new NetlinkSocket(namespace, NETLINK_NETFILTER);
   try {
-    const table = translation(address);
+    const table = translations.get(address) ?? translation(address);
+    translations.set(address, table);
     try {
       socket.transact(NFNL_SUBSYS_NFTABLES, table);
     } catch (error) {

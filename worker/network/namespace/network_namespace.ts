@@ -341,7 +341,8 @@ export class NetworkNamespace implements TaskNetwork {
   }
 
   private makeLink(kernel: NamespaceKernel, link: LinkObject, action: 'put' | 'resize'): void {
-    const port = Array.from(this.ports.values()).find(
+    // A new link is the newest task's.
+    const port = Array.from(this.ports.values()).findLast(
       ({ attachment }) => taskLinkName(attachment.taskId) === link.name,
     );
     const { networkId, path, isEncrypted, dependencies } = this;

@@ -133,7 +133,7 @@ export class SandboxKeeper {
     const added = this.interfaces.chooseOneMore(
       { ...held.request, networks: request.networks },
       interfaces,
-      this.addresses(),
+      () => this.addresses(),
     );
     if (ports.length > 0 && added.some(({ isDefault, direct }) => isDefault && direct !== undefined)) {
       throw hostPortDirect(taskId);
@@ -269,7 +269,7 @@ export class SandboxKeeper {
   private async make(request: AttachRequest, isolated: boolean, namespace?: number): Promise<Sandbox> {
     const { taskId } = request;
     const path = this.pathOf(taskId);
-    const interfaces = isolated ? [] : this.interfaces.choose(request, this.addresses());
+    const interfaces = isolated ? [] : this.interfaces.choose(request, () => this.addresses());
     const way = interfaces.find(({ isDefault }) => isDefault);
     if (request.hostPorts.length > 0 && way === undefined) {
       throw hostPortInternal(taskId);

@@ -29,6 +29,9 @@ import {
 } from './interfaces.ts';
 import type { SandboxRecord } from './sandbox_records.ts';
 
+/** The addresses in use. Only a task on the node's own network asks, because the list grows with the tasks. */
+type Taken = () => readonly string[];
+
 interface Attachment {
   readonly networkId: Id;
   readonly address: string;
@@ -61,10 +64,9 @@ export class TaskInterfaces {
 
   /**
    * The interfaces for the networks of a request, in its order.
-   * @param taken addresses in use on the node's own network
    * @throws SkeinError `address-missing`, `address-outside`, `local-exhausted` or `network-gone`
    */
-  choose(request: AttachRequest, taken: readonly string[]): SandboxInterface[] {
+  choose(request: AttachRequest, taken: Taken): SandboxInterface[] {
     return chooseInterfaces(this.networksOf(request, taken));
   }
 
@@ -72,7 +74,7 @@ export class TaskInterfaces {
   chooseOneMore(
     request: AttachRequest,
     present: readonly SandboxInterface[],
-    taken: readonly string[],
+    taken: Taken,
   ): SandboxInterface[] {
     const added = this.networksOf(request, taken).map((network) => oneMoreInterface(present, network));
     const twice = present.find(({ name }) => added.some((item) => item.name === name));
@@ -93,7 +95,7 @@ export class TaskInterfaces {
     }
   }
 
-  private networksOf(request: AttachRequest, taken: readonly string[]): readonly SandboxNetwork[] {
+  private networksOf(request: AttachRequest, taken: Taken): readonly SandboxNetwork[] {
     const attachments =
       request.networks.length === 0
         ? [this.localAttachment(taken)]
@@ -185,8 +187,8 @@ export class TaskInterfaces {
     };
   }
 
-  private localAttachment(taken: readonly string[]): Attachment {
-    const address = freeLocalAddress(new Set(taken));
+  private localAttachment(taken: Taken): Attachment {
+    const address = freeLocalAddress(new Set(taken()));
     const six = this.dependencies.host.hasIpv6 && { address6: localAddress6(address) };
     return { networkId: LOCAL_NETWORK_ID, address, ...six };
   }

@@ -145,7 +145,9 @@ export async function readAccountFile(root: string, path: string): Promise<strin
 
 /** Creates the working directory if the image lacks it, as Docker does. */
 export async function ensureDirectory(root: string, path: string): Promise<void> {
-  await mkdir(await resolveInRoot(root, path), { recursive: true, mode: 0o755 });
+  if (path !== '/') {
+    await mkdir(await resolveInRoot(root, path), { recursive: true, mode: 0o755 });
+  }
 }
 
 async function linkLayers(bundle: string, lowerDirs: readonly string[]): Promise<readonly string[]> {

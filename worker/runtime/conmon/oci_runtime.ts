@@ -1,9 +1,11 @@
 // Calls the OCI runtime program, runc or crun. Each call has a time limit. `ContainerRuntime` decides when to call it.
 import type { Socket } from 'node:net';
+import { join } from 'node:path';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
+import type { Logger } from '../../../shared/log.ts';
 import { killWhenAborted } from '../../kernel/child_result.ts';
 import { type SpawnedProcess, spawnProcess } from '../../kernel/spawn.ts';
 import type { ExecResult, ProbeCommand } from '../api.ts';
@@ -11,6 +13,7 @@ import { runtimeFailed } from '../errors.ts';
 import type { RuntimePrograms } from '../host/host_facts.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 import { CrunShortcuts } from './crun_shortcuts.ts';
+import { SealedCrun } from './sealed_crun.ts';
 
 /** One call takes 5 to 20 ms. A machine under full load may need a thousand times that, but not more. */
 const CALL_TIMEOUT_MS = 30_000;
@@ -32,29 +35,48 @@ export class OciRuntime {
   private readonly clock: Clock;
   private readonly stateRoot: string;
   private readonly crun: CrunShortcuts;
+  private readonly sealed: SealedCrun | undefined;
   private readonly starts = new Semaphore(STARTS_AT_ONCE);
   private creations = 0;
 
-  /** @param options.stateRoot the directory of the program's own state (`--root`), on a tmpfs */
+  /** @param options.execRoot skeind's run-time directory, on a tmpfs */
   constructor(
     dependencies: {
       readonly clock: Clock;
+      readonly log: Logger;
       readonly programs: RuntimePrograms;
       /** Name of the program that created a container. Undefined: the daemon's own. */
       readonly madeBy: (id: string) => string | undefined;
     },
-    options: { readonly stateRoot: string },
+    { execRoot }: { readonly execRoot: string },
   ) {
     this.clock = dependencies.clock;
     this.programs = dependencies.programs;
     this.madeBy = dependencies.madeBy;
-    this.stateRoot = options.stateRoot;
-    this.crun = new CrunShortcuts(options);
+    this.stateRoot = join(execRoot, 'oci');
+    this.crun = new CrunShortcuts({ stateRoot: this.stateRoot });
+    const crun = [this.programs, this.programs.other].find((one) => one?.name === 'crun');
+    const trial = (file: string) => this.expect('', '--version', { file, args: ['--version'] });
+    this.sealed =
+      crun &&
+      new SealedCrun(
+        { log: dependencies.log, trial },
+        { installed: crun.path, link: join(execRoot, 'bin', 'crun') },
+      );
+  }
+
+  /** Takes up a crun that was installed or upgraded since the last call. */
+  async followProgram(): Promise<void> {
+    await this.sealed?.follow();
+  }
+
+  close(): void {
+    this.sealed?.close();
   }
 
   /** The command line up to the verb. `create` and `update` need `prefix` instead. */
   program(id: string): CommandLine {
-    return { file: this.programsOf(id).path, args: ['--root', this.stateRoot] };
+    return { file: this.pathOf(id), args: ['--root', this.stateRoot] };
   }
 
   /**
@@ -62,10 +84,10 @@ export class OciRuntime {
    * @param config of a container that is being created
    */
   prefix(id: string, config?: OciSpec): CommandLine {
-    const { hideUnified, path } = this.programsOf(id);
+    const { hideUnified } = this.programsOf(id);
     const propagates = (config?.linux.rootfsPropagation ?? 'rprivate') !== 'rprivate';
     const before = hideUnified?.[propagates ? 'propagating' : 'plain'] ?? [];
-    const [file, ...args] = [...before, path, '--root', this.stateRoot];
+    const [file, ...args] = [...before, this.pathOf(id), '--root', this.stateRoot];
     return { file, args };
   }
 
@@ -123,6 +145,11 @@ export class OciRuntime {
     const { file, args } = this.program(id);
     const probe = ['exec', '--process', command.processFile, '--pid-file', command.pidFile, id];
     return await this.call({ file, args: [...args, ...probe] }, command.timeoutMs, signal);
+  }
+
+  private pathOf(id: string): string {
+    const { name, path } = this.programsOf(id);
+    return name === 'crun' ? (this.sealed?.path ?? path) : path;
   }
 
   private programsOf(id: string): RuntimePrograms {

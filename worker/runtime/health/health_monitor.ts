@@ -43,6 +43,8 @@ export async function monitorHealth(
   const [processFile, pidFile] = [join(run, `${name}.json`), join(run, `${name}.pid`)];
   const shown = settings.isReadiness ? undefined : runtime;
   let state = INITIAL_HEALTH;
+  // On a full disk the next probe tries again.
+  let isWritten = false;
   let probes: readonly ProbeResult[] = [];
   const note = (): void =>
     shown?.noteHealth(id, { status: state.status, failingStreak: state.failingStreak, probes });
@@ -59,8 +61,10 @@ export async function monitorHealth(
     let exitCode = -1;
     let output = '';
     try {
-      // Written for each probe, because the disk may have been full before.
-      await writeProbe(runtime.bundleDirectory(id), processFile, settings.command);
+      if (!isWritten) {
+        await writeProbe(runtime.bundleDirectory(id), processFile, settings.command);
+        isWritten = true;
+      }
       const result = await runtime.exec(id, { processFile, pidFile, timeoutMs: settings.timeoutMs }, signal);
       exitCode = result.timedOut ? -1 : result.exitCode;
       output = result.timedOut ? `Health check exceeded timeout (${settings.timeoutMs} ms)` : result.output;

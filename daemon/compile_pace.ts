@@ -1,0 +1,13 @@
+// Makes V8 optimise only the really hot code of skeind. Most of its work runs a few hundred times in a burst, as when a
+// service starts. Compiling all that costs more than it saves, and takes a processor from the containers.
+import { setFlagsFromString } from 'node:v8';
+
+/** Bytes of bytecode that a function runs between two looks of V8's compiler: 15 times V8's own value. */
+const INTERRUPT_BUDGET = 1_000_000;
+
+/** For the entry file. Only V8 11, of Node.js 20, has this flag. */
+export function paceCompiler(): void {
+  if (process.versions.v8.startsWith('11.')) {
+    setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET}`);
+  }
+}
