@@ -163,7 +163,8 @@ mac_of() { printf '52:54:00:5e:%s:%02x' "$1" "$2"; } # NETWORK NUMBER
 
 boot_qemu() { # HOST NUMBER BASE WORDS ENGINE
   local host=$1 number=$2 base=$3 words=$4 accel=$5 cpu=host
-  [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=max; }
+  # qemu emulates the vector and string instructions of later models slowly. Without random addresses it can reuse translations.
+  [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=Westmere; words+=' init_on_alloc=0 norandmaps'; }
   # cache=unsafe: what the guest wrote survives its power-off in the memory of this machine. It need not reach the disk.
   in_switch qemu-system-x86_64 -name "$NAME-$host" -nodefaults -no-user-config -no-reboot \
     -display none -daemonize -pidfile "$RUN/$host/machine.pid" -machine pc -accel "$accel" -cpu $cpu -smp 1 -m "$MEMORY_MIB" \
