@@ -1,6 +1,6 @@
 // What many nodes and large services cost the leader. The manager is real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
-//   [--global] [--figures] [--stall SECONDS] [--restart] [--beside OTHER/bin/skeind] [--format json]
+//   [--global] [--publish] [--figures] [--stall SECONDS] [--restart] [--beside OTHER/bin/skeind] [--format json]
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
@@ -24,6 +24,7 @@ const { values } = parseArgs({
     replicas: { type: 'string', default: '10000,20000' },
     overlay: { type: 'boolean', default: false },
     global: { type: 'boolean', default: false },
+    publish: { type: 'boolean', default: false },
     figures: { type: 'boolean', default: false },
     stall: { type: 'string' },
     restart: { type: 'boolean', default: false },
@@ -40,6 +41,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   }
   if (values.global) {
     yield ['a global service runs', () => on.runGlobal()];
+  }
+  if (values.publish) {
+    yield ['all nodes have a published port', () => on.publishPort()];
   }
   yield ['docker service ls', () => on.docker('service', 'ls')];
   yield ['GET /nodes', () => on.get('/nodes')];

@@ -125,6 +125,19 @@ export class PlayedCluster {
     await this.untilRunning('global', 1, this.nodes.length);
   }
 
+  /** In a large cluster the first port also builds the routing mesh. */
+  async publishPort(): Promise<void> {
+    const { engine } = this.host;
+    await engine.call('POST', '/services/create', {
+      ...{ Name: 'published', Labels: { batch: 'published' }, TaskTemplate: ON_WORKERS },
+      EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 18_080 }] },
+    });
+    await this.untilRunning('published', 1, 1);
+    const { Id } = await engine.call<{ Id: string }>('GET', '/networks/ingress');
+    const allKnow = async () => this.nodes.every((node) => node.networkIds.has(Id));
+    await until(STEP_LIMIT_MS, 'all nodes know the mesh', allKnow, LOOK_MS);
+  }
+
   private async untilRunning(batch: string, count: number, replicas: number): Promise<void> {
     const { engine } = this.host;
     const path = `/services?status=true&filters=${filters({ label: [`batch=${batch}`] })}`;

@@ -9,10 +9,10 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
-import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
+import { skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
@@ -22,6 +22,8 @@ export class PlayedNode {
   /** It has got its assignments. */
   isReady = false;
   lostSessions = 0;
+  /** Those of which it has got a view. */
+  readonly networkIds = new Set<string>();
   private readonly number: number;
   private readonly connection: RpcConnection;
   private readonly taskIds = new Set<string>();
@@ -64,12 +66,20 @@ export class PlayedNode {
   private async session(signal: AbortSignal): Promise<void> {
     const said = new AsyncQueue<AgentMessage>(QUEUE_MAX);
     said.push(this.registration());
-    const dispatcher = client(dispatcherMethods, this.connection);
+    const dispatcher = client(skimmingMethods, this.connection);
     let beat: Timer | undefined;
+    let periodMs = 0;
+    // As an agent does it: the next beat does not wait for the answer to the last.
+    const beatLater = (): Timer =>
+      clock.after(periodMs, () => {
+        said.push({ kind: 'heartbeat' });
+        beat = beatLater();
+      });
     try {
       for await (const message of dispatcher.session(said, { peer: { kind: 'local' }, signal })) {
         if (message.kind === 'registered' || message.kind === 'heartbeat') {
-          beat = clock.after(message.heartbeatPeriodMs, () => said.push({ kind: 'heartbeat' }));
+          periodMs = message.heartbeatPeriodMs;
+          beat ??= beatLater();
         } else if (message.kind === 'assignments') {
           this.isReady = true;
           this.answer(message.changes, said);
@@ -99,6 +109,9 @@ export class PlayedNode {
       ...items.flatMap((item) => (item.kind === 'view' ? [item.view] : [])),
       ...changes.flatMap((change) => (change.action === 'revise' ? [change.revision.view] : [])),
     ];
+    for (const { networkId } of views) {
+      this.networkIds.add(networkId);
+    }
     if (views.length > 0) {
       said.push({ kind: 'views-applied', views });
     }

@@ -2,30 +2,27 @@
 // worker can name its containers freely, so names that belong to services and tasks are left out.
 import { aliasesOf } from '../../shared/model/address_claim.ts';
 import type { Network } from '../../shared/model/network.ts';
-import type { AddressClaimTask, Task } from '../../shared/model/task.ts';
+import type { AddressClaimTask } from '../../shared/model/task.ts';
 import type { ViewEndpoint, ViewService } from '../../shared/model/view.ts';
 
-/**
- * @param services of the network, whose names are reserved
- * @param endpointOf the task's endpoint on the network; undefined when it has none (yet)
- */
+export interface PlainContainer {
+  readonly task: AddressClaimTask;
+  readonly endpoint: ViewEndpoint;
+}
+
+/** @param services of the network, whose names are reserved */
 export function containerEntries(
   network: Network,
-  tasks: readonly AddressClaimTask[],
+  containers: readonly PlainContainer[],
   services: readonly ViewService[],
-  endpointOf: (task: Task) => ViewEndpoint | undefined,
 ): readonly ViewService[] {
-  if (tasks.length === 0) {
+  if (containers.length === 0) {
     return [];
   }
   const reserved = reservedNames(network, services);
   const isFree = (name: string) => !reserved.has(name.toLowerCase());
-  return tasks.flatMap((task) => {
-    const endpoint = endpointOf(task);
+  return containers.map(({ task, endpoint }) => {
     const { claim } = task;
-    if (endpoint === undefined) {
-      return [];
-    }
     const taskName = isFree(claim.containerName) ? claim.containerName : '';
     const aliases = aliasesOf(claim).filter(isFree);
     return { ...NAMELESS, serviceId: task.id, endpoints: [{ ...endpoint, taskName, aliases }] };

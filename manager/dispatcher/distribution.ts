@@ -241,9 +241,10 @@ export class Distribution {
     const { newcomers } = this.sender;
     await this.inform(slice);
     for (const networkId of this.views.marked) {
-      this.rebuild(networkId);
-      if (slice.isOver) {
-        await slice.next();
+      for (const _step of this.rebuild(networkId)) {
+        if (slice.isOver) {
+          await slice.next();
+        }
       }
     }
     if (await this.sender.sendAll(newcomers, slice)) {
@@ -258,13 +259,15 @@ export class Distribution {
     }
   }
 
-  private rebuild(networkId: Id): void {
+  private *rebuild(networkId: Id): Sliced<void> {
+    yield* this.views.readAhead(networkId);
     const nodeIds = this.views.rebuild(networkId, this.storeVersion);
     this.loop.rest(Math.min(nodeIds.size * REST_PER_NODE_MS, LONGEST_REST_MS));
     for (const nodeId of nodeIds) {
       this.mark(nodeId, (marks) => marks.views.add(networkId));
     }
     this.drainsTouched = true;
+    yield;
   }
 
   /** Finds the tasks that an earlier leader has begun to stop. */

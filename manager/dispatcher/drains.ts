@@ -2,7 +2,7 @@
 // the task drains. Then its node may send the stop signal.
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { isPlaced } from './endpoint_view.ts';
+import { isPlaced } from './task_endpoint.ts';
 
 export interface DrainQuestions {
   /** True when the network's newest view has every change up to this version of the store. */

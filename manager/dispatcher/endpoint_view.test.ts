@@ -14,7 +14,17 @@ import {
   task,
   taskSpec,
 } from '../../test/support/objects.ts';
-import { buildView, endpointState, recipientsOf } from './endpoint_view.ts';
+import type { ReadView } from '../store/api.ts';
+import { buildView, recipientsOf } from './endpoint_view.ts';
+import { NetworkMembers } from './network_members.ts';
+import { endpointState } from './task_endpoint.ts';
+
+function built(view: ReadView, networkId: string) {
+  const found = view.get('network', networkId) ?? network({ id: networkId });
+  const members = new NetworkMembers(view, found).refresh(view);
+  const recipients = recipientsOf(view, found, members);
+  return { recipients, content: buildView(view, found, members, recipients) };
+}
 
 describe('the state of an endpoint', () => {
   const table: readonly [Task['status']['state'], Task['desiredState'], string | undefined][] = [
@@ -103,7 +113,7 @@ describe('the view of a network', () => {
       );
       tx.create('task', placed('t5', 'n2', { status: status('failed') }));
     });
-    expect(buildView(store.view, 'net')).toEqual({
+    expect(built(store.view, 'net').content).toEqual({
       networkId: 'net',
       name: 'net',
       vni: 4097,
@@ -136,7 +146,7 @@ describe('the view of a network', () => {
         },
       ],
     });
-    expect([...recipientsOf(store.view, 'net')].sort()).toEqual(['n1', 'n2', 'n3', 'n4']);
+    expect([...built(store.view, 'net').recipients].sort()).toEqual(['n1', 'n2', 'n3', 'n4']);
   });
 
   it('a removed service has no address that a task or container uses now', async () => {
@@ -148,7 +158,7 @@ describe('the view of a network', () => {
       tx.create('task', placed('t1', 'n1', { serviceId: 'gone', serviceName: 'old', endpoint }));
       tx.create('task', placed('t2', 'n2', { networks }));
     });
-    const old = buildView(store.view, 'net')?.services.find(({ serviceId }) => serviceId === 'gone');
+    const old = built(store.view, 'net').content?.services.find(({ serviceId }) => serviceId === 'gone');
     expect(old?.virtualIps).toEqual(['10.0.1.8']);
   });
 
@@ -161,16 +171,16 @@ describe('the view of a network', () => {
       tx.create('task', placed('t3', 'n1', { spec: named('{{.Stored.Long.Ago}}') }));
       tx.create('task', placed('t4', 'n1'));
     });
-    const [web] = buildView(store.view, 'net')?.services ?? [];
+    const [web] = built(store.view, 'net').content?.services ?? [];
     expect(web?.endpoints.map(({ aliases }) => aliases)).toEqual([['n3-n1'], ['plain'], [], []]);
   });
 
   it('of the ingress has every node that is up, and the ports', async () => {
     const store = await setUp();
-    const view = buildView(store.view, 'ingress');
+    const view = built(store.view, 'ingress').content;
     expect(view?.nodes.map(({ nodeId }) => nodeId)).toEqual(['n1', 'n2']);
     expect(view?.services[0]).toMatchObject({ virtualIps: ['10.0.0.2'], ports: [{ published: 8080 }] });
-    expect([...recipientsOf(store.view, 'ingress')]).toEqual(['n1', 'n2', 'n4']);
+    expect([...built(store.view, 'ingress').recipients]).toEqual(['n1', 'n2', 'n4']);
   });
 
   it('of the ingress goes to no node of a large cluster that publishes nothing', async () => {
@@ -183,9 +193,9 @@ describe('the view of a network', () => {
         tx.remove('task', id);
       }
     });
-    expect(recipientsOf(store.view, 'ingress').size).toBe(63);
+    expect(built(store.view, 'ingress').recipients.size).toBe(63);
     await store.update((tx) => tx.remove('service', 'web'));
-    expect(recipientsOf(store.view, 'ingress').size).toBe(0);
+    expect(built(store.view, 'ingress').recipients.size).toBe(0);
   });
 
   it('of the ingress lists a task’s own ports if its service publishes others now', async () => {
@@ -201,7 +211,7 @@ describe('the view of a network', () => {
       tx.create('task', placed('t1', 'n1', { networks, endpoint: before }));
       tx.create('task', placed('t2', 'n2', { networks, endpoint: now }));
     });
-    const [old, young] = buildView(store.view, 'ingress')?.services[0]?.endpoints ?? [];
+    const [old, young] = built(store.view, 'ingress').content?.services[0]?.endpoints ?? [];
     expect(old).toMatchObject({ taskId: 't1', ports: before.ports });
     expect(young).toMatchObject({ taskId: 't2' });
     expect(young).not.toHaveProperty('ports');
@@ -210,8 +220,7 @@ describe('the view of a network', () => {
   it('is none before the network is allocated', async () => {
     const store = await setUp();
     await store.update((tx) => tx.create('network', network({ id: 'young' })));
-    expect(buildView(store.view, 'young')).toBeUndefined();
-    expect(buildView(store.view, 'nothing')).toBeUndefined();
+    expect(built(store.view, 'young').content).toBeUndefined();
   });
 });
 
@@ -243,20 +252,20 @@ describe('the view of an encrypted network', () => {
 
   it('is told with the keys, and who can encrypt', async () => {
     const view = await setUp({ keys, sending: 1, rotatedAt: 5 });
-    const built = buildView(view, 'net');
-    expect(built?.encryption).toEqual({ keys, sending: 1 });
-    expect(built?.nodes.map((one) => [one.nodeId, one.incarnation])).toEqual([
+    const content = built(view, 'net').content;
+    expect(content?.encryption).toEqual({ keys, sending: 1 });
+    expect(content?.nodes.map((one) => [one.nodeId, one.incarnation])).toEqual([
       ['n1', incarnation],
       ['n2', undefined],
     ]);
   });
 
   it('does not exist before there are keys, so no node uses the network in clear text', async () => {
-    expect(buildView(await setUp(undefined), 'net')).toBeUndefined();
+    expect(built(await setUp(undefined), 'net').content).toBeUndefined();
   });
 
   it('alone has keys', async () => {
     const view = await setUp({ keys, sending: 1, rotatedAt: 5 });
-    expect(buildView(view, 'open')).not.toHaveProperty('encryption');
+    expect(built(view, 'open').content).not.toHaveProperty('encryption');
   });
 });

@@ -15,6 +15,8 @@ import { Marks, NodeAssignments, type NodeSources } from './node_assignments.ts'
 const MAX_QUEUED_MESSAGES = 512;
 /** With this many waiting messages, changes are collected instead of queued, so the agent gets only the newest. */
 const BACKLOG_MESSAGES = 16;
+/** The same for waiting bytes. Several large revisions of a view would take longer than one that has them all. */
+const BACKLOG_BYTES = 256 * 1024;
 /** Messages that an agent may send at once, after a restart. */
 const MESSAGE_BURST = 1_000;
 const MESSAGES_PER_SECOND = 200;
@@ -47,6 +49,8 @@ export class Session {
   private set: NodeAssignments;
   private wantsFull = true;
   private told: DispatcherMessage | undefined;
+  /** Estimated bytes of the assignments since the queue was last found empty. */
+  private queuedBytes = 0;
   private budget = MESSAGE_BURST;
   private budgetAt: number;
 
@@ -116,7 +120,10 @@ export class Session {
    * @param slice is charged with the work that the messages cause later
    */
   flush(sources: NodeSources, all: () => Marks, slice: Slice): boolean {
-    if (this.queue.size >= BACKLOG_MESSAGES) {
+    if (this.queue.size === 0) {
+      this.queuedBytes = 0;
+    }
+    if (this.queue.size >= BACKLOG_MESSAGES || this.queuedBytes >= BACKLOG_BYTES) {
       return false;
     }
     if (this.wantsFull) {
@@ -136,6 +143,7 @@ export class Session {
   private send(mode: 'full' | 'increment', changes: Parameters<typeof chunks>[0], slice: Slice): void {
     let kind = mode;
     const { parts, bytes } = chunks(changes, mode);
+    this.queuedBytes += bytes;
     slice.charge(bytes / BYTES_PER_MS);
     for (const [index, part] of parts.entries()) {
       const base = kind === 'full' ? 0 : this.sequence;

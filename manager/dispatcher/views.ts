@@ -1,8 +1,9 @@
-// Keeps the newest view of every network. It follows the commits and marks the networks that a change may concern. A marked
-// view is built once in a pass, and gets a new version only if its content differs.
+// Keeps the newest view of every network. It follows the commits and marks the networks and tasks that a change may concern.
+// A marked view is built once in a pass, and gets a new version only if its content differs.
+import type { Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
-import { isEncrypted } from '../../shared/model/network.ts';
+import { isEncrypted, type Network } from '../../shared/model/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -11,7 +12,9 @@ import type { NetworkView } from '../../shared/model/view.ts';
 import { reviseView, type ViewRevision } from '../../shared/model/view_revision.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { avoiding } from './avoided_hosts.ts';
-import { buildView, endpointState, isPlaced, isUp, recipientsOf } from './endpoint_view.ts';
+import { buildView, recipientsOf } from './endpoint_view.ts';
+import { NetworkMembers } from './network_members.ts';
+import { endpointState, isPlaced, isUp, meshPorts } from './task_endpoint.ts';
 
 interface Entry {
   readonly view: NetworkView | undefined;
@@ -35,6 +38,7 @@ const NOTHING: Entry = {
 export class Views {
   private readonly store: { readonly view: ReadView };
   private readonly entries = new Map<Id, Entry>();
+  private readonly members = new Map<Id, NetworkMembers>();
   private readonly dirty = new Set<Id>();
   /** Nodes whose hosts do not answer probes. */
   private readonly avoided = new Set<Id>();
@@ -70,6 +74,7 @@ export class Views {
   }
 
   markAll(): void {
+    this.members.clear();
     for (const { id } of this.store.view.all('network')) {
       this.dirty.add(id);
     }
@@ -152,6 +157,14 @@ export class Views {
     }
   }
 
+  /** Reads the marked tasks of a network, so that `rebuild` is short. Commits may come in between. */
+  *readAhead(networkId: Id): Sliced<void> {
+    const network = this.overlay(networkId);
+    if (network !== undefined) {
+      yield* this.membersOf(network).readAhead(this.store.view);
+    }
+  }
+
   /**
    * Builds a marked view.
    * @param storeVersion version of the newest commit. A changed view gets this version or a greater one.
@@ -173,9 +186,14 @@ export class Views {
 
   private next(networkId: Id, before: Entry, storeVersion: number): Omit<Entry, 'builtAt'> {
     const { view } = this.store;
-    const tasks = view.tasksByNetwork(networkId);
-    const recipients = recipientsOf(view, networkId, tasks);
-    const built = buildView(view, networkId, tasks, recipients);
+    const network = this.overlay(networkId);
+    if (network === undefined) {
+      this.members.delete(networkId);
+      return { ...NOTHING, version: before.version };
+    }
+    const members = this.membersOf(network).refresh(view);
+    const recipients = recipientsOf(view, network, members);
+    const built = buildView(view, network, members, recipients);
     const content = built && { ...built, services: built.services.map((one) => avoiding(one, this.avoided)) };
     if (content === undefined) {
       return { view: undefined, recipients, version: before.version, revisions: new Map() };
@@ -187,6 +205,24 @@ export class Views {
     return { view: { ...content, version }, recipients, version, revisions: new Map() };
   }
 
+  private overlay(networkId: Id): Network | undefined {
+    const network = this.store.view.get('network', networkId);
+    return network?.vni === undefined ? undefined : network;
+  }
+
+  private membersOf(network: Network): NetworkMembers {
+    const members = this.members.get(network.id) ?? new NetworkMembers(this.store.view, network);
+    this.members.set(network.id, members);
+    return members;
+  }
+
+  private markTask({ id, networks }: Task): void {
+    for (const { networkId } of networks) {
+      this.dirty.add(networkId);
+      this.members.get(networkId)?.mark(id);
+    }
+  }
+
   /** Marks the task's networks when its endpoint appears, changes or disappears. */
   private followTask(after: Task | undefined, before: Task | undefined): void {
     const stateAfter = after && endpointState(after);
@@ -194,18 +230,25 @@ export class Views {
     const isSame =
       stateAfter === stateBefore &&
       (stateAfter === undefined ||
-        (after?.nodeId === before?.nodeId && same(after?.networks, before?.networks)));
-    if (isSame) {
-      return;
-    }
-    for (const { networkId } of [...(after?.networks ?? []), ...(before?.networks ?? [])]) {
-      this.dirty.add(networkId);
+        (after?.nodeId === before?.nodeId &&
+          same(after?.networks, before?.networks) &&
+          same(after?.endpoint, before?.endpoint)));
+    for (const task of isSame ? [] : [after, before]) {
+      if (task !== undefined) {
+        this.markTask(task);
+      }
     }
   }
 
   private followService(service: Service, previous: Service | undefined): void {
     if (previous?.spec === service.spec && previous.endpoint === service.endpoint) {
       return;
+    }
+    // Without `previous` the service is new or removed.
+    if (!same(meshPorts(previous?.endpoint), meshPorts(service.endpoint))) {
+      for (const task of this.store.view.tasksByService(service.id)) {
+        this.markTask(task);
+      }
     }
     for (const version of previous === undefined ? [service] : [service, previous]) {
       for (const { target } of version.spec.task.networks) {
@@ -239,9 +282,7 @@ export class Views {
       return;
     }
     for (const task of this.store.view.tasksByNode(node.id)) {
-      for (const { networkId } of task.networks) {
-        this.dirty.add(networkId);
-      }
+      this.markTask(task);
     }
     for (const [networkId, entry] of this.entries) {
       if (entry.view?.ingress || entry.recipients.has(node.id)) {

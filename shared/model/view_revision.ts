@@ -91,9 +91,11 @@ function merge<T>(
   gone: ReadonlySet<Id>,
   idOf: (one: T) => Id,
 ): readonly T[] {
-  const all = new Map(before.filter((one) => !gone.has(idOf(one))).map((one) => [idOf(one), one]));
-  for (const one of changed) {
-    all.set(idOf(one), one);
+  if (changed.length === 0 && gone.size === 0) {
+    return before;
   }
-  return [...all.values()].sort((a, b) => (idOf(a) < idOf(b) ? -1 : 1));
+  const replaced = new Set(changed.map(idOf));
+  const kept = before.filter((one) => !gone.has(idOf(one)) && !replaced.has(idOf(one)));
+  // Both parts are in order, so the sort only merges them.
+  return kept.concat(changed).sort((a, b) => (idOf(a) < idOf(b) ? -1 : 1));
 }

@@ -143,7 +143,7 @@ class Exchange {
     this.sending = sending;
     // The reader may come late, or never. The source must not be read into a closed stream meanwhile.
     stream.once('close', () => sending.abort(OVER));
-    writeAll(messages, stream, (message) => framedParts(this.encode(message)), sending.signal).catch(
+    writeAll(messages, stream, (message) => framedParts([this.encode(message)]), sending.signal).catch(
       (error: unknown) => (sending.signal.aborted ? undefined : this.abort(error)),
     );
   }

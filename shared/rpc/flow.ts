@@ -8,7 +8,7 @@ import type { Writable } from 'node:stream';
 export async function writeAll(
   source: AsyncIterable<unknown>,
   sink: Writable,
-  encode: (message: unknown) => Buffer | readonly Buffer[],
+  encode: (message: unknown) => Buffer | readonly Uint8Array[],
   signal: AbortSignal,
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();
@@ -36,7 +36,7 @@ export async function writeAll(
 }
 
 /** @returns false when the sink is full */
-function write(sink: Writable, bytes: Buffer | readonly Buffer[]): boolean {
+function write(sink: Writable, bytes: Buffer | readonly Uint8Array[]): boolean {
   if (Buffer.isBuffer(bytes)) {
     return sink.write(bytes);
   }

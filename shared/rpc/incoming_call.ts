@@ -161,21 +161,23 @@ export class IncomingCall {
 
 /** Adds the frame of gRPC to a message. Throws `message-too-large`. */
 export function framed(message: Buffer): Buffer {
-  return Buffer.concat([prefixOf(message), message]);
+  return Buffer.concat([prefixOf(message.length), message]);
 }
 
-/** As `framed`, without a copy of a large message. */
-export function framedParts(message: Buffer): readonly Buffer[] {
-  return message.length < UNCOPIED_BYTES ? [framed(message)] : [prefixOf(message), message];
+/** As `framed`, for a message in parts. A large one is not copied. */
+export function framedParts(parts: readonly Uint8Array[]): readonly Uint8Array[] {
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  const all = [prefixOf(length), ...parts];
+  return length < UNCOPIED_BYTES ? [Buffer.concat(all)] : all;
 }
 
-function prefixOf(message: Buffer): Buffer {
-  if (message.length > MAX_ANSWER_BYTES) {
-    throw messageTooLarge(`the answer has ${message.length} bytes, at most ${MAX_ANSWER_BYTES} can be sent`);
+function prefixOf(length: number): Buffer {
+  if (length > MAX_ANSWER_BYTES) {
+    throw messageTooLarge(`the answer has ${length} bytes, at most ${MAX_ANSWER_BYTES} can be sent`);
   }
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES);
   bytes[0] = 0;
-  bytes.writeUInt32BE(message.length, 1);
+  bytes.writeUInt32BE(length, 1);
   return bytes;
 }
 

@@ -37,6 +37,8 @@ export interface BidiMethod<Request, Response> extends MethodBase<Request, Respo
   readonly kind: 'bidi';
   /** It carries much data, so its connection gets BULK_WINDOW_BYTES. */
   readonly isBulk?: true;
+  /** The bytes of `encodeResponse` in parts, which the server sends without copying them. */
+  readonly responseParts?: (response: Response) => readonly Uint8Array[];
 }
 
 /** Marks a function that takes only the context. At run time nothing else shows that. */

@@ -246,7 +246,8 @@ export class RpcServer implements Startable {
     const scope = this.open(method, call);
     try {
       const responses = asIterable(run(scope));
-      const encode = (response: unknown) => framedParts(method.encodeResponse(response));
+      const partsOf = method.kind === 'bidi' ? method.responseParts : undefined;
+      const encode = (one: unknown) => framedParts(partsOf?.(one) ?? [method.encodeResponse(one)]);
       await writeAll(responses, call.open(), encode, scope.signal);
       call.finish();
     } catch (error) {

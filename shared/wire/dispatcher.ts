@@ -298,8 +298,11 @@ export const agentMessage = bytesCodec(
   decodeAgentMessage,
 );
 
-export const dispatcherMessage = bytesCodec(
-  messages.message('DispatcherMessage'),
-  encodeDispatcherMessage,
-  decodeDispatcherMessage,
-);
+const toAgent = messages.message('DispatcherMessage');
+
+export const dispatcherMessage = bytesCodec(toAgent, encodeDispatcherMessage, decodeDispatcherMessage);
+
+/** All nodes of a network share the bytes of its view, which may be megabytes. */
+export function dispatcherMessageParts(message: DispatcherMessage): readonly Uint8Array[] {
+  return toAgent.encodeParts(encodeDispatcherMessage(message));
+}

@@ -6,8 +6,17 @@ const MAX_HEAD_BYTES = 15;
 /** Up to this length a loop copies a text faster than a call into Node does. Its length also fits one byte. */
 const SHORT_TEXT = 40;
 
-/** A writer is used again unless its message was larger than this. */
-const MAX_KEPT_BYTES = 2 * 1024 * 1024;
+/** A writer is used again unless its buffer is larger than this. */
+const MAX_KEPT_BYTES = 4 * 1024 * 1024;
+/** Bytes from this length on stay out of the buffer, where each message around them would move them. */
+const LARGE_BYTES = 16 * 1024;
+
+interface Large {
+  at: number;
+  readonly bytes: Uint8Array;
+}
+
+const NO_LARGE: readonly Large[] = [];
 
 interface Range {
   readonly least: bigint;
@@ -22,18 +31,30 @@ const spare: FieldWriter[] = [];
 
 /** The bytes of one message. `write` must not keep the writer. */
 export function written(write: (writer: FieldWriter) => void): Buffer {
+  const parts = writtenParts(write);
+  return parts.length === 1 ? parts[0] : Buffer.concat(parts);
+}
+
+/** As `written`, but large fields of bytes are not copied. They are among the parts themselves. */
+export function writtenParts(write: (writer: FieldWriter) => void): readonly [Buffer, ...Uint8Array[]] {
   const writer = spare.pop() ?? new FieldWriter();
   write(writer);
-  const bytes = writer.take();
-  if (bytes.length <= MAX_KEPT_BYTES) {
+  const parts = writer.take();
+  if (writer.capacity <= MAX_KEPT_BYTES) {
     spare.push(writer);
   }
-  return bytes;
+  return parts;
 }
 
 export class FieldWriter {
   private buffer = Buffer.allocUnsafe(FIRST_BYTES);
   private at = 0;
+  /** Large bytes in their order, each with its place in the buffer. */
+  private readonly large: Large[] = [];
+
+  get capacity(): number {
+    return this.buffer.length;
+  }
 
   /** An `int64`, `bool` or enum. Zero is written too. A value beyond the type's range becomes the nearest one. */
   integer(field: number, value: number): void {
@@ -78,7 +99,11 @@ export class FieldWriter {
     this.reserve(MAX_HEAD_BYTES);
     this.varint((field << 3) | 2);
     this.varint(bytes.length);
-    this.fields(bytes);
+    if (bytes.length < LARGE_BYTES) {
+      this.fields(bytes);
+    } else {
+      this.large.push({ at: this.at, bytes });
+    }
   }
 
   /** Fields that are encoded already. */
@@ -98,23 +123,39 @@ export class FieldWriter {
 
   /** `open` left one byte for the length. A longer length moves the content. */
   close(start: number): void {
-    const length = this.at - start;
+    const buffered = this.at - start;
+    const inside =
+      this.large.length === 0
+        ? NO_LARGE
+        : this.large.slice(this.large.findLastIndex(({ at }) => at <= start) + 1);
+    let length = buffered;
+    for (const { bytes } of inside) {
+      length += bytes.length;
+    }
     if (length > 0x7f) {
       const more = Math.floor((31 - Math.clz32(length)) / 7);
       this.reserve(more);
       this.buffer.copyWithin(start + more, start, this.at);
+      for (const one of inside) {
+        one.at += more;
+      }
     }
     this.at = start - 1;
     this.varint(length);
-    this.at += length;
+    this.at += buffered;
   }
 
-  /** A copy of what was written, which empties the writer. */
-  take(): Buffer {
-    const bytes = Buffer.allocUnsafe(this.at);
-    this.buffer.copy(bytes, 0, 0, this.at);
+  /** A copy of the buffer, cut apart where large bytes belong. It empties the writer. */
+  take(): readonly [Buffer, ...Uint8Array[]] {
+    const copy = Buffer.allocUnsafe(this.at);
+    this.buffer.copy(copy, 0, 0, this.at);
     this.at = 0;
-    return bytes;
+    if (this.large.length === 0) {
+      return [copy];
+    }
+    const large = this.large.splice(0);
+    const rest = large.flatMap(({ at, bytes }, index) => [bytes, copy.subarray(at, large[index + 1]?.at)]);
+    return [copy.subarray(0, large[0]?.at), ...rest.filter(({ length }) => length > 0)];
   }
 
   private copyAscii(value: string): boolean {

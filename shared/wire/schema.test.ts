@@ -80,6 +80,21 @@ it('converts numbers of any size and sign as protobufjs does', () => {
   );
 });
 
+it('passes large bytes on as parts of their own, at any depth', () => {
+  const sizes = fc.array(fc.constantFrom(0, 100, 16_383, 16_384, 2 ** 21), { maxLength: 4 });
+  const { theirs, ours } = codecs('DispatcherMessage');
+  fc.assert(
+    fc.property(sizes, (lengths) => {
+      const views = lengths.map((length, at) => Buffer.alloc(length, at + 1));
+      const message = { assignments: { changes: views.map((view) => ({ update: { view } })), more: true } };
+      const parts = ours.encodeParts(message);
+      expect(Buffer.concat(parts).equals(theirs.serialize(message))).toBe(true);
+      expect(views.map((view) => parts.includes(view))).toEqual(lengths.map((length) => length >= 16_384));
+    }),
+    { seed: 1, numRuns: 30 },
+  );
+});
+
 it('keeps only the last member of a union', () => {
   const change = messages.message('StoreChange');
   const none = { create: undefined, update: undefined, remove: undefined };

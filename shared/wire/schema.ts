@@ -1,7 +1,7 @@
 // A codec for each message of the .proto files, typed by the generated declarations. The other files here translate
 // messages to the model.
 import type { MessageTypeDefinition } from '@grpc/proto-loader';
-import { written } from './field_writer.ts';
+import { written, writtenParts } from './field_writer.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import { readMessage } from './message_decoder.ts';
 import { writeMessage } from './message_encoder.ts';
@@ -28,6 +28,8 @@ type EncodedField<Output, K extends keyof Output> =
 /** Bytes of one message type, both ways. */
 export interface MessageCodec<Output> {
   encode(message: Encoded<Output>): Buffer;
+  /** The same bytes. Large fields of bytes are not copied, so they must not change while the parts are in use. */
+  encodeParts(message: Encoded<Output>): readonly Uint8Array[];
   /** Throws `malformed-message` when the bytes are no such message. Unknown fields are ignored. */
   decode(bytes: Uint8Array): Output;
 }
@@ -76,6 +78,7 @@ function messageCodec<Output>(name: string): MessageCodec<Output> {
   };
   return {
     encode: (message) => written((writer) => writeMessage(writer, layout(), message as object)),
+    encodeParts: (message) => writtenParts((writer) => writeMessage(writer, layout(), message as object)),
     decode: (bytes) => readMessage(name, layout(), bytes) as Output,
   };
 }
