@@ -53,7 +53,7 @@ export function servingNode({ tasks }: Instance): string | undefined {
 
 /** Best first: running slots before others, then by position among the service's running tasks on the same node. */
 export function rank<T>(ascending: readonly T[], nodeOf: (slot: T) => string | undefined): T[] {
-  const onNode = new Map<string, number>();
+  const onNode = new Map<string, { count: number }>();
   const byPosition: T[][] = [];
   const idle: T[] = [];
   for (const slot of ascending) {
@@ -62,10 +62,20 @@ export function rank<T>(ascending: readonly T[], nodeOf: (slot: T) => string | u
       idle.push(slot);
       continue;
     }
-    const position = onNode.get(nodeId) ?? 0;
-    onNode.set(nodeId, position + 1);
+    const seen = onNode.get(nodeId) ?? { count: 0 };
+    if (seen.count === 0) {
+      onNode.set(nodeId, seen);
+    }
+    const position = seen.count++;
     byPosition[position] ??= [];
     byPosition[position].push(slot);
   }
-  return byPosition.flat().concat(idle);
+  // `flat` would take longer than all of the above.
+  const ranked: T[] = [];
+  for (const slots of [...byPosition, idle]) {
+    for (const slot of slots) {
+      ranked.push(slot);
+    }
+  }
+  return ranked;
 }
