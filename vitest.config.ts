@@ -1,24 +1,47 @@
 import { defineConfig } from 'vitest/config';
 
+const NOT_UNITS = [
+  'node_modules/**',
+  'dist/**',
+  'dist-sim/**',
+  'dist-fuzz/**',
+  'test/cluster/**',
+  'test/compat/**',
+  'test/install/**',
+  'test/lab/**',
+  'test/sim/**',
+];
+
+/** These replace modules, or change the namespaces, signals or environment of their process. */
+const ALONE = [
+  'worker/**/*.test.ts',
+  'shared/rpc/**/*.test.ts',
+  'cli/client/ssh.test.ts',
+  'daemon/host/machine_state.test.ts',
+  'shared/identity/unwatched.test.ts',
+  'test/loops/*census.test.ts',
+];
+
 export default defineConfig({
   test: {
-    include: ['**/*.test.ts'],
-    exclude: [
-      'node_modules/**',
-      'dist/**',
-      'dist-sim/**',
-      'dist-fuzz/**',
-      'test/cluster/**',
-      'test/compat/**',
-      'test/install/**',
-      'test/lab/**',
-      'test/sim/**',
-    ],
     testTimeout: 20_000,
     // A condition on real processes and sockets may take a second on a busy machine, as a connection's second try does.
     expect: { poll: { timeout: 5_000 } },
     pool: 'forks',
     // Left to itself vitest spares a processor, which of two is half of them.
     maxWorkers: '100%',
+    projects: [
+      { extends: true, test: { name: 'alone', include: ALONE } },
+      // The others share processes, because loading the modules anew takes longer than most of their tests.
+      {
+        extends: true,
+        test: {
+          name: 'shared',
+          include: ['**/*.test.ts'],
+          exclude: [...NOT_UNITS, ...ALONE],
+          isolate: false,
+        },
+      },
+    ],
   },
 });
