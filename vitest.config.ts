@@ -25,6 +25,8 @@ const ALONE = [
 export default defineConfig({
   test: {
     testTimeout: 20_000,
+    // Some files also run on an emulated processor (test/lab/kernel_units.test.ts), and projects ignore the flag for this.
+    hookTimeout: 90_000,
     // A condition on real processes and sockets may take a second on a busy machine, as a connection's second try does.
     expect: { poll: { timeout: 5_000 } },
     pool: 'forks',

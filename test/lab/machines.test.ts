@@ -3,10 +3,11 @@
 import { describe, expect, test } from 'vitest';
 import { clientAddressCases } from '../cluster/support/address_cases.ts';
 import { useCluster, WEB_IMAGE } from '../cluster/support/cluster.ts';
+import { run } from '../cluster/support/command.ts';
 import type { TaskJson } from '../cluster/support/engine.ts';
 import { lifeCases, wireCases } from '../cluster/support/encryption_cases.ts';
 import { eventually } from '../cluster/support/eventually.ts';
-import { clientAddress, type Host, lab } from '../cluster/support/lab.ts';
+import { clientAddress, type Host, lab, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { measured } from '../cluster/support/measures.ts';
 import { MIB, service } from '../cluster/support/services.ts';
 import { askFromClient } from '../cluster/support/traffic.ts';
@@ -105,7 +106,10 @@ describe('a swarm of machines', () => {
 });
 
 test('a container is paused, measured and limited by cgroup v2', async () => {
-  const skein = async (line: string) => (await shell('h1', `skein ${line}`)).trim();
+  // The command runs outside, because an emulated processor takes seconds for each start of it.
+  const command = `${projectRoot}bin/skein -H unix://${socketOf('h1')}`;
+  const skein = async (line: string) =>
+    (await run('sh', ['-c', `${command} ${line}`], { timeoutMs: 120_000 })).stdout.trim();
   const measures = () => skein(`stats --no-stream --format '{{.CPUPerc}} {{.MemUsage}} {{.PIDs}}' box`);
   await skein(`run -d --name box --memory 32m ${WEB_IMAGE} sh -c 'while :; do :; done'`);
   await eventually('it works', 10_000, async () => /^[1-9]\d.* \/ 32MiB 1$/.test(await measures()));
