@@ -1,5 +1,5 @@
 // Object ids: 25 characters of base36 from 128 random bits, like Swarm's, so every client accepts them.
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Id } from './model/meta.ts';
 import type { Random } from './random.ts';
 
@@ -26,7 +26,7 @@ export function newRaftId(random: Random): number {
 
 /** The container id of a task for clients: 64 hexadecimal digits, as in Docker. It is computed, never stored. */
 export function taskContainerId(taskId: Id): string {
-  return createHash('sha256').update(taskId).digest('hex');
+  return hash('sha256', taskId);
 }
 
 /** @param id by which the runtime knows a container: a task's, or that of a plain container */

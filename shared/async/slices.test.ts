@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import type { Clock } from '../clock.ts';
-import { filtered, inFreeTurn, inSlices, Slice, type Sliced } from './slices.ts';
+import { begunInFreeTurn, filtered, inFreeTurn, inSlices, Slice, type Sliced } from './slices.ts';
 
 /** Each step of work takes 1 ms. `turns` has the steps of each turn of the event loop. */
 function setUp() {
@@ -31,6 +31,19 @@ function setUp() {
   }
   return { clock, timers, step, work, worked: () => turns.filter((turn) => turn !== '') };
 }
+
+it('begins work in a later turn once a slice is used, and gives its result or error', async () => {
+  const { clock, timers, step, worked } = setUp();
+  const begin = (name: string) =>
+    begunInFreeTurn(clock, async () => {
+      [...name].forEach(step);
+      return name === 'c' ? Promise.reject('failed') : name;
+    }).catch((error: unknown) => error);
+  const results = Promise.all(['aaaaa', 'b', 'c'].map(begin));
+  await timers.advance(10);
+  expect(await results).toEqual(['aaaaa', 'b', 'failed']);
+  expect(worked()).toEqual(['aaaaa', 'bc']);
+});
 
 it('ends short work at once, without a timer', async () => {
   const { clock, work, worked } = setUp();

@@ -58,6 +58,11 @@ export function inFreeTurn(clock: Clock, work: () => void): void {
   });
 }
 
+/** As `inFreeTurn`, for work with a result. Only its part before the first `await` counts as the slice. */
+export function begunInFreeTurn<T>(clock: Clock, work: () => Promise<T>): Promise<T> {
+  return new Promise((resolve) => inFreeTurn(clock, () => resolve(work())));
+}
+
 /**
  * @example
  * const slice = new Slice(clock);

@@ -2,6 +2,7 @@
 // tasks' sandboxes with their name servers, encryption, and the comparison against drift.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { begunInFreeTurn } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -257,8 +258,11 @@ export class LinuxNetworkPlane implements NetworkPlane {
     if (!isolated) {
       await this.waitFor(networkIdsOf(request), signal);
     }
-    signal.throwIfAborted();
-    const sandbox = await this.sandboxes.attach(request, isolated);
+    // Many tasks wait for the same view. The first ones' containers can be made while the others get their networks.
+    const sandbox = await begunInFreeTurn(this.clock, async () => {
+      signal.throwIfAborted();
+      return await this.sandboxes.attach(request, isolated);
+    });
     this.emitMembership('connect', request.taskId, isolated ? [] : networkIdsOf(request));
     return sandbox;
   }
