@@ -1,6 +1,7 @@
 // Sends sessions their assignments, in slices. It knows which sessions have changes and which of them may wait, but not
 // why they changed.
 import type { Slice } from '../../shared/async/slices.ts';
+import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import type { Store } from '../store/api.ts';
@@ -15,7 +16,18 @@ import type { Views } from './views.ts';
  */
 const STARTS_PER_ROUND = 64;
 
+/**
+ * Sessions that get a large message at a time. If thousands got a view together, each turn would write to all their sockets,
+ * and heartbeats would wait for seconds.
+ */
+const LARGE_AT_ONCE = 32;
+/** More than HTTP/2 sends without an answer of the node. */
+const LARGE_BYTES = 64 * 1024;
+/** A node that reads slowly gives its place up after this time, ms. */
+const LARGE_LIMIT_MS = 1_000;
+
 export interface AssignmentSenderDependencies {
+  readonly clock: Clock;
   readonly store: Store;
   readonly views: Views;
   readonly drains: Drains;
@@ -27,6 +39,8 @@ export class AssignmentSender {
   private readonly dirty = new Set<Session>();
   /** Dirty sessions that must not wait, because they have a stop, a view, a secret or a config to send. */
   private readonly urgent = new Set<Session>();
+  /** Sessions with a large message on its way, and when they lose their place, monotonic ms. */
+  private readonly loaded = new Map<Session, number>();
 
   constructor(dependencies: AssignmentSenderDependencies) {
     this.dependencies = dependencies;
@@ -61,6 +75,7 @@ export class AssignmentSender {
   async sendAll(newcomers: ReadonlySet<Session>, slice: Slice): Promise<boolean> {
     let starts = 0;
     let areLeft = false;
+    this.freePlaces();
     for (const session of [...this.dirty]) {
       const mayWait = !this.urgent.has(session) && !session.needsFull;
       const before = session.sequence;
@@ -70,18 +85,31 @@ export class AssignmentSender {
       if (
         (mayWait && starts >= STARTS_PER_ROUND) ||
         (session.needsFull && !newcomers.has(session)) ||
+        (this.loaded.size >= LARGE_AT_ONCE && (session.needsFull || session.marks.views.size > 0)) ||
         this.awaitsView(session)
       ) {
         areLeft = true;
       } else if (this.send(session, slice)) {
         this.remove(session);
         starts += Number(mayWait && session.sequence > before);
+        if (session.sequence > before && session.unsentBytes >= LARGE_BYTES) {
+          this.loaded.set(session, this.dependencies.clock.monotonic() + LARGE_LIMIT_MS);
+        }
       }
       if (slice.isOver) {
         await slice.next();
       }
     }
     return areLeft;
+  }
+
+  private freePlaces(): void {
+    const now = this.dependencies.clock.monotonic();
+    for (const [session, untilMs] of this.loaded) {
+      if (session.unsentBytes === 0 || untilMs <= now) {
+        this.loaded.delete(session);
+      }
+    }
   }
 
   /** A task that was placed between two slices must not arrive before its network. */

@@ -74,7 +74,7 @@ export class Distribution {
       versionOf: (networkId) => this.views.versionOf(networkId),
       lowestApplied: (networkId) => this.lowestApplied(networkId),
     });
-    this.sender = new AssignmentSender({ store, views: this.views, drains: this.drains });
+    this.sender = new AssignmentSender({ clock, store, views: this.views, drains: this.drains });
     this.loop = new PassLoop(
       { clock, log, pass: () => this.flush() },
       { gapMs: FLUSH_GAP_MS, retryMs: FLUSH_RETRY_MS },

@@ -1,6 +1,8 @@
 // Tasks for more nodes than one flush serves.
 import { expect, it } from 'vitest';
-import { placed, setUpCluster, TestAgent } from '../../test/support/dispatcher_agent.ts';
+import { AsyncQueue } from '../../shared/async/queue.ts';
+import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
+import { description, placed, setUpCluster, TestAgent } from '../../test/support/dispatcher_agent.ts';
 
 const NODES = 200;
 const isAssignments = ({ kind }: { readonly kind: string }) => kind === 'assignments';
@@ -24,4 +26,31 @@ it('new tasks reach many nodes in turn, and a stop does not wait for them', asyn
   expect([told().at(0), told().at(-2), told().at(-1)]).toEqual([true, false, true]);
   await clock.advance(200);
   expect(told().every(Boolean)).toBe(true);
+});
+
+it('a large view goes to a few nodes at a time, and nodes that do not read give their places up', async () => {
+  const { dispatcher, write, clock } = await setUpCluster(33);
+  await write((tx) => {
+    for (let number = 0; number < 500; number += 1) {
+      tx.create('task', placed(`t${number}`, `n${(number % 33) + 1}`));
+    }
+  });
+  for (let number = 1; number <= 32; number += 1) {
+    const said = new AsyncQueue<AgentMessage>(10);
+    const vtepAddress = `10.99.0.${number}`;
+    said.push({ kind: 'register', description, vtepAddress, address: '', takesRevisions: true });
+    const peer = {
+      kind: 'node',
+      nodeId: `n${number}`,
+      role: 'worker',
+      clusterId: 'cluster',
+      address: '',
+    } as const;
+    await dispatcher.session(said, { peer, signal: new AbortController().signal }).next();
+  }
+  const last = new TestAgent(dispatcher, 'n33').register();
+  await clock.advance(500);
+  expect(last.heard.some(isAssignments)).toBe(false);
+  await clock.advance(700);
+  expect(last.heard.some(isAssignments)).toBe(true);
 });

@@ -84,6 +84,11 @@ export class Session {
     }
   }
 
+  /** Estimated bytes of the assignments that the connection may not have taken yet. */
+  get unsentBytes(): number {
+    return this.queue.isAwaited ? 0 : this.queuedBytes;
+  }
+
   /** The next flush sends everything. */
   resync(): void {
     this.wantsFull = true;

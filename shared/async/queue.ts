@@ -26,6 +26,11 @@ export class AsyncQueue<T> implements AsyncIterable<T> {
     return this.items.length;
   }
 
+  /** The reader has dealt with all items, and asks for the next. */
+  get isAwaited(): boolean {
+    return this.waiting !== undefined;
+  }
+
   /** Does nothing when the queue is closed. */
   push(item: T): void {
     if (this.closed) {
