@@ -6,6 +6,7 @@ const words = process.argv.slice(2);
 if (words.length === 1 && (words[0] === '--version' || words[0] === '-v')) {
   process.stdout.write(`skein version ${SKEIN_VERSION}\n`);
 } else {
-  const { runProcess } = await import('./process.ts');
-  process.exitCode = await runProcess(words);
+  void import('./process.ts').then(async ({ runProcess }) => {
+    process.exitCode = await runProcess(words);
+  });
 }

@@ -1,4 +1,5 @@
 // skein ui: serves the web page of the cluster until Ctrl-C.
+import { pathToFileURL } from 'node:url';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -41,7 +42,7 @@ export const command = defineCommand({
       hasPassword: password !== undefined,
     });
     await requireOverview(api);
-    const assets = await readAssets(new URL('../../ui/', import.meta.url));
+    const assets = await readAssets(pathToFileURL(`${import.meta.dirname}/../../ui/`));
     const onToken = (token: string) =>
       stdout.write(`\nA browser signed in. For another one:\n\n  ${address}#token=${token}\n`);
     const sessions = new Sessions({ now, onToken }, { password });

@@ -1,7 +1,8 @@
 // The last step of the build: replaces the entry file of each process in dist by one file with all that it imports. Node
 // then loads skeind in a third of the time, because it does not look for a thousand modules.
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
+import { Script } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
 
 const DIST = join(import.meta.dirname, '..', '..');
@@ -41,3 +42,18 @@ for (const entry of ENTRIES.map((name) => join(DIST, name))) {
     plugins: [ownFolders(entry)],
   });
 }
+
+// The command becomes one function, for bin/cached_script.js. It then needs neither Node's loader of ES modules nor a parse.
+const main = join(DIST, 'cli/main.js');
+const command = join(DIST, 'cli/bundle.js');
+await build({
+  ...{ entryPoints: [main], outfile: command, bundle: true },
+  ...{ platform: 'node', format: 'cjs', external: UNBUNDLED, logLevel: 'error' },
+  banner: { js: "(function (require, __dirname) { 'use strict';" },
+  footer: { js: '})' },
+  define: { 'import.meta.dirname': '__dirname' },
+  // A script cannot use `import()`.
+  supported: { 'dynamic-import': false },
+  plugins: [ownFolders(main)],
+});
+await writeFile(`${command}.${process.arch}`, new Script(await readFile(command, 'utf8')).createCachedData());
