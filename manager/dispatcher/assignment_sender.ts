@@ -12,7 +12,7 @@ import type { Views } from './views.ts';
 
 /**
  * Sessions that get new tasks in one round. On thousands of nodes, each task would travel in a message of its own. The
- * others keep their place and collect more tasks meanwhile. Stops, views and secrets never wait.
+ * others keep their place and collect more tasks meanwhile. Stops, views and secrets do not wait for this.
  */
 const STARTS_PER_ROUND = 64;
 

@@ -2,7 +2,7 @@
 // directory gets the number of a project, and all files below it inherit the number.
 import { type FileHandle, open } from 'node:fs/promises';
 import koffi from 'koffi';
-import { check } from './libc.ts';
+import { check, raw } from './libc.ts';
 
 /** The same on every architecture that Node runs on. */
 const SYS_QUOTACTL_FD = 443n;
@@ -28,9 +28,6 @@ const FS_XFLAG_PROJINHERIT = 0x200;
 const libc = koffi.load('libc.so.6');
 const quotactl: (number: bigint, fd: number, command: number, id: number, data: Uint8Array) => number =
   libc.func('int64_t syscall(int64_t number, int fd, uint32_t command, uint32_t id, uint8_t *data)');
-const ioctl: (fd: number, request: bigint, data: Uint8Array) => number = libc.func(
-  'int ioctl(int fd, uint64_t request, uint8_t *data)',
-);
 
 /**
  * Limits the size of an empty directory. A second call changes the limit.
@@ -42,10 +39,10 @@ export async function limitDirectory(path: string, project: number, bytes: numbe
   try {
     setLimit(directory, path, project, bytes);
     const attributes = Buffer.alloc(ATTRIBUTE_BYTES);
-    check(ioctl(directory.fd, FS_IOC_FSGETXATTR, attributes), 'ioctl', path);
+    check(raw.ioctl(directory.fd, FS_IOC_FSGETXATTR, attributes), 'ioctl', path);
     attributes.writeUInt32LE(attributes.readUInt32LE(FLAGS_AT) | FS_XFLAG_PROJINHERIT, FLAGS_AT);
     attributes.writeUInt32LE(project, PROJECT_AT);
-    check(ioctl(directory.fd, FS_IOC_FSSETXATTR, attributes), 'ioctl', path);
+    check(raw.ioctl(directory.fd, FS_IOC_FSSETXATTR, attributes), 'ioctl', path);
   } finally {
     await directory.close();
   }

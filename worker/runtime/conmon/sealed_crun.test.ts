@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { copyFile, mkdtemp, readdir, readlink, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdtemp, open, readdir, readlink, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -37,10 +37,11 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-it('runs from a copy that root cannot write to', async () => {
+it('runs from a copy that root can neither write to nor keep from running', async () => {
   await rm(installed);
   expect((await run(sealed.path, [], { cwd: '/' })).stdout).toBe('/\n');
-  await expect(writeFile(sealed.path, 'x', { flag: 'r+' })).rejects.toMatchObject({ code: 'EPERM' });
+  await expect(open(sealed.path, 'r+')).rejects.toMatchObject({ code: 'EPERM' });
+  await expect(chmod(sealed.path, 0)).rejects.toMatchObject({ code: 'EPERM' });
 });
 
 it('takes up an upgrade, and keeps two copies at most', async () => {

@@ -49,7 +49,7 @@ export class SealedCrun {
       await this.copy();
       this.isUsable = true;
     } catch (error) {
-      // For example, the sysctl vm.memfd_noexec forbids such programs.
+      // For example, the kernel is too old, or the sysctl vm.memfd_noexec forbids such programs.
       this.dependencies.log.debug({ error: errorMessage(error) }, 'crun runs without a sealed copy');
     }
   }
