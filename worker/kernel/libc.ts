@@ -35,7 +35,7 @@ export const raw = {
   close: bind('int close(int fd)'),
   memfd_create: bind('int memfd_create(const char *name, uint32_t flags)'),
   fcntl: bind('int fcntl(int fd, int command, int64_t value)'),
-  ioctl: bind('int ioctl(int fd, unsigned long request, const uint8_t *argument)'),
+  ioctl: bind('int ioctl(int fd, unsigned long request, uint8_t *argument)'),
   dup3: bind('int dup3(int fd, int other, int flags)'),
   syscall: bind('int64_t syscall(int64_t number, int64_t a, int64_t b, int64_t c)'),
   // glibc has these three by name only since 2.36.
