@@ -2,7 +2,7 @@
 // service starts. Compiling all that costs more than it saves, and takes a processor from the containers.
 import { setFlagsFromString } from 'node:v8';
 
-/** Bytes of bytecode that a function runs between two looks of V8's compiler: 15 times V8's own value. */
+/** How much bytecode a function runs before V8 considers optimising it, bytes. This is 15 times V8's default. */
 const INTERRUPT_BUDGET = 1_000_000;
 
 /** For the entry file. Only V8 11, of Node.js 20, has this flag. */

@@ -81,7 +81,7 @@ export function naturalOrder(a: string, b: string): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** Making it takes a fifth of a command's time. So it orders only names for which `sortKey` does not suffice. */
+/** Creating a collator takes 20 ms. So plain names use `sortKey` instead. */
 let collator: Intl.Collator | undefined;
 const PLAIN_NAME = /^[\w.-]{0,200}$/;
 

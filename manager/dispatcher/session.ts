@@ -15,7 +15,7 @@ import { Marks, NodeAssignments, type NodeSources } from './node_assignments.ts'
 const MAX_QUEUED_MESSAGES = 512;
 /** With this many waiting messages, changes are collected instead of queued, so the agent gets only the newest. */
 const BACKLOG_MESSAGES = 16;
-/** The same for waiting bytes. Several large revisions of a view would take longer than one that has them all. */
+/** Changes are also collected while this many bytes wait. One later revision of a view is smaller than several. */
 const BACKLOG_BYTES = 256 * 1024;
 /** Messages that an agent may send at once, after a restart. */
 const MESSAGE_BURST = 1_000;

@@ -8,7 +8,7 @@ const SHORT_TEXT = 40;
 
 /** A writer is used again unless its buffer is larger than this. */
 const MAX_KEPT_BYTES = 4 * 1024 * 1024;
-/** Bytes from this length on stay out of the buffer, where each message around them would move them. */
+/** Larger fields of bytes are not copied into the buffer, because closing each outer message would move them again. */
 const LARGE_BYTES = 16 * 1024;
 
 interface Large {

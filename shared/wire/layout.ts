@@ -1,5 +1,5 @@
 // The fields of each message, in the form that the encoder and the decoder walk. It is made from the generated table
-// at a message's first use. Only what the .proto files use is known here: anything else fails the test of all messages.
+// at a message's first use. It knows only the types that the .proto files use. Any other type fails schema.test.ts.
 import { assert } from '../errors.ts';
 import { ENUMS, MESSAGES } from './generated/layouts.ts';
 
@@ -43,7 +43,7 @@ export interface Layout {
   /** In the order of their numbers. */
   readonly fields: readonly Field[];
   readonly byNumber: readonly (Field | undefined)[];
-  /** The message without any bytes, but for its lists and maps. Each decoded message needs its own of those. */
+  /** The default values of its fields. The decoder adds new lists and maps, because messages must not share them. */
   readonly blank: Readonly<WireObject>;
   readonly collections: readonly Field[];
 }

@@ -176,7 +176,9 @@ export class ContainerRuntime implements Startable {
     });
     this.states.note(state);
     try {
-      await (before && this.logs.begin(state));
+      if (before !== undefined) {
+        await this.logs.begin(state);
+      }
       const located = await this.bundles.locate(desired);
       const root = await this.bundles.layOut(located, state);
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
