@@ -49,6 +49,15 @@ export function parseLogLine(line: Buffer): LogPiece | undefined {
   return head && { ...head, data: line.subarray(end + 1) };
 }
 
+/**
+ * The stream whose line continues after the piece that holds the byte `at`. Undefined if that piece ends its line.
+ * @param bytes a part of a file, with room for a whole piece on either side of `at`
+ */
+export function unfinishedStream(bytes: Buffer, at: number): LogLine['stream'] | undefined {
+  const piece = parseLogLine(bytes.subarray(at === 0 ? 0 : bytes.lastIndexOf(LINE_FEED, at - 1) + 1));
+  return piece?.partial === true ? piece.stream : undefined;
+}
+
 /** The place of the third space. -1 if there is none in the first bytes. */
 function endOfHead(line: Buffer): number {
   const first = line.indexOf(SPACE);
@@ -87,6 +96,7 @@ export class LogParser {
   private readonly joiner = new LineJoiner();
   private rest = NOTHING;
   private last: { readonly head: Head; readonly bytes: Buffer } | undefined;
+  private headless: LogLine['stream'] | undefined;
 
   /**
    * Begins the next file. A line may continue there, a piece never does.
@@ -94,6 +104,11 @@ export class LogParser {
    */
   nextFile(place: { readonly isWithinLine: boolean }): void {
     this.rest = place.isWithinLine ? CUT_LINE : NOTHING;
+  }
+
+  /** The next piece of this stream continues a line whose beginning is gone. If it only ends that line, it is left out. */
+  skipEndOfLine(stream: LogLine['stream']): void {
+    this.headless = stream;
   }
 
   /** Returns the lines that these bytes complete. */
@@ -106,14 +121,25 @@ export class LogParser {
       at = end + 1;
       const piece = this.pieceOf(text);
       if (piece !== undefined) {
-        this.joiner.add(piece, lines);
+        this.addPiece(piece, lines);
       } else if (RUN_MARK_LINE.equals(text)) {
+        this.headless = undefined;
         lines.push(...this.joiner.end());
       }
     }
     // Copied, because the caller reads the next chunk into the same memory.
     this.rest = bytes.length - at > FILE_LINE_MAX_BYTES ? NOTHING : Buffer.from(bytes.subarray(at));
     return lines;
+  }
+
+  private addPiece(piece: LogPiece, lines: LogLine[]): void {
+    if (piece.stream === this.headless) {
+      this.headless = undefined;
+      if (!piece.partial) {
+        return;
+      }
+    }
+    this.joiner.add(piece, lines);
   }
 
   /** Parses a head only if it differs from the last one. conmon gives all lines of one read the same head. */

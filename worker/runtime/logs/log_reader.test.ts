@@ -76,6 +76,35 @@ describe('a log', () => {
     expect((await second).value).toBe('Password:…');
     end();
   });
+
+  it.each([
+    ['the end of a line', ['000004000 stderr F other', '000004000 stdout F !'], ['other', 'four']],
+    ['nothing of a line that goes on', ['000004000 stdout P !', '000004000 stdout F ?'], ['!?', 'four']],
+  ])('leaves out %s whose beginning was in a removed file', async (_, pieces, lines) => {
+    const rotation = new LogRotation({ log: silentLogger }, (id) => join(root, id));
+    const container = { id: 'c1', log: logLimits({ name: '', options: { 'max-file': '1' } }) };
+    await rotation.follow(container);
+    rmSync(join(root, 'c1', 'log'));
+    write(...pieces, '000005000 stdout F four');
+    const log = readLog(rotation.files(container), all, Promise.resolve(), new AbortController().signal);
+    expect(await allOf(textOf(log))).toEqual(lines);
+  });
+
+  it.each([
+    ['P', ['four']],
+    ['F', ['short', 'four']],
+  ])('begins with a whole line when its size limit cuts a piece with the tag %s', async (tag, lines) => {
+    write(
+      `000004000 stdout ${tag} ${'x'.repeat(5000)}`,
+      '000005000 stdout F short',
+      '000005000 stdout F four',
+    );
+    const rotation = new LogRotation({ log: silentLogger }, (id) => join(root, id));
+    const limits = logLimits({ name: '', options: { 'max-size': '4k', 'max-file': '1' } });
+    const files = rotation.files({ id: 'c1', log: limits });
+    const log = readLog(files, all, Promise.resolve(), new AbortController().signal);
+    expect(await allOf(textOf(log))).toEqual(lines);
+  });
 });
 
 async function allOf(lines: AsyncIterable<string>): Promise<readonly string[]> {

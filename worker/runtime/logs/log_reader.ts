@@ -8,7 +8,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import { type LogLine, LogParser } from './cri_log.ts';
 import type { LogFiles } from './log_rotation.ts';
-import { closeAll, LOG_FILE, type LogFile } from './log_segments.ts';
+import { closeAll, LOG_FILE, type LogFile, streamWithin } from './log_segments.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 /** Lines that a tail keeps in memory. A longer tail is cut. */
@@ -162,6 +162,11 @@ class LogCursor {
     this.position = file.from;
     this.parser.nextFile({ isWithinLine: file.from > 0 });
     await before?.handle.close();
+    // conmon begins a new file after any piece, so the oldest file may begin with the end of a short line.
+    const within = before === undefined ? await streamWithin(file) : undefined;
+    if (within !== undefined) {
+      this.parser.skipEndOfLine(within);
+    }
   }
 
   private async *unpacked({ handle }: LogFile): AsyncGenerator<readonly LogLine[], void, undefined> {

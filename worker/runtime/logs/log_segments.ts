@@ -4,6 +4,7 @@ import type { Stats } from 'node:fs';
 import { type FileHandle, link, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasErrno } from '../../kernel/errors.ts';
+import { type LogLine, unfinishedStream } from './cri_log.ts';
 import type { LogLimits } from './log_options.ts';
 
 export const LOG_FILE = 'log';
@@ -12,6 +13,8 @@ const NAME = /^log-(\d{1,15})(\.gz)?$/;
 const FORMER_NEWEST = '.log-current';
 const FORMER_NAME = /^log\.(\d{1,3})$/;
 const COMPRESSED = '.gz';
+/** More than one piece of conmon, which has 8 KiB and a head. */
+const PIECE_ROOM_BYTES = 9 * 1024;
 
 /** A file that is open for reading. The reader closes it. */
 export interface LogFile {
@@ -23,11 +26,12 @@ export interface LogFile {
   readonly from: number;
   readonly to: number;
   readonly isCompressed: boolean;
+  /** The stream in whose line the file begins. Not known for files from before the start of skeind. */
+  readonly beginsWithin?: LogLine['stream'] | undefined;
 }
 
-interface Segment {
+interface Segment extends Pick<LogFile, 'sequence' | 'beginsWithin'> {
   readonly name: string;
-  readonly sequence: number;
 }
 
 export class LogSegments {
@@ -46,12 +50,13 @@ export class LogSegments {
     if (now === undefined || now.ino === this.newestInode) {
       return;
     }
-    const sequence = (segments.at(-1)?.sequence ?? 0) + 1;
+    const before = segments.at(-1);
+    const sequence = (before?.sequence ?? 0) + 1;
     const name = `${LOG_FILE}-${sequence}`;
     await link(join(this.directory, LOG_FILE), join(this.directory, name));
     // conmon may have replaced the file since the check, so the link says which one it is.
     this.newestInode = (await this.status(name))?.ino ?? 0;
-    segments.push({ name, sequence });
+    segments.push({ name, sequence, beginsWithin: before && (await this.unfinishedAtEnd(before)) });
     for (const old of segments.splice(0, segments.length - filesKept(limits))) {
       await rm(join(this.directory, old.name), { force: true });
     }
@@ -60,11 +65,19 @@ export class LogSegments {
   /** Opens the files within the limits, oldest first. @param after only files with a higher sequence */
   async open(limits: LogLimits, after: number): Promise<LogFile[]> {
     const files: LogFile[] = [];
-    for (const { name, sequence } of await this.load()) {
+    for (const { name, sequence, beginsWithin } of await this.load()) {
       const handle = sequence > after ? await ignoreMissing(open(join(this.directory, name))) : undefined;
       if (handle !== undefined) {
         const { ino: inode, size: to } = await handle.stat();
-        files.push({ handle, sequence, inode, from: 0, to, isCompressed: name.endsWith(COMPRESSED) });
+        files.push({
+          handle,
+          sequence,
+          inode,
+          from: 0,
+          to,
+          isCompressed: name.endsWith(COMPRESSED),
+          beginsWithin,
+        });
       }
     }
     const newest = await this.unnamed();
@@ -90,6 +103,18 @@ export class LogSegments {
     await rename(compressed, join(this.directory, next));
     segments[at] = { ...segment, name: next };
     await rm(join(this.directory, name), { force: true });
+  }
+
+  /** A file that cannot be read counts as ending its line, because the newer file must be kept all the same. */
+  private async unfinishedAtEnd({ name }: Segment): Promise<LogLine['stream'] | undefined> {
+    const handle = await open(join(this.directory, name)).catch(() => undefined);
+    try {
+      return handle && (await unfinishedAt(handle, Math.max((await handle.stat()).size - 1, 0)));
+    } catch {
+      return undefined;
+    } finally {
+      await handle?.close();
+    }
   }
 
   /** The file that conmon writes to, if it has no link yet. On a full disk no link can be made. */
@@ -120,6 +145,19 @@ export class LogSegments {
     }
     return this.known;
   }
+}
+
+/** The stream in whose line a reader begins who takes this file first. */
+export async function streamWithin(file: LogFile): Promise<LogLine['stream'] | undefined> {
+  return file.from === 0 || file.isCompressed
+    ? file.beginsWithin
+    : await unfinishedAt(file.handle, file.from);
+}
+
+async function unfinishedAt(handle: FileHandle, offset: number): Promise<LogLine['stream'] | undefined> {
+  const from = Math.max(offset - PIECE_ROOM_BYTES, 0);
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(2 * PIECE_ROOM_BYTES), { position: from });
+  return unfinishedStream(buffer.subarray(0, bytesRead), offset - from);
 }
 
 export async function closeAll(files: readonly LogFile[]): Promise<void> {
