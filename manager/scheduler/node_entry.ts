@@ -13,6 +13,7 @@ import type { ResourceSet } from '../../shared/model/resources.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { type Demand, hostPortsOf } from './group.ts';
+import { adjust, type ServiceLoads } from './service_loads.ts';
 
 /** Failures older than this do not count, ms (Swarm's value). */
 export const FAILURE_MEMORY_MS = 5 * 60_000;
@@ -46,25 +47,24 @@ export class NodeEntry {
   readonly tieBreak: number;
   readonly used: ResourceTotals = noTotals();
   private readonly bookings = new Map<Id, Booking>();
-  private readonly wantedByService = new Map<Id, number>();
+  private readonly loads: ServiceLoads;
   private readonly portUses = new Map<string, number>();
-  private readonly failures = new Map<string, Map<Id, number>>();
+  private failures: Map<string, Map<Id, number>> | undefined;
   private wantedCount = 0;
 
-  constructor(node: Node, tieBreak: number) {
+  constructor(node: Node, tieBreak: number, loads: ServiceLoads) {
+    this.loads = loads;
     this.node = node;
     this.tieBreak = tieBreak;
   }
 
-  copy(): NodeEntry {
-    const copy = new NodeEntry(this.node, this.tieBreak);
+  copy(loads: ServiceLoads): NodeEntry {
+    const copy = new NodeEntry(this.node, this.tieBreak, loads);
     for (const [taskId, booking] of this.bookings) {
       copy.bookings.set(taskId, booking);
       copy.count(booking, 1);
     }
-    for (const [key, known] of this.failures) {
-      copy.failures.set(key, new Map(known));
-    }
+    copy.failures = this.failures && new Map([...this.failures].map(([key, known]) => [key, new Map(known)]));
     return copy;
   }
 
@@ -74,7 +74,7 @@ export class NodeEntry {
   }
 
   serviceLoad(serviceId: Id): number {
-    return this.wantedByService.get(serviceId) ?? 0;
+    return this.loads.of(serviceId, this);
   }
 
   isPortTaken(port: string): boolean {
@@ -130,12 +130,13 @@ export class NodeEntry {
     }
     if (booking.wanted) {
       this.wantedCount += sign;
-      adjust(this.wantedByService, booking.serviceId, sign);
+      this.loads.add(booking.serviceId, this, sign);
     }
   }
 
   recordFailure(task: Task, atMs: number): void {
     const key = failureKey(task.serviceId, task.specVersion);
+    this.failures ??= new Map();
     const known = this.failures.get(key) ?? new Map<Id, number>();
     known.set(task.id, atMs);
     const oldest = known.size > MAX_FAILURES_KEPT ? known.keys().next().value : undefined;
@@ -147,7 +148,7 @@ export class NodeEntry {
 
   /** The number of recent failures of the service and spec, or 0 when they are too few to avoid the node. */
   penalty(demand: Demand, now: number): number {
-    if (this.failures.size === 0) {
+    if (this.failures === undefined) {
       return 0;
     }
     const key = failureKey(demand.serviceId, demand.specVersion);
@@ -162,6 +163,7 @@ export class NodeEntry {
     }
     if (known.size === 0) {
       this.failures.delete(key);
+      this.failures = this.failures.size === 0 ? undefined : this.failures;
     }
     return known.size >= FAILURES_TO_AVOID ? known.size : 0;
   }
@@ -169,13 +171,4 @@ export class NodeEntry {
 
 function failureKey(serviceId: Id, specVersion: number): string {
   return `${serviceId}@${specVersion}`;
-}
-
-function adjust(counts: Map<string, number>, key: string, by: number): void {
-  const next = (counts.get(key) ?? 0) + by;
-  if (next === 0) {
-    counts.delete(key);
-  } else {
-    counts.set(key, next);
-  }
 }

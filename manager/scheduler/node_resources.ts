@@ -5,6 +5,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { FAILURE_MEMORY_MS, NodeEntry } from './node_entry.ts';
+import { ServiceLoads } from './service_loads.ts';
 
 const ASSIGNED = taskStateRank('assigned');
 const RUNNING = taskStateRank('running');
@@ -12,6 +13,7 @@ const RUNNING = taskStateRank('running');
 export class NodeResources {
   private readonly entries = new Map<Id, NodeEntry>();
   private readonly random: Random;
+  private loads = new ServiceLoads();
   private freedCount = 0;
 
   constructor(random: Random) {
@@ -34,7 +36,7 @@ export class NodeResources {
   *copy(): Sliced<NodeResources> {
     const copy = new NodeResources(this.random);
     for (const [id, entry] of this.entries) {
-      copy.entries.set(id, entry.copy());
+      copy.entries.set(id, entry.copy(copy.loads));
       yield;
     }
     return copy;
@@ -43,6 +45,7 @@ export class NodeResources {
   /** Begins again with these nodes and no bookings. */
   reset(nodes: Iterable<Node>): void {
     this.entries.clear();
+    this.loads = new ServiceLoads();
     for (const node of nodes) {
       this.putNode(node);
     }
@@ -51,7 +54,7 @@ export class NodeResources {
   putNode(node: Node): void {
     const entry = this.entries.get(node.id);
     if (entry === undefined) {
-      this.entries.set(node.id, new NodeEntry(node, this.random.next()));
+      this.entries.set(node.id, new NodeEntry(node, this.random.next(), this.loads));
     } else {
       entry.node = node;
     }
@@ -59,6 +62,10 @@ export class NodeResources {
   }
 
   removeNode(nodeId: Id): void {
+    const entry = this.entries.get(nodeId);
+    for (const taskId of entry?.holders() ?? []) {
+      entry?.release(taskId);
+    }
     this.entries.delete(nodeId);
     this.freedCount += 1;
   }

@@ -154,17 +154,22 @@ function chooser(
   if (tasks === 1 && !hasPreferences) {
     return (task) => bookBest(resources, demand, filters, task, now);
   }
+  const suits = (entry: NodeEntry): boolean => refusal(filters, demand, entry) === undefined;
   const suitable: NodeEntry[] = [];
   const others: NodeEntry[] = [];
+  // Without preferences, a node is checked only when its turn comes. Most nodes of a large cluster get no turn.
   for (const entry of resources.nodes()) {
-    (refusal(filters, demand, entry) === undefined ? suitable : others).push(entry);
+    (!hasPreferences || suits(entry) ? suitable : others).push(entry);
   }
   const spread = new Spread(demand, suitable, others, now);
   return (task) => {
-    const entry = spread.take();
+    let entry = spread.take();
+    while (entry !== undefined && !suits(entry)) {
+      entry = spread.take();
+    }
     if (entry !== undefined) {
       entry.book(task, true);
-      if (refusal(filters, demand, entry) === undefined) {
+      if (suits(entry)) {
         spread.giveBack(entry);
       }
     }
