@@ -3,18 +3,17 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
-/** A larger heap gets enough room by V8's own rule. */
-const SMALL_HEAP_BYTES = 96 * 1024 * 1024;
-/** The most that V8 chooses by itself. It leaves room for the buffers between two of its cheap collections. */
-const SMALL_GROWTH_PERCENT = 300;
-/** By its own rule, V8 would let the heap of a large cluster grow to four times its content. */
-const LARGE_HEAP_BYTES = 192 * 1024 * 1024;
-const LARGE_GROWTH_PERCENT = 25;
-const V8_DECIDES = 0;
+/** What the heap may gain. It leaves room for the buffers between two of V8's cheap collections. */
+const ROOM_BYTES = 128 * 1024 * 1024;
+/** The most that V8 chooses by itself. It would also let the heap of a large cluster grow that much. */
+const MOST_PERCENT = 300;
+const LEAST_PERCENT = 25;
+/** Keeps the setting from changing after each collection. */
+const STEP_PERCENT = 5;
 
 /** For the entry file of a process. V8 reads the setting at the end of each full collection. */
 export function sizeHeapRoom(): void {
-  let percent = V8_DECIDES;
+  let percent = 0;
   const adjust = (): void => {
     const wanted = growthPercent(getHeapStatistics().used_heap_size);
     if (wanted !== percent) {
@@ -27,8 +26,6 @@ export function sizeHeapRoom(): void {
 }
 
 function growthPercent(heapBytes: number): number {
-  if (heapBytes < SMALL_HEAP_BYTES) {
-    return SMALL_GROWTH_PERCENT;
-  }
-  return heapBytes < LARGE_HEAP_BYTES ? V8_DECIDES : LARGE_GROWTH_PERCENT;
+  const steps = Math.floor((100 * ROOM_BYTES) / heapBytes / STEP_PERCENT);
+  return Math.min(Math.max(steps * STEP_PERCENT, LEAST_PERCENT), MOST_PERCENT);
 }
