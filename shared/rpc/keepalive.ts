@@ -1,4 +1,5 @@
-// Pings the peer of an HTTP/2 connection, and cuts the connection when no answer comes. A dead host sends nothing by itself.
+// Pings the silent peer of an HTTP/2 connection, and cuts the connection when no answer comes. A dead host sends nothing by
+// itself.
 import type { Http2Session } from 'node:http2';
 import type { Clock, Timer } from '../clock.ts';
 
@@ -11,13 +12,21 @@ export type PingTimes = () => { readonly periodMs: number; readonly timeoutMs: n
 /** Ends with the connection. */
 export function keepAlive(clock: Clock, session: Http2Session, times: PingTimes): void {
   let timer: Timer;
-  const pingLater = (): void => {
-    timer = clock.after(times().periodMs, ping);
+  // It looks twice in a period. So a ping comes a period after the last one at the soonest, and after the last byte at the latest.
+  const pingLater = (bytesBefore?: number): void => {
+    timer = clock.after(times().periodMs / 2, () => {
+      if (session.destroyed) {
+        return;
+      }
+      const { bytesRead } = session.socket;
+      if (bytesRead === bytesBefore) {
+        ping();
+      } else {
+        pingLater(bytesRead);
+      }
+    });
   };
   const ping = (): void => {
-    if (session.destroyed) {
-      return;
-    }
     const { timeoutMs } = times();
     const dueAt = clock.monotonic() + timeoutMs;
     timer = clock.after(timeoutMs, () => {

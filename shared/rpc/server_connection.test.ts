@@ -65,18 +65,33 @@ afterEach(() => {
   server.close();
 });
 
-it('an answer that arrived while the process was blocked counts', async () => {
-  expect(clock.delays).toEqual([KEEPALIVE_PERIOD_MS]);
+/** The server looks twice, finds that nothing came in between, and pings. */
+function passSilentPeriod(): void {
   clock.fire();
+  clock.fire();
+}
+
+it('a peer that sends is not pinged', async () => {
+  clock.fire();
+  await new Promise((resolve) => client.ping(resolve));
+  clock.fire();
+  expect(clock.delays).toEqual([KEEPALIVE_PERIOD_MS / 2]);
+  clock.fire();
+  expect(clock.delays).toEqual([KEEPALIVE_TIMEOUT_MS]);
+});
+
+it('an answer that arrived while the process was blocked counts', async () => {
+  expect(clock.delays).toEqual([KEEPALIVE_PERIOD_MS / 2]);
+  passSilentPeriod();
   expect(clock.delays).toEqual([KEEPALIVE_TIMEOUT_MS]);
   // Its time is over in the same turn of the loop: nothing was read since it was sent.
   clock.fire();
-  await expect.poll(() => clock.delays).toEqual([KEEPALIVE_PERIOD_MS]);
+  await expect.poll(() => clock.delays).toEqual([KEEPALIVE_PERIOD_MS / 2]);
   expect(client.closed).toBe(false);
 });
 
 it('a peer gets its time again after this process stood still', () => {
-  clock.fire();
+  passSilentPeriod();
   clock.stalledMs = 10_000;
   clock.fire();
   expect(clock.delays).toEqual([KEEPALIVE_TIMEOUT_MS]);
@@ -84,12 +99,12 @@ it('a peer gets its time again after this process stood still', () => {
 
 it('a server with many connections is more patient', () => {
   connections = 5_000;
-  clock.fire();
+  passSilentPeriod();
   expect(clock.delays).toEqual([25_000]);
 });
 
 it('a silent peer is cut', async () => {
-  clock.fire();
+  passSilentPeriod();
   clock.fire();
   clock.fire();
   await expect.poll(() => client.closed).toBe(true);
@@ -97,6 +112,6 @@ it('a silent peer is cut', async () => {
 
 it('waits longer for the answer to a ping where the cluster is patient', () => {
   patienceMs = 12_000;
-  clock.fire();
+  passSilentPeriod();
   expect(clock.delays).toEqual([12_000]);
 });
