@@ -1,15 +1,18 @@
 // A worker without containers: a real certificate and a real session, in which every task runs at once.
 import { AsyncQueue } from '../../shared/async/queue.ts';
-import { systemClock as clock, type Timer } from '../../shared/clock.ts';
+import { systemClock as clock } from '../../shared/clock.ts';
 import { CurrentIdentity, type Identity } from '../../shared/identity/identity.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { NOT_PROBED } from '../../shared/model/figures.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
+import { systemRandom as random } from '../../shared/random.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
+import { contextOf } from '../../shared/rpc/credentials.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
+import { Beat } from '../../worker/agent/beat.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
 import { skimmingMethods } from './skimmed_views.ts';
@@ -31,6 +34,8 @@ export class PlayedNode {
 
   constructor(number: number, identity: Identity, address: string) {
     this.number = number;
+    // Reading the key belongs to the start of a node, and takes this one process as long as the handshake.
+    contextOf(identity);
     const trust = { kind: 'member', identity: new CurrentIdentity(identity) } as const;
     this.connection = new RpcConnection(
       { clock, watchPeerHost },
@@ -67,31 +72,28 @@ export class PlayedNode {
     const said = new AsyncQueue<AgentMessage>(QUEUE_MAX);
     said.push(this.registration());
     const dispatcher = client(skimmingMethods, this.connection);
-    let beat: Timer | undefined;
-    let periodMs = 0;
-    // As an agent does it: the next beat does not wait for the answer to the last.
-    const beatLater = (): Timer =>
-      clock.after(periodMs, () => {
-        said.push({ kind: 'heartbeat' });
-        beat = beatLater();
-      });
+    const beat = new Beat({ clock, random, sendHeartbeat: () => said.push({ kind: 'heartbeat' }) });
+    const say = (message: AgentMessage): void => {
+      said.push(message);
+      beat.noteSent();
+    };
     try {
       for await (const message of dispatcher.session(said, { peer: { kind: 'local' }, signal })) {
+        beat.noteHeard();
         if (message.kind === 'registered' || message.kind === 'heartbeat') {
-          periodMs = message.heartbeatPeriodMs;
-          beat ??= beatLater();
+          beat.setPeriod(message.heartbeatPeriodMs);
         } else if (message.kind === 'assignments') {
           this.isReady = true;
-          this.answer(message.changes, said);
+          this.answer(message.changes, say);
         }
       }
     } finally {
-      beat?.cancel();
+      beat.stop();
       said.close();
     }
   }
 
-  private answer(changes: readonly AssignmentChange[], said: AsyncQueue<AgentMessage>): void {
+  private answer(changes: readonly AssignmentChange[], say: (message: AgentMessage) => void): void {
     const items = changes.flatMap((change) => (change.action === 'update' ? [change.item] : []));
     const updates = items.flatMap((item) => (item.kind === 'task' ? reportsOf(item.task) : []));
     for (const { taskId } of updates) {
@@ -99,7 +101,7 @@ export class PlayedNode {
     }
     for (let from = 0; from < updates.length; from += REPORTS_PER_MESSAGE) {
       this.sequence += 1;
-      said.push({
+      say({
         kind: 'status',
         sequence: this.sequence,
         updates: updates.slice(from, from + REPORTS_PER_MESSAGE),
@@ -113,7 +115,7 @@ export class PlayedNode {
       this.networkIds.add(networkId);
     }
     if (views.length > 0) {
-      said.push({ kind: 'views-applied', views });
+      say({ kind: 'views-applied', views });
     }
   }
 

@@ -6,7 +6,12 @@ import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../shared/protocol/dispatcher.ts';
+import {
+  type AgentMessage,
+  type DispatcherMessage,
+  type DispatcherService,
+  SHORTENED_SHARE,
+} from '../../shared/protocol/dispatcher.ts';
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { KEEPALIVE_TIMEOUT_MS } from '../../shared/rpc/limits.ts';
@@ -23,14 +28,7 @@ import {
   notLeader,
   sessionReplaced,
 } from './errors.ts';
-import {
-  DEFAULT_CEILING_MS,
-  heartbeatPeriodMs,
-  jittered,
-  MISSED_PERIODS,
-  probeLeadMs,
-  restartGraceMs,
-} from './heartbeat.ts';
+import { jittered, MISSED_PERIODS, probeLeadMs, restartGraceMs } from './heartbeat.ts';
 import { Liveness } from './liveness.ts';
 import { NodeFacts } from './node_facts.ts';
 import { writeDown, writeLeaving, writeReady, writeUnknown } from './node_writer.ts';
@@ -45,9 +43,9 @@ import {
   requireMember,
 } from './registration.ts';
 import { Session } from './session.ts';
-import { clusterOf } from './session_info.ts';
 import { receiveStatus } from './status_reports.ts';
 import { StatusWriter } from './status_writer.ts';
+import { usualPeriodReader } from './usual_period.ts';
 import { AwaitedNodes } from './awaited_nodes.ts';
 
 /** Wait before a failed write of a node's state is retried, ms. */
@@ -71,6 +69,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
   private readonly store: Store;
   private readonly clock: Clock;
   readonly sessions = new Map<Id, Session>();
+  readonly periodMs: () => number;
   private readonly liveness: Liveness;
   private readonly rate: RegistrationRate;
   private leaderState: LeaderState | undefined;
@@ -79,6 +78,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.dependencies = dependencies;
     this.store = dependencies.store;
     this.clock = dependencies.clock;
+    this.periodMs = usualPeriodReader(dependencies.store);
     this.rate = new RegistrationRate(dependencies.clock);
     this.liveness = new Liveness({
       clock: dependencies.clock,
@@ -232,10 +232,11 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     );
     this.sessions.set(nodeId, session);
     this.liveness.noteArrival();
+    session.periodMs = this.heard(session);
     session.queue.push({
       kind: 'registered',
       sessionId: session.id,
-      heartbeatPeriodMs: this.heard(session),
+      heartbeatPeriodMs: session.periodMs,
       takesVolumes: true,
     });
     return session;
@@ -304,11 +305,15 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
   private receive(session: Session, message: AgentMessage): void {
     const leaderState = this.requireLeaderState();
     const heartbeatPeriodMs = this.heard(session);
+    // A busy agent sends no heartbeats, but must learn of a shorter period.
+    if (message.kind === 'heartbeat' || heartbeatPeriodMs < session.periodMs * SHORTENED_SHARE) {
+      session.periodMs = heartbeatPeriodMs;
+      session.queue.push({ kind: 'heartbeat', heartbeatPeriodMs });
+    }
     switch (message.kind) {
       case 'register':
         throw badMessage('a session registers once');
       case 'heartbeat':
-        session.queue.push({ kind: 'heartbeat', heartbeatPeriodMs });
         return;
       case 'describe':
         checkDescription(message.description);
@@ -354,11 +359,6 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     session.heardAt = this.clock.monotonic();
     this.liveness.expect(session.nodeId, MISSED_PERIODS * period, probeLeadMs(usual));
     return period;
-  }
-
-  periodMs(): number {
-    const ceiling = clusterOf(this.store.view)?.spec.dispatcher.heartbeatPeriodMs ?? 0;
-    return heartbeatPeriodMs(this.store.view.count('node'), ceiling > 0 ? ceiling : DEFAULT_CEILING_MS);
   }
 
   private lose(nodeId: Id): void {

@@ -43,6 +43,8 @@ export class Session {
   hasLeft = false;
   /** When the last message of the node arrived, monotonic ms. */
   heardAt: number;
+  /** The heartbeat period that the node was told last, ms. */
+  periodMs = 0;
   /** The number of the last message with assignments. */
   sequence = 0;
   private readonly clock: Clock;

@@ -12,6 +12,9 @@ import type { NetworkView } from '../model/view.ts';
 import type { ViewRevision } from '../model/view_revision.ts';
 import type { CallContext } from './peer.ts';
 
+/** A heartbeat period below this share of the last one is a new setting, and not the leader's jitter. */
+export const SHORTENED_SHARE = 0.75;
+
 export interface StatusUpdate {
   readonly taskId: Id;
   readonly status: TaskStatus;

@@ -41,6 +41,21 @@ const CLIENT_SETTINGS = { ...TLS_SETTINGS, ca: [] };
 /** Cached, because reading a certificate and its key costs as much as a handshake. */
 const contexts = new WeakMap<Identity, SecureContext>();
 
+let lastRoots: { readonly pem: string; readonly parsed: readonly X509Certificate[] } | undefined;
+
+function rootsOf(pem: string): readonly X509Certificate[] {
+  lastRoots = lastRoots?.pem === pem ? lastRoots : { pem, parsed: parseCertificates(pem) };
+  return lastRoots.parsed;
+}
+
+export function contextOf(identity: Identity): SecureContext {
+  const context =
+    contexts.get(identity) ??
+    createSecureContext({ ...CLIENT_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
+  contexts.set(identity, context);
+  return context;
+}
+
 export class TrustCredentials {
   /** The certificate that the server presented last. */
   private serverCertificate: X509Certificate | undefined;
@@ -115,15 +130,9 @@ export class TrustCredentials {
   }
 
   private secureContext(): SecureContext {
-    if (this.trust.kind !== 'member') {
-      return createSecureContext(CLIENT_SETTINGS);
-    }
-    const identity = this.trust.identity.get();
-    const context =
-      contexts.get(identity) ??
-      createSecureContext({ ...CLIENT_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
-    contexts.set(identity, context);
-    return context;
+    return this.trust.kind === 'member'
+      ? contextOf(this.trust.identity.get())
+      : createSecureContext(CLIENT_SETTINGS);
   }
 
   private verify(socket: TLSSocket): void {
@@ -142,7 +151,7 @@ export class TrustCredentials {
     }
     const { identity, nodeId, role } = this.trust;
     const { rootPem, clusterId } = identity.get();
-    const facts = verifyCertificate({ chain, roots: parseCertificates(rootPem), now, clusterId });
+    const facts = verifyCertificate({ chain, roots: rootsOf(rootPem), now, clusterId });
     checkRole(facts.role, role ?? 'manager');
     if (nodeId !== undefined && facts.nodeId !== nodeId) {
       throw certificateRefused(

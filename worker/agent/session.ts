@@ -10,6 +10,7 @@ import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../s
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Random } from '../../shared/random.ts';
 import type { AssignmentsMessage } from './assignment_set.ts';
+import { Beat } from './beat.ts';
 
 /** The leader answers `register` after one commit. A manager that takes longer does not lead. */
 const REGISTER_TIMEOUT_MS = 5_000;
@@ -17,13 +18,6 @@ const REGISTER_TIMEOUT_MS = 5_000;
 const MISSED_BEATS = 3;
 /** A busy manager may answer this late, however short the period is. */
 const SILENCE_MIN_MS = 2_000;
-/** Share of the period by which beats are spread, so that a thousand agents do not beat at once. */
-const BEAT_JITTER = 0.1;
-/** A period below this share of the last one is a new setting, and not the leader's jitter. */
-const SHORTENED_SHARE = 0.75;
-/** Limits for the heartbeat period that a manager asks for. */
-const PERIOD_MIN_MS = 100;
-const PERIOD_MAX_MS = 600_000;
 /** Messages that wait for a slow stream. A normal session has far fewer. */
 const OUTBOX_MAX = 1_000;
 
@@ -49,32 +43,35 @@ export interface Registration {
 
 export class DispatcherSession {
   private readonly clock: Clock;
-  private readonly random: Random;
   private readonly handlers: SessionHandlers;
   private readonly outbox = new AsyncQueue<AgentMessage>(OUTBOX_MAX);
   private ending: ChildAbort | undefined;
-  periodMs = PERIOD_MAX_MS;
-  private beat: Timer | undefined;
+  private readonly beat: Beat;
   private silence: Timer | undefined;
   private registered = false;
   private finished = false;
 
   constructor(dependencies: { readonly clock: Clock; readonly random: Random }, handlers: SessionHandlers) {
     this.clock = dependencies.clock;
-    this.random = dependencies.random;
     this.handlers = handlers;
+    this.beat = new Beat({ ...dependencies, sendHeartbeat: () => this.outbox.push({ kind: 'heartbeat' }) });
+  }
+
+  get periodMs(): number {
+    return this.beat.periodMs;
   }
 
   /** Does nothing before the registration and after the end. */
   send(message: AgentMessage): void {
     if (this.registered) {
       this.outbox.push(message);
+      this.beat.noteSent();
     }
   }
 
   /** Sends a farewell as the last message. The manager then ends the stream. */
   finish(): void {
-    this.beat?.cancel();
+    this.beat.stop();
     this.send({ kind: 'farewell' });
     this.finished = true;
     this.outbox.close();
@@ -107,7 +104,7 @@ export class DispatcherSession {
       throw ending.signal.aborted ? ending.signal.reason : error;
     } finally {
       ending.release();
-      this.beat?.cancel();
+      this.beat.stop();
       this.silence?.cancel();
       this.registered = false;
       this.outbox.fail(new SkeinError('unavailable', 'session-over', 'the session is over'));
@@ -117,19 +114,19 @@ export class DispatcherSession {
   private handle(message: DispatcherMessage): void {
     if (message.kind === 'registered') {
       this.registered = true;
-      this.setPeriod(message.heartbeatPeriodMs);
-      this.scheduleBeat();
+      this.beat.setPeriod(message.heartbeatPeriodMs);
       this.handlers.onRegistered(message);
     }
     if (!this.registered) {
       throw new SkeinError('invalid', 'bad-session', `the manager sent ${message.kind} before "registered"`);
     }
     this.expectWord(Math.max(this.periodMs * MISSED_BEATS, SILENCE_MIN_MS));
+    this.beat.noteHeard();
     switch (message.kind) {
       case 'registered':
         break;
       case 'heartbeat':
-        this.setPeriod(message.heartbeatPeriodMs);
+        this.beat.setPeriod(message.heartbeatPeriodMs);
         break;
       case 'session':
         this.handlers.onSession(message);
@@ -152,24 +149,6 @@ export class DispatcherSession {
         this.handlers.onStatusAck(message.sequence);
         break;
     }
-  }
-
-  private setPeriod(periodMs: number): void {
-    const before = this.periodMs;
-    this.periodMs = Math.min(Math.max(periodMs, PERIOD_MIN_MS), PERIOD_MAX_MS);
-    // The leader already counts with the new period, so a beat at the old pace would be late.
-    if (this.beat !== undefined && this.periodMs < before * SHORTENED_SHARE) {
-      this.scheduleBeat();
-    }
-  }
-
-  private scheduleBeat(): void {
-    const spread = 1 - BEAT_JITTER + 2 * BEAT_JITTER * this.random.next();
-    this.beat?.cancel();
-    this.beat = this.clock.after(this.periodMs * spread, () => {
-      this.send({ kind: 'heartbeat' });
-      this.scheduleBeat();
-    });
   }
 
   /** Any message counts as a sign of life. */
