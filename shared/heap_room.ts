@@ -5,7 +5,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /** What the heap may gain. It leaves room for the buffers between two of V8's cheap collections. */
 const ROOM_BYTES = 128 * 1024 * 1024;
-/** The most that V8 chooses by itself. It would also let the heap of a large cluster grow that much. */
+/** Limits of the growth. The upper one is V8's own maximum. The lower one gives a very large heap more than ROOM_BYTES. */
 const MOST_PERCENT = 300;
 const LEAST_PERCENT = 25;
 /** Keeps the setting from changing after each collection. */

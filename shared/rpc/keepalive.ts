@@ -12,7 +12,7 @@ export type PingTimes = () => { readonly periodMs: number; readonly timeoutMs: n
 /** Ends with the connection. */
 export function keepAlive(clock: Clock, session: Http2Session, times: PingTimes): void {
   let timer: Timer;
-  // It looks twice in a period. So a ping comes a period after the last one at the soonest, and after the last byte at the latest.
+  // Checks for new bytes twice a period. So a silent peer is pinged at most one period after its last byte.
   const pingLater = (bytesBefore?: number): void => {
     timer = clock.after(times().periodMs / 2, () => {
       if (session.destroyed) {

@@ -1,5 +1,5 @@
-// Decides when an agent sends a heartbeat. Any message shows that its sender lives. So a message that was followed by a word
-// of the leader stands for a heartbeat and its answer.
+// Decides when an agent sends a heartbeat. Any message shows that its sender lives. So the agent postpones its heartbeat
+// when it has sent another message and has heard from the leader since.
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { SHORTENED_SHARE } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
