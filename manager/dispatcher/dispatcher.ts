@@ -10,7 +10,6 @@ import {
   type AgentMessage,
   type DispatcherMessage,
   type DispatcherService,
-  SHORTENED_SHARE,
 } from '../../shared/protocol/dispatcher.ts';
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -28,7 +27,7 @@ import {
   notLeader,
   sessionReplaced,
 } from './errors.ts';
-import { jittered, MISSED_PERIODS, probeLeadMs, restartGraceMs } from './heartbeat.ts';
+import { isOtherPeriod, jittered, MISSED_PERIODS, probeLeadMs, restartGraceMs } from './heartbeat.ts';
 import { Liveness } from './liveness.ts';
 import { NodeFacts } from './node_facts.ts';
 import { writeDown, writeLeaving, writeReady, writeUnknown } from './node_writer.ts';
@@ -305,8 +304,8 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
   private receive(session: Session, message: AgentMessage): void {
     const leaderState = this.requireLeaderState();
     const heartbeatPeriodMs = this.heard(session);
-    // A busy agent sends no heartbeats, but must learn of a shorter period.
-    if (message.kind === 'heartbeat' || heartbeatPeriodMs < session.periodMs * SHORTENED_SHARE) {
+    // A busy agent sends no heartbeats, but must learn of another period.
+    if (message.kind === 'heartbeat' || isOtherPeriod(session.periodMs, heartbeatPeriodMs)) {
       session.periodMs = heartbeatPeriodMs;
       session.queue.push({ kind: 'heartbeat', heartbeatPeriodMs });
     }

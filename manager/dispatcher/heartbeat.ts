@@ -1,5 +1,6 @@
 // Decides how often agents send heartbeats, and how long one may be silent. Small clusters notice a dead node within about
 // three seconds. In large clusters each node sends fewer heartbeats.
+import { SHORTENED_SHARE } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
 
 /** Period of small clusters, ms. */
@@ -39,6 +40,11 @@ export function restartGraceMs(periodMs: number): number {
 /** How long before a node's deadline the leader probes its host, ms. 0 where an answer would give the node no more time. */
 export function probeLeadMs(periodMs: number): number {
   return MISSED_PERIODS * periodMs < SHORTEST_RESTART_GRACE_MS ? periodMs : 0;
+}
+
+/** True when the periods differ by more than their jitter. */
+export function isOtherPeriod(aMs: number, bMs: number): boolean {
+  return Math.min(aMs, bMs) < Math.max(aMs, bMs) * SHORTENED_SHARE;
 }
 
 export function jittered(periodMs: number, random: Random): number {

@@ -29,6 +29,25 @@ describe('heartbeats', () => {
     expect(back.has()).toEqual(['task t2', 'view net']);
   });
 
+  it.each([
+    [200, 1],
+    [1_000, 0],
+    [40_000, 1],
+  ])('with a period of %i ms, an agent that only reports is told of it %i times', async (periodMs, times) => {
+    const { connect, write, clock } = await setUpCluster(1);
+    const agent = await connect('n1');
+    await write((tx) => {
+      for (const found of tx.all('cluster')) {
+        const dispatcher = { heartbeatPeriodMs: periodMs };
+        tx.update('cluster', { ...found, spec: { ...found.spec, dispatcher } });
+      }
+    });
+    agent.applyViews().applyViews();
+    await clock.advance(10);
+    const told = agent.heard.flatMap((one) => (one.kind === 'heartbeat' ? [one.heartbeatPeriodMs] : []));
+    expect(told.map((toldMs) => Math.round(toldMs / periodMs))).toEqual(Array(times).fill(1));
+  });
+
   it('a daemon that stands still on a living host has fifteen more seconds', async () => {
     const { connect, view, clock, next, asked } = await afterLeaderChange({ dead: [], probeMs: 800 });
     await connect('n1', next);
