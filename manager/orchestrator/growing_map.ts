@@ -21,7 +21,13 @@ export class GrowingMap<Key, Value> {
   }
 
   get(key: Key): Value | undefined {
-    return this.layers.find((layer) => layer.has(key))?.get(key);
+    for (const layer of this.layers) {
+      const value = layer.get(key);
+      if (value !== undefined) {
+        return value;
+      }
+    }
+    return undefined;
   }
 
   /** A key keeps its first value. */

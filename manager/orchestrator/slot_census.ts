@@ -114,8 +114,10 @@ export class SlotCensus implements Census {
     this.run = memory.run;
     const stale = [
       ...(isAllChanged ? this.table.find('occupied') : []),
-      ...(isOtherRun ? this.table.find('done') : []),
-      ...this.table.find('expiring').filter(({ wakeAtMs = now }) => wakeAtMs <= now),
+      ...(isOtherRun ? [...this.table.find('done'), ...this.table.find('start')] : []),
+      ...this.table
+        .find('expiring')
+        .filter((one) => (earlier(one.wakeAtMs, one.wait?.untilMs) ?? now) <= now),
     ];
     for (const { slot } of stale) {
       this.changed.add(slot);

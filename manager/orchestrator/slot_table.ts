@@ -2,6 +2,13 @@
 // A plan asks for a few slots of many thousands, many times a second. Pure.
 import type { Id } from '../../shared/model/meta.ts';
 
+export interface UpdateWait {
+  /** For its new task to start, for that task to prove itself beside the old one, or for `--update-delay`. */
+  readonly kind: 'start' | 'proof' | 'delay';
+  /** When it ends even if nothing changes, epoch ms. */
+  readonly untilMs: number | undefined;
+}
+
 export interface SlotFacts {
   readonly slot: number;
   /** Undefined when no task of the slot runs and is ready. */
@@ -9,8 +16,10 @@ export interface SlotFacts {
   /** The slot needs a step, or has news for the leader's memory. */
   readonly isDue: boolean;
   readonly isOutdated: boolean;
-  /** The slot takes part in an update now. */
+  /** The slot takes part in an update now, and every plan must see it. */
   readonly isUpdating: boolean;
+  /** The slot holds a place of the update and only waits. So a plan counts it and does not read it. */
+  readonly wait: UpdateWait | undefined;
   /** The slot moves, waits for a move, or has just moved. */
   readonly isMoving: boolean;
   /** A slot that does not serve can hold moves back. */
@@ -32,12 +41,19 @@ const TESTS = {
   updatingOrMoving: (one) => one.isUpdating || one.isMoving,
   notServing: (one) => !one.isServing,
   done: (one) => one.doneAtMs !== undefined,
-  expiring: (one) => one.wakeAtMs !== undefined,
+  start: (one) => one.wait?.kind === 'start',
+  proof: (one) => one.wait?.kind === 'proof',
+  delay: (one) => one.wait?.kind === 'delay',
+  expiring: (one) => one.wakeAtMs !== undefined || one.wait?.untilMs !== undefined,
 } satisfies Record<string, (one: SlotFacts) => boolean>;
 
 export type SlotMark = keyof typeof TESTS;
 
 const MARKS = Object.keys(TESTS) as SlotMark[];
+
+export function countMarked(mark: SlotMark, slots: Iterable<SlotFacts>): number {
+  return [...slots].filter(TESTS[mark]).length;
+}
 
 /** A set of slot numbers, one bit for each. */
 class SlotBits {
@@ -78,6 +94,9 @@ export class SlotTable {
     Record<SlotMark, SlotBits>
   >;
 
+  /** The slot that was done last. Undefined when it must be looked for. */
+  private latest: SlotFacts | undefined;
+
   get(slot: number): SlotFacts | undefined {
     return this.facts[slot];
   }
@@ -89,6 +108,11 @@ export class SlotTable {
       this.facts.push(undefined);
     }
     this.facts[slot] = facts;
+    if (this.latest !== undefined && (facts?.doneAtMs ?? -1) >= (this.latest.doneAtMs ?? 0)) {
+      this.latest = facts;
+    } else if (this.latest?.slot === slot) {
+      this.latest = undefined;
+    }
     for (const mark of MARKS) {
       this.marked[mark].set(slot, facts !== undefined && TESTS[mark](facts));
     }
@@ -104,6 +128,15 @@ export class SlotTable {
       .lowest(limit, true)
       .map((slot) => this.facts[slot])
       .filter((one) => one !== undefined);
+  }
+
+  /** An update ends when this slot has been watched long enough. */
+  lastDone(): SlotFacts | undefined {
+    this.latest ??= this.find('done').reduce<SlotFacts | undefined>(
+      (last, one) => ((one.doneAtMs ?? 0) > (last?.doneAtMs ?? -1) ? one : last),
+      undefined,
+    );
+    return this.latest;
   }
 
   /** The numbers of the lowest free slots. */

@@ -20,11 +20,16 @@ export interface UpdateDecision extends Decision {
   readonly run: UpdateRun | undefined;
 }
 
-/** Counts the instances that a plan does not look at. None of them is being replaced, or is next in line. */
+/** Counts the instances that a plan does not look at. None of them is next in line. */
 export interface Unseen {
   readonly all: number;
   readonly outdated: number;
+  /** They have news or need a step. The update replaces nothing until a plan has seen them. */
+  readonly due: number;
+  readonly busy: Busy;
 }
+
+export const NOT_BUSY: Busy = { count: 0, unsettled: 0, wakeAtMs: undefined };
 
 /** @param healed the instances that the service keeps, as left by `healInstance`, except for `unseen` */
 export function decideUpdate(
@@ -32,7 +37,7 @@ export function decideUpdate(
   healed: readonly Healed[],
   context: HealContext,
   before: UpdateRun | undefined,
-  unseen: Unseen = { all: 0, outdated: 0 },
+  unseen: Unseen = { all: 0, outdated: 0, due: 0, busy: NOT_BUSY },
 ): UpdateDecision {
   const progress = progressOf(service, before);
   if (progress === 'paused') {
@@ -99,10 +104,10 @@ function proceed(
     const begun: UpdateStatus = { state: 'updating', startedAt: context.now, message: 'update in progress' };
     steps.push({ reason: 'update begins', changes: [{ kind: 'update-status', status: begun }] });
   }
-  const busy = busyInstances(service, healed, run, config, context.now);
+  const busy = busyInstances(service, healed, unseen.busy, run, config, context.now);
   const limit = config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism;
   const renewed = healed.filter((one) => one.isRenewed === true);
-  const free = Math.max(0, limit - busy.count - renewed.length);
+  const free = unseen.due > 0 ? 0 : Math.max(0, limit - busy.count - renewed.length);
   const outdated = healed.filter((one) => one.dirty || isOfEarlierRun(one, run));
   const all = healed.length + unseen.all;
   const current = all - outdated.length - unseen.outdated;
@@ -118,7 +123,7 @@ function proceed(
   steps.push(...blocked.flatMap((one) => makeRoom(one, service, context)));
   const touched = run.touched.with([...chosen, ...renewed].map((one) => [one.instance.key, true]));
   const next: UpdateRun = { ...run, touched, waitMessage: said.waitMessage };
-  if (due.length + blocked.length + renewed.length + busy.unsettled > 0) {
+  if (due.length + blocked.length + renewed.length + busy.unsettled + unseen.due > 0) {
     return withWake({ steps, run: next }, earlier(busy.wakeAtMs, said.wakeAtMs));
   }
   if (unseen.outdated > 0 && canaryRoom(service, current) > 0) {
@@ -158,13 +163,12 @@ interface Busy {
 function busyInstances(
   service: Service,
   healed: readonly Healed[],
+  unseen: Busy,
   run: UpdateRun,
   config: UpdateConfig,
   now: number,
 ): Busy {
-  let count = 0;
-  let unsettled = 0;
-  let wakeAtMs: number | undefined;
+  let { count, unsettled, wakeAtMs } = unseen;
   for (const one of healed.filter(({ instance, dirty }) => run.touched.has(instance.key) && !dirty)) {
     const done = run.doneAtMs.get(one.instance.key);
     const isStarting = done === undefined && one.alive.length > 0;

@@ -64,6 +64,12 @@ export function currentRun(
   return withStored(run, service, isResumed(service, before) ? healed : [], changing, now);
 }
 
+/** True when the run has begun, is not paused, and belongs to the present spec. */
+export function goesOn(service: Service, run: UpdateRun | undefined): boolean {
+  const progress = progressOf(service, run);
+  return progress !== 'none' && progress !== 'paused' && run?.specVersion === service.specVersion;
+}
+
 /** True when an earlier leader began the update, and this one knows nothing of it yet. */
 export function isResumed(service: Service, run: UpdateRun | undefined): boolean {
   const progress = progressOf(service, run);
@@ -125,6 +131,14 @@ function storedStart({ id, status, meta }: Task, now: number): readonly [Id, num
 
 function isOfRun(task: Task, service: Service, startedAtMs: number): boolean {
   return task.specVersion === service.specVersion && task.meta.createdAt >= startedAtMs;
+}
+
+/** True when `observe` notes something of this task. */
+export function isNews(task: Task, service: Service, run: UpdateRun): boolean {
+  return (
+    isOfRun(task, service, run.startedAtMs) &&
+    (task.status.state === 'running' || endedByItself(task) || isFailure(task))
+  );
 }
 
 /** Adds what happened to the new tasks since the last look. */

@@ -10,6 +10,7 @@ import {
   type ServicePlan,
 } from '../../manager/orchestrator/service_plan.ts';
 import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
+import { DEADLINE_LABEL } from '../../shared/model/rollout.ts';
 import type { ServiceMode } from '../../shared/model/service.ts';
 import { Loops, policy } from './harness.ts';
 
@@ -27,7 +28,13 @@ const update = fc.record({
 });
 const event = fc.oneof(
   fc.record({ kind: fc.constant('scale'), replicas: fc.nat(10) }),
-  fc.record({ kind: fc.constant('update'), update, version: fc.nat(3), zone: fc.constantFrom('a', 'c') }),
+  fc.record({
+    kind: fc.constant('update'),
+    update,
+    version: fc.nat(3),
+    deadline: fc.constantFrom('0s', '100ms', '1s'),
+    zone: fc.constantFrom('a', 'c'),
+  }),
   fc.record({ kind: fc.constantFrom('down', 'ready', 'drain'), nodeId }),
   fc.record({ kind: fc.constant('label'), nodeId, zone: fc.constantFrom('a', 'b') }),
   fc.record({ kind: fc.constant('remove'), nodeId }),
@@ -62,6 +69,7 @@ async function perform(loops: Loops, one: Event): Promise<unknown> {
           placement: { ...ANYWHERE, constraints: [`node.labels.zone!=${one.zone}`] },
         }),
         update: policy(one.update),
+        labels: { [DEADLINE_LABEL]: one.deadline },
       });
     case 'down':
     case 'ready':
