@@ -47,6 +47,20 @@ export class Lab {
     await run('ip', ['-n', `${this.options.name}-switch`, 'link', 'set', host, 'down']);
   }
 
+  /** The process ids of a host's `skeind` and `manager`. */
+  async daemons(host: string): Promise<ReadonlyMap<string, number>> {
+    const all = await listProcesses();
+    const root = `/var/lib/${this.options.name}-lab/${host}`;
+    const daemon = all.find(
+      (one) => one.command.includes('/bin/skeind') && one.command.includes(`--root ${root} `),
+    );
+    const manager = all.find((one) => one.parent === daemon?.pid && one.command.includes('manager/main.js'));
+    return new Map([
+      ...(daemon === undefined ? [] : [['skeind', daemon.pid] as const]),
+      ...(manager === undefined ? [] : [['manager', manager.pid] as const]),
+    ]);
+  }
+
   async raise(hosts: number): Promise<void> {
     await this.command('down');
     await this.command('up', String(hosts));
@@ -91,17 +105,8 @@ export class SkeinHost implements Contender {
     await this.lab.command('down');
   }
 
-  async daemons(): Promise<ReadonlyMap<string, number>> {
-    const all = await listProcesses();
-    const root = `/var/lib/${this.lab.options.name}-lab/h1`;
-    const daemon = all.find(
-      (one) => one.command.includes('/bin/skeind') && one.command.includes(`--root ${root} `),
-    );
-    const manager = all.find((one) => one.parent === daemon?.pid && one.command.includes('manager/main.js'));
-    return new Map([
-      ...(daemon === undefined ? [] : [['skeind', daemon.pid] as const]),
-      ...(manager === undefined ? [] : [['manager', manager.pid] as const]),
-    ]);
+  daemons(): Promise<ReadonlyMap<string, number>> {
+    return this.lab.daemons('h1');
   }
 
   async monitors(): Promise<readonly number[]> {

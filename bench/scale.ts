@@ -1,6 +1,7 @@
-// What many nodes and large services cost the leader. The manager is real, the workers are played and run no containers.
+// What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
-//   [--global] [--publish] [--figures] [--stall SECONDS] [--restart] [--beside OTHER/bin/skeind] [--format json]
+//   [--managers 1] [--global] [--publish] [--figures] [--stall SECONDS] [--restart] [--change]
+//   [--beside OTHER/bin/skeind] [--format json]
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
@@ -19,6 +20,7 @@ const HEAD = [
 
 const { values } = parseArgs({
   options: {
+    managers: { type: 'string', default: '1' },
     nodes: { type: 'string', default: '500' },
     'at-once': { type: 'string', default: '500' },
     replicas: { type: 'string', default: '10000,20000' },
@@ -28,6 +30,7 @@ const { values } = parseArgs({
     figures: { type: 'boolean', default: false },
     stall: { type: 'string' },
     restart: { type: 'boolean', default: false },
+    change: { type: 'boolean', default: false },
     beside: { type: 'string' },
     format: { type: 'string', default: 'table' },
   },
@@ -57,6 +60,11 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   if (values.restart) {
     yield ['a new leader has all nodes', () => on.restart()];
   }
+  if (values.change) {
+    yield ['the last services are updated', () => on.update()];
+    yield ['they are scaled to half', () => on.halve()];
+    yield ['they are removed', () => on.remove()];
+  }
 }
 
 function rowOf({ what, seconds, processorSeconds, ...cost }: Cost & { readonly what: string }): string[] {
@@ -66,7 +74,7 @@ function rowOf({ what, seconds, processorSeconds, ...cost }: Cost & { readonly w
 
 const costs: (Cost & { readonly what: string })[] = [];
 for (const program of [undefined, ...(values.beside === undefined ? [] : [values.beside])]) {
-  const cluster = new PlayedCluster();
+  const cluster = new PlayedCluster(Number(values.managers));
   const end = () => void cluster.stop().finally(() => process.exit(1));
   process.once('SIGINT', end).once('SIGTERM', end);
   try {

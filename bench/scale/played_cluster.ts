@@ -1,4 +1,4 @@
-// A real manager with played workers, and what the bench does with them.
+// Real managers with played workers, and what the bench does with them.
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { connect } from 'node:net';
@@ -7,10 +7,11 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
+import { assert } from '../../shared/errors.ts';
 import { FIGURES_PERIOD_MS } from '../../shared/model/figures.ts';
 import { IMAGE, run, say } from '../contender.ts';
-import { filters, until } from '../engine.ts';
-import { Lab, labOptions, SkeinHost } from '../lab.ts';
+import { Engine, filters, type ServiceJson, until } from '../engine.ts';
+import { Lab, labOptions } from '../lab.ts';
 import { memoryOf, processorMs } from '../processes.ts';
 import { joinMany } from './identities.ts';
 import { PlayedNode } from './played_node.ts';
@@ -22,6 +23,11 @@ const LOOK_MS = 200;
 const AFTERMATH_MS = 20_000;
 
 const ON_WORKERS = { ContainerSpec: { Image: IMAGE }, Placement: { Constraints: ['node.role==worker'] } };
+
+interface ListedService extends ServiceJson {
+  readonly ServiceStatus: { readonly RunningTasks: number };
+  readonly UpdateStatus?: { readonly State: string };
+}
 
 export interface Cost {
   readonly seconds: number;
@@ -35,12 +41,21 @@ export interface Cost {
 
 export class PlayedCluster {
   private readonly lab = new Lab(labOptions());
-  private readonly host = new SkeinHost(this.lab);
-  private readonly turnSocket = `/run/${this.lab.options.name}-lab/turns.sock`;
+  private readonly hosts: readonly string[];
+  /** Of the last host, which leads at first only if it is alone. */
+  private readonly engine: Engine;
+  private readonly turnSocket = `/run/${this.lab.options.name}-lab/turns.`;
   private readonly ending = new AbortController();
   private nodes: readonly PlayedNode[] = [];
   private leader = 0;
   private downMarks = 0;
+  /** The services that `runServices` made last. */
+  private batch = { name: '', count: 0, replicas: 0 };
+
+  constructor(managers: number) {
+    this.hosts = Array.from({ length: managers }, (_, at) => `h${at + 1}`);
+    this.engine = new Engine(this.lab.socket(`h${managers}`));
+  }
 
   /** @param program the skeind of another build */
   async start(nodeCount: number, program: string | undefined): Promise<void> {
@@ -49,11 +64,12 @@ export class PlayedCluster {
       NODE_OPTIONS: `${before['NODE_OPTIONS'] ?? ''} --import ${join(import.meta.dirname, 'turn_probe.js')}`,
       SKEIN_TURN_SOCKET: this.turnSocket,
     });
-    await this.host.start();
+    await this.lab.raise(this.hosts.length);
     process.env = before;
-    this.leader = (await this.host.daemons()).get('manager') ?? 0;
+    await this.formCluster();
+    this.leader = await this.managerOf('h1');
     say(`${nodeCount} nodes get their certificates`);
-    const { JoinTokens } = await this.host.engine.call<{ JoinTokens: { Worker: string } }>('GET', '/swarm');
+    const { JoinTokens } = await this.engine.call<{ JoinTokens: { Worker: string } }>('GET', '/swarm');
     const address = `${this.lab.address('h1')}:2377`;
     const identities = await joinMany(nodeCount, address, JoinTokens.Worker, this.ending.signal);
     this.nodes = identities.map((identity, number) => new PlayedNode(number, identity, address));
@@ -62,21 +78,24 @@ export class PlayedCluster {
 
   async stop(): Promise<void> {
     this.ending.abort();
-    await this.host.stop();
+    this.engine.close();
+    await this.lab.command('down');
   }
 
   async cost(step: () => Promise<unknown>): Promise<Cost> {
-    const longestTurnMs = async () => Number(await text(connect(this.turnSocket)));
+    const longestTurnMs = async (pid: number) => Number(await text(connect(`${this.turnSocket}${pid}`)));
     const lost = () => this.nodes.reduce((sum, node) => sum + node.lostSessions, 0);
     const [marks, lostBefore] = [this.downMarks, lost()];
-    await longestTurnMs();
-    const { leader } = this;
-    const [spentMs, started] = [await processorMs([leader]), performance.now()];
+    const managers = await Promise.all(this.hosts.map((host) => this.managerOf(host)));
+    await Promise.all(managers.map(longestTurnMs));
+    const spentMs = await Promise.all(managers.map((pid) => processorMs([pid])));
+    const started = performance.now();
     await step();
     return {
       seconds: (performance.now() - started) / 1_000,
-      processorSeconds: ((await processorMs([this.leader])) - (this.leader === leader ? spentMs : 0)) / 1_000,
-      longestTurnMs: await longestTurnMs(),
+      processorSeconds:
+        ((await processorMs([this.leader])) - (spentMs[managers.indexOf(this.leader)] ?? 0)) / 1_000,
+      longestTurnMs: await longestTurnMs(this.leader),
       mebibytes: (await memoryOf(this.leader)).rssKib / 1024,
       lostSessions: lost() - lostBefore,
       downMarks: this.downMarks - marks,
@@ -97,8 +116,9 @@ export class PlayedCluster {
   }
 
   async runServices(count: number, replicas: number, onOverlay: boolean): Promise<void> {
-    const { engine } = this.host;
+    const { engine } = this;
     const batch = `b${performance.now().toFixed(0)}`;
+    this.batch = { name: batch, count, replicas };
     if (onOverlay) {
       const IPAM = {
         Config: [{ Subnet: `10.${200 + (await engine.call<unknown[]>('GET', '/networks')).length}.0.0/16` }],
@@ -114,6 +134,50 @@ export class PlayedCluster {
     await this.untilRunning(batch, count, replicas);
   }
 
+  /** Replaces every replica of the services that `runServices` made last, a tenth at a time. */
+  async update(): Promise<void> {
+    await this.changeBatch(({ TaskTemplate }) => ({
+      TaskTemplate: { ...(TaskTemplate as object), ForceUpdate: 1 },
+      UpdateConfig: { Parallelism: Math.ceil(this.batch.replicas / 10), Monitor: 1e8 },
+    }));
+    const areDone = async () =>
+      (await this.listed(this.batch.name)).every(({ UpdateStatus }) => UpdateStatus?.State === 'completed');
+    await until(STEP_LIMIT_MS, 'the updates are complete', areDone, LOOK_MS * 5);
+  }
+
+  async halve(): Promise<void> {
+    const replicas = Math.floor(this.batch.replicas / 2);
+    const left = this.playedTasks() - this.batch.count * (this.batch.replicas - replicas);
+    await this.changeBatch(() => ({ Mode: { Replicated: { Replicas: replicas } } }));
+    this.batch = { ...this.batch, replicas };
+    await until(STEP_LIMIT_MS, 'half the replicas have stopped', async () => this.playedTasks() === left);
+  }
+
+  async remove(): Promise<void> {
+    const left = this.playedTasks() - this.batch.count * this.batch.replicas;
+    for (const { ID } of await this.listed(this.batch.name)) {
+      await this.engine.call('DELETE', `/services/${ID}`);
+    }
+    await until(STEP_LIMIT_MS, 'all replicas have stopped', async () => this.playedTasks() === left);
+  }
+
+  private playedTasks(): number {
+    return this.nodes.reduce((sum, node) => sum + node.taskIds.size, 0);
+  }
+
+  private async changeBatch(change: (spec: ServiceJson['Spec']) => object): Promise<void> {
+    for (const { ID, Version, Spec } of await this.listed(this.batch.name)) {
+      await this.engine.call('POST', `/services/${ID}/update?version=${Version.Index}`, {
+        ...Spec,
+        ...change(Spec),
+      });
+    }
+  }
+
+  private listed(batch: string): Promise<readonly ListedService[]> {
+    return this.engine.call('GET', `/services?status=true&filters=${filters({ label: [`batch=${batch}`] })}`);
+  }
+
   async runGlobal(): Promise<void> {
     const spec = {
       Name: 'global',
@@ -121,13 +185,13 @@ export class PlayedCluster {
       Mode: { Global: {} },
       TaskTemplate: ON_WORKERS,
     };
-    await this.host.engine.call('POST', '/services/create', spec);
+    await this.engine.call('POST', '/services/create', spec);
     await this.untilRunning('global', 1, this.nodes.length);
   }
 
   /** In a large cluster the first port also builds the routing mesh. */
   async publishPort(): Promise<void> {
-    const { engine } = this.host;
+    const { engine } = this;
     await engine.call('POST', '/services/create', {
       ...{ Name: 'published', Labels: { batch: 'published' }, TaskTemplate: ON_WORKERS },
       EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 18_080 }] },
@@ -139,12 +203,8 @@ export class PlayedCluster {
   }
 
   private async untilRunning(batch: string, count: number, replicas: number): Promise<void> {
-    const { engine } = this.host;
-    const path = `/services?status=true&filters=${filters({ label: [`batch=${batch}`] })}`;
-    const allRun = async (): Promise<boolean> => {
-      const listed = await engine.call<{ ServiceStatus: { RunningTasks: number } }[]>('GET', path);
-      return listed.every(({ ServiceStatus }) => ServiceStatus.RunningTasks === replicas);
-    };
+    const allRun = async () =>
+      (await this.listed(batch)).every(({ ServiceStatus }) => ServiceStatus.RunningTasks === replicas);
     await until(STEP_LIMIT_MS, 'all replicas run', allRun, LOOK_MS + (count * replicas) / 200);
   }
 
@@ -154,13 +214,13 @@ export class PlayedCluster {
       '-fsSm120',
       '-o/dev/null',
       '--unix-socket',
-      this.host.engine.socket,
+      this.engine.socket,
       `http://host${path}`,
     ]);
   }
 
   docker(...args: readonly string[]): Promise<string> {
-    return run('docker', ['--host', `unix://${this.host.engine.socket}`, ...args]);
+    return run('docker', ['--host', `unix://${this.engine.socket}`, ...args]);
   }
 
   async stall(seconds: number): Promise<void> {
@@ -171,14 +231,17 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'all nodes are back', async () => this.nodes.every((node) => node.isReady));
   }
 
-  /** skeind starts the manager again. It reads its log, and then begins to lead as after an election. */
+  /** Kills the leader. skeind starts it again, and it reads its log. If it is alone, it then leads as after an election. */
   async restart(): Promise<void> {
     const lost = this.nodes.map((node) => node.lostSessions);
     process.kill(this.leader, 'SIGKILL');
     const areBack = async () =>
       this.nodes.every((node, at) => node.isReady && node.lostSessions !== lost[at]);
     await until(STEP_LIMIT_MS, 'all nodes are back', areBack, LOOK_MS);
-    this.leader = (await this.host.daemons()).get('manager') ?? 0;
+    const address = this.nodes[0]?.managerAddress;
+    this.leader = await this.managerOf(
+      this.hosts.find((host) => address === `${this.lab.address(host)}:2377`) ?? '',
+    );
   }
 
   async readFigures(): Promise<void> {
@@ -191,10 +254,26 @@ export class PlayedCluster {
     }
   }
 
+  private async formCluster(): Promise<void> {
+    const first = new Engine(this.lab.socket('h1'));
+    await this.lab.initSwarm(first, 'h1');
+    for (const host of this.hosts.slice(1)) {
+      const engine = new Engine(this.lab.socket(host));
+      await this.lab.joinManager(first, 'h1', engine, host).finally(() => engine.close());
+    }
+    first.close();
+  }
+
+  private async managerOf(host: string): Promise<number> {
+    const pid = (await this.lab.daemons(host)).get('manager');
+    assert(pid !== undefined, `a manager runs on host "${host}"`);
+    return pid;
+  }
+
   /** If the events end early, the count is no number. */
   private async countDownMarks(): Promise<void> {
     const path = `/events?filters=${filters({ type: ['node'] })}`;
-    const [input] = await once(get({ socketPath: this.host.engine.socket, path }), 'response');
+    const [input] = await once(get({ socketPath: this.engine.socket, path }), 'response');
     input.on('close', () => {
       this.downMarks = Number.NaN;
     });

@@ -13,44 +13,58 @@ import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { contextOf } from '../../shared/rpc/credentials.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { Beat } from '../../worker/agent/beat.ts';
+import { ManagerBook } from '../../worker/agent/manager_book.ts';
+import { RetryPause } from '../../worker/agent/retry_pause.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
 import { skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
-const RETRY_MS = 1_000;
 
 export class PlayedNode {
   /** It has got its assignments. */
   isReady = false;
   lostSessions = 0;
+  /** The manager that it asked last. */
+  managerAddress = '';
   /** Those of which it has got a view. */
   readonly networkIds = new Set<string>();
+  /** The tasks that run. */
+  readonly taskIds = new Set<string>();
   private readonly number: number;
-  private readonly connection: RpcConnection;
-  private readonly taskIds = new Set<string>();
+  private readonly identity: CurrentIdentity;
+  private readonly book: ManagerBook;
+  private readonly connections = new Map<string, RpcConnection>();
   private sequence = 0;
 
   constructor(number: number, identity: Identity, address: string) {
     this.number = number;
     // Reading the key belongs to the start of a node, and takes this one process as long as the handshake.
     contextOf(identity);
-    const trust = { kind: 'member', identity: new CurrentIdentity(identity) } as const;
-    this.connection = new RpcConnection(
-      { clock, watchPeerHost },
-      { target: { kind: 'tcp', address, trust } },
-    );
+    this.identity = new CurrentIdentity(identity);
+    this.book = new ManagerBook([{ nodeId: '', address }]);
   }
 
+  /** Looks for the leader as an agent does. */
   async play(signal: AbortSignal): Promise<void> {
+    const pause = new RetryPause({ random });
     while (!signal.aborted) {
-      await this.session(signal).catch(() => undefined);
-      this.lostSessions += Number(this.isReady);
-      this.isReady = false;
-      await clock.sleep(RETRY_MS, signal).catch(() => undefined);
+      const address = this.book.next(clock.monotonic()) ?? '';
+      this.managerAddress = address;
+      await this.session(signal).catch((error: unknown) =>
+        this.book.failed(address, error, clock.monotonic()),
+      );
+      if (this.isReady) {
+        this.isReady = false;
+        this.lostSessions += 1;
+        pause.reset();
+      }
+      await clock.sleep(pause.next(), signal).catch(() => undefined);
     }
-    this.connection.close();
+    for (const connection of this.connections.values()) {
+      connection.close();
+    }
   }
 
   reportFigures(signal: AbortSignal): Promise<void> {
@@ -59,7 +73,7 @@ export class PlayedNode {
     return new FigureReporter({
       clock,
       log: silentLogger,
-      dial: () => client(figureReportMethods, this.connection),
+      dial: () => client(figureReportMethods, this.connection()),
       measure: async () => ({
         nodeId: '',
         machine: { at: clock.now(), diskBytes: 2 ** 38, load: 1.5, ...use, ...totals },
@@ -68,10 +82,20 @@ export class PlayedNode {
     }).serve('', signal);
   }
 
+  /** Connections stay open, as those of an agent do. */
+  private connection(): RpcConnection {
+    const trust = { kind: 'member', identity: this.identity } as const;
+    const target = { kind: 'tcp', address: this.managerAddress, trust } as const;
+    const connection =
+      this.connections.get(this.managerAddress) ?? new RpcConnection({ clock, watchPeerHost }, { target });
+    this.connections.set(this.managerAddress, connection);
+    return connection;
+  }
+
   private async session(signal: AbortSignal): Promise<void> {
     const said = new AsyncQueue<AgentMessage>(QUEUE_MAX);
     said.push(this.registration());
-    const dispatcher = client(skimmingMethods, this.connection);
+    const dispatcher = client(skimmingMethods, this.connection());
     const beat = new Beat({ clock, random, sendHeartbeat: () => said.push({ kind: 'heartbeat' }) });
     const say = (message: AgentMessage): void => {
       said.push(message);
@@ -82,6 +106,8 @@ export class PlayedNode {
         beat.noteHeard();
         if (message.kind === 'registered' || message.kind === 'heartbeat') {
           beat.setPeriod(message.heartbeatPeriodMs);
+        } else if (message.kind === 'session') {
+          this.book.tell(message.managers);
         } else if (message.kind === 'assignments') {
           this.isReady = true;
           this.answer(message.changes, say);
@@ -96,8 +122,8 @@ export class PlayedNode {
   private answer(changes: readonly AssignmentChange[], say: (message: AgentMessage) => void): void {
     const items = changes.flatMap((change) => (change.action === 'update' ? [change.item] : []));
     const updates = items.flatMap((item) => (item.kind === 'task' ? reportsOf(item.task) : []));
-    for (const { taskId } of updates) {
-      this.taskIds.add(taskId);
+    for (const { taskId, status } of updates) {
+      this.taskIds[status.state === 'running' ? 'add' : 'delete'](taskId);
     }
     for (let from = 0; from < updates.length; from += REPORTS_PER_MESSAGE) {
       this.sequence += 1;

@@ -1,5 +1,6 @@
 // Node loads this into the manager of any release, by NODE_OPTIONS. It finds the longest turn of the event loop in processor
 // time, so other work of the machine does not count. A connection to its socket gets the figure and resets it.
+// The socket's name ends with the process id.
 import { openSync, readSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { isMainThread } from 'node:worker_threads';
@@ -7,8 +8,9 @@ import { isMainThread } from 'node:worker_threads';
 /** Turns that are shorter than this together count as one. */
 const TICK_MS = 5;
 
-const socket = process.env['SKEIN_TURN_SOCKET'];
-if (isMainThread && socket !== undefined && process.argv[1]?.endsWith('manager/main.js') === true) {
+const prefix = process.env['SKEIN_TURN_SOCKET'];
+if (isMainThread && prefix !== undefined && process.argv[1]?.endsWith('manager/main.js') === true) {
+  const socket = `${prefix}${process.pid}`;
   const file = openSync('/proc/thread-self/schedstat', 'r');
   const text = Buffer.alloc(64);
   let [spentMs, longestMs] = [0, 0];
