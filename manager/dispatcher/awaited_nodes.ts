@@ -1,11 +1,14 @@
 // The nodes whose message is overdue. A silent daemon may be restarting, looking for the leader, or starved of processor
 // time. So the leader probes the node's host before it gives the node up. A new leader probes when the node's time is
 // over, or at once if raft cannot reach the node's manager either. In a session it probes before the last heartbeat is due.
+import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Liveness } from './liveness.ts';
+import { ProbePace } from './probe_pace.ts';
 
 export interface AwaitedNodesDependencies {
+  readonly clock: Clock;
   readonly liveness: Pick<Liveness, 'expect' | 'isExpected'>;
   /** True when the kernel of the node's host answers, even if its daemon does not. Never rejects. */
   readonly hostLives: (nodeId: Id) => Promise<boolean>;
@@ -19,9 +22,11 @@ export class AwaitedNodes {
   private readonly nodes = new Map<Id, boolean>();
   /** Nodes that have missed heartbeats, while their hosts are being probed. */
   private readonly late = new Set<Id>();
+  private readonly pace: ProbePace;
 
   constructor(dependencies: AwaitedNodesDependencies) {
     this.dependencies = dependencies;
+    this.pace = new ProbePace(dependencies.clock);
   }
 
   /** The node must register within this time. */
@@ -46,19 +51,15 @@ export class AwaitedNodes {
     const isAsked = this.nodes.get(nodeId);
     if (isAsked === false) {
       this.nodes.set(nodeId, true);
-      void this.settle(nodeId);
+      this.pace.add(() => void this.settle(nodeId));
     }
     return isAsked !== undefined;
   }
 
   /** The node has missed heartbeats. It keeps its deadline unless its host answers. */
-  async askLate(nodeId: Id): Promise<void> {
-    const { liveness, hostLives, restartGraceMs } = this.dependencies;
+  askLate(nodeId: Id): void {
     this.late.add(nodeId);
-    const lives = await hostLives(nodeId);
-    if (this.late.delete(nodeId) && lives && liveness.isExpected(nodeId)) {
-      liveness.expect(nodeId, restartGraceMs());
-    }
+    this.pace.add(() => void this.settleLate(nodeId));
   }
 
   /** The node was heard, or is not a member any more. */
@@ -70,11 +71,20 @@ export class AwaitedNodes {
   clear(): void {
     this.nodes.clear();
     this.late.clear();
+    this.pace.clear();
+  }
+
+  private async settleLate(nodeId: Id): Promise<void> {
+    const { liveness, hostLives, restartGraceMs } = this.dependencies;
+    const lives = this.late.has(nodeId) && (await hostLives(nodeId));
+    if (this.late.delete(nodeId) && lives && liveness.isExpected(nodeId)) {
+      liveness.expect(nodeId, restartGraceMs());
+    }
   }
 
   private async settle(nodeId: Id): Promise<void> {
     const { liveness, hostLives, restartGraceMs } = this.dependencies;
-    const lives = await hostLives(nodeId);
+    const lives = this.nodes.has(nodeId) && (await hostLives(nodeId));
     if (this.nodes.delete(nodeId)) {
       liveness.expect(nodeId, lives ? restartGraceMs() : 0);
     }

@@ -81,7 +81,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.rate = new RegistrationRate(dependencies.clock);
     this.liveness = new Liveness({
       clock: dependencies.clock,
-      onLate: (nodeId) => void this.leaderState?.awaited.askLate(nodeId),
+      onLate: (nodeId) => this.leaderState?.awaited.askLate(nodeId),
       onLost: (nodeId) => this.lose(nodeId),
     });
   }
@@ -95,6 +95,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     volumes.clear();
     const orphans = new Orphans({ store, clock, log });
     const awaited = new AwaitedNodes({
+      clock,
       liveness: this.liveness,
       hostLives: (nodeId) => hostLives(store.view.get('node', nodeId)?.status.address ?? ''),
       restartGraceMs: () => restartGraceMs(this.periodMs()),
