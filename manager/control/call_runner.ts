@@ -29,6 +29,8 @@ export interface Membership {
 
 /** The part of the scheduler that answers questions. */
 export interface PlacementAdvisor {
+  /** Resolves when answers and forecasts are cheap. */
+  ready(view: ReadView, signal: AbortSignal): Promise<void>;
   /** The moves that even out the replicas, or why there can be none now. */
   rebalance(service: Service, store: Store): Sliced<readonly Move[] | string>;
   explain(task: Task, view: ReadView): TaskExplanation;

@@ -2,6 +2,7 @@
 // role and forwarded the call to the leader before.
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
 import { ClusterCalls } from './cluster_calls.ts';
 import { CallRunner, type ControlDependencies } from './call_runner.ts';
 import { CONFIGS, DataCalls, SECRETS } from './data_objects.ts';
@@ -74,19 +75,25 @@ export class ControlApi implements ControlService {
     this.updateNode = (request, context) => nodes.update(request, context);
     this.removeNode = (request, context) => nodes.remove(request, context);
 
+    const { advisor, store } = dependencies;
+    const advised = <R>({ signal }: CallContext, call: () => Promise<R>) =>
+      advisor.ready(store.view, signal).then(call);
+
     const services = new ServiceCalls(runner, dependencies.forecast);
     this.listServices = async (request, context) => services.list(request, context);
     this.getService = (request, context) => services.get(request, context);
     this.createService = (request, context) => services.create(request, context);
     this.updateService = (request, context) => services.update(request, context);
-    this.tryCreateService = (request, context) => services.tryCreate(request, context);
-    this.tryUpdateService = (request, context) => services.tryUpdate(request, context);
+    this.tryCreateService = (request, context) =>
+      advised(context, () => services.tryCreate(request, context));
+    this.tryUpdateService = (request, context) =>
+      advised(context, () => services.tryUpdate(request, context));
     this.promoteService = ({ ref }, context) => runner.write(context, (tx) => promote(tx, ref));
     this.removeService = (request, context) => services.remove(request, context);
 
-    const moves = new MoveCalls(runner, dependencies.advisor);
+    const moves = new MoveCalls(runner, advisor);
     this.drainNode = (request, context) => moves.drain(request, context);
-    this.rebalanceService = (request, context) => moves.rebalance(request, context);
+    this.rebalanceService = (request, context) => advised(context, () => moves.rebalance(request, context));
     this.cancelRebalance = (request, context) => moves.cancelRebalance(request, context);
 
     const tasks = new TaskCalls(runner, dependencies.volumes);
@@ -94,7 +101,9 @@ export class ControlApi implements ControlService {
     this.listTasks = (request, context) => tasks.list(request, context);
     this.getTask = (request, context) => tasks.get(request, context);
     this.explainTask = ({ ref }, context) =>
-      runner.read(context, (view) => dependencies.advisor.explain(resolve(view, 'task', ref), view));
+      advised(context, () =>
+        runner.read(context, (view) => advisor.explain(resolve(view, 'task', ref), view)),
+      );
 
     const networks = new NetworkCalls(runner);
     this.listNetworks = async (request, context) => networks.list(request, context);

@@ -17,6 +17,12 @@ import { planRebalance } from './rebalance.ts';
 import { holdOf } from './start_order.ts';
 import { isWaiting } from './waiting.ts';
 
+/** The bookings of this many tasks can be read from the store in about 30 ms. */
+const FEW_TASKS = 10_000;
+/** A new leader's scheduler has read 150,000 tasks within a few seconds. */
+const READY_LIMIT_MS = 15_000;
+const READY_LOOK_MS = 50;
+
 export interface AdvisorDependencies {
   readonly clock: Clock;
   readonly random: Random;
@@ -34,6 +40,14 @@ export class Advisor {
   /** @param resources undefined while no scheduler runs. Then each answer reads the bookings from the store. */
   follow(resources: NodeResources | undefined): void {
     this.live = resources;
+  }
+
+  /** Waits for the scheduler of a new leader, if reading all tasks in one turn would take too long. */
+  async ready(view: ReadView, signal: AbortSignal): Promise<void> {
+    const isSlow = () => this.live === undefined && view.count('task') > FEW_TASKS;
+    for (let waitedMs = 0; isSlow() && waitedMs < READY_LIMIT_MS; waitedMs += READY_LOOK_MS) {
+      await this.dependencies.clock.sleep(READY_LOOK_MS, signal);
+    }
   }
 
   explain(task: Task, view: ReadView): TaskExplanation {
