@@ -67,7 +67,6 @@ export class PlayedCluster {
     await this.lab.raise(this.hosts.length);
     process.env = before;
     await this.formCluster();
-    this.leader = await this.managerOf('h1');
     say(`${nodeCount} nodes get their certificates`);
     const { JoinTokens } = await this.engine.call<{ JoinTokens: { Worker: string } }>('GET', '/swarm');
     const address = `${this.lab.address('h1')}:2377`;
@@ -91,8 +90,12 @@ export class PlayedCluster {
     const spentMs = await Promise.all(managers.map((pid) => processorMs([pid])));
     const started = performance.now();
     await step();
+    const seconds = (performance.now() - started) / 1_000;
+    const address = this.nodes[0]?.managerAddress;
+    const host = this.hosts.find((one) => address === `${this.lab.address(one)}:2377`);
+    this.leader = await this.managerOf(host ?? '');
     return {
-      seconds: (performance.now() - started) / 1_000,
+      seconds,
       processorSeconds:
         ((await processorMs([this.leader])) - (spentMs[managers.indexOf(this.leader)] ?? 0)) / 1_000,
       longestTurnMs: await longestTurnMs(this.leader),
@@ -105,14 +108,10 @@ export class PlayedCluster {
   /** @param atOnce one process plays all nodes, so its own handshakes would time out if all began together */
   async connect(atOnce: number): Promise<void> {
     const turns = new Semaphore(atOnce);
-    await Promise.all(
-      this.nodes.map((node) =>
-        turns.run(() => {
-          void node.play(this.ending.signal);
-          return until(STEP_LIMIT_MS, 'a node is ready', async () => node.isReady, LOOK_MS);
-        }),
-      ),
-    );
+    for (const node of this.nodes) {
+      void node.play(turns, this.ending.signal);
+    }
+    await until(STEP_LIMIT_MS, 'all nodes are ready', async () => this.nodes.every((node) => node.isReady));
   }
 
   async runServices(count: number, replicas: number, onOverlay: boolean): Promise<void> {
@@ -238,10 +237,6 @@ export class PlayedCluster {
     const areBack = async () =>
       this.nodes.every((node, at) => node.isReady && node.lostSessions !== lost[at]);
     await until(STEP_LIMIT_MS, 'all nodes are back', areBack, LOOK_MS);
-    const address = this.nodes[0]?.managerAddress;
-    this.leader = await this.managerOf(
-      this.hosts.find((host) => address === `${this.lab.address(host)}:2377`) ?? '',
-    );
   }
 
   async readFigures(): Promise<void> {

@@ -1,5 +1,6 @@
 // A worker without containers: a real certificate and a real session, in which every task runs at once.
 import { AsyncQueue } from '../../shared/async/queue.ts';
+import type { Semaphore } from '../../shared/async/semaphore.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
 import { CurrentIdentity, type Identity } from '../../shared/identity/identity.ts';
 import { silentLogger } from '../../shared/log.ts';
@@ -46,15 +47,17 @@ export class PlayedNode {
     this.book = new ManagerBook([{ nodeId: '', address }]);
   }
 
-  /** Looks for the leader as an agent does. */
-  async play(signal: AbortSignal): Promise<void> {
+  /** Looks for the leader as an agent does. @param turns each try holds one until the node is ready */
+  async play(turns: Semaphore, signal: AbortSignal): Promise<void> {
     const pause = new RetryPause({ random });
     while (!signal.aborted) {
+      const endTurn = await new Promise<() => void>((begin) => turns.run(() => new Promise<void>(begin)));
       const address = this.book.next(clock.monotonic()) ?? '';
       this.managerAddress = address;
-      await this.session(signal).catch((error: unknown) =>
+      await this.session(endTurn, signal).catch((error: unknown) =>
         this.book.failed(address, error, clock.monotonic()),
       );
+      endTurn();
       if (this.isReady) {
         this.isReady = false;
         this.lostSessions += 1;
@@ -92,7 +95,7 @@ export class PlayedNode {
     return connection;
   }
 
-  private async session(signal: AbortSignal): Promise<void> {
+  private async session(onReady: () => void, signal: AbortSignal): Promise<void> {
     const said = new AsyncQueue<AgentMessage>(QUEUE_MAX);
     said.push(this.registration());
     const dispatcher = client(skimmingMethods, this.connection());
@@ -110,6 +113,7 @@ export class PlayedNode {
           this.book.tell(message.managers);
         } else if (message.kind === 'assignments') {
           this.isReady = true;
+          onReady();
           this.answer(message.changes, say);
         }
       }
