@@ -46,6 +46,7 @@ import { electionService } from './leader/elections.ts';
 import { ManagerMetrics } from './metrics/manager_metrics.ts';
 import { raftStarting } from './raft/errors.ts';
 import { raftProxy } from './raft_proxy.ts';
+import { logSettings, patience } from './raft_settings.ts';
 import { waitingForLeader } from './leader/leader_wait.ts';
 import { LockKeeper } from './autolock/lock_keeper.ts';
 import { LeaderLoops } from './leader/leader_loops.ts';
@@ -58,13 +59,12 @@ import { Spools } from './images/spools.ts';
 import { managerParts } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
 import { ConsensusNode } from './raft/node.ts';
-import type { LogSettings } from './raft/options.ts';
 import { realDisk } from './raft/storage/disk.ts';
 import { openDataKey } from './raft/storage/key.ts';
 import { RaftStorage } from './raft/storage/storage.ts';
 import { StreamTransport } from './raft/transport/transport.ts';
 import { requireFreeDisk } from './free_disk.ts';
-import type { ReadView, StoreChange } from './store/api.ts';
+import type { StoreChange } from './store/api.ts';
 import type { ReplicatedStore } from './store/store.ts';
 
 export interface ManagerDependencies extends Pick<TlsListenerDependencies, 'handOver'> {
@@ -245,6 +245,7 @@ export class RunningManager {
         transferOnStop: true,
         forceNewCluster: kind === 'force-new-cluster',
         logSettings: () => logSettings(this.store.view),
+        patience: () => patience(this.store.view),
       },
     );
     const leadership = new LeaderLoops({ log, createLoops: this.createLoops });
@@ -337,18 +338,6 @@ export class RunningManager {
       hasQuorum: leader !== undefined,
     };
   }
-}
-
-/** As set by `swarm update --snapshot-interval --max-snapshots`; empty until the cluster object is known. */
-function logSettings(view: ReadView): LogSettings {
-  for (const { spec } of view.all('cluster')) {
-    return {
-      snapshotEveryEntries: spec.raft.snapshotInterval,
-      keepEntries: spec.raft.logEntriesForSlowFollowers,
-      keepSnapshots: spec.raft.keepOldSnapshots,
-    };
-  }
-  return {};
 }
 
 /**

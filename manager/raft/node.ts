@@ -272,7 +272,7 @@ export class ConsensusNode implements RaftNode {
   private onTicks(ticks: number): void {
     this.inform((core) => {
       for (let tick = 0; tick < ticks; tick += 1) {
-        core.tick();
+        core.tick(this.options.patience());
       }
       const now = this.dependencies.clock.monotonic();
       this.proposals.expire(now);

@@ -46,6 +46,8 @@ export interface ConsensusOptions extends LogSettings {
   readonly readTimeoutMs?: number;
   /** The log settings of the cluster's spec. Read each time they are needed; they override the options above. */
   readonly logSettings?: () => LogSettings;
+  /** See `RaftCore.tick`. Read at each tick. */
+  readonly patience?: () => number;
   /** Hand leadership over before stopping. This takes at most 1 s. */
   readonly transferOnStop?: boolean;
   /**
@@ -70,6 +72,7 @@ export const DEFAULT_NODE_OPTIONS = {
   keepEntries: 500,
   keepSnapshots: 0,
   logSettings: (): LogSettings => ({}),
+  patience: () => 1,
   transferOnStop: false,
   forceNewCluster: false,
 };

@@ -24,6 +24,19 @@ describe('an election', () => {
     expect(group.core(1).status()).toMatchObject({ role: 'leader', term: 1, committed: 1 });
   });
 
+  it('waits longer with patience for a silent leader, but not for one whose connection ended', () => {
+    const group = lead(new Group(3));
+    const roles = () => [1, 2, 3].map((id) => group.core(id).status().role);
+    group.down.add(1);
+    group.tick([1, 2, 3], 45, 5);
+    expect(roles()).toEqual(['leader', 'follower', 'follower']);
+    group.core(2).reportUnreachable(1);
+    group.tick([2], 8, 5);
+    expect(roles()).toEqual(['leader', 'pre-candidate', 'follower']);
+    group.tick([1, 3], 60, 5);
+    expect(roles()).toEqual(['follower', 'pre-candidate', 'pre-candidate']);
+  });
+
   it('counts and sends a vote only when it is on disk', () => {
     const group = new Group(3);
     group.slowDisks.add(1).add(2);

@@ -85,9 +85,14 @@ export class RaftCore {
 
   // ---- inputs ----
 
-  /** One tick of the embedder's clock. */
-  tick(): void {
-    if (this.state.role === 'leader') {
+  /**
+   * One tick of the embedder's clock.
+   * @param patience a silent leader, or a silent majority, gets this many election time-outs. Elections keep their pace.
+   */
+  tick(patience = 1): void {
+    const { state } = this;
+    state.electionElapsed += state.leader === NOBODY || state.transferee !== NOBODY ? 1 : 1 / patience;
+    if (state.role === 'leader') {
       this.tickLeader();
     } else {
       this.tickFollower();
@@ -281,7 +286,6 @@ export class RaftCore {
 
   private tickFollower(): void {
     const { state } = this;
-    state.electionElapsed += 1;
     if (state.electionElapsed < state.electionTimeout) {
       return;
     }
@@ -295,7 +299,6 @@ export class RaftCore {
 
   private tickLeader(): void {
     const { state } = this;
-    state.electionElapsed += 1;
     state.heartbeatElapsed += 1;
     if (state.electionElapsed >= state.options.electionTicks) {
       state.electionElapsed = 0;

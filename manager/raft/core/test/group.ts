@@ -71,10 +71,10 @@ export class Group {
     return this.do(id, (core) => core.propose([Buffer.from(text)]));
   }
 
-  tick(ids: readonly number[], times = 1): void {
+  tick(ids: readonly number[], times = 1, patience = 1): void {
     for (let time = 0; time < times; time += 1) {
       for (const id of ids) {
-        this.do(id, (core) => core.tick());
+        this.do(id, (core) => core.tick(patience));
       }
     }
   }
