@@ -35,9 +35,9 @@ export interface AssignmentSenderDependencies {
 
 export class AssignmentSender {
   private readonly dependencies: AssignmentSenderDependencies;
-  /** Sessions with assignments to send. */
-  private readonly dirty = new Set<Session>();
-  /** Dirty sessions that must not wait, because they have a stop, a view, a secret or a config to send. */
+  /** Sessions that have only new or changed tasks to send, in the order of their turns. */
+  private readonly patient = new Set<Session>();
+  /** Sessions that must not wait, because they have a full set, a stop, a view, a secret or a config to send. */
   private readonly urgent = new Set<Session>();
   /** Sessions with a large message on its way, and when they lose their place, monotonic ms. */
   private readonly loaded = new Map<Session, number>();
@@ -47,24 +47,26 @@ export class AssignmentSender {
   }
 
   get hasWork(): boolean {
-    return this.dirty.size > 0;
+    return this.urgent.size + this.patient.size > 0;
   }
 
   add(session: Session, mayWait: boolean): void {
-    this.dirty.add(session);
     if (!mayWait) {
+      this.patient.delete(session);
       this.urgent.add(session);
+    } else if (!this.urgent.has(session)) {
+      this.patient.add(session);
     }
   }
 
   remove(session: Session): void {
-    this.dirty.delete(session);
+    this.patient.delete(session);
     this.urgent.delete(session);
   }
 
   /** The sessions that are ready for a full set. */
   get newcomers(): ReadonlySet<Session> {
-    return new Set([...this.dirty].filter(({ isReady, needsFull }) => isReady && needsFull));
+    return new Set([...this.urgent].filter(({ isReady, needsFull }) => isReady && needsFull));
   }
 
   /**
@@ -73,34 +75,52 @@ export class AssignmentSender {
    * @returns true when sessions wait for the next round
    */
   async sendAll(newcomers: ReadonlySet<Session>, slice: Slice): Promise<boolean> {
-    let starts = 0;
-    let areLeft = false;
     this.freePlaces();
-    for (const session of [...this.dirty]) {
-      const mayWait = !this.urgent.has(session) && !session.needsFull;
+    let areLeft = false;
+    for (const session of [...this.urgent]) {
+      areLeft = (this.urgent.has(session) && !this.serve(session, newcomers, slice)) || areLeft;
+      if (slice.isOver) {
+        await slice.next();
+      }
+    }
+    let starts = 0;
+    // Sessions that come between two slices must not make the round endless.
+    let looks = this.patient.size;
+    for (const session of this.patient) {
+      if (starts >= STARTS_PER_ROUND || looks === 0) {
+        return true;
+      }
       const before = session.sequence;
-      if (!this.dirty.has(session) || !session.isReady) {
-        continue;
-      }
-      if (
-        (mayWait && starts >= STARTS_PER_ROUND) ||
-        (session.needsFull && !newcomers.has(session)) ||
-        (this.loaded.size >= LARGE_AT_ONCE && (session.needsFull || session.marks.views.size > 0)) ||
-        this.awaitsView(session)
-      ) {
-        areLeft = true;
-      } else if (this.send(session, slice)) {
-        this.remove(session);
-        starts += Number(mayWait && session.sequence > before);
-        if (session.sequence > before && session.unsentBytes >= LARGE_BYTES) {
-          this.loaded.set(session, this.dependencies.clock.monotonic() + LARGE_LIMIT_MS);
-        }
-      }
+      areLeft = !this.serve(session, newcomers, slice) || areLeft;
+      looks -= 1;
+      starts += Number(session.sequence > before);
       if (slice.isOver) {
         await slice.next();
       }
     }
     return areLeft;
+  }
+
+  /** False when the session must wait for the next round. */
+  private serve(session: Session, newcomers: ReadonlySet<Session>, slice: Slice): boolean {
+    if (!session.isReady) {
+      return true;
+    }
+    if (
+      (session.needsFull && !newcomers.has(session)) ||
+      (this.loaded.size >= LARGE_AT_ONCE && (session.needsFull || session.marks.views.size > 0)) ||
+      this.awaitsView(session)
+    ) {
+      return false;
+    }
+    const before = session.sequence;
+    if (this.send(session, slice)) {
+      this.remove(session);
+      if (session.sequence > before && session.unsentBytes >= LARGE_BYTES) {
+        this.loaded.set(session, this.dependencies.clock.monotonic() + LARGE_LIMIT_MS);
+      }
+    }
+    return true;
   }
 
   private freePlaces(): void {

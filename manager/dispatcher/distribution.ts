@@ -106,7 +106,7 @@ export class Distribution {
   /** The session sends a full set next. */
   resync(session: Session): void {
     session.resync();
-    this.sender.add(session, true);
+    this.sender.add(session, false);
     this.loop.wake();
   }
 
@@ -141,7 +141,7 @@ export class Distribution {
       this.managers = undefined;
       for (const session of this.sessions.values()) {
         session.resync();
-        this.sender.add(session, true);
+        this.sender.add(session, false);
         this.uninformed.add(session);
       }
     } else {
