@@ -54,12 +54,13 @@ export class TaskReaper implements Startable {
     const { view } = this.dependencies.store;
     if (change.table === 'task' && change.action !== 'remove') {
       const { id, desiredState, status } = change.object;
-      if (
-        change.action === 'create' ||
+      if (change.action === 'create') {
+        this.tasks.add(id);
+      } else if (
         desiredState !== change.previous.desiredState ||
         status.state !== change.previous.status.state
       ) {
-        this.tasks.add(id);
+        this.noteTask(change.object);
       }
     } else if (change.table === 'node' && change.action === 'remove') {
       for (const task of view.tasksByNode(change.object.id)) {
