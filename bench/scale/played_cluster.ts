@@ -35,7 +35,7 @@ export interface Cost {
   readonly longestTurnMs: number;
   readonly mebibytes: number;
   readonly lostSessions: number;
-  /** All played nodes live, so each mark is a false one. */
+  /** Of nodes that live. */
   readonly downMarks: number;
 }
 
@@ -77,13 +77,17 @@ export class PlayedCluster {
 
   async stop(): Promise<void> {
     this.ending.abort();
+    for (const node of this.nodes) {
+      node.end();
+    }
     this.engine.close();
     await this.lab.command('down');
   }
 
   async cost(step: () => Promise<unknown>): Promise<Cost> {
     const longestTurnMs = async (pid: number) => Number(await text(connect(`${this.turnSocket}${pid}`)));
-    const lost = () => this.nodes.reduce((sum, node) => sum + node.lostSessions, 0);
+    const { nodes } = this;
+    const lost = () => nodes.reduce((sum, node) => sum + node.lostSessions, 0);
     const [marks, lostBefore] = [this.downMarks, lost()];
     const managers = await Promise.all(this.hosts.map((host) => this.managerOf(host)));
     await Promise.all(managers.map(longestTurnMs));
@@ -109,7 +113,7 @@ export class PlayedCluster {
   async connect(atOnce: number): Promise<void> {
     const turns = new Semaphore(atOnce);
     for (const node of this.nodes) {
-      void node.play(turns, this.ending.signal);
+      void node.play(turns);
     }
     await until(STEP_LIMIT_MS, 'all nodes are ready', async () => this.nodes.every((node) => node.isReady));
   }
@@ -239,9 +243,21 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'all nodes are back', areBack, LOOK_MS);
   }
 
+  /** A quarter of the nodes end together. */
+  async loseNodes(): Promise<void> {
+    const running = this.playedTasks();
+    const lost = this.nodes.slice(0, this.nodes.length / 4);
+    this.nodes = this.nodes.slice(lost.length);
+    for (const node of lost) {
+      node.end();
+    }
+    await until(STEP_LIMIT_MS, 'their replicas run elsewhere', async () => this.playedTasks() === running);
+    this.downMarks -= lost.length;
+  }
+
   async readFigures(): Promise<void> {
     for (const node of this.nodes) {
-      void node.reportFigures(this.ending.signal);
+      void node.reportFigures();
     }
     for (let round = 0; round < FIGURE_ROUNDS; round += 1) {
       await clock.sleep(FIGURES_PERIOD_MS);

@@ -37,6 +37,7 @@ export class PlayedNode {
   private readonly identity: CurrentIdentity;
   private readonly book: ManagerBook;
   private readonly connections = new Map<string, RpcConnection>();
+  private readonly ending = new AbortController();
   private sequence = 0;
 
   constructor(number: number, identity: Identity, address: string) {
@@ -48,7 +49,8 @@ export class PlayedNode {
   }
 
   /** Looks for the leader as an agent does. @param turns each try holds one until the node is ready */
-  async play(turns: Semaphore, signal: AbortSignal): Promise<void> {
+  async play(turns: Semaphore): Promise<void> {
+    const { signal } = this.ending;
     const pause = new RetryPause({ random });
     while (!signal.aborted) {
       const endTurn = await new Promise<() => void>((begin) => turns.run(() => new Promise<void>(begin)));
@@ -70,7 +72,12 @@ export class PlayedNode {
     }
   }
 
-  reportFigures(signal: AbortSignal): Promise<void> {
+  end(): void {
+    this.isReady = false;
+    this.ending.abort();
+  }
+
+  reportFigures(): Promise<void> {
     const use = { nanoCpus: 123_456_789, memoryBytes: 2 ** 32 };
     const totals = { totalNanoCpus: 16e9, totalMemoryBytes: 2 ** 36, totalDiskBytes: 2 ** 40 };
     return new FigureReporter({
@@ -82,7 +89,7 @@ export class PlayedNode {
         machine: { at: clock.now(), diskBytes: 2 ** 38, load: 1.5, ...use, ...totals },
         tasks: [...this.taskIds].map((taskId) => ({ taskId, serviceId: taskId, ...use, ...NOT_PROBED })),
       }),
-    }).serve('', signal);
+    }).serve('', this.ending.signal);
   }
 
   /** Connections stay open, as those of an agent do. */
