@@ -1,8 +1,11 @@
 // A map that never changes, and from which a larger one is made at the cost of the new entries alone. An update remembers
 // a fact for each replica, and a copy for each plan would cost quadratic time.
 
+/** Layers are joined up to this size, which takes about 15 ms. */
+const MAX_JOINED = 16_384;
+
 export class GrowingMap<Key, Value> {
-  /** Oldest first. Each is more than twice as large as the next, so there are few. */
+  /** Oldest first. Each small one is more than twice as large as the next, so there are few. */
   private readonly layers: readonly ReadonlyMap<Key, Value>[];
   /** The value that was added last. */
   readonly newest: Value | undefined;
@@ -46,7 +49,7 @@ export class GrowingMap<Key, Value> {
     const layers = [...this.layers];
     for (
       let below = layers.at(-1);
-      below !== undefined && below.size <= 2 * top.size;
+      below !== undefined && below.size <= Math.min(2 * top.size, MAX_JOINED - top.size);
       below = layers.at(-1)
     ) {
       for (const [key, value] of below) {
