@@ -1,4 +1,4 @@
-// Runs a bundle with the code that V8 compiled at the build (deploy/build/bundle.ts). Another version of Node.js
+// Runs a bundle with the code that V8 compiled at the build (deploy/build/warm_command.ts). Another version of Node.js
 // ignores that code, and compiles the file as usual.
 'use strict';
 
@@ -7,12 +7,15 @@ const { createRequire } = require('node:module');
 const { dirname } = require('node:path');
 const { Script } = require('node:vm');
 
-module.exports = (file) => {
-  // V8 checks the version of such code, but not its architecture.
-  const compiled = `${file}.${process.arch}`;
-  const script = new Script(readFileSync(file, 'utf8'), {
+/** V8 checks the version of compiled code, but not its architecture. */
+exports.compiledFile = (file) => `${file}.${process.arch}`;
+
+exports.load = (file) => {
+  const compiled = exports.compiledFile(file);
+  // The bundle is ASCII, and Latin-1 needs no decoding.
+  const script = new Script(readFileSync(file, 'latin1'), {
     filename: file,
     cachedData: existsSync(compiled) ? readFileSync(compiled) : undefined,
   });
-  script.runInThisContext()(createRequire(file), dirname(file));
+  return { script, run: () => script.runInThisContext()(createRequire(file), dirname(file)) };
 };

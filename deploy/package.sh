@@ -39,6 +39,7 @@ install -m 755 "$work/package/bin/node" "$home/node"
 sed -i '1s|.*|#!/usr/lib/skein/node --|' "$home/bin/skein"
 sed -i '1s|.*|#!/usr/lib/skein/node|' "$home/bin/skeind"
 chmod 755 "$home/bin/skein" "$home/bin/skeind"
+"$home/node" dist/deploy/build/warm_command.js "$home"
 version=$("$home/node" -p 'require(process.argv[1]).version' "$home/package.json")
 
 say "units, manual, completion"

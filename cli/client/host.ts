@@ -4,7 +4,6 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { CliError, EXIT_USAGE } from '../errors.ts';
 import type { SshTarget } from './ssh.ts';
-import { readTextFile } from '../opts/text_file.ts';
 
 export const DEFAULT_HOST = 'unix:///run/skein/skein.sock';
 /** Docker's port for TLS, and the one for plain tcp. */
@@ -130,7 +129,9 @@ export async function readTls(files: TlsFiles): Promise<TlsMaterial> {
 }
 
 async function readPem(path: string | undefined): Promise<string | undefined> {
-  return path === undefined
-    ? undefined
-    : await readTextFile(path, 'TLS file', ' (see --tlscacert, --tlscert, --tlskey, DOCKER_CERT_PATH)');
+  if (path === undefined) {
+    return undefined;
+  }
+  const { readTextFile } = await import('../opts/text_file.ts');
+  return await readTextFile(path, 'TLS file', ' (see --tlscacert, --tlscert, --tlskey, DOCKER_CERT_PATH)');
 }

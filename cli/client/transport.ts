@@ -7,6 +7,9 @@ export interface Transport {
   readonly options: RequestOptions & { readonly agent: Agent };
 }
 
+/** Otherwise Node.js derives a name for TLS even without TLS, which takes it 5 ms. */
+const NO_SERVER_NAME = { servername: '' };
+
 export async function connect(endpoint: Endpoint): Promise<Transport> {
   if (endpoint.kind === 'tcp' && endpoint.tls !== undefined) {
     const https = await import('node:https');
@@ -23,5 +26,5 @@ export async function connect(endpoint: Endpoint): Promise<Transport> {
   const agent = new http.Agent({ keepAlive: true });
   const target =
     endpoint.kind === 'unix' ? { socketPath: endpoint.path } : { host: endpoint.host, port: endpoint.port };
-  return { http, options: { agent, ...target } };
+  return { http, options: { agent, ...target, ...NO_SERVER_NAME } };
 }

@@ -5,7 +5,7 @@ import stringWidth from 'string-width';
 const ASCII = /^[ -~]*$/;
 
 export function printable(text: string): string {
-  return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, ' ');
+  return ASCII.test(text) ? text : text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, ' ');
 }
 
 export function cellsOf(text: string): number {

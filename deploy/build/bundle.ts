@@ -2,7 +2,6 @@
 // then loads skeind in a third of the time, because it does not look for a thousand modules.
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { Script } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
 
 const DIST = join(import.meta.dirname, '..', '..');
@@ -54,6 +53,10 @@ await build({
   define: { 'import.meta.dirname': '__dirname' },
   // A script cannot use `import()`.
   supported: { 'dynamic-import': false },
+  minifyWhitespace: true,
+  lineLimit: 200,
   plugins: [ownFolders(main)],
 });
-await writeFile(`${command}.${process.arch}`, new Script(await readFile(command, 'utf8')).createCachedData());
+// esbuild escapes other letters than ASCII, except in regular expressions and in comments.
+const escaped = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
+await writeFile(command, (await readFile(command, 'utf8')).replace(/[\u0080-\uffff]/g, escaped));

@@ -8,8 +8,29 @@ export type Token =
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'open' | 'close' | 'left' | 'right' | 'pipe' | 'dot' | 'declare' | 'assign' | 'comma' };
 
-const TOKEN =
-  /\s+|(?<string>"(?:[^"\\\n]|\\.)*"|`[^`]*`)|(?<number>[+-]?(?:0x[0-9a-fA-F]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?))|(?<field>\.[\p{L}_][\p{L}\p{N}_]*)|(?<variable>\$[\p{L}\p{N}_]*)|(?<word>[\p{L}_][\p{L}\p{N}_]*)|(?<symbol>:?=|[().|,])/uy;
+function tokenPattern(letters: string, digits: string): RegExp {
+  const rest = `[${letters}${digits}_]*`;
+  const kinds = [
+    /\s+|(?<string>"(?:[^"\\\n]|\\.)*"|`[^`]*`)/.source,
+    /(?<number>[+-]?(?:0x[0-9a-fA-F]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?))/.source,
+    `(?<field>\\.[${letters}_]${rest})|(?<variable>\\$${rest})|(?<word>[${letters}_]${rest})`,
+    /(?<symbol>:?=|[().|,])/.source,
+  ];
+  return new RegExp(kinds.join('|'), 'uy');
+}
+
+const NOT_ASCII = /[\u0080-\uffff]/;
+const ASCII_TOKEN = tokenPattern('a-zA-Z', '0-9');
+/** Compiling Unicode's letters takes 10 ms, and every list of the command has a template. */
+let anyToken: RegExp | undefined;
+
+function patternFor(source: string): RegExp {
+  if (!NOT_ASCII.test(source)) {
+    return ASCII_TOKEN;
+  }
+  anyToken ??= tokenPattern('\\p{L}', '\\p{N}');
+  return anyToken;
+}
 
 const SYMBOLS: Readonly<Record<string, 'left' | 'right' | 'pipe' | 'dot' | 'declare' | 'assign' | 'comma'>> =
   {
@@ -30,6 +51,7 @@ export function tokenize(source: string): Token[] {
   const tokens: Token[] = [];
   let at = 0;
   let trimNext = false;
+  const pattern = patternFor(source);
   while (at < source.length) {
     const open = source.indexOf('{{', at);
     let text = source.slice(at, open === -1 ? source.length : open);
@@ -49,7 +71,7 @@ export function tokenize(source: string): Token[] {
       at = start + comment[0].length;
       continue;
     }
-    const action = readAction(source, start);
+    const action = readAction(source, start, pattern);
     tokens.push({ kind: 'open' });
     for (const token of action.tokens) {
       tokens.push(token);
@@ -61,7 +83,11 @@ export function tokenize(source: string): Token[] {
   return tokens.filter((token) => token.kind !== 'text' || token.text !== '');
 }
 
-function readAction(source: string, start: number): { tokens: Token[]; end: number; trimAfter: boolean } {
+function readAction(
+  source: string,
+  start: number,
+  pattern: RegExp,
+): { tokens: Token[]; end: number; trimAfter: boolean } {
   const tokens: Token[] = [];
   let at = start;
   let spaced = true;
@@ -70,8 +96,8 @@ function readAction(source: string, start: number): { tokens: Token[]; end: numb
     if (close !== null) {
       return { tokens, end: at + close[0].length, trimAfter: close[1] !== undefined };
     }
-    TOKEN.lastIndex = at;
-    const match = TOKEN.exec(source);
+    pattern.lastIndex = at;
+    const match = pattern.exec(source);
     if (match === null) {
       const rest = source.slice(at);
       throw parsingError(
