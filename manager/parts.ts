@@ -51,6 +51,8 @@ export interface PartsDependencies {
   readonly identity?: () => Identity;
   /** Resolves when the manager with that node id answers at the address. */
   readonly probe: (address: string, nodeId: string, signal: AbortSignal) => Promise<void>;
+  /** See `LoopDependencies`. */
+  readonly wholePlanReplicas?: number | undefined;
 }
 
 export interface ManagerParts {
@@ -109,7 +111,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     figures,
     dispatcher,
     logs,
-    new Orchestrator(loop('orchestrator')),
+    new Orchestrator({ ...loop('orchestrator'), wholePlanReplicas: dependencies.wholePlanReplicas }),
     new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),

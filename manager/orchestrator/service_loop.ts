@@ -28,7 +28,7 @@ export interface LoopDependencies {
   readonly random: Random;
   readonly log: Logger;
   /** Tests lower it, so that small services get a census too. */
-  readonly wholePlanReplicas?: number;
+  readonly wholePlanReplicas?: number | undefined;
 }
 
 /** Rest between two passes, ms, so that one pass handles the status reports of a whole batch. */

@@ -97,6 +97,8 @@ export class ManagerProcess {
       random,
       log,
       raft,
+      // Half of the managers plan every service as a large one.
+      wholePlanReplicas: random.next() < 0.5 ? 0 : undefined,
       defer: (callback) => void clock.after(0, callback),
       leaderAddress: () => this.leader()?.address ?? '',
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
