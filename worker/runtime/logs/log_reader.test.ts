@@ -75,6 +75,7 @@ describe('a log', () => {
     await clock.advance(101);
     expect((await second).value).toBe('Password:…');
     end();
+    await allOf(lines);
   });
 
   it.each([
