@@ -78,7 +78,7 @@ if [ "${1:-}" = --test ]; then
 fi
 
 # Some of these only hold tests and their tools, which the build compiles too.
-sources=(package-lock.json shared manager worker daemon cli ui bench deploy/build deploy/lab-vm proto test/support)
+sources=(package-lock.json bin shared manager worker daemon cli ui bench deploy/build deploy/lab-vm proto test/support)
 # The compiler and the tests' packages stay only for those who test, and where they were before.
 has_tools() { [ -e node_modules/typescript ]; }
 if [ "${1:-}" = --test ] || has_tools; then keeps_tools=1; else keeps_tools=; fi
