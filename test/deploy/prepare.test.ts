@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 
 const PREPARE = new URL('../../deploy/prepare.sh', import.meta.url).pathname;
 const SOURCES =
-  'shared manager worker daemon cli ui bench deploy/build deploy/lab-vm proto test/support'.split(' ');
+  'bin shared manager worker daemon cli ui bench deploy/build deploy/lab-vm proto test/support'.split(' ');
 const FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 const STAND_INS = {
   id: 'echo 0',
