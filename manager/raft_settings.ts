@@ -3,7 +3,7 @@ import { DEFAULT_CORE_OPTIONS } from './raft/core/types.ts';
 import type { LogSettings } from './raft/options.ts';
 import type { ReadView } from './store/api.ts';
 
-/** So many nodes, or so many tasks, add one election time-out. Both make the leader's turns and its successor's start longer. */
+/** A cluster waits one election time-out for this many nodes or tasks, because a larger leader has longer pauses. */
 const NODES_PER_TIMEOUT = 500;
 const TASKS_PER_TIMEOUT = 30_000;
 /** An election then begins after 5 to 10 s. Swarm always waits 10 to 20 s. */

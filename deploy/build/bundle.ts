@@ -57,6 +57,6 @@ await build({
   lineLimit: 200,
   plugins: [ownFolders(main)],
 });
-// esbuild escapes other letters than ASCII, except in regular expressions and in comments.
+// bin/cached_script.js needs pure ASCII. esbuild leaves other letters in regular expressions and in comments.
 const escaped = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
 await writeFile(command, (await readFile(command, 'utf8')).replace(/[\u0080-\uffff]/g, escaped));

@@ -17,7 +17,7 @@ import { planRebalance } from './rebalance.ts';
 import { holdOf } from './start_order.ts';
 import { isWaiting } from './waiting.ts';
 
-/** The bookings of this many tasks can be read from the store in about 30 ms. */
+/** Up to this many tasks, an answer may read the bookings from the store in one turn. */
 const FEW_TASKS = 10_000;
 /** A new leader's scheduler has read 150,000 tasks within a few seconds. */
 const READY_LIMIT_MS = 15_000;
