@@ -122,6 +122,11 @@ table inet skein {
     meta l4proto { tcp, udp, sctp } ip daddr vmap @vips
     iifname "up" fib daddr type local meta l4proto . th dport vmap @ports
   }
+  chain translate-again {
+    type nat hook prerouting priority dstnat + 1; policy accept;
+    meta l4proto { tcp, udp, sctp } ip daddr vmap @vips
+    iifname "up" fib daddr type local meta l4proto . th dport vmap @ports
+  }
   chain source {
     type nat hook postrouting priority srcnat; policy accept;
     oifname @shut drop

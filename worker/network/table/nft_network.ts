@@ -59,6 +59,9 @@ export function nftBalanceRules(balance: DesiredBalance, families = BOTH): Balan
     chains: new Map<string, NftChain>([
       ...picks,
       ['translate', { hook: 'type nat hook prerouting priority dstnat; policy accept;', rules }],
+      // A packet that is in the first chain while a change commits may find no endpoint there, and would be refused. The
+      // kernel takes only such untranslated packets to the next chain, which sees the complete change.
+      ['translate-again', { hook: 'type nat hook prerouting priority dstnat + 1; policy accept;', rules }],
     ]),
   };
 }
