@@ -24,9 +24,15 @@ import { imageNeeds, isLiving, keyOf } from './needs.ts';
 const SOURCES_MAX = 4;
 
 export interface ImageCatalogDependencies {
-  readonly store: Pick<Store, 'view'>;
+  readonly store: Pick<Store, 'view' | 'watch'>;
   readonly random: Random;
   readonly selfId: () => Id;
+}
+
+interface NodeFacts {
+  readonly managers: readonly Node[];
+  /** Empty if all nodes share images. */
+  readonly upgradeProblem: string;
 }
 
 export class ImageCatalog implements ImageCatalogService {
@@ -35,9 +41,16 @@ export class ImageCatalog implements ImageCatalogService {
   private readonly reported = new Map<Id, readonly string[]>();
   /** By an image's id, and by each of its names: the nodes that keep it. */
   private readonly keepers = new Map<string, Map<Id, KeptImage>>();
+  /** Every new service asks for these. Undefined after a change of a node. */
+  private nodeFacts: NodeFacts | undefined;
 
   constructor(dependencies: ImageCatalogDependencies) {
     this.dependencies = dependencies;
+    dependencies.store.watch((event) => {
+      if (event.kind === 'restored' || event.commit.changes.some(({ table }) => table === 'node')) {
+        this.nodeFacts = undefined;
+      }
+    });
   }
 
   /** For a change of the leader. */
@@ -108,15 +121,12 @@ export class ImageCatalog implements ImageCatalogService {
   }
 
   async find({ name }: { readonly name: string }): Promise<ImageClaims> {
-    // A node that has just joined has not described itself yet.
-    const nodes = [...this.dependencies.store.view.all('node')].filter(
-      (node) => node.description !== undefined,
-    );
-    const silent = nodes.find((node) => isManager(node) && !this.reported.has(node.id));
+    this.nodeFacts ??= nodeFactsOf(this.dependencies.store.view.all('node'));
+    const silent = this.nodeFacts.managers.find(({ id }) => !this.reported.has(id));
     return {
       claims: this.claims(name),
       silentManager: silent === undefined ? '' : hostnameOf(silent),
-      upgradeProblem: upgradeProblem(nodes, 'image-sharing', 'running one version of it everywhere') ?? '',
+      upgradeProblem: this.nodeFacts.upgradeProblem,
     };
   }
 
@@ -179,6 +189,15 @@ export class ImageCatalog implements ImageCatalogService {
     }
     this.reported.delete(nodeId);
   }
+}
+
+function nodeFactsOf(all: Iterable<Node>): NodeFacts {
+  // A node that has just joined has not described itself yet.
+  const nodes = [...all].filter((node) => node.description !== undefined);
+  return {
+    managers: nodes.filter(isManager),
+    upgradeProblem: upgradeProblem(nodes, 'image-sharing', 'running one version of it everywhere') ?? '',
+  };
 }
 
 export function callerOf({ peer }: CallContext): Id {

@@ -2,8 +2,8 @@
 // the cost of a write depends on the chunk, not on the whole set.
 import type { Id } from '../../shared/model/meta.ts';
 
-/** Ids in a chunk before it is split in two. Moving that many pointers takes well under a microsecond. */
-const MAX_CHUNK_IDS = 512;
+/** Ids in a chunk before it is split in two. An insertion moves half of them, and V8's collector tracks each move. */
+const MAX_CHUNK_IDS = 128;
 
 export class SortedIds {
   /** Sorted chunks in order, none of them empty. */
