@@ -1,5 +1,6 @@
 // Moves messages between async iterables and HTTP/2 streams at the speed of the slower side.
 import type { Writable } from 'node:stream';
+import type { Inbox } from './inbox.ts';
 
 /**
  * Writes all messages of `source` to `sink`, waits whenever the sink is full, and then ends it. Rejects with the
@@ -46,22 +47,26 @@ function write(sink: Writable, bytes: Buffer | readonly Uint8Array[]): boolean {
   return hasRoom;
 }
 
-/** Yields the decoded messages of a source. Throws the reason of the signal when that ended them. */
-export async function* readAll(
-  source: AsyncIterable<Buffer>,
+/**
+ * The decoded messages of an inbox. Throws the reason of the signal when that ended them. This is no generator, because the
+ * promises of thousands of waiting generators would all reach the old heap.
+ */
+export function readAll(
+  inbox: Pick<Inbox, 'next'>,
   decode: (bytes: Buffer) => unknown,
   signal: AbortSignal,
-): AsyncGenerator<unknown, void, undefined> {
-  try {
-    for await (const bytes of source) {
-      yield decode(bytes);
+): AsyncIterator<unknown> {
+  const onMessage = (bytes: Buffer | undefined): IteratorResult<unknown> => {
+    if (bytes !== undefined) {
+      return { done: false, value: decode(bytes) };
     }
-  } catch (error) {
+    signal.throwIfAborted();
+    return { done: true, value: undefined };
+  };
+  const onError = (error: unknown): never => {
     throw signal.aborted ? signal.reason : error;
-  }
-  if (signal.aborted) {
-    throw signal.reason;
-  }
+  };
+  return { next: () => inbox.next().then(onMessage, onError) };
 }
 
 /** Makes a series of waits abortable with a single listener, because a stream waits for each message. */

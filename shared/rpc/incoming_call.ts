@@ -86,8 +86,8 @@ export class IncomingCall {
     });
   }
 
-  /** For a call with many messages: reads no faster than they are taken. Leaving the loop leaves the call open. */
-  async *messages(): AsyncGenerator<Buffer, void, undefined> {
+  /** For a call with many messages: reads no faster than they are taken. Call it once. */
+  messages(): Inbox {
     const { stream, reader } = this;
     const inbox = new Inbox(stream, reader);
     const onClose = () => inbox.end(cancelled());
@@ -99,9 +99,7 @@ export class IncomingCall {
     if (stream.readableEnded || stream.destroyed) {
       (stream.readableEnded ? onEnd : onClose)();
     }
-    for (let message = await inbox.next(); message !== undefined; message = await inbox.next()) {
-      yield message;
-    }
+    return inbox;
   }
 
   // ---- out ----

@@ -278,7 +278,13 @@ export class RpcServer implements Startable {
 }
 
 function messagesOf(scope: CallScope, call: IncomingCall): AsyncIterable<unknown> {
-  return readAll(call.messages(), (bytes) => scope.decodeRequest(bytes), scope.signal);
+  let iterator: AsyncIterator<unknown> | undefined;
+  return {
+    [Symbol.asyncIterator]: () => {
+      iterator ??= readAll(call.messages(), (bytes) => scope.decodeRequest(bytes), scope.signal);
+      return iterator;
+    },
+  };
 }
 
 function asRefusal(error: unknown): SkeinError {
