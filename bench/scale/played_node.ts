@@ -171,6 +171,7 @@ export class PlayedNode {
       vtepAddress: `198.18.${this.number >> 7}.${(this.number & 127) + 1}`,
       address: '',
       takesRevisions: true,
+      takesRareAnswers: true,
     };
   }
 }

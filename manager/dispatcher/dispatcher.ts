@@ -23,7 +23,7 @@ import {
   notLeader,
   sessionReplaced,
 } from './errors.ts';
-import { isOtherPeriod, jittered, MISSED_PERIODS, probeLeadMs, restartGraceMs } from './heartbeat.ts';
+import { jittered, MISSED_PERIODS, probeLeadMs, restartGraceMs, unansweredBeats } from './heartbeat.ts';
 import { Liveness } from './liveness.ts';
 import { NodeFacts } from './node_facts.ts';
 import { writeDown, writeLeaving, writeReady, writeUnknown } from './node_writer.ts';
@@ -37,7 +37,7 @@ import {
   RegistrationRate,
   requireMember,
 } from './registration.ts';
-import { Session } from './session.ts';
+import { type AgentAbilities, Session } from './session.ts';
 import { receiveStatus } from './status_reports.ts';
 import { StatusWriter } from './status_writer.ts';
 import { usualPeriodReader } from './usual_period.ts';
@@ -82,7 +82,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     });
   }
 
-  /** Marks ready nodes as `unknown`. They must register within three heartbeat periods. */
+  /** Marks ready nodes as `unknown`. They have as long to register as they wait for a silent leader. */
   async start(): Promise<void> {
     if (this.leaderState !== undefined) {
       return;
@@ -115,7 +115,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       }),
     };
     const nodes = [...store.view.all('node')];
-    const graceMs = MISSED_PERIODS * this.periodMs();
+    const graceMs = (MISSED_PERIODS + unansweredBeats(nodes.length)) * this.periodMs();
     for (const node of nodes) {
       if (node.status.state === 'down') {
         orphans.watch(node.id, node.meta.updatedAt);
@@ -156,9 +156,9 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     const peer = requireMember(context, this.store.view);
     this.rate.admit(peer.nodeId);
     const iterator = messages[Symbol.asyncIterator]();
-    const { ready, volumes, ...takes } = checkRegister(await firstOf(iterator, this.clock), peer);
+    const { ready, volumes, abilities } = checkRegister(await firstOf(iterator, this.clock), peer);
     const leaderState = this.requireLeaderState();
-    const session = this.open(peer.nodeId, takes);
+    const session = this.open(peer.nodeId, abilities);
     session.peerAddress = peer.address;
     const onAbort = () => {
       this.spare(session);
@@ -217,14 +217,11 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     return this.leaderState;
   }
 
-  private open(
-    nodeId: Id,
-    takes: { readonly takesRevisions: boolean; readonly takesChannels: boolean },
-  ): Session {
+  private open(nodeId: Id, abilities: AgentAbilities): Session {
     this.sessions.get(nodeId)?.queue.fail(sessionReplaced());
     const session = new Session(
       { clock: this.clock },
-      { id: newId(this.dependencies.random), nodeId, ...takes },
+      { id: newId(this.dependencies.random), nodeId, ...abilities },
     );
     this.sessions.set(nodeId, session);
     this.liveness.noteArrival();
@@ -300,12 +297,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
 
   private receive(session: Session, message: AgentMessage): void {
     const leaderState = this.requireLeaderState();
-    const heartbeatPeriodMs = this.heard(session);
-    // A busy agent sends no heartbeats, but must learn of another period.
-    if (message.kind === 'heartbeat' || isOtherPeriod(session.periodMs, heartbeatPeriodMs)) {
-      session.periodMs = heartbeatPeriodMs;
-      session.queue.push({ kind: 'heartbeat', heartbeatPeriodMs });
-    }
+    session.answer(message, this.heard(session), this.store.view.count('node'));
     switch (message.kind) {
       case 'register':
         throw badMessage('a session registers once');

@@ -12,6 +12,11 @@ const JITTER = 0.1;
 /** A node is down after this many silent periods. */
 export const MISSED_PERIODS = 3;
 
+/** One more heartbeat stays unanswered for so many nodes, because an answer costs the leader more than the heartbeat. */
+const NODES_PER_UNANSWERED = 1_000;
+/** Each one lets an agent wait one period longer for a leader that hangs. */
+const MOST_UNANSWERED = 2;
+
 /** Swarm waits as long for any node, ms: three heartbeats of 5 s. */
 const SHORTEST_RESTART_GRACE_MS = 15_000;
 
@@ -27,6 +32,11 @@ export function heartbeatPeriodMs(nodes: number, configuredMs: number): number {
     return configuredMs;
   }
   return Math.min(configuredMs, Math.max(SHORTEST_PERIOD_MS, nodes * PERIOD_PER_NODE_MS));
+}
+
+/** How many heartbeats of a node get no answer between two that get one. */
+export function unansweredBeats(nodes: number): number {
+  return Math.min(Math.floor(nodes / NODES_PER_UNANSWERED), MOST_UNANSWERED);
 }
 
 /**

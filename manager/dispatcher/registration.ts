@@ -13,6 +13,7 @@ import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { badMessage, nodeRemoved, notANode, registerRate, registerTimeout } from './errors.ts';
 import type { ReadyNode } from './node_writer.ts';
+import type { AgentAbilities } from './session.ts';
 import { clusterOf } from './session_info.ts';
 
 /** Registrations of one node within the window, as in Swarm. More come only from a loop of failing sessions. */
@@ -59,8 +60,7 @@ export function checkRegister(
   peer: NodePeer,
 ): {
   readonly ready: ReadyNode;
-  readonly takesRevisions: boolean;
-  readonly takesChannels: boolean;
+  readonly abilities: AgentAbilities;
   readonly volumes: readonly NodeVolume[] | undefined;
 } {
   if (message?.kind !== 'register') {
@@ -74,9 +74,16 @@ export function checkRegister(
     throw badMessage('the address is too long');
   }
   checkVolumes({ volumes: message.volumes ?? [], removed: [] }, 0);
-  const { description, vtepAddress, takesRevisions, takesChannels = false, volumes } = message;
+  const {
+    description,
+    vtepAddress,
+    takesRevisions,
+    takesChannels = false,
+    takesRareAnswers = false,
+  } = message;
   const address = message.address === '' ? peer.address : message.address;
-  return { ready: { description, vtepAddress, address }, takesRevisions, takesChannels, volumes };
+  const abilities = { takesRevisions, takesChannels, takesRareAnswers };
+  return { ready: { description, vtepAddress, address }, abilities, volumes: message.volumes };
 }
 
 /** @param known number of volumes that the node reported before @throws SkeinError `bad-message` */

@@ -4,11 +4,12 @@ import type { Clock } from '../../shared/clock.ts';
 import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
-import type { DispatcherMessage } from '../../shared/protocol/dispatcher.ts';
+import type { AgentMessage, DispatcherMessage } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Slice } from '../../shared/async/slices.ts';
 import { chunks } from './chunks.ts';
 import { sessionFlooded } from './errors.ts';
+import { isOtherPeriod, unansweredBeats } from './heartbeat.ts';
 import { Marks, NodeAssignments, type NodeSources } from './node_assignments.ts';
 
 /** Messages that may wait for a slow agent. With more, the session fails, and the next one begins with a full set. */
@@ -23,6 +24,13 @@ const MESSAGES_PER_SECOND = 200;
 /** What it takes to encode, encrypt and write a message after it was queued. */
 const MS_PER_MESSAGE = 0.1;
 const BYTES_PER_MS = 200_000;
+
+/** What the agent's release understands. */
+export interface AgentAbilities {
+  readonly takesRevisions: boolean;
+  readonly takesChannels?: boolean;
+  readonly takesRareAnswers?: boolean;
+}
 
 export class Session {
   /** The IP address from which the session comes. */
@@ -48,6 +56,9 @@ export class Session {
   /** The number of the last message with assignments. */
   sequence = 0;
   private readonly clock: Clock;
+  private readonly takesRareAnswers: boolean;
+  /** So many of the next heartbeats get no answer. */
+  private unanswered = 0;
   private set: NodeAssignments;
   private wantsFull = true;
   private told: DispatcherMessage | undefined;
@@ -58,17 +69,13 @@ export class Session {
 
   constructor(
     { clock }: { readonly clock: Clock },
-    options: {
-      readonly id: Id;
-      readonly nodeId: Id;
-      readonly takesRevisions: boolean;
-      readonly takesChannels?: boolean;
-    },
+    options: AgentAbilities & { readonly id: Id; readonly nodeId: Id },
   ) {
     this.id = options.id;
     this.nodeId = options.nodeId;
     this.takesRevisions = options.takesRevisions;
     this.takesChannels = options.takesChannels === true;
+    this.takesRareAnswers = options.takesRareAnswers === true;
     this.clock = clock;
     this.set = new NodeAssignments(this.nodeId);
     this.budgetAt = clock.monotonic();
@@ -83,6 +90,20 @@ export class Session {
     this.budgetAt = now;
     if (this.budget < 0) {
       throw sessionFlooded(`more than ${MESSAGES_PER_SECOND} messages a second`);
+    }
+  }
+
+  /**
+   * Answers a heartbeat if that is due. A busy agent sends no heartbeats, so any message is answered when the period changed.
+   * @param nodes of the cluster
+   */
+  answer({ kind }: AgentMessage, heartbeatPeriodMs: number, nodes: number): void {
+    if ((kind === 'heartbeat' && this.unanswered === 0) || isOtherPeriod(this.periodMs, heartbeatPeriodMs)) {
+      this.periodMs = heartbeatPeriodMs;
+      this.unanswered = this.takesRareAnswers ? unansweredBeats(nodes) : 0;
+      this.queue.push({ kind: 'heartbeat', heartbeatPeriodMs, unanswered: this.unanswered });
+    } else if (kind === 'heartbeat') {
+      this.unanswered -= 1;
     }
   }
 

@@ -32,6 +32,8 @@ export type AgentMessage =
       readonly takesRevisions: boolean;
       /** The agent joins channels that it is told of; absent: an agent of an earlier release. */
       readonly takesChannels?: boolean;
+      /** The leader may leave some heartbeats unanswered, if it says so before. */
+      readonly takesRareAnswers?: boolean;
       /** Absent: the agent does not tell. */
       readonly volumes?: readonly NodeVolume[];
     }
@@ -93,8 +95,8 @@ export type DispatcherMessage =
       /** False: a manager that would not understand `volumes`. */
       readonly takesVolumes: boolean;
     }
-  /** Answers each heartbeat; carries the period to use from now on. */
-  | { readonly kind: 'heartbeat'; readonly heartbeatPeriodMs: number }
+  /** Answers a heartbeat with the period to use from now on. The next `unanswered` heartbeats get no answer. */
+  | { readonly kind: 'heartbeat'; readonly heartbeatPeriodMs: number; readonly unanswered?: number }
   /** Sent after `registered` and whenever one of these changes. */
   | {
       readonly kind: 'session';

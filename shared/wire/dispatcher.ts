@@ -134,6 +134,7 @@ function encodeRegister(message: FromAgent<'register'>): Encoded<Register__Outpu
     address: message.address,
     takesRevisions: message.takesRevisions,
     takesChannels: message.takesChannels === true,
+    takesRareAnswers: message.takesRareAnswers === true,
     volumes: message.volumes && { volumes: message.volumes.map(encodeVolume), removed: [] },
   };
 }
@@ -146,6 +147,7 @@ function decodeRegister(wire: Register__Output): AgentMessage {
     address: wire.address,
     takesRevisions: wire.takesRevisions,
     ...(wire.takesChannels && { takesChannels: true }),
+    ...(wire.takesRareAnswers && { takesRareAnswers: true }),
     ...(wire.volumes && { volumes: wire.volumes.volumes.map(decodeVolume) }),
   };
 }
@@ -200,7 +202,10 @@ function encodeDispatcherMessage(message: DispatcherMessage): Encoded<Dispatcher
     }
     case 'heartbeat': {
       const heartbeatPeriodNs = encodeDuration(message.heartbeatPeriodMs);
-      return { ...NOTHING_OF_DISPATCHER, heartbeat: { heartbeatPeriodNs } };
+      return {
+        ...NOTHING_OF_DISPATCHER,
+        heartbeat: { heartbeatPeriodNs, unanswered: message.unanswered ?? 0 },
+      };
     }
     case 'session':
       return { ...NOTHING_OF_DISPATCHER, session: encodeSession(message) };
@@ -238,8 +243,9 @@ function decodeDispatcherMessage(wire: DispatcherMessage__Output): DispatcherMes
       };
     }
     case 'heartbeat': {
-      const { heartbeatPeriodNs } = required(wire.heartbeat, 'DispatcherMessage.heartbeat');
-      return { kind: 'heartbeat', heartbeatPeriodMs: decodeDuration(heartbeatPeriodNs) };
+      const { heartbeatPeriodNs, unanswered } = required(wire.heartbeat, 'DispatcherMessage.heartbeat');
+      const heartbeatPeriodMs = decodeDuration(heartbeatPeriodNs);
+      return { kind: 'heartbeat', heartbeatPeriodMs, ...(unanswered > 0 && { unanswered }) };
     }
     case 'session':
       return decodeSession(required(wire.session, 'DispatcherMessage.session'));

@@ -49,6 +49,7 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
       vtepAddress: text,
       address: text,
       takesRevisions: fc.boolean(),
+      takesRareAnswers: fc.constant(true),
       volumes: nodeVolumes,
     },
     { ...plain, requiredKeys: ['kind', 'description', 'vtepAddress', 'address', 'takesRevisions'] },
@@ -114,7 +115,10 @@ export const dispatcherMessage: fc.Arbitrary<DispatcherMessage> = fc.oneof(
     },
     plain,
   ),
-  fc.record({ kind: kind('heartbeat'), heartbeatPeriodMs: duration }, plain),
+  fc.record(
+    { kind: kind('heartbeat'), heartbeatPeriodMs: duration, unanswered: fc.integer({ min: 1, max: 9 }) },
+    { ...plain, requiredKeys: ['kind', 'heartbeatPeriodMs'] },
+  ),
   fc.record(
     {
       kind: kind('session'),

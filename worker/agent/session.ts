@@ -16,6 +16,8 @@ import { Beat } from './beat.ts';
 const REGISTER_TIMEOUT_MS = 5_000;
 /** The session ends after this many heartbeat periods without a message from the manager. */
 const MISSED_BEATS = 3;
+/** A limit for the heartbeats that a manager announces to leave unanswered. */
+const UNANSWERED_MAX = 5;
 /** A busy manager may answer this late, however short the period is. */
 const SILENCE_MIN_MS = 2_000;
 /** Messages that wait for a slow stream. A normal session has far fewer. */
@@ -48,6 +50,8 @@ export class DispatcherSession {
   private ending: ChildAbort | undefined;
   private readonly beat: Beat;
   private silence: Timer | undefined;
+  /** The manager leaves so many heartbeats in a row unanswered. */
+  private unanswered = 0;
   private registered = false;
   private finished = false;
 
@@ -87,7 +91,8 @@ export class DispatcherSession {
     const ending = new ChildAbort(signal);
     this.ending = ending;
     this.expectWord(REGISTER_TIMEOUT_MS);
-    this.outbox.push({ kind: 'register', ...registration, takesRevisions: true, takesChannels: true });
+    const abilities = { takesRevisions: true, takesChannels: true, takesRareAnswers: true };
+    this.outbox.push({ kind: 'register', ...registration, ...abilities });
     try {
       const messages = service.session(this.outbox, { peer: { kind: 'local' }, signal: ending.signal });
       for await (const message of messages) {
@@ -120,13 +125,15 @@ export class DispatcherSession {
     if (!this.registered) {
       throw new SkeinError('invalid', 'bad-session', `the manager sent ${message.kind} before "registered"`);
     }
-    this.expectWord(Math.max(this.periodMs * MISSED_BEATS, SILENCE_MIN_MS));
     this.beat.noteHeard();
+    if (message.kind === 'heartbeat') {
+      this.beat.setPeriod(message.heartbeatPeriodMs);
+      this.unanswered = Math.min(message.unanswered ?? 0, UNANSWERED_MAX);
+    }
+    this.expectWord(Math.max(this.periodMs * (MISSED_BEATS + this.unanswered), SILENCE_MIN_MS));
     switch (message.kind) {
       case 'registered':
-        break;
       case 'heartbeat':
-        this.beat.setPeriod(message.heartbeatPeriodMs);
         break;
       case 'session':
         this.handlers.onSession(message);

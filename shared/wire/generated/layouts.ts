@@ -319,6 +319,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
   ],
   HeartbeatAnswer: [
     [1,"heartbeatPeriodNs","int64","plain"],
+    [2,"unanswered","uint32","plain"],
   ],
   ImageClaim: [
     [1,"pin","ImagePin","plain"],
@@ -855,6 +856,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [4,"takesRevisions","bool","plain"],
     [5,"volumes","NodeVolumes","optional"],
     [6,"takesChannels","bool","plain"],
+    [7,"takesRareAnswers","bool","plain"],
   ],
   Registered: [
     [1,"sessionId","string","plain"],

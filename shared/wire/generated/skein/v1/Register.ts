@@ -10,6 +10,7 @@ export interface Register {
   'takesRevisions'?: (boolean);
   'volumes'?: (_skein_v1_NodeVolumes | null);
   'takesChannels'?: (boolean);
+  'takesRareAnswers'?: (boolean);
   '_volumes'?: "volumes";
 }
 
@@ -20,5 +21,6 @@ export interface Register__Output {
   'takesRevisions': (boolean);
   'volumes'?: (_skein_v1_NodeVolumes__Output | null);
   'takesChannels': (boolean);
+  'takesRareAnswers': (boolean);
   '_volumes'?: "volumes";
 }
