@@ -44,6 +44,13 @@ function serve(address: string): void {
   servers.push(server);
 }
 
+function serveByIpv6(): void {
+  sh(`for a in ${VIP6} ${OLD6}; do ip addr add $a/128 dev lo; done`);
+  sh("nft 'add table ip6 t; add chain ip6 t c { type nat hook output priority -100; }'");
+  sh(`nft 'add rule ip6 t c ip6 daddr ${VIP6} dnat to ${OLD6}'`);
+  serve(OLD6);
+}
+
 /** A connection to the VIP, always from the same port. */
 function open(vip = VIP): Socket {
   const socket = new Socket({ fd: connectSocket(path, vip, 80) });
@@ -115,13 +122,17 @@ describe.runIf(process.getuid?.() === 0)('translated connections', { timeout: 5_
   });
 
   it('are forgotten by an IPv6 target too', async () => {
-    sh(`for a in ${VIP6} ${OLD6}; do ip addr add $a/128 dev lo; done`);
-    sh("nft 'add table ip6 t; add chain ip6 t c { type nat hook output priority -100; }'");
-    sh(`nft 'add rule ip6 t c ip6 daddr ${VIP6} dnat to ${OLD6}'`);
-    serve(OLD6);
+    serveByIpv6();
     expect(await next(open(VIP6))).toBe(OLD6);
     expect(await forgetConnections(path, [OLD6])).toBe(1);
     expect(await targets()).toEqual([]);
+  });
+
+  it('of both families are forgotten by one call', async () => {
+    serveByIpv6();
+    lead(OLD);
+    expect([await next(open()), await next(open(VIP6))]).toEqual([OLD, OLD6]);
+    expect(await forgetConnections(path, [NEW, OLD, OLD6])).toBe(2);
   });
 
   it('survive if a client reuses the port of a connection that is being forgotten', async () => {

@@ -2,12 +2,13 @@
 // endpoint that no longer serves loses its entry, and its next packet is forwarded to another endpoint.
 import type { NamespaceRef } from './namespace.ts';
 import { isIPv4 } from 'node:net';
-import { setImmediate as turn } from 'node:timers/promises';
 import { type Message, NLM_F, type Request, attribute, decodeAttributes, u32 } from './netlink_message.ts';
 import { NETLINK_NETFILTER, NetlinkSocket } from './netlink_socket.ts';
 import { addressText } from './rtnetlink_read.ts';
 import { addressBytes } from './socket.ts';
+import { readSysctl } from './sysctl.ts';
 
+const AF_UNSPEC = 0;
 const AF_INET = 2;
 const AF_INET6 = 10;
 /** NFNL_SUBSYS_CTNETLINK in the upper byte, the command in the lower. */
@@ -28,6 +29,8 @@ export const HEADER_BYTES = 4;
  * entries is faster.
  */
 export const FILTERED_MAX = 4;
+/** Reading so many entries takes as long as one more walk. */
+const ENTRIES_PER_WALK = 1_000;
 
 /** struct nfgenmsg: family, version, resource. */
 export function header(family: number): Uint8Array {
@@ -138,16 +141,19 @@ export async function forgetEntries<Entry extends Connection>(
   read: (message: Message) => Entry | undefined,
   isUnwanted: (entry: Entry) => boolean,
 ): Promise<number> {
+  const needed = fewestWalks(namespace, requests);
+  if (needed.length === 0) {
+    return 0;
+  }
   let count = 0;
   const reader = new NetlinkSocket(namespace, NETLINK_NETFILTER);
   const writer = new NetlinkSocket(namespace, NETLINK_NETFILTER);
   try {
-    for (const request of requests) {
-      for (const messages of reader.pieces(request)) {
+    for (const request of needed) {
+      for await (const messages of reader.pieces(request)) {
         const unwanted = messages.flatMap((message) => read(message) ?? []).filter(isUnwanted);
         writer.execute(unwanted.map(deletion), ['ENOENT']);
         count += unwanted.length;
-        await turn();
       }
     }
   } finally {
@@ -155,4 +161,13 @@ export async function forgetEntries<Entry extends Connection>(
     writer.close();
   }
   return count;
+}
+
+/** All namespaces share one table, so a walk takes long also for an idle network. That needs none, and a quiet one needs one. */
+function fewestWalks(namespace: NamespaceRef, requests: readonly Request[]): readonly Request[] {
+  const entries = Number.parseInt(readSysctl(namespace, 'net/netfilter/nf_conntrack_count'), 10);
+  if (entries === 0) {
+    return [];
+  }
+  return entries < (requests.length - 1) * ENTRIES_PER_WALK ? [listAllRequest(AF_UNSPEC)] : requests;
 }

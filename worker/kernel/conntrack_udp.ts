@@ -113,7 +113,7 @@ function toFlow({ payload }: Message): DatagramFlow | undefined {
 
 /**
  * Deletes the entries that lead to a wrong target. The next datagram is forwarded by the rules of that time.
- * @param isWrong also gets flows to other destinations, because the kernel does not compare all fields
+ * @param isWrong gets the flows to the callees
  * @returns how many it deleted
  */
 export function forgetDatagrams(
@@ -121,5 +121,13 @@ export function forgetDatagrams(
   callees: readonly Callee[],
   isWrong: (flow: DatagramFlow) => boolean,
 ): Promise<number> {
-  return forgetEntries(namespace, listRequests(callees), toFlow, isWrong);
+  // A list may hold other flows too.
+  const keys = new Set(callees.map(calleeKey));
+  const isMeant = ({ address, port }: DatagramFlow): boolean =>
+    [{ address, port }, { address }, { port }, {}].some((callee) => keys.has(calleeKey(callee)));
+  return forgetEntries(namespace, listRequests(callees), toFlow, (flow) => isMeant(flow) && isWrong(flow));
+}
+
+export function calleeKey({ address = '', port }: Callee): string {
+  return `${address} ${port ?? ''}`;
 }

@@ -1,5 +1,5 @@
-// Calls of the C library that Node lacks, by koffi. Only worker/kernel uses them. All except `rawUnmountAside` are synchronous
-// and run on the calling thread, because setns(2) changes one thread only.
+// Calls of the C library that Node lacks, by koffi. Only worker/kernel uses them. All except those named `Aside` are
+// synchronous and run on the calling thread, because setns(2) changes one thread only.
 import koffi from 'koffi';
 import { kernelError } from './errors.ts';
 
@@ -76,6 +76,20 @@ type UnmountAside = (
 
 /** umount2(2) on a thread of Node's pool. `lastErrno()` is only valid inside `done`. */
 export const rawUnmountAside: UnmountAside = libc.func('int umount2(const char *target, int flags)').async;
+
+type TransferAside = (
+  fd: number,
+  data: Uint8Array,
+  length: number,
+  flags: number,
+  done: (failure: Error | null, result: number) => void,
+) => void;
+
+/** send(2) and recv(2) on a thread of Node's pool. `lastErrno()` is only valid inside `done`. */
+export const rawAside: Readonly<Record<'send' | 'recv', TransferAside>> = {
+  send: libc.func('int64_t send(int fd, const uint8_t *data, uint64_t length, int flags)').async,
+  recv: libc.func('int64_t recv(int fd, uint8_t *data, uint64_t length, int flags)').async,
+};
 
 type SpawnCall = (
   pid: Uint8Array,

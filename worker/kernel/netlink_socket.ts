@@ -1,7 +1,8 @@
-// A netlink socket in one network namespace. The kernel answers during the send, so all calls are synchronous. One send can
-// carry many requests, and each gets its own answer.
+// A netlink socket in one network namespace. The kernel answers during the send, so calls are synchronous, except
+// `pieces`. One send can carry many requests, and each gets its own answer.
+import { Semaphore } from '../../shared/async/semaphore.ts';
 import { errnoName, kernelError } from './errors.ts';
-import { check, lastErrno, raw } from './libc.ts';
+import { check, lastErrno, raw, rawAside } from './libc.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 import {
   type Message,
@@ -38,8 +39,10 @@ const NFNL_MSG_BATCH = { BEGIN: 0x10, END: 0x11 } as const;
 /** The kernel marks the dump of a table that changed meanwhile. Such a dump is repeated, up to this many times. */
 const DUMP_ATTEMPTS = 5;
 
-/** All sockets share it. No answer is left in it when a call returns or yields. */
+/** All sockets share it. No answer is left in it when a call returns. */
 const received = Buffer.alloc(RECEIVE_BYTES);
+/** Node has four threads for all files, so walks of tables take only one. */
+const poolThread = new Semaphore(1);
 
 /** The result of one request in a batch. errno 0 is success. */
 export interface Outcome {
@@ -176,7 +179,14 @@ export class NetlinkSocket {
   }
 
   private queryOnce(request: Request): { messages: Message[]; interrupted: boolean } {
-    const answers = [...this.pieces(request)].flat();
+    const datagram = this.encodeQuery(request);
+    check(raw.send(this.fd, datagram, datagram.length, 0), 'send', request.label);
+    const answers: Message[] = [];
+    for (let isOver = false; !isOver; ) {
+      const piece = pieceOf(request, this.sequence, this.receive(request.label));
+      answers.push(...piece.messages);
+      isOver = piece.isLast;
+    }
     return {
       messages: answers.filter(({ type }) => type !== NLMSG_DONE),
       interrupted: answers.some(({ flags }) => (flags & NLM_F.DUMP_INTERRUPTED) !== 0),
@@ -184,33 +194,24 @@ export class NetlinkSocket {
   }
 
   /**
-   * Returns the answers in the pieces in which the kernel sends them. So other work can run while a long table is read. Until
+   * For a table that takes the kernel long to walk. Another thread waits for the kernel, and the answers come in pieces. Until
    * the last piece, the socket can do nothing else.
    */
-  *pieces(request: Request): Generator<readonly Message[], void> {
-    this.sequence += 1;
-    const sequence = this.sequence;
-    const dump = (request.flags & NLM_F.DUMP) === NLM_F.DUMP;
-    const flags = dump ? request.flags : request.flags | NLM_F.ACK;
-    const datagram = encodeMessage({ ...request, flags }, sequence);
-    check(raw.send(this.fd, datagram, datagram.length, 0), 'send', request.label);
-    let isOver = false;
-    while (!isOver) {
-      const piece: Message[] = [];
-      for (const message of this.receive(request.label).filter((one) => one.sequence === sequence)) {
-        if (message.type === NLMSG_ERROR) {
-          const { errno, reason } = decodeError(message);
-          if (errno !== 0) {
-            throw kernelError('netlink', errno, request.label, reason);
-          }
-          isOver = true;
-        } else {
-          isOver ||= message.type === NLMSG_DONE;
-          piece.push({ ...message, payload: Buffer.from(message.payload) });
-        }
-      }
-      yield piece;
+  async *pieces(request: Request): AsyncGenerator<readonly Message[], void> {
+    await transferAside('send', this.fd, this.encodeQuery(request), request.label);
+    const bytes = Buffer.allocUnsafe(RECEIVE_BYTES);
+    for (let isOver = false; !isOver; ) {
+      const length = await transferAside('recv', this.fd, bytes, request.label);
+      const piece = pieceOf(request, this.sequence, decodeMessages(bytes.subarray(0, length)));
+      isOver = piece.isLast;
+      yield piece.messages;
     }
+  }
+
+  private encodeQuery(request: Request): Buffer {
+    this.sequence += 1;
+    const isDump = (request.flags & NLM_F.DUMP) === NLM_F.DUMP;
+    return encodeMessage({ ...request, flags: request.flags | (isDump ? 0 : NLM_F.ACK) }, this.sequence);
   }
 
   private receive(label: string): Message[] {
@@ -220,4 +221,37 @@ export class NetlinkSocket {
     }
     return decodeMessages(received.subarray(0, length));
   }
+}
+
+/** Copies the answers to a request out of the receive buffer. @throws SkeinError if the kernel refused the request */
+function pieceOf(
+  request: Request,
+  sequence: number,
+  arrived: readonly Message[],
+): { readonly messages: readonly Message[]; readonly isLast: boolean } {
+  const own = arrived.filter((message) => message.sequence === sequence);
+  for (const { errno, reason } of own.filter(({ type }) => type === NLMSG_ERROR).map(decodeError)) {
+    if (errno !== 0) {
+      throw kernelError('netlink', errno, request.label, reason);
+    }
+  }
+  return {
+    messages: own
+      .filter(({ type }) => type !== NLMSG_ERROR)
+      .map((message) => ({ ...message, payload: Buffer.from(message.payload) })),
+    isLast: own.some(({ type }) => type === NLMSG_ERROR || type === NLMSG_DONE),
+  };
+}
+
+function transferAside(call: 'send' | 'recv', fd: number, bytes: Buffer, label: string): Promise<number> {
+  return poolThread.run(
+    () =>
+      new Promise((resolve, reject) => {
+        rawAside[call](fd, bytes, bytes.length, 0, (failure, result) =>
+          failure === null && result >= 0
+            ? resolve(result)
+            : reject(failure ?? kernelError(call, lastErrno(), label)),
+        );
+      }),
+  );
 }

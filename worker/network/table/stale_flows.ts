@@ -2,7 +2,7 @@
 // without a pause. The kernel treats them as one connection and consults the table only for the first packet. Once such
 // a flow is forgotten, its next datagram follows the new table. TCP and SCTP do not need this, because the kernel
 // forgets their connections when new ones begin.
-import { type Callee, type DatagramFlow, forgetDatagrams } from '../../kernel/conntrack_udp.ts';
+import { type Callee, type DatagramFlow, calleeKey, forgetDatagrams } from '../../kernel/conntrack_udp.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { subnetTest } from '../desired/addressing.ts';
 import type { Backend, DesiredBalance } from '../desired/balance.ts';
@@ -48,11 +48,8 @@ export async function forgetStaleHostFlows(
     );
     const wanted = bound?.split(' ')[0] ?? now.sets.get(`ports${family}`)?.elements.get(key);
     const hasMoved = target !== wanted || bound !== boundBefore;
-    return (
-      ports.has(port) &&
-      // Flows that other programs' rules translated stay.
-      (isTranslated ? isTransfer(target) && hasMoved : wanted !== undefined && isOwn(address))
-    );
+    // Flows that other programs' rules translated stay.
+    return isTranslated ? isTransfer(target) && hasMoved : wanted !== undefined && isOwn(address);
   };
   await forgetDatagrams(
     namespace,
@@ -97,13 +94,7 @@ export class StaleNetworkFlows {
     ];
     const stale = callees.filter((callee) => isAnew || !this.served.has(calleeKey(callee)));
     if (stale.length > 0) {
-      const wanted = new Set(stale.map(calleeKey));
-      await forgetDatagrams(
-        this.namespace,
-        stale,
-        ({ address, port, isTranslated }) =>
-          !isTranslated && (wanted.has(calleeKey({ address })) || wanted.has(calleeKey({ address, port }))),
-      );
+      await forgetDatagrams(this.namespace, stale, ({ isTranslated }) => !isTranslated);
     }
     this.served = new Set(callees.map(calleeKey));
   }
@@ -111,8 +102,4 @@ export class StaleNetworkFlows {
 
 function serves(backends: readonly Backend[]): boolean {
   return backends.some(({ draining }) => !draining);
-}
-
-function calleeKey({ address = '', port }: Callee): string {
-  return `${address} ${port ?? ''}`;
 }
