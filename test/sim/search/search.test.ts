@@ -14,7 +14,7 @@ class PlayedThread extends EventEmitter implements Thread {
 function play(share: Share, fate: (seed: number) => SeedResult['violation'] | Error): Thread {
   const thread = new PlayedThread();
   setImmediate(() => {
-    for (let seed = share.from; seed < share.end; seed += share.step) {
+    for (let seed = share.from; seed < share.end; seed += 1) {
       const violation = fate(seed);
       if (violation instanceof Error) {
         violation.stack = share.again && seed === share.from ? `${violation.message} at line 7` : '';

@@ -3,11 +3,10 @@
 import type { Stats } from '../stats.ts';
 import type { Rule } from '../world.ts';
 
-/** The part of one thread: every `step`-th seed from `from` to before `end`. */
+/** The part of one thread: the seeds from `from` to before `end`. */
 export interface Share {
   readonly from: number;
   readonly end: number;
-  readonly step: number;
   /** True when the first seed has ended a thread. Its errors then need stacks. */
   readonly again: boolean;
 }
@@ -55,9 +54,9 @@ export class Search {
   }
 
   async run(from: number, count: number, threads: number): Promise<void> {
-    const shares = Array.from({ length: threads }, (_, at) =>
-      this.runShare(from + at, from + count, threads),
-    );
+    // Each thread gets a range, because even seeds take longer.
+    const startOf = (thread: number) => from + Math.floor((count * thread) / threads);
+    const shares = Array.from({ length: threads }, (_, at) => this.runShare(startOf(at), startOf(at + 1)));
     await Promise.all(shares);
   }
 
@@ -65,19 +64,19 @@ export class Search {
     return this.failures.length >= MOST_FAILURES;
   }
 
-  private async runShare(from: number, end: number, step: number): Promise<void> {
+  private async runShare(from: number, end: number): Promise<void> {
     let next = from;
     let again = false;
     while (next < end && !this.isOver) {
-      const death = await this.runThread({ from: next, end, step, again }, (result) => {
-        next = result.seed + step;
+      const death = await this.runThread({ from: next, end, again }, (result) => {
+        next = result.seed + 1;
         again = false;
         this.note(result);
       });
       if (next < end && !this.isOver) {
         if (again) {
           this.fail({ seed: next, rule: undefined }, death);
-          next += step;
+          next += 1;
         }
         again = !again;
       }

@@ -8,8 +8,8 @@ const STACK_FRAMES = 30;
 /** Enough to recognise a violation. A replay shows the whole message. */
 const MESSAGE_LENGTH = 300;
 
-const { from, end, step, again } = workerData as Share;
-for (let seed = from; seed < end; seed += step) {
+const { from, end, again } = workerData as Share;
+for (let seed = from; seed < end; seed += 1) {
   // Errors are frequent here and nobody reads their stacks.
   Error.stackTraceLimit = again && seed === from ? STACK_FRAMES : 0;
   const { violation, stats } = await simulate({ seed });
