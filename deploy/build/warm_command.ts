@@ -24,12 +24,19 @@ const { compiledFile, load }: CachedScript = createRequire(import.meta.url)(
 rmSync(compiledFile(bundle), { force: true });
 const { script, run } = load(bundle);
 const { write } = process.stderr;
-process.stderr.write = () => true;
 for (const command of COMMANDS) {
+  let said = '';
+  process.stderr.write = (text) => {
+    said += String(text);
+    return true;
+  };
   process.argv = ['node', 'skein', `--host=unix://${bundle}.absent`, ...command.split(' ')];
   run();
   await once(process, 'beforeExit');
+  process.stderr.write = write;
+  if (!said.includes(`${bundle}.absent`)) {
+    throw new Error(`skein ${command} did not get as far as the daemon's socket: ${said}`);
+  }
 }
-process.stderr.write = write;
 process.exitCode = 0;
 writeFileSync(compiledFile(bundle), script.createCachedData());
