@@ -12,11 +12,12 @@ const NOT_UNITS = [
   'test/sim/**',
 ];
 
-/** These replace modules, or change the namespaces, signals or environment of their process. */
+/** These replace modules, change the namespaces, signals or environment of their process, or measure its time. */
 const ALONE = [
   'worker/**/*.test.ts',
   'shared/rpc/**/*.test.ts',
   'cli/client/ssh.test.ts',
+  'daemon/api/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'shared/identity/unwatched.test.ts',
   'test/loops/*census.test.ts',

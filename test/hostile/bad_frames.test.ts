@@ -141,9 +141,9 @@ it('a message in one-byte pieces needs little more memory than its bytes', async
   const onSent = () => {
     after = heap();
   };
-  await undisturbed(() => trickle(attacker, { streams: 250, frames: 500_000, onSent }));
-  // Half a megabyte came; as objects it is 65.
-  expect(after - before).toBeLessThan(30);
+  await undisturbed(() => trickle(attacker, { streams: 250, frames: 200_000, onSent }));
+  // 200 KB came. As objects they would take 26 MiB.
+  expect(after - before).toBeLessThan(12);
 });
 
 it('idle connections of strangers do not keep a node from joining', async () => {

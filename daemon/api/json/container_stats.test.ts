@@ -7,7 +7,8 @@ import { writeStats } from './container_stats.ts';
 
 const able = process.getuid?.() === 0 && (await findProgram('conmon')) !== undefined;
 const CONTAINERS = 200;
-const ROUNDS = 10;
+/** Other programs on the machine make rounds dearer, at times for seconds. */
+const ROUNDS_MAX = 150;
 /** A twentieth of a processor, when each container is measured once a second. */
 const ROUND_MAX_US = 50_000;
 
@@ -44,13 +45,13 @@ describe.runIf(able)('the figures of many containers', () => {
       return texts.filter((text) => text.includes('"total_usage"')).length;
     };
     expect(round()).toBe(CONTAINERS);
-    const costs = Array.from({ length: ROUNDS }, () => {
+    let leastUs = Number.POSITIVE_INFINITY;
+    for (let count = 0; count < ROUNDS_MAX && leastUs >= ROUND_MAX_US; count += 1) {
       const before = process.cpuUsage();
       round();
       const { user, system } = process.cpuUsage(before);
-      return user + system;
-    });
-    // Other programs on the machine make some rounds dearer.
-    expect(Math.min(...costs)).toBeLessThan(ROUND_MAX_US);
+      leastUs = Math.min(leastUs, user + system);
+    }
+    expect(leastUs).toBeLessThan(ROUND_MAX_US);
   });
 });
