@@ -1,4 +1,5 @@
 // The calls on tasks. They only read, because the orchestrator creates and ends tasks.
+import { taskContainerId } from '../../shared/ids.ts';
 import { isContainerTask, type Task, type TaskState } from '../../shared/model/task.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
@@ -8,10 +9,13 @@ import type { Range, ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import type { CallRunner } from './call_runner.ts';
 import { withDataNote } from './data_notes.ts';
-import { listTooLong } from './errors.ts';
+import { invalid, listTooLong } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
 import { resolve, tryResolve } from './reference.ts';
 import { joined, slicesOf } from './pages.ts';
+
+/** Their tasks are read in one turn. */
+const MAX_SLOTS = 1_000;
 
 export class TaskCalls {
   private readonly calls: CallRunner;
@@ -40,7 +44,11 @@ export class TaskCalls {
     const slices = await this.calls.read(context, (view) => {
       const matches = compileFilters(filters, rules(view, filters));
       const isShown = shownBy(filters);
-      const tasks = store.scan('task', { after: request.after, within: indexFor(view, filters) });
+      const { slot: slots = [] } = filters;
+      const tasks =
+        slots.length > 0
+          ? tasksInSlots(view, slots, request)
+          : store.scan('task', { after: request.after, within: indexFor(view, filters) });
       return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
     });
     for await (const slice of slices) {
@@ -61,8 +69,8 @@ function shownBy(filters: Filters): (task: Task) => boolean {
 }
 
 /**
- * A service or node is given by id, name or prefix. If it does not exist, the request fails, as in Docker. A network is
- * given by id. Docker has no such filter.
+ * A service or node is given by id, name or prefix. If it does not exist, the request fails, as in Docker. Docker lacks
+ * the filters `network` (an id), `slot` (see `tasksInSlots`) and `container` (the beginning of an id).
  */
 function rules(view: ReadView, filters: Filters): FilterRules<Task> {
   const services = new Map((filters['service'] ?? []).map((ref) => [ref, serviceId(view, ref)]));
@@ -74,6 +82,9 @@ function rules(view: ReadView, filters: Filters): FilterRules<Task> {
     service: { test: (task, value) => task.serviceId === services.get(value) },
     node: { test: (task, value) => task.nodeId === nodes.get(value) },
     network: { test: (task, value) => task.networks.some(({ networkId }) => networkId === value) },
+    // Only tasks of these slots are read.
+    slot: { test: () => true },
+    container: { test: (task, value) => taskContainerId(task.id).startsWith(value) },
     'desired-state': {
       test: (task, value) => task.desiredState === value,
       values: TASK_STATES satisfies readonly TaskState[],
@@ -95,6 +106,23 @@ function serviceId(view: ReadView, ref: string): string {
     return ref;
   }
   return tryResolve(view, 'service', ref)?.id ?? resolve(view, 'service', ref).id;
+}
+
+/** @param slots each is a service's id, a dot, and the slot's number. A node's id is the slot of a global service. */
+function tasksInSlots(view: ReadView, slots: readonly string[], { after = '' }: Page): readonly Task[] {
+  if (slots.length > MAX_SLOTS) {
+    throw invalid(`invalid filter 'slot': give at most ${MAX_SLOTS} values`);
+  }
+  return [...new Set(slots)]
+    .flatMap((value) => {
+      const [service, slot, ...rest] = value.split('.');
+      if (!service || !slot || rest.length > 0) {
+        throw invalid(`invalid filter 'slot=${value}': use SERVICE_ID.SLOT`);
+      }
+      return view.tasksBySlot(service, slot);
+    })
+    .filter(({ id }) => id > after)
+    .sort((one, other) => (one.id < other.id ? -1 : 1));
 }
 
 /** Uses an index if a filter allows it, because a cluster has many tasks and a service or node has few. */

@@ -117,7 +117,7 @@ export class RemoteContainers {
     }
   }
 
-  /** The tasks that the reference may mean: few for a name, all running ones for a container's id. */
+  /** The tasks that the reference may mean: few, except for a container's id at a leader of an earlier release. */
   private async candidates(reference: string, context: CallContext): Promise<readonly Task[]> {
     const control = this.backend.node.control();
     const taskId = reference.split('.').at(-1) ?? '';
@@ -132,15 +132,25 @@ export class RemoteContainers {
       if (service !== undefined) {
         return await control.listTasks({ filters: { service: [service], name: [`${reference}.`] } }, context);
       }
-      return isContainerIdPrefix(reference)
-        ? await allTasks(control, { 'desired-state': ['running'] }, context)
-        : [];
+      return isContainerIdPrefix(reference) ? await this.withContainer(reference, context) : [];
     } catch (error) {
       if (error instanceof SkeinError && error.kind === 'not-found') {
         return [];
       }
       throw error;
     }
+  }
+
+  private withContainer(prefix: string, context: CallContext): Promise<readonly Task[]> {
+    const control = this.backend.node.control();
+    const running = { 'desired-state': ['running'] };
+    return allTasks(control, { ...running, container: [prefix] }, context).catch((error: unknown) => {
+      if (!(error instanceof SkeinError && error.kind === 'invalid')) {
+        throw error;
+      }
+      // The leader does not know the filter.
+      return allTasks(control, running, context);
+    });
   }
 }
 

@@ -1,0 +1,38 @@
+// The filters of tasks that Docker lacks.
+import { expect, test } from 'vitest';
+import { taskContainerId } from '../../shared/ids.ts';
+import type { Filters, Page } from '../../shared/protocol/control.ts';
+import { harness } from '../../test/support/control_harness.ts';
+import { task } from '../../test/support/objects.ts';
+
+async function lister() {
+  const { api, context } = await harness((tx) => {
+    tx.create('task', task({ id: 't1', serviceId: 'web', slot: 2 }));
+    tx.create('task', task({ id: 't2', serviceId: 'web', slot: 1, desiredState: 'shutdown' }));
+    tx.create('task', task({ id: 't3', serviceId: 'web', slot: 1 }));
+    tx.create('task', task({ id: 't4', serviceId: 'web', slot: 11 }));
+    tx.create('task', task({ id: 't5', serviceId: 'global', slot: 0, nodeId: 'n1' }));
+  });
+  return async (filters: Filters, page: Page = {}) =>
+    (await api.listTasks({ filters, ...page }, context)).map(({ id }) => id);
+}
+
+test('tasks are filtered by their slots, in the order of ids', async () => {
+  const ids = await lister();
+  const slot = ['global.n1', 'web.1', 'web.2', 'web.1', 'removed.1'];
+  expect(await ids({ slot })).toEqual(['t1', 't2', 't3', 't5']);
+  expect(await ids({ slot }, { after: 't1', limit: 2 })).toEqual(['t2', 't3']);
+  expect(await ids({ slot: ['web.1'], 'desired-state': ['running'] })).toEqual(['t3']);
+});
+
+test('a malformed slot and too many slots are refused', async () => {
+  const ids = await lister();
+  await expect(ids({ slot: ['web'] })).rejects.toThrow("invalid filter 'slot=web': use SERVICE_ID.SLOT");
+  await expect(ids({ slot: new Array(1_001).fill('web.1') })).rejects.toThrow('at most 1000 values');
+});
+
+test('tasks are filtered by the id of their container', async () => {
+  const ids = await lister();
+  expect(await ids({ container: [taskContainerId('t3').slice(0, 12)] })).toEqual(['t3']);
+  expect(await ids({ container: ['abcdef'] })).toEqual([]);
+});
