@@ -5,7 +5,7 @@ import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { duration, toggle } from '../flags/flag.ts';
 import { localTime, naturalOrder } from '../format/units.ts';
-import { followMoves, hasEnded, hostNames, moveStates } from '../progress/moves.ts';
+import { followMoves, hasEnded, hostNames, moveStates, tasksInSlots } from '../progress/moves.ts';
 import { getNode } from './self.ts';
 
 export const command = defineCommand({
@@ -56,7 +56,10 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
   const leaving = leavers(tasksThere, services);
   const last = await followMoves(context, quiet, async () => {
     const node = await api.get<SwarmNode>(`/nodes/${begun.ID}`);
-    const tasks = await tasksOf(context, leaving);
+    const tasks = await tasksInSlots(
+      context,
+      leaving.map(({ task }) => task),
+    );
     const stateOf = moveStates(tasks, hostOf);
     const isEmpty =
       node.Status.State === 'down' || tasks.every((task) => task.NodeID !== node.ID || hasEnded(task));
@@ -109,14 +112,4 @@ function whyItStays({ Spec: spec, JobStatus: job, UpdateStatus: update }: Servic
   return update?.State?.endsWith('paused') === true
     ? 'waits, because the update of its service is paused'
     : '';
-}
-
-/** The filter refuses a service that was removed meanwhile. */
-async function tasksOf({ api }: Context, leaving: readonly Leaver[]): Promise<readonly Task[]> {
-  const service = [...new Set(leaving.map(({ task }) => task.ServiceID))];
-  return service.length === 0
-    ? []
-    : api
-        .get<readonly Task[]>('/tasks', { filters: { service } })
-        .catch(() => api.get<readonly Task[]>('/tasks'));
 }

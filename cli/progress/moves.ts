@@ -1,10 +1,13 @@
 // Follows replicas that move, and prints a line whenever one has come a step further. The managers do the work, so the wait
 // outlasts an election, and Ctrl-C ends only the wait.
 import { ApiError } from '../client/client.ts';
+import { PollPace } from '../client/poll_pace.ts';
 import type { SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 
-const POLL_MS = 300;
+const PACE = { leastMs: 300, mostMs: 5_000, restPerPoll: 2 };
+/** The slots of one request must fit into its head. */
+const SLOTS_PER_REQUEST = 100;
 /** How long the managers may fail to answer, ms. */
 const PATIENCE_MS = 30_000;
 const ENDED = ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'];
@@ -25,6 +28,29 @@ export async function hostNames({ api }: Context): Promise<HostOf> {
 
 export function hasEnded(task: Task): boolean {
   return ENDED.includes(task.Status.State);
+}
+
+/** The tasks in these slots. A leader of an earlier release has no such filter, and answers with more. */
+export async function tasksInSlots(
+  { api }: Context,
+  slots: readonly Pick<Task, 'ServiceID' | 'Slot' | 'NodeID'>[],
+): Promise<readonly Task[]> {
+  const list = (filters: Record<string, readonly string[]>) =>
+    api.get<readonly Task[]>('/tasks', { filters });
+  const keys = [...new Set(slots.map(({ ServiceID, Slot, NodeID }) => `${ServiceID}.${Slot ?? NodeID}`))];
+  const parts: (readonly Task[])[] = [];
+  try {
+    for (let from = 0; from < keys.length; from += SLOTS_PER_REQUEST) {
+      parts.push(await list({ slot: keys.slice(from, from + SLOTS_PER_REQUEST) }));
+    }
+    return parts.flat();
+  } catch (error) {
+    if (!(error instanceof ApiError && error.status === 400)) {
+      throw error;
+    }
+    // This filter refuses a service that was removed meanwhile.
+    return list({ service: [...new Set(slots.map(({ ServiceID }) => ServiceID))] }).catch(() => list({}));
+  }
 }
 
 /** How far the task has come on its way off its node; empty while it waits for its turn. */
@@ -56,7 +82,9 @@ export async function followMoves<L extends Look>(
   const signal = context.interrupt.signal();
   const said = new Map<string, string>();
   let answeredAt = context.now();
+  const pace = new PollPace(PACE);
   while (!signal.aborted) {
+    const start = context.now();
     const seen = await look().catch((error: unknown) => {
       if (!(error instanceof ApiError && error.status >= 500) || context.now() - answeredAt > PATIENCE_MS) {
         throw error;
@@ -73,7 +101,8 @@ export async function followMoves<L extends Look>(
     if (seen?.isOver === true) {
       return seen;
     }
-    await context.sleep(POLL_MS, signal);
+    pace.note(context.now() - start);
+    await context.sleep(pace.restMs, signal);
   }
   context.stderr.write(`Operation continuing in background. ${afterInterrupt}\n`);
   return undefined;

@@ -1,5 +1,6 @@
 // Waits until a service has converged and stayed so for its monitor time, as the docker command does after
 // create, update, scale and rollback.
+import { PollPace } from '../client/poll_pace.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
@@ -7,8 +8,8 @@ import { localTime } from '../format/units.ts';
 import { type Display, makeDisplay } from './display.ts';
 import { picture } from './picture.ts';
 
-/** How often the tasks are asked for: docker's period. */
-const POLL_MS = 200;
+/** The shortest rest is docker's period. */
+const PACE = { leastMs: 200, mostMs: 5_000, restPerPoll: 2 };
 /** How long all must have run, where the update policy does not say: docker's default monitor. */
 const DEFAULT_MONITOR_MS = 5_000;
 
@@ -52,12 +53,15 @@ class Wait {
   async run({ quiet, rollbackAsked = false }: WaitOptions): Promise<number> {
     const { context, before } = this;
     const signal = context.interrupt.signal();
+    const pace = new PollPace(PACE);
     // Without a time limit, as in docker: a service may wait for resources for days. Ctrl-C ends the wait.
     for (;;) {
+      const start = context.now();
       if (await this.look()) {
         return this.rolledBackMessage === '' || rollbackAsked ? 0 : this.failRollback();
       }
-      await context.sleep(POLL_MS, signal);
+      pace.note(context.now() - start);
+      await context.sleep(pace.restMs, signal);
       if (signal.aborted) {
         if (!quiet) {
           this.display.say(

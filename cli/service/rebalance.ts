@@ -1,10 +1,10 @@
 // skein service rebalance: lists the moves that the managers plan, and follows them.
-import type { Service, Task } from '../client/types.ts';
+import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { followMoves, hostNames, moveStates } from '../progress/moves.ts';
+import { followMoves, hostNames, moveStates, tasksInSlots } from '../progress/moves.ts';
 
 interface Rebalance {
   readonly Moves: readonly {
@@ -68,12 +68,10 @@ export const command = defineCommand({
     if (dryRun || detach) {
       return 0;
     }
+    const slots = moves.map(({ Slot }) => ({ ServiceID: id, Slot }));
     const last = await followMoves(context, format !== undefined, async () => {
       const { Rebalance: status } = await api.get<{ readonly Rebalance?: Rebalance }>(`/services/${id}`);
-      const stateOf = moveStates(
-        await api.get<readonly Task[]>('/tasks', { filters: { service: [id] } }),
-        hostOf,
-      );
+      const stateOf = moveStates(await tasksInSlots(context, slots), hostOf);
       const states = rows.map((row) => [row.Name, stateOf(row.ID)] as const);
       return { states, isOver: status === undefined || status.EndedAt !== undefined, error: status?.Err };
     });

@@ -1,5 +1,6 @@
 // The shell of `skein top`: reads the cluster again and again, passes keys to the pure parts, and runs the commands that
 // they ask for.
+import { PollPace } from '../client/poll_pace.ts';
 import type { Context, Output } from '../context.ts';
 import { messageOf } from '../errors.ts';
 import { run } from '../run.ts';
@@ -11,9 +12,8 @@ import { screenOf } from './screen.ts';
 import { Terminal } from './terminal.ts';
 import type { View, Words } from './view.ts';
 
-/** Rest between two readings, ms. It grows with the time of a reading, so that a large cluster's leader is not kept busy. */
-const REST_MS = { least: 2_000, most: 30_000 };
-const REST_PER_READING = 5;
+/** The rest between two readings. */
+const PACE = { leastMs: 2_000, mostMs: 30_000, restPerPoll: 5 };
 /** After this long without an answer the screen says that it is old, ms. */
 const STALE_MS = 3_000;
 /** Changes within this time are drawn together, ms. */
@@ -73,18 +73,14 @@ export class Session {
 
   private async keepReading(): Promise<void> {
     const { now, sleep } = this.context;
-    // The quicker of the last two readings counts, because one is slow in every election.
-    let tookMs = [0, 0];
+    const pace = new PollPace(PACE);
     while (!this.ended.signal.aborted) {
       this.draw();
-      await sleep(
-        Math.min(REST_MS.most, Math.max(REST_MS.least, Math.min(...tookMs) * REST_PER_READING)),
-        this.rest.signal,
-      );
+      await sleep(pace.restMs, this.rest.signal);
       this.rest = new AbortController();
       const isSeen = this.open === undefined && !this.isInShell && !this.ended.signal.aborted;
       const start = now();
-      tookMs = [...tookMs.slice(1), isSeen && (await this.read()) ? now() - start : 0];
+      pace.note(isSeen && (await this.read()) ? now() - start : 0);
     }
   }
 
