@@ -1,13 +1,15 @@
-// The filters of tasks that Docker lacks.
+// Filters of tasks that read only a part of the table, and those that Docker lacks.
 import { expect, test } from 'vitest';
 import { taskContainerId } from '../../shared/ids.ts';
 import type { Filters, Page } from '../../shared/protocol/control.ts';
 import { harness } from '../../test/support/control_harness.ts';
-import { task } from '../../test/support/objects.ts';
+import { node, task } from '../../test/support/objects.ts';
 
 async function lister() {
   const { api, context } = await harness((tx) => {
-    tx.create('task', task({ id: 't1', serviceId: 'web', slot: 2 }));
+    tx.create('task', task({ id: 't1', serviceId: 'web', slot: 2, nodeId: 'n2' }));
+    tx.create('node', node({ id: 'n1' }));
+    tx.create('node', node({ id: 'n2' }));
     tx.create('task', task({ id: 't2', serviceId: 'web', slot: 1, desiredState: 'shutdown' }));
     tx.create('task', task({ id: 't3', serviceId: 'web', slot: 1 }));
     tx.create('task', task({ id: 't4', serviceId: 'web', slot: 11 }));
@@ -23,6 +25,13 @@ test('tasks are filtered by their slots, in the order of ids', async () => {
   expect(await ids({ slot })).toEqual(['t1', 't2', 't3', 't5']);
   expect(await ids({ slot }, { after: 't1', limit: 2 })).toEqual(['t2', 't3']);
   expect(await ids({ slot: ['web.1'], 'desired-state': ['running'] })).toEqual(['t3']);
+});
+
+test('tasks of several nodes or services come once each, in the order of ids', async () => {
+  const ids = await lister();
+  expect(await ids({ node: ['n1', 'n2', 'n1'] })).toEqual(['t1', 't5']);
+  expect(await ids({ node: ['n1', 'n2'], service: ['web'] })).toEqual(['t1']);
+  expect(await ids({ service: ['global', 'web', 'web'] }, { after: 't3' })).toEqual(['t4', 't5']);
 });
 
 test('a malformed slot and too many slots are refused', async () => {

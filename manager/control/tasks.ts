@@ -16,6 +16,8 @@ import { joined, slicesOf } from './pages.ts';
 
 /** Their tasks are read in one turn. */
 const MAX_SLOTS = 1_000;
+/** So many are read and sorted in a few milliseconds. */
+const FEW_TASKS = 4_000;
 
 export class TaskCalls {
   private readonly calls: CallRunner;
@@ -44,11 +46,11 @@ export class TaskCalls {
     const slices = await this.calls.read(context, (view) => {
       const matches = compileFilters(filters, rules(view, filters));
       const isShown = shownBy(filters);
-      const { slot: slots = [] } = filters;
+      const { after = '' } = request;
+      const few = tasksInSlots(view, filters) ?? tasksOfSeveral(view, filters);
       const tasks =
-        slots.length > 0
-          ? tasksInSlots(view, slots, request)
-          : store.scan('task', { after: request.after, within: indexFor(view, filters) });
+        few?.filter(({ id }) => id > after).sort((one, other) => (one.id < other.id ? -1 : 1)) ??
+        store.scan('task', { after, within: indexFor(view, filters) });
       return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
     });
     for await (const slice of slices) {
@@ -108,21 +110,39 @@ function serviceId(view: ReadView, ref: string): string {
   return tryResolve(view, 'service', ref)?.id ?? resolve(view, 'service', ref).id;
 }
 
-/** @param slots each is a service's id, a dot, and the slot's number. A node's id is the slot of a global service. */
-function tasksInSlots(view: ReadView, slots: readonly string[], { after = '' }: Page): readonly Task[] {
+/** A slot is given as a service's id, a dot, and a number. A node's id is the slot of a global service. */
+function tasksInSlots(view: ReadView, { slot: slots = [] }: Filters): Task[] | undefined {
+  if (slots.length === 0) {
+    return undefined;
+  }
   if (slots.length > MAX_SLOTS) {
     throw invalid(`invalid filter 'slot': give at most ${MAX_SLOTS} values`);
   }
-  return [...new Set(slots)]
-    .flatMap((value) => {
-      const [service, slot, ...rest] = value.split('.');
-      if (!service || !slot || rest.length > 0) {
-        throw invalid(`invalid filter 'slot=${value}': use SERVICE_ID.SLOT`);
+  return [...new Set(slots)].flatMap((value) => {
+    const [service, slot, ...rest] = value.split('.');
+    if (!service || !slot || rest.length > 0) {
+      throw invalid(`invalid filter 'slot=${value}': use SERVICE_ID.SLOT`);
+    }
+    return view.tasksBySlot(service, slot);
+  });
+}
+
+/** The tasks of several nodes or services. Undefined if the filters name at most one, or if the tasks are many. */
+function tasksOfSeveral(view: ReadView, { node = [], service = [] }: Filters): Task[] | undefined {
+  if (node.length > 1) {
+    const tasks: Task[] = [];
+    for (const id of new Set(node.map((ref) => resolve(view, 'node', ref).id))) {
+      const ofNode = view.tasksByNode(id);
+      if (tasks.length + ofNode.length > FEW_TASKS) {
+        return undefined;
       }
-      return view.tasksBySlot(service, slot);
-    })
-    .filter(({ id }) => id > after)
-    .sort((one, other) => (one.id < other.id ? -1 : 1));
+      tasks.push(...ofNode);
+    }
+    return tasks;
+  }
+  const ids = [...new Set(service.map((ref) => serviceId(view, ref)))];
+  const count = ids.reduce((sum, id) => sum + view.taskCounts(id).all, 0);
+  return service.length > 1 && count <= FEW_TASKS ? ids.flatMap((id) => view.tasksByService(id)) : undefined;
 }
 
 /** Uses an index if a filter allows it, because a cluster has many tasks and a service or node has few. */
