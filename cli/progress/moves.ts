@@ -6,7 +6,7 @@ import type { SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 
 const PACE = { leastMs: 300, mostMs: 5_000, restPerPoll: 2 };
-/** The slots of one request must fit into its head. */
+/** The filter is part of the URL, and the daemon limits its length. */
 const SLOTS_PER_REQUEST = 100;
 /** How long the managers may fail to answer, ms. */
 const PATIENCE_MS = 30_000;
@@ -48,7 +48,7 @@ export async function tasksInSlots(
     if (!(error instanceof ApiError && error.status === 400)) {
       throw error;
     }
-    // This filter refuses a service that was removed meanwhile.
+    // The `service` filter refuses a service that was removed meanwhile.
     return list({ service: [...new Set(slots.map(({ ServiceID }) => ServiceID))] }).catch(() => list({}));
   }
 }

@@ -12,9 +12,9 @@ const JITTER = 0.1;
 /** A node is down after this many silent periods. */
 export const MISSED_PERIODS = 3;
 
-/** One more heartbeat stays unanswered for so many nodes, because an answer costs the leader more than the heartbeat. */
+/** For every this many nodes, the leader skips one more answer. An answer costs it more than the heartbeat. */
 const NODES_PER_UNANSWERED = 1_000;
-/** Each one lets an agent wait one period longer for a leader that hangs. */
+/** Each skipped answer makes an agent wait one period longer for a leader that hangs. */
 const MOST_UNANSWERED = 2;
 
 /** Swarm waits as long for any node, ms: three heartbeats of 5 s. */

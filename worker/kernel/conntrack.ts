@@ -163,7 +163,7 @@ export async function forgetEntries<Entry extends Connection>(
   return count;
 }
 
-/** All namespaces share one table, so a walk takes long also for an idle network. That needs none, and a quiet one needs one. */
+/** All namespaces share one table, so every walk is slow. Without entries this skips the walks, and with few it makes one. */
 function fewestWalks(namespace: NamespaceRef, requests: readonly Request[]): readonly Request[] {
   const entries = Number.parseInt(readSysctl(namespace, 'net/netfilter/nf_conntrack_count'), 10);
   if (entries === 0) {
