@@ -9,7 +9,7 @@ import {
   type EncryptionInput,
   type DesiredXfrm,
   type Node,
-  desiredXfrm,
+  XfrmPlanner,
   REQID,
   stateKey,
 } from './desired_xfrm.ts';
@@ -25,6 +25,7 @@ const input = (more: Partial<EncryptionInput> = {}): EncryptionInput => ({
   ...more,
 });
 
+const desiredXfrm = (from: EncryptionInput): DesiredXfrm => new XfrmPlanner().plan(from);
 const inKernel = (desired: DesiredXfrm) => ({
   states: Array.from(desired.states.values(), ({ state }) => state),
   policies: [...desired.policies.values()],
@@ -34,6 +35,35 @@ const lines = (before: typeof nothing, after: DesiredXfrm, kept = false) =>
   describeChanges(diffEncryption(before, after, () => kept)).map((line) => line.replace(/0x\w+/g, 'SPI'));
 
 describe('the desired state', () => {
+  it('does not depend on what the planner has seen before', () => {
+    const peer = fc.constantFrom(
+      node(2),
+      node(2, 'f'.repeat(16)),
+      { ...node(2), address: '10.0.0.9' },
+      { ...node(2), overlayIndex: 9 },
+    );
+    const turn = fc.record({
+      self: fc.constantFrom(node(1), node(1, 'e'.repeat(16))),
+      peers: fc.tuple(peer, fc.subarray([node(3), node(4)])).map(([one, others]) => [one, ...others]),
+      // A cluster that was restored from a backup has other secrets for the same epochs.
+      keys: fc.constantFrom(keys.slice(0, 2), [key(1), key(2)]),
+      sending: fc.constantFrom(1, 2),
+    });
+    fc.assert(
+      fc.property(fc.array(turn.map(input), { maxLength: 20, size: 'max' }), (turns) => {
+        const planner = new XfrmPlanner();
+        expect(turns.map((one) => planner.plan(one))).toEqual(turns.map(desiredXfrm));
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  it('derives the keys of a peer once', () => {
+    const planner = new XfrmPlanner();
+    const [first] = planner.plan(input()).states.values();
+    expect([...planner.plan(input({ peers: [node(2), node(3)] })).states.values()][0]).toBe(first);
+  });
+
   it('receives and sends with each key, chooses one by policy, and blocks clear text', () => {
     expect(lines(nothing, desiredXfrm(input()))).toEqual([
       'put security association 10.0.0.2 to 10.0.0.1 SPI',

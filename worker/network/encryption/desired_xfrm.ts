@@ -1,6 +1,7 @@
 // Computes the IPsec associations and policies that the host should have, from the peers and keys of the encrypted
 // networks. Also computes the changes from what the kernel has. Pure; knows nothing of netlink.
 import type { NetworkKey } from '../../../shared/model/network_keys.ts';
+import { same } from '../../../shared/model/same.ts';
 import type { XfrmPolicy, XfrmState } from '../../kernel/xfrm.ts';
 import { hostCidr } from '../desired/addressing.ts';
 import { TAG_BITS } from '../desired/encrypted.ts';
@@ -52,6 +53,15 @@ export interface DesiredXfrm {
   readonly policies: ReadonlyMap<string, XfrmPolicy>;
 }
 
+/** What the parts of all peers depend on. */
+type Frame = Omit<EncryptionInput, 'peers'>;
+
+/** What one peer adds. */
+interface PeerXfrm {
+  readonly states: readonly (readonly [key: string, wanted: DesiredAssociation])[];
+  readonly policy: XfrmPolicy;
+}
+
 export const NOTHING_ENCRYPTED: DesiredXfrm = { states: new Map(), policies: new Map() };
 
 /** The kernel tells associations apart by this. */
@@ -67,24 +77,43 @@ export function useKey({ direction, peerId, peerIncarnation, epoch }: KeyUse): s
   return `${direction} ${peerId} ${peerIncarnation} ${epoch}`;
 }
 
-export function desiredXfrm(input: EncryptionInput): DesiredXfrm {
-  const { self } = input;
-  // A tunnel has one address family.
-  const isV6 = self.address.includes(':');
-  const peers = input.peers.filter(
-    ({ nodeId, address }) =>
-      nodeId !== self.nodeId && address !== self.address && address.includes(':') === isV6,
-  );
-  const states = peers.flatMap((peer) =>
-    input.keys.flatMap((key) => [
-      associationOf(key, peer, self, input.port, 'in', peer),
-      associationOf(key, self, peer, input.port, 'out', peer),
-    ]),
-  );
-  const policies = [...peers.map((peer) => peerPolicy(input, peer)), ...guardPolicies(input)];
+/** Remembers the part of each peer, because deriving its keys takes a tenth of a millisecond. */
+export class XfrmPlanner {
+  private frame: Frame | undefined;
+  private parts = new Map<string, PeerXfrm>();
+
+  plan({ peers, ...frame }: EncryptionInput): DesiredXfrm {
+    const { self } = frame;
+    const known = same(frame, this.frame) ? this.parts : undefined;
+    this.frame = frame;
+    this.parts = new Map();
+    // A tunnel has one address family.
+    const isV6 = self.address.includes(':');
+    for (const peer of peers) {
+      const { nodeId, address, overlayIndex, incarnation } = peer;
+      if (nodeId !== self.nodeId && address !== self.address && address.includes(':') === isV6) {
+        const source = `${nodeId} ${address} ${overlayIndex} ${incarnation}`;
+        this.parts.set(source, known?.get(source) ?? peerXfrm(frame, peer));
+      }
+    }
+    const parts = [...this.parts.values()];
+    const policies = [...parts.map(({ policy }) => policy), ...guardPolicies(frame)];
+    return {
+      states: new Map(parts.flatMap(({ states }) => states)),
+      policies: new Map(policies.map((policy) => [policyKey(policy), policy])),
+    };
+  }
+}
+
+function peerXfrm(frame: Frame, peer: Node): PeerXfrm {
+  const { self, keys, port } = frame;
+  const states = keys.flatMap((key) => [
+    associationOf(key, peer, self, port, 'in', peer),
+    associationOf(key, self, peer, port, 'out', peer),
+  ]);
   return {
-    states: new Map(states.map((wanted) => [stateKey(wanted.state), wanted])),
-    policies: new Map(policies.map((policy) => [policyKey(policy), policy])),
+    states: states.map((wanted) => [stateKey(wanted.state), wanted]),
+    policy: peerPolicy(frame, peer),
   };
 }
 
@@ -113,7 +142,7 @@ function associationOf(
 }
 
 /** Names the SPI, so that the change to the next key replaces one policy in one step. */
-function peerPolicy({ self, sending, port }: EncryptionInput, peer: Node): XfrmPolicy {
+function peerPolicy({ self, sending, port }: Frame, peer: Node): XfrmPolicy {
   return {
     dir: 'out',
     selector: { src: hostCidr(self.address), dst: hostCidr(peer.address), port },
@@ -123,7 +152,7 @@ function peerPolicy({ self, sending, port }: EncryptionInput, peer: Node): XfrmP
 }
 
 /** Blocks clear text on the port. Nothing leaves without a peer's policy, and nothing unencrypted is accepted. */
-function guardPolicies({ self, port }: EncryptionInput): XfrmPolicy[] {
+function guardPolicies({ self, port }: Frame): XfrmPolicy[] {
   const any = ANY[self.address.includes(':') ? 6 : 4];
   const anywhere = `${any}/0`;
   return [

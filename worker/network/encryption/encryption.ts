@@ -23,7 +23,7 @@ import {
   type EncryptionInput,
   type DesiredXfrm,
   isOurState,
-  desiredXfrm,
+  XfrmPlanner,
 } from './desired_xfrm.ts';
 import type { EncryptionKernel } from './xfrm_kernel.ts';
 
@@ -57,6 +57,7 @@ export class Encryption {
   private identity: OverlayIdentity | undefined;
   /** The input that the kernel last matched; '' forces a new comparison. */
   private appliedTo = '';
+  private readonly planner = new XfrmPlanner();
   private epoch = 0;
   private told = '';
   /** Views of all networks are known, so what none of them needs can be removed. */
@@ -224,7 +225,7 @@ export class Encryption {
 
   private desired(): DesiredXfrm | undefined {
     const input = this.input();
-    return input && desiredXfrm(input);
+    return input && this.planner.plan(input);
   }
 
   private update(): void {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { seededRandom } from '../../../shared/random.ts';
 import { KeyRecords } from './key_records.ts';
-import { desiredXfrm } from './desired_xfrm.ts';
+import { XfrmPlanner } from './desired_xfrm.ts';
 
 let directory: string;
 let path: string;
@@ -25,10 +25,12 @@ const node = (index: number) => ({
   },
 });
 const wanted = (epochs: readonly number[]) => [
-  ...desiredXfrm({
-    ...{ self: node(1), peers: [node(2)], sending: 1, port: 4790 },
-    keys: epochs.map((epoch) => ({ epoch, secret: new Uint8Array(32) })),
-  }).states.values(),
+  ...new XfrmPlanner()
+    .plan({
+      ...{ self: node(1), peers: [node(2)], sending: 1, port: 4790 },
+      keys: epochs.map((epoch) => ({ epoch, secret: new Uint8Array(32) })),
+    })
+    .states.values(),
 ];
 
 it('keeps incarnation and uses across a restart, readable by root only and without keys', () => {

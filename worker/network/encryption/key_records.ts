@@ -24,6 +24,8 @@ export class KeyRecords {
   private readonly path: string;
   private current: string;
   private readonly uses = new Map<string, KeyUse & { readonly state: string }>();
+  /** The first use of each association, by `stateKey`. Made when it is needed. */
+  private byState: ReadonlyMap<string, KeyUse> | undefined;
   private since: number;
 
   /** @param path of the record. If it is missing or damaged, a new incarnation begins */
@@ -54,12 +56,13 @@ export class KeyRecords {
 
   /** What the association was installed for under this incarnation; undefined when it was not. */
   useOf(state: XfrmState): KeyUse | undefined {
-    const key = stateKey(state);
-    return Array.from(this.uses.values()).find((use) => use.state === key);
+    this.byState ??= new Map(Array.from(this.uses.values(), (use) => [use.state, use] as const).reverse());
+    return this.byState.get(stateKey(state));
   }
 
   /** Call this before the kernel gets the keys. Uses of past epochs are dropped; `since` stands for them. */
   note(states: readonly DesiredAssociation[], oldestEpoch: number): void {
+    this.byState = undefined;
     this.since = Math.max(this.since, oldestEpoch);
     for (const [key, { epoch }] of this.uses) {
       if (epoch < oldestEpoch) {
@@ -75,6 +78,7 @@ export class KeyRecords {
   /** Starts a new incarnation: all keys of this node change. */
   renew(): void {
     this.uses.clear();
+    this.byState = undefined;
     this.since = 0;
     this.current = this.draw();
     this.write();
