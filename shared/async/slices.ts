@@ -4,6 +4,8 @@ import type { Clock } from '../clock.ts';
 
 /** The step that is under way when a slice ends comes on top. */
 const SLICE_MS = 4;
+/** Cheap items between two looks at the clock. */
+const ITEMS_AT_ONCE = 256;
 
 /** The long work of one process, which takes turns in the order of its arrival. */
 class Turns {
@@ -138,4 +140,16 @@ export function* filtered<T>(items: Iterable<T>, holds: (item: T) => boolean): S
     yield;
   }
   return found;
+}
+
+/** Visits a long list of cheap items. A short list is never interrupted. */
+export function* visited<T>(items: Iterable<T>, visit: (item: T) => void): Sliced<void> {
+  let count = 0;
+  for (const item of items) {
+    count += 1;
+    if (count % ITEMS_AT_ONCE === 0) {
+      yield;
+    }
+    visit(item);
+  }
 }

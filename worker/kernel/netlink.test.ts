@@ -155,14 +155,14 @@ describe.runIf(root)('the kernel', () => {
     });
     expect(findLink(here, 'nothing')).toBeUndefined();
     expect(readAddresses(here)).toContainEqual({ index: 1, address: '10.0.1.1/32' });
-    expect(readRoutes(here)).toEqual(expect.arrayContaining([remote, rest, back]));
-    expect(readNeighbours(here)).toContainEqual({
+    expect([...readRoutes(here)]).toEqual(expect.arrayContaining([remote, rest, back]));
+    expect([...readNeighbours(here)]).toContainEqual({
       index: 3,
       address: '169.254.0.2',
       mac: '02:73:6b:00:00:02',
     });
-    expect(readForwarding(here)).toEqual([{ index: 3, address: '10.99.0.2', mac: '02:73:6b:00:00:02' }]);
-    expect(readRules(here)).toEqual([
+    expect([...readForwarding(here)]).toEqual([{ index: 3, address: '10.99.0.2', mac: '02:73:6b:00:00:02' }]);
+    expect([...readRules(here)]).toEqual([
       { priority: 900, from: '10.0.0.5/32', table: 101 },
       { priority: 1002, fwmark: 2, table: 100002 },
     ]);
@@ -180,7 +180,11 @@ describe.runIf(root)('the kernel', () => {
       deleteLink(10, 't-1'),
     ]);
     expect(readLinks(here).map((link) => link.name)).toEqual(['lo']);
-    expect([readRoutes(here), readForwarding(here), readNeighbours(here)]).toEqual([[], [], []]);
+    expect([[...readRoutes(here)], [...readForwarding(here)], [...readNeighbours(here)]]).toEqual([
+      [],
+      [],
+      [],
+    ]);
   });
 
   it('keeps the UDP socket of a VXLAN device in the namespace of the netlink socket', () => {

@@ -40,14 +40,14 @@ export const VXLAN = { ID: 1, LOCAL: 4, LEARNING: 7, PORT: 15, LOCAL6: 17 } as c
 export const RTA = { DST: 1, OIF: 4, GATEWAY: 5, PRIORITY: 6, PREFSRC: 7, TABLE: 15 } as const;
 export const RTN = { UNICAST: 1, UNREACHABLE: 7 } as const;
 export const NDA = { DST: 1, LLADDR: 2 } as const;
-export const FRA = { SRC: 2, PRIORITY: 6, FWMARK: 10, TABLE: 15, PROTOCOL: 21 } as const;
+export const FRA = { SRC: 2, GOTO: 4, PRIORITY: 6, FWMARK: 10, TABLE: 15, FWMASK: 16, PROTOCOL: 21 } as const;
 export const NUD_PERMANENT = 0x80;
 export const NTF_SELF = 0x02;
 const RTNH_F_ONLINK = 4;
 const RT_SCOPE_LINK = 253;
 /** In a deletion: any scope. */
 const RT_SCOPE_NOWHERE = 255;
-const FR_ACT_TO_TBL = 1;
+const FR_ACT = { TO_TBL: 1, GOTO: 2 } as const;
 const VETH_INFO_PEER = 1;
 const IFA_FLAGS = 8;
 const IFA_F_NODAD = 0x02;
@@ -91,6 +91,8 @@ export interface RuleSpec {
   readonly from?: string;
   /** A rule for IPv6. Absent: for IPv4. */
   readonly six?: true;
+  /** In place of a table: the mask of `fwmark`, and the priority of the next rule to try. */
+  readonly jump?: { readonly mask: number; readonly target: number };
 }
 
 export function macBytes(mac: string): Uint8Array {
@@ -365,7 +367,7 @@ function ruleRequest(type: number, flags: number, rule: RuleSpec): Request {
   fixed.writeUInt8(rule.six ? AF.INET6 : AF.INET, 0);
   fixed.writeUInt8(from?.length ?? 0, 2);
   fixed.writeUInt8(rule.table < 256 ? rule.table : 0, 4);
-  fixed.writeUInt8(FR_ACT_TO_TBL, 7);
+  fixed.writeUInt8(rule.jump === undefined ? FR_ACT.TO_TBL : FR_ACT.GOTO, 7);
   return {
     type,
     flags,
@@ -374,11 +376,13 @@ function ruleRequest(type: number, flags: number, rule: RuleSpec): Request {
       attribute(FRA.PRIORITY, u32(rule.priority)),
       ...(from === undefined ? [] : [attribute(FRA.SRC, addressBytes(from.address))]),
       ...(rule.fwmark === undefined ? [] : [attribute(FRA.FWMARK, u32(rule.fwmark))]),
-      attribute(FRA.TABLE, u32(rule.table)),
+      ...(rule.jump === undefined
+        ? [attribute(FRA.TABLE, u32(rule.table))]
+        : [attribute(FRA.FWMASK, u32(rule.jump.mask)), attribute(FRA.GOTO, u32(rule.jump.target))]),
       // A deletion without it also matches rules of other programs.
       ...(type === RTM.NEWRULE ? [attribute(FRA.PROTOCOL, u8(RTPROT_SKEIN))] : []),
     ],
-    label: `rule ${rule.priority} to table ${rule.table}`,
+    label: `rule ${rule.priority} to ${rule.jump === undefined ? `table ${rule.table}` : `rule ${rule.jump.target}`}`,
   };
 }
 

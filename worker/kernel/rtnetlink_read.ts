@@ -64,6 +64,13 @@ function dump(type: number, fixedBytes: number, family: number, label: string): 
   return { type, flags: NLM_F.DUMP, fixed, attributes: [], label };
 }
 
+/** For tables that grow with the cluster. Each message is parsed only when the caller comes to it. */
+function* parsed<T>(messages: readonly Message[], parse: (message: Message) => readonly T[]): Iterable<T> {
+  for (const message of messages) {
+    yield* parse(message);
+  }
+}
+
 /** The text of an address in network byte order. */
 export function addressText(bytes: Uint8Array): string {
   if (bytes.length === 4) {
@@ -145,8 +152,8 @@ export function readRoutes(
   socket: NetlinkSocket,
   family: number = AF.INET,
   also: { readonly kernels: boolean } = { kernels: false },
-): RouteState[] {
-  return socket.query(dump(RTM.GETROUTE, 12, family, 'routes')).flatMap(({ payload }) => {
+): Iterable<RouteState> {
+  return parsed(socket.query(dump(RTM.GETROUTE, 12, family, 'routes')), ({ payload }) => {
     if (payload.readUInt8(5) === RTPROT_KERNEL && !also.kernels) {
       return [];
     }
@@ -205,28 +212,32 @@ function toNeighbour({ payload }: Message): NeighbourState[] {
 }
 
 /** The permanent entries, without those that the kernel learned. */
-export function readNeighbours(socket: NetlinkSocket, family: number = AF.INET): NeighbourState[] {
-  return socket.query(dump(RTM.GETNEIGH, 12, family, 'neighbours')).flatMap(toNeighbour);
+export function readNeighbours(socket: NetlinkSocket, family: number = AF.INET): Iterable<NeighbourState> {
+  return parsed(socket.query(dump(RTM.GETNEIGH, 12, family, 'neighbours')), toNeighbour);
 }
 
 /** The forwarding entries of VXLAN devices. `address` is the peer's VTEP. */
-export function readForwarding(socket: NetlinkSocket): NeighbourState[] {
-  return socket.query(dump(RTM.GETNEIGH, 16, AF.BRIDGE, 'forwarding entries')).flatMap(toNeighbour);
+export function readForwarding(socket: NetlinkSocket): Iterable<NeighbourState> {
+  return parsed(socket.query(dump(RTM.GETNEIGH, 16, AF.BRIDGE, 'forwarding entries')), toNeighbour);
 }
 
-export function readRules(socket: NetlinkSocket, family: number = AF.INET): RuleState[] {
-  return socket.query(dump(RTM.GETRULE, 12, family, 'rules')).flatMap(({ payload }) => {
+export function readRules(socket: NetlinkSocket, family: number = AF.INET): Iterable<RuleState> {
+  return parsed(socket.query(dump(RTM.GETRULE, 12, family, 'rules')), ({ payload }) => {
     const attributes = decodeAttributes(payload, 12);
     if (attributes.get(FRA.PROTOCOL)?.readUInt8() === RTPROT_KERNEL) {
       return [];
     }
     const from = attributes.get(FRA.SRC);
-    const fwmark = attributes.get(FRA.FWMARK);
+    const fwmark = attributes.get(FRA.FWMARK)?.readUInt32LE();
+    const target = attributes.get(FRA.GOTO)?.readUInt32LE();
+    const mask = attributes.get(FRA.FWMASK)?.readUInt32LE() ?? 0;
     return [
       {
         priority: attributes.get(FRA.PRIORITY)?.readUInt32LE() ?? 0,
         table: attributes.get(FRA.TABLE)?.readUInt32LE() ?? payload.readUInt8(4),
-        ...(fwmark === undefined ? {} : { fwmark: fwmark.readUInt32LE() }),
+        ...(fwmark === undefined ? {} : { fwmark }),
+        // The kernel leaves out a mark of 0.
+        ...(target === undefined ? {} : { fwmark: fwmark ?? 0, jump: { mask, target } }),
         ...(from === undefined ? {} : { from: `${addressText(from)}/${payload.readUInt8(2)}` }),
         ...(family === AF.INET6 && { six: true as const }),
       },

@@ -16,6 +16,11 @@ export class Coalescer {
     return this.succeeded;
   }
 
+  /** Whether nothing runs or waits. */
+  get isIdle(): boolean {
+    return this.running === undefined && this.next === undefined;
+  }
+
   /** Settles like the first run that begins after this call. */
   request(): Promise<void> {
     if (this.running === undefined) {
@@ -30,7 +35,7 @@ export class Coalescer {
 
   /** Resolves to true when nothing runs or waits, and to false after `runsMax` runs. Never rejects. */
   async idle(runsMax = Number.POSITIVE_INFINITY): Promise<boolean> {
-    for (let runs = 0; this.running !== undefined || this.next !== undefined; runs += 1) {
+    for (let runs = 0; !this.isIdle; runs += 1) {
       if (runs === runsMax) {
         return false;
       }

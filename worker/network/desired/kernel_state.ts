@@ -1,6 +1,11 @@
 // The kernel state of one namespace as plain values, and the difference between two such states as an ordered list of
 // changes. Pure and printable: links have names, not numbers.
+import { type Sliced, visited } from '../../../shared/async/slices.ts';
+import { VXLAN_LINK } from './addressing.ts';
 import { IPV6_MTU_MIN } from './underlay.ts';
+
+/** Among 5,000 rules, the kernel needs up to half a millisecond to change one. */
+const PORTION_MAX = 64;
 
 export interface LinkObject {
   readonly type: 'link';
@@ -55,6 +60,8 @@ export interface RuleObject {
   readonly from?: string;
   /** Set for IPv6; absent: IPv4. */
   readonly six?: true;
+  /** Packets whose mark equals `fwmark` in these bits go on at the rule of this priority. `table` is 0 then. */
+  readonly jump?: { readonly mask: number; readonly target: number };
 }
 
 export type KernelObject =
@@ -91,8 +98,14 @@ export function keyOf(object: KernelObject): string {
     case 'forwarding':
       return `forwarding ${object.mac} ${object.link}`;
     case 'rule':
-      return `rule${object.six ? '6' : ''} ${object.priority} table ${object.table}`;
+      return `rule${object.six ? '6' : ''} ${object.priority} ${actionText(object)}`;
   }
+}
+
+function actionText({ table, fwmark, jump }: RuleObject): string {
+  return jump === undefined
+    ? `table ${table}`
+    : `fwmark ${fwmark}/0x${jump.mask.toString(16)} goto ${jump.target}`;
 }
 
 function metricText({ metric }: RouteObject): string {
@@ -135,51 +148,67 @@ export function appliedTo(
   return state;
 }
 
+/** Rules come before their tables, because the kernel walks all tables of IPv6 for each new rule. */
 const PUT_ORDER: readonly KernelObject['type'][] = [
   'link',
   'address',
   'neighbour',
   'forwarding',
-  'route',
   'rule',
+  'route',
 ];
 
 /**
  * Changes that turn `actual` into `desired`. Removals come first, and dependent objects before their links. Additions
  * follow in the opposite order. Objects disappear with a removed link, and are added again if desired.
  */
-export function diff(actual: KernelState, desired: KernelState): Change[] {
-  const removals: Change[] = [];
-  const puts: Change[] = [];
+export function* diff(actual: KernelState, desired: KernelState): Sliced<Change[]> {
+  const removals = PUT_ORDER.map((): Change[] => []);
+  const puts = PUT_ORDER.map((): Change[] => []);
   const lost = new Set<string>();
-  for (const [key, object] of actual) {
-    const wanted = desired.get(key);
-    if (object.type === 'link' && (wanted === undefined || !sameButSize(object, wanted))) {
-      lost.add(object.name);
+  yield* visited(actual.values(), (object) => {
+    if (object.type === 'link') {
+      const wanted = desired.get(keyOf(object));
+      if (wanted === undefined || !sameButSize(object, wanted)) {
+        lost.add(object.name);
+      }
     }
-  }
-  const survives = (object: KernelObject): boolean => {
-    const link = linkOf(object);
-    return link === undefined || !lost.has(link);
-  };
-  for (const [key, object] of actual) {
+  });
+  const survives = (object: KernelObject): boolean => lost.size === 0 || !lost.has(linkOf(object) ?? '');
+  yield* visited(actual, ([key, object]) => {
     const wanted = desired.get(key);
-    const replaced = wanted !== undefined && !sameButSize(object, wanted) && !REPLACEABLE.has(object.type);
+    const replaced = wanted !== undefined && !REPLACEABLE.has(object.type) && !sameButSize(object, wanted);
     if ((wanted === undefined || replaced) && (object.type === 'link' || survives(object))) {
-      removals.push({ action: 'remove', object });
+      removals[PUT_ORDER.indexOf(object.type)]?.push({ action: 'remove', object });
     }
-  }
-  for (const [key, object] of desired) {
+  });
+  yield* visited(desired, ([key, object]) => {
     const present = actual.get(key);
     if (present === undefined || !survives(present) || !sameObject(present, object)) {
       const isThere = present?.type === 'link' && survives(present);
-      puts.push({ action: isThere ? 'resize' : 'put', object });
+      puts[PUT_ORDER.indexOf(object.type)]?.push({ action: isThere ? 'resize' : 'put', object });
     }
+  });
+  return [...removals.toReversed(), ...puts].flat();
+}
+
+/**
+ * Splits the changes of `diff`, so that other work can be done in between. A node has few links. Their changes stay in one
+ * portion, because objects are skipped if their link cannot be made. The rest grows with the cluster.
+ */
+export function portionsOf(changes: readonly Change[]): (readonly Change[])[] {
+  if (changes.length <= PORTION_MAX) {
+    return [changes];
   }
-  const rank = (change: Change): number => PUT_ORDER.indexOf(change.object.type);
-  removals.sort((one, other) => rank(other) - rank(one));
-  puts.sort((one, other) => rank(one) - rank(other));
-  return [...removals, ...puts];
+  const isRemote = ({ object }: Change): boolean =>
+    object.type === 'rule' || (object.type !== 'link' && object.link === VXLAN_LINK);
+  const remote = (action: Change['action']): Change[][] => {
+    const all = changes.filter((change) => change.action === action && isRemote(change));
+    return Array.from({ length: Math.ceil(all.length / PORTION_MAX) }, (_, index) =>
+      all.slice(index * PORTION_MAX, (index + 1) * PORTION_MAX),
+    );
+  };
+  return [...remote('remove'), changes.filter((change) => !isRemote(change)), ...remote('put')];
 }
 
 /** The kernel replaces these in one step, so nothing is missing in between. */
@@ -233,8 +262,8 @@ export function describeObject(object: KernelObject): string {
       return `forwarding ${object.mac} to ${object.address} dev ${object.link}`;
     case 'rule': {
       const from = object.from === undefined ? '' : ` from ${object.from}`;
-      const mark = object.fwmark === undefined ? '' : ` fwmark ${object.fwmark}`;
-      return `rule${object.six ? '6' : ''} ${object.priority}${from}${mark} table ${object.table}`;
+      const mark = object.fwmark === undefined || object.jump !== undefined ? '' : ` fwmark ${object.fwmark}`;
+      return `rule${object.six ? '6' : ''} ${object.priority}${from}${mark} ${actionText(object)}`;
     }
   }
 }

@@ -1,6 +1,6 @@
 // Computes the desired state of a network's namespace on this node from the endpoint view: links, routes, neighbours,
-// forwarding entries, rules, and balancing. The state is made of pieces: one for the node, one for each local task, one
-// for each service. So a change of one leaves the others alone. Pure; knows no netlink.
+// forwarding entries, rules, and balancing. The state is made of pieces: one for the node, and one for each local task,
+// service and peer (peer_state.ts). So a change of one leaves the others alone. Pure; knows no netlink.
 import { isIPv4 } from 'node:net';
 import type { NetworkView, ViewEndpoint, ViewNode, ViewService } from '../../../shared/model/view.ts';
 import type { HostPortConfig, OverlayIdentity } from '../api.ts';
@@ -14,9 +14,6 @@ import {
   innerAddress6,
   ipOf,
   ipv6Of,
-  nodeMark,
-  returnPriority,
-  returnTable,
   subnetTest,
   taskLinkName,
   taskMac,
@@ -27,12 +24,9 @@ import type { DesiredBalance, BalancedPort, BalancedVip } from './balance.ts';
 import { portOf } from './encrypted.ts';
 import { hairpinCallers } from './hairpin.ts';
 import type { KernelObject, KernelState } from './kernel_state.ts';
+import { ANYWHERE, ANYWHERE6, MAIN_TABLE, plain, routeVia } from './peer_state.ts';
 import { HOST_MAC, TRANSFER_LENGTH, TRANSFER_LENGTH6, type Transfer } from './transfer.ts';
-import { reachablePeers } from './underlay.ts';
 
-const MAIN_TABLE = 254;
-const ANYWHERE = '0.0.0.0/0';
-const ANYWHERE6 = '::/0';
 /** Docker's driver option for whether containers of a bridge network reach each other. */
 const BETWEEN_OPTION = 'com.docker.network.bridge.enable_icc';
 const FALSE_VALUES: ReadonlySet<string> = new Set(['false', '0']);
@@ -82,10 +76,10 @@ export interface DesiredPiece {
   readonly ports: readonly BalancedPort[];
 }
 
-/** Links, routes and neighbours that do not depend on tasks and services. */
+/** Links, routes and neighbours that do not depend on tasks, services and peers. */
 export function nodePiece(input: NetworkInput): DesiredPiece {
   return {
-    objects: [...ownObjects(input), ...uplinkObjects(input), ...peerObjects(input)],
+    objects: [...ownObjects(input), ...uplinkObjects(input)],
     vips: [],
     ports: [],
   };
@@ -102,16 +96,16 @@ export function taskPiece(local: LocalAttachment, { mtu, transfer }: NetworkInpu
 
 /** Everything that the piece of a service depends on, besides the service. */
 export interface Surroundings {
-  readonly peers: ReadonlyMap<string, ViewNode>;
+  readonly peers: { get(nodeId: string): ViewNode | undefined };
   readonly isInside: (address: string) => boolean;
   /** Whether ports of the mesh are balanced here. */
   readonly hasPorts: boolean;
 }
 
-export function surroundingsOf(input: NetworkInput): Surroundings {
+export function surroundingsOf(input: NetworkInput, peers: Surroundings['peers']): Surroundings {
   const subnets = [...subnetsOf(input.view), ...subnets6Of(input.view)];
   return {
-    peers: new Map(peersOf(input).map((node) => [node.nodeId, node])),
+    peers,
     isInside: subnetTest(subnets.map(({ subnet }) => subnet)),
     hasPorts: input.view.ingress && input.transfer !== undefined,
   };
@@ -211,11 +205,6 @@ function ownObjects({ view, identity, mtu }: NetworkInput): KernelObject[] {
   ];
 }
 
-/** The address as the kernel's tables show it. */
-function plain(address: string): string {
-  return ipOf([address])[0] ?? address;
-}
-
 function uplinkObjects(input: NetworkInput): KernelObject[] {
   const { transfer, uplinkMtu } = input;
   if (transfer === undefined) {
@@ -225,74 +214,20 @@ function uplinkObjects(input: NetworkInput): KernelObject[] {
   return [
     { type: 'link', name: UPLINK, kind: 'uplink', mac: GATEWAY_MAC, mtu: uplinkMtu },
     { type: 'address', link: UPLINK, address: `${transfer.inside}/${TRANSFER_LENGTH}` },
-    {
-      type: 'route',
-      destination: ANYWHERE,
-      table: MAIN_TABLE,
-      kind: 'unicast',
-      via: transfer.host,
-      link: UPLINK,
-    },
+    routeVia(ANYWHERE, MAIN_TABLE, transfer.host, UPLINK),
     ...(six === undefined
       ? []
       : ([
           { type: 'address', link: UPLINK, address: `${six.inside}/${TRANSFER_LENGTH6}` },
           { type: 'neighbour', link: UPLINK, address: six.host, mac: HOST_MAC },
-          { ...wayOut(ANYWHERE6, MAIN_TABLE, six.host), link: UPLINK },
+          routeVia(ANYWHERE6, MAIN_TABLE, six.host, UPLINK),
         ] satisfies KernelObject[])),
   ];
-}
-
-function wayOut(destination: string, table: number, via: string) {
-  return { type: 'route' as const, destination, table, kind: 'unicast' as const, via };
 }
 
 /** Only on networks with IPv6, if the host has it. */
 function transfer6Of({ view, transfer }: NetworkInput): Transfer['six'] {
   return subnets6Of(view).length > 0 ? transfer?.six : undefined;
-}
-
-function peersOf({ view, identity }: NetworkInput): readonly ViewNode[] {
-  return identity === undefined ? [] : reachablePeers(view, identity);
-}
-
-function peerObjects(input: NetworkInput): KernelObject[] {
-  const hasV6 = subnets6Of(input.view).length > 0;
-  return peersOf(input).flatMap((node): KernelObject[] => {
-    const mac = vtepMac(node.overlayIndex);
-    const inner = innerAddress(node.overlayIndex);
-    const inner6 = innerAddress6(node.overlayIndex);
-    const reach: KernelObject[] = [
-      {
-        ...{ type: 'route', destination: hostCidr(inner), table: MAIN_TABLE, kind: 'unicast' },
-        link: VXLAN_LINK,
-      },
-      { type: 'neighbour', link: VXLAN_LINK, address: inner, mac },
-      { type: 'forwarding', link: VXLAN_LINK, mac, address: plain(node.vtepAddress) },
-      ...(hasV6 ? [{ type: 'neighbour' as const, link: VXLAN_LINK, address: inner6, mac }] : []),
-    ];
-    if (!input.view.ingress) {
-      return reach;
-    }
-    const table = returnTable(node.overlayIndex);
-    const rule = {
-      type: 'rule' as const,
-      priority: returnPriority(node.overlayIndex),
-      fwmark: nodeMark(node.overlayIndex),
-      table,
-    };
-    return [
-      ...reach,
-      { ...wayOut(ANYWHERE, table, inner), link: VXLAN_LINK },
-      rule,
-      ...(hasV6
-        ? [
-            { ...wayOut(ANYWHERE6, table, inner6), link: VXLAN_LINK },
-            { ...rule, six: true as const },
-          ]
-        : []),
-    ];
-  });
 }
 
 /** The network's side of a task's interface. */
@@ -317,18 +252,18 @@ function remoteRoutes(endpoint: ViewEndpoint, { peers, isInside }: Surroundings)
     ? []
     : ipOf(endpoint.addresses)
         .filter(isInside)
-        .map((address) => ({
-          type: 'route' as const,
-          destination: hostCidr(address),
-          table: MAIN_TABLE,
-          kind: 'unicast' as const,
-          via: isIPv4(address) ? innerAddress(node.overlayIndex) : innerAddress6(node.overlayIndex),
-          link: VXLAN_LINK,
-        }));
+        .map((address) => {
+          const via = isIPv4(address) ? innerAddress(node.overlayIndex) : innerAddress6(node.overlayIndex);
+          return routeVia(hostCidr(address), MAIN_TABLE, via, VXLAN_LINK);
+        });
 }
 
 /** Combines the balancing of all pieces with what holds for the whole network. */
-export function desiredBalance(input: NetworkInput, pieces: readonly DesiredPiece[]): DesiredBalance {
+export function desiredBalance(
+  input: NetworkInput,
+  pieces: readonly DesiredPiece[],
+  peers: DesiredBalance['peers'],
+): DesiredBalance {
   const { view, transfer } = input;
   const subnets = subnetsOf(view);
   const gateway = subnets[0]?.gateway;
@@ -358,9 +293,7 @@ export function desiredBalance(input: NetworkInput, pieces: readonly DesiredPiec
       connections: input.connectionsPerTask,
       shut: input.locals.filter(({ isShut }) => isShut === true).map(({ taskId }) => taskLinkName(taskId)),
     },
-    peers: view.ingress
-      ? peersOf(input).map((node) => ({ mac: vtepMac(node.overlayIndex), mark: nodeMark(node.overlayIndex) }))
-      : [],
+    peers,
   };
 }
 

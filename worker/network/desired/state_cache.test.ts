@@ -4,15 +4,26 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PortConfig } from '../../../shared/model/endpoint.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
+import { finished } from '../../../test/support/sliced.ts';
 import { type TestTask, serviceOf, viewOf } from '../test/views.ts';
 import { type KernelObject, appliedTo, describeObject } from './kernel_state.ts';
 import type { DesiredNetwork, LocalAttachment, NetworkInput } from './network_state.ts';
 import { NetworkStateCache, changesOf } from './state_cache.ts';
 
 /** Computed from nothing. */
-const desiredOf = (from: NetworkInput): DesiredNetwork => new NetworkStateCache().next(from).desired;
+const desiredOf = (from: NetworkInput): DesiredNetwork =>
+  finished(new NetworkStateCache().next(from)).desired;
 
 const hosts = [1, 2, 3].map((index) => ({ name: `h${index}`, index, address: `192.0.2.${index}` }));
+
+/** Two nodes have swapped their indexes. */
+const moved = hosts.map((host) => ({ ...host, index: [1, 3, 2][host.index - 1] ?? 0 }));
+/** Enough for the mesh's shortcuts. */
+const crowd = Array.from({ length: 70 }, (_, at) => ({
+  name: `h${at + 1}`,
+  index: at + 1,
+  address: `192.0.2.${at + 1}`,
+}));
 
 function input(view: NetworkView, locals: readonly LocalAttachment[]): NetworkInput {
   return {
@@ -49,7 +60,7 @@ const task: fc.Arbitrary<TestTask> = fc.record({
   ports: fc.constantFrom([portOf(8000, 80)], [portOf(8000, 81)], [portOf(8001, 81)]),
 });
 const turn = fc.record({
-  hosts: fc.constantFrom(hosts, hosts.slice(0, 2)),
+  hosts: fc.constantFrom(hosts, hosts.slice(0, 2), moved, crowd, crowd.slice(0, -5)),
   ingress: fc.boolean(),
   services: fc.array(fc.array(task, { maxLength: 3 }), { maxLength: 4 }),
   locals: fc.subarray(locals),
@@ -74,10 +85,10 @@ describe('step by step', () => {
           );
           const view = viewOf(one.hosts, 'net1', '10.5.0.0/24', services, { ingress: one.ingress });
           const wanted = desiredOf(input(view, one.locals));
-          const step = memory.next(input(view, one.locals));
+          const step = finished(memory.next(input(view, one.locals)));
           expect(lines(step.desired.state)).toEqual(lines(wanted.state));
           expect(step.desired.balance).toEqual(wanted.balance);
-          kernel = appliedTo(kernel, changesOf(kernel, step, number > 0));
+          kernel = appliedTo(kernel, finished(changesOf(kernel, step, number > 0)));
           expect(lines(kernel)).toEqual(lines(wanted.state));
           const now = new Set(
             [...wanted.balance.vips, ...wanted.balance.ports].flatMap(({ backends }) =>
@@ -90,7 +101,7 @@ describe('step by step', () => {
           balanced = now;
         });
       }),
-      { numRuns: 300 },
+      { numRuns: 150 },
     );
   });
 
@@ -101,8 +112,8 @@ describe('step by step', () => {
         serviceOf('one', '10.5.0.2', [{ id: 'a', host: 2, address: '10.5.0.11' }]),
         serviceOf('two', '10.5.0.3', [{ id: 'b', host: 3, address: `10.5.0.${last}` }]),
       ]);
-    const [before] = memory.next(input(of(20), [])).desired.balance.vips;
-    const step = memory.next(input(of(21), []));
+    const [before] = finished(memory.next(input(of(20), []))).desired.balance.vips;
+    const step = finished(memory.next(input(of(21), [])));
     expect(step.desired.balance.vips[0]).toBe(before);
     expect([...(step.touched ?? [])]).toEqual([
       'address 10.5.0.3/32 lo',

@@ -1,5 +1,6 @@
 // Computes the desired state of a network again at each change, at the cost of what changed. Unchanged pieces are
 // reused, and each step names the objects that may differ from the last. Pure, with a memory.
+import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import type { ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
 import { type Change, type KernelObject, type KernelState, diff, keyOf } from './kernel_state.ts';
 import {
@@ -7,13 +8,15 @@ import {
   type DesiredNetwork,
   type NetworkInput,
   type DesiredPiece,
-  type Surroundings,
   desiredBalance,
   nodePiece,
   servicePiece,
   taskPiece,
   surroundingsOf,
 } from './network_state.ts';
+import { PeerCache } from './peer_cache.ts';
+
+type Objects = readonly KernelObject[];
 
 export interface DesiredStep {
   /** The next step changes `state` in place. */
@@ -38,36 +41,45 @@ export class NetworkStateCache {
   /** Two pieces want the same object. Only the whole state tells which one wins. */
   private contested = true;
   private frame = '';
-  private around: Surroundings | undefined;
+  private peers = new PeerCache();
 
-  next(input: NetworkInput): DesiredStep {
+  /** The work must be run to its end before the next call. */
+  *next(input: NetworkInput): Sliced<DesiredStep> {
     const frame = frameOf(input);
     const before = this.pieces;
-    const isFramed = frame === this.frame && this.around !== undefined;
+    const isFramed = frame === this.frame;
     if (!isFramed) {
       this.frame = frame;
-      this.around = surroundingsOf(input);
+      this.peers = new PeerCache();
       this.contested = true;
     }
-    this.pieces = this.collect(input, isFramed ? before : new Map());
+    const peers = yield* this.peers.next(input);
+    this.pieces = this.collect(input, isFramed ? before : new Map(), peers.nodeIds);
     const pieces = Array.from(this.pieces.values(), ({ piece }) => piece);
-    const balance = desiredBalance(input, pieces);
+    const balance = desiredBalance(input, pieces, this.peers.origins);
     const [old, fresh] = changedPieces(before, this.pieces);
     const balanced = new Set(fresh.flatMap(balancedAddresses));
     const left = new Set(old.flatMap(balancedAddresses).filter((address) => !balanced.has(address)));
     // Another service may have taken over the address. This costs time, so it is checked only if an endpoint went.
     const held = new Set(left.size === 0 ? [] : pieces.flatMap(balancedAddresses));
     const gone = [...left].filter((address) => !held.has(address));
-    const touched = this.contested ? undefined : this.advance(old, fresh);
+    const touched = this.contested
+      ? undefined
+      : yield* this.advance([...peers.old, ...old.map(objectsOf)], [...peers.fresh, ...fresh.map(objectsOf)]);
     if (touched === undefined) {
-      this.rebuild(pieces);
+      const [own = [], ...others] = pieces.map(objectsOf);
+      yield* this.rebuild([own, ...this.peers.all(), ...others]);
     }
     return { desired: { state: this.state, balance }, touched, gone, balanced };
   }
 
-  /** The present pieces, in order of precedence. Pieces whose source did not change are reused. */
-  private collect(input: NetworkInput, before: ReadonlyMap<string, Remembered>): Map<string, Remembered> {
-    const around = this.around ?? surroundingsOf(input);
+  /** The present pieces, in order of precedence. Pieces whose source and peers did not change are reused. */
+  private collect(
+    input: NetworkInput,
+    before: ReadonlyMap<string, Remembered>,
+    changedPeers: ReadonlySet<string>,
+  ): Map<string, Remembered> {
+    const around = surroundingsOf(input, this.peers);
     const pieces = new Map<string, Remembered>();
     const add = (
       key: string,
@@ -87,48 +99,51 @@ export class NetworkStateCache {
       const key = `service ${service.serviceId}`;
       const held = before.get(key)?.source;
       const isSame = typeof held === 'object' && 'serviceId' in held && sameService(held, service);
-      add(key, service, isSame, () => servicePiece(service, around));
+      const hasMoved =
+        changedPeers.size > 0 && service.endpoints.some(({ nodeId }) => changedPeers.has(nodeId));
+      add(key, service, isSame && !hasMoved, () => servicePiece(service, around));
     }
     return pieces;
   }
 
   /** Updates the state by the changed pieces. Undefined if they touch objects of other pieces. */
-  private advance(old: readonly DesiredPiece[], fresh: readonly DesiredPiece[]): Set<string> | undefined {
+  private *advance(old: readonly Objects[], fresh: readonly Objects[]): Sliced<Set<string> | undefined> {
     const touched = new Set<string>();
-    for (const object of old.flatMap(({ objects }) => objects)) {
+    yield* visited(old.flat(), (object) => {
       const key = keyOf(object);
       touched.add(key);
       this.state.delete(key);
-    }
-    for (const object of fresh.flatMap(({ objects }) => objects)) {
-      const key = keyOf(object);
-      if (this.state.has(key)) {
-        return undefined;
-      }
-      touched.add(key);
-      this.state.set(key, object);
-    }
-    return touched;
+    });
+    yield* visited(fresh.flat(), (object) => touched.add(this.put(object)));
+    return this.contested ? undefined : touched;
   }
 
-  private rebuild(pieces: readonly DesiredPiece[]): void {
+  private *rebuild(pieces: readonly Objects[]): Sliced<void> {
     this.state = new Map();
     this.contested = false;
-    for (const object of pieces.flatMap(({ objects }) => objects)) {
-      const key = keyOf(object);
-      if (this.state.has(key)) {
-        this.contested = true;
-      } else {
-        this.state.set(key, object);
-      }
-    }
+    yield* visited(pieces.flat(), (object) => this.put(object));
   }
+
+  /** The first object with a key wins. Returns the key. */
+  private put(object: KernelObject): string {
+    const key = keyOf(object);
+    if (this.state.has(key)) {
+      this.contested = true;
+    } else {
+      this.state.set(key, object);
+    }
+    return key;
+  }
+}
+
+function objectsOf({ objects }: DesiredPiece): Objects {
+  return objects;
 }
 
 /** Everything that all pieces depend on. If it changes, all are computed again. */
 function frameOf({ view, identity, transfer, mtu, uplinkMtu }: NetworkInput): string {
-  const { vni, subnets, ingress, nodes } = view;
-  return JSON.stringify([vni, subnets, ingress, nodes, identity, transfer, mtu, uplinkMtu]);
+  const { vni, subnets, ingress } = view;
+  return JSON.stringify([vni, subnets, ingress, identity, transfer, mtu, uplinkMtu]);
 }
 
 function changedPieces(
@@ -176,27 +191,27 @@ function sameList<T>(one: readonly T[], other: readonly T[], same: (a: T, b: T) 
  * @param isSynced `actual` is what the last step wanted, except for changes by others. Then only objects that this step
  * touched are compared
  */
-export function changesOf(
+export function* changesOf(
   actual: KernelState,
   { desired, touched }: DesiredStep,
   isSynced: boolean,
-): Change[] {
+): Sliced<Change[]> {
   if (!isSynced || touched === undefined) {
-    return diff(actual, desired.state);
+    return yield* diff(actual, desired.state);
   }
-  const changes = diff(only(actual, touched), only(desired.state, touched));
+  const changes = yield* diff(yield* only(actual, touched), yield* only(desired.state, touched));
   // Objects of other pieces disappear with a shared link.
   const isShared = ({ object }: Change): boolean => object.type === 'link' && object.kind !== 'task';
-  return changes.some(isShared) ? diff(actual, desired.state) : changes;
+  return changes.some(isShared) ? yield* diff(actual, desired.state) : changes;
 }
 
-function only(state: KernelState, keys: ReadonlySet<string>): Map<string, KernelObject> {
+function* only(state: KernelState, keys: ReadonlySet<string>): Sliced<KernelState> {
   const part = new Map<string, KernelObject>();
-  for (const key of keys) {
+  yield* visited(keys, (key) => {
     const object = state.get(key);
     if (object !== undefined) {
       part.set(key, object);
     }
-  }
+  });
   return part;
 }

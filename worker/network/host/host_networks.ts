@@ -19,7 +19,7 @@ export function readHostNetworks(namespace: NamespaceRef): string[] {
     const links = readLinks(socket).filter(({ name }) => name.startsWith(HOST_LINK_PREFIX));
     const ours = new Set(links.map(({ index }) => index));
     const found = [AF.INET, AF.INET6]
-      .flatMap((family) => readRoutes(socket, family, { kernels: true }))
+      .flatMap((family) => [...readRoutes(socket, family, { kernels: true })])
       .filter(({ table, type, index }) => table === MAIN_TABLE && type === 'unicast' && !ours.has(index ?? 0))
       .map(({ destination }) => destination)
       .filter((cidr) => !cidr.startsWith('fe80:') && lengthOf(cidr) >= SHORTEST_PREFIX);

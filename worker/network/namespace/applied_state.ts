@@ -1,13 +1,17 @@
 // What the kernel holds of one network: links, addresses, routes, neighbours and rules. Remembers the state that was
 // applied last, so that a change needs no look at the kernel. Looks again after a failure, and when somebody else
-// changed something. The desired state comes from outside.
+// changed something. The desired state comes from outside. Long work runs in slices, one piece of it at a time, and tasks
+// may come and go between two slices.
+import type { Sliced } from '../../../shared/async/slices.ts';
 import { assert } from '../../../shared/errors.ts';
 import {
   type Change,
   type KernelObject,
+  type KernelState,
   type LinkObject,
   appliedTo,
   keyOf,
+  portionsOf,
 } from '../desired/kernel_state.ts';
 import { type DesiredStep, changesOf } from '../desired/state_cache.ts';
 import { NamespaceKernel } from './namespace_kernel.ts';
@@ -19,13 +23,22 @@ export interface AppliedStateDependencies {
   readonly makeLink: (kernel: NamespaceKernel, link: LinkObject, action: 'put' | 'resize') => void;
 }
 
+export interface Comparison {
+  readonly step: DesiredStep;
+  readonly changes: readonly Change[];
+}
+
 export class AppliedState {
   private readonly dependencies: AppliedStateDependencies;
   private kernel: NamespaceKernel | undefined;
-  /** What the kernel holds as far as we know; undefined forces a look. */
-  private objects: Map<string, KernelObject> | undefined;
+  /** What the kernel holds as far as we know. */
+  private objects = new Map<string, KernelObject>();
+  /** False forces a look. */
+  private isTrusted = false;
   /** True while `objects` is what the last step wanted. Then only objects that a step touches are compared. */
   private isSynced = false;
+  /** Keys of objects that tasks added or removed since the present step began. The step knows nothing of that. */
+  private readonly overtaken = new Set<string>();
 
   constructor(dependencies: AppliedStateDependencies) {
     this.dependencies = dependencies;
@@ -36,56 +49,96 @@ export class AppliedState {
   }
 
   get isKnown(): boolean {
-    return this.kernel !== undefined && this.objects !== undefined;
+    return this.kernel !== undefined && this.isTrusted;
   }
 
   /** Opens an existing namespace and returns what it holds. */
-  open(path: string): ReadonlyMap<string, KernelObject> {
+  *open(path: string): Sliced<KernelState> {
     const kernel = new NamespaceKernel(path);
-    const objects = kernel.read();
     this.kernel = kernel;
-    this.objects = objects;
+    this.forget();
+    this.objects = yield* kernel.read();
+    this.isTrusted = true;
     this.isSynced = false;
-    return objects;
-  }
-
-  /** Reads what the kernel holds now. The next `follow` compares all of it. */
-  look(): ReadonlyMap<string, KernelObject> {
-    const objects = this.opened().read();
-    this.objects = objects;
-    this.isSynced = false;
-    return objects;
+    return this.objects;
   }
 
   /** The next change looks at the kernel first. */
   forget(): void {
-    this.objects = undefined;
-    this.isSynced = false;
+    this.isTrusted = false;
+  }
+
+  /** Reads what the kernel holds now, and returns how that differs from the next step. The next `follow` repairs it. */
+  *compare(next: Sliced<DesiredStep>): Sliced<Comparison> {
+    this.forget();
+    const { step, changes } = yield* this.plan(next);
+    this.isSynced = changes.length === 0;
+    return { step, changes };
   }
 
   /** Brings the kernel to the state of the next step. @throws SkeinError of the first change that the kernel refused */
-  follow(next: () => DesiredStep): DesiredStep {
+  *follow(next: Sliced<DesiredStep>): Sliced<DesiredStep> {
     const { refused, makeLink } = this.dependencies;
     const kernel = this.opened();
-    if (kernel.wasTouched()) {
+    const { step, changes } = yield* this.plan(next);
+    try {
+      for (const [index, portion] of portionsOf(changes).entries()) {
+        if (index > 0) {
+          yield;
+        }
+        const done = kernel.apply(this.stillDue(portion), (link, action) =>
+          refused.attempt(link, () => makeLink(kernel, link, action)),
+        );
+        appliedTo(this.objects, done);
+      }
+    } catch (error) {
       this.forget();
+      throw error;
     }
-    const before = this.objects ?? kernel.read();
-    const step = next();
-    const changes = changesOf(before, step, this.isSynced);
-    this.forget();
-    const done = kernel.apply(changes, (link, action) =>
-      refused.attempt(link, () => makeLink(kernel, link, action)),
-    );
-    this.objects = appliedTo(before, done);
     this.isSynced = true;
     return step;
   }
 
+  private *plan(next: Sliced<DesiredStep>): Sliced<Comparison> {
+    const kernel = this.opened();
+    const needsLook = !this.isTrusted || kernel.wasTouched();
+    // Tasks may come and go during the look.
+    this.isTrusted = true;
+    this.overtaken.clear();
+    try {
+      const step = yield* next;
+      if (needsLook) {
+        this.isSynced = false;
+        this.objects = this.withOvertaken(yield* kernel.read());
+      }
+      return { step, changes: this.stillDue(yield* changesOf(this.objects, step, this.isSynced)) };
+    } catch (error) {
+      this.forget();
+      throw error;
+    }
+  }
+
+  private withOvertaken(read: Map<string, KernelObject>): Map<string, KernelObject> {
+    for (const key of this.overtaken) {
+      const object = this.objects.get(key);
+      if (object === undefined) {
+        read.delete(key);
+      } else {
+        read.set(key, object);
+      }
+    }
+    return read;
+  }
+
+  private stillDue(changes: readonly Change[]): readonly Change[] {
+    const { overtaken } = this;
+    return overtaken.size === 0 ? changes : changes.filter(({ object }) => !overtaken.has(keyOf(object)));
+  }
+
   /** Adds the objects of a new task. @throws SkeinError of the first one that the kernel refused */
   addTask(objects: readonly KernelObject[]): void {
-    const { kernel, objects: held } = this;
-    assert(kernel !== undefined && held !== undefined, 'a task needs an applied network');
+    assert(this.isKnown, 'a task needs an applied network');
+    const kernel = this.opened();
     const changes = objects.map((object): Change => ({ action: 'put', object }));
     try {
       const done = kernel.apply(changes, (link) => {
@@ -98,7 +151,8 @@ export class AppliedState {
       throw error;
     }
     for (const object of objects) {
-      held.set(keyOf(object), object);
+      this.objects.set(keyOf(object), object);
+      this.overtaken.add(keyOf(object));
     }
   }
 
@@ -108,9 +162,8 @@ export class AppliedState {
    * @param lingers the namespace lives on: the link is removed now, though that takes the kernel longer
    */
   removeTask(link: string, objects: readonly KernelObject[], lingers: boolean): void {
-    const { objects: held } = this;
     const kernel = this.opened();
-    const present = objects.filter((object) => held?.has(keyOf(object)));
+    const present = objects.filter((object) => this.objects.has(keyOf(object)));
     kernel.expectEnd(link);
     kernel.apply(
       present
@@ -118,8 +171,9 @@ export class AppliedState {
         .map((object) => ({ action: 'remove', object })),
       () => false,
     );
-    for (const object of present) {
-      held?.delete(keyOf(object));
+    for (const object of objects) {
+      this.objects.delete(keyOf(object));
+      this.overtaken.add(keyOf(object));
     }
   }
 

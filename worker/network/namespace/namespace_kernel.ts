@@ -1,5 +1,6 @@
 // Reads and changes the kernel state of one network namespace. Translates between link names, which the desired state
 // uses, and interface indexes, which netlink uses.
+import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { errnoName, kernelError } from '../../kernel/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
@@ -34,7 +35,7 @@ import {
 } from '../../kernel/rtnetlink_read.ts';
 import { LOOPBACK, UPLINK, VXLAN_LINK, isTaskLink } from '../desired/addressing.ts';
 import type { Change, KernelObject, LinkObject } from '../desired/kernel_state.ts';
-import { linkOf, sameObject, stateOf } from '../desired/kernel_state.ts';
+import { keyOf, linkOf, sameObject, stateOf } from '../desired/kernel_state.ts';
 
 /** Lower indexes belong to `lo` and to fallback tunnels that some kernels put into every new namespace. */
 const FIRST_OWN_INDEX = 16;
@@ -51,6 +52,8 @@ export class NamespaceKernel {
   readonly socket: NetlinkSocket;
   private readonly listener: NetlinkListener;
   private readonly indexes = new Map<string, number>([[LOOPBACK, LOOPBACK_INDEX]]);
+  /** Of all links since the last `read`, by index. */
+  private names = new Map<number, string>();
   /** Our links, by index. The kernel also announces changes of their carrier, which are no drift. */
   private readonly settled = new Map<number, LinkObject>();
   /** Links that are about to disappear, as expected. */
@@ -85,9 +88,8 @@ export class NamespaceKernel {
 
   /** Removes links explicitly, because a namespace ends late and its link names stay taken until then. */
   removeLinks(): void {
-    const links = [...this.read().values()].filter((object) => object.type === 'link');
     this.apply(
-      links.map((object) => ({ action: 'remove', object })),
+      this.readOwnLinks().map((object) => ({ action: 'remove', object })),
       () => false,
     );
   }
@@ -115,16 +117,53 @@ export class NamespaceKernel {
     const index = this.nextIndex;
     this.nextIndex += 1;
     this.indexes.set(name, index);
+    this.names.set(index, name);
     return index;
   }
 
-  /** Reads the present state, without links that are about to disappear. Sets links up that are down. */
-  read(): Map<string, KernelObject> {
+  /**
+   * Reads the present state, without links that are about to disappear. Sets links up that are down. What `apply` changes
+   * between two slices may or may not be in the result.
+   */
+  *read(): Sliced<Map<string, KernelObject>> {
+    const { socket } = this;
+    const state = stateOf(this.readOwnLinks());
+    const put = (object: KernelObject): unknown => state.set(keyOf(object), object);
+    const nameOf = (index: number): string => this.names.get(index) ?? `#${index}`;
+    for (const { index, address } of readAddresses(socket)) {
+      if (!/^(?:127\.|::1\/|fe80:)/.test(address)) {
+        put({ type: 'address', link: nameOf(index), address });
+      }
+    }
+    for (const family of [AF.INET, AF.INET6]) {
+      yield* visited(readRoutes(socket, family), ({ type, index, destination, table, via, metric }) =>
+        put({
+          type: 'route',
+          destination,
+          table,
+          kind: type,
+          ...(via === undefined ? {} : { via }),
+          ...(index === undefined ? {} : { link: nameOf(index) }),
+          ...(metric === undefined ? {} : { metric }),
+        }),
+      );
+      yield* visited(readNeighbours(socket, family), ({ index, address, mac }) =>
+        put({ type: 'neighbour', link: nameOf(index), address, mac }),
+      );
+      yield* visited(readRules(socket, family), (rule) => put({ type: 'rule', ...rule }));
+    }
+    yield* visited(readForwarding(socket), ({ index, address, mac }) =>
+      put({ type: 'forwarding', link: nameOf(index), address, mac }),
+    );
+    return state;
+  }
+
+  private readOwnLinks(): LinkObject[] {
     this.listener.hasHeard();
     this.touched = false;
     const present = readLinks(this.socket);
-    const indexes = new Set(present.map(({ index }) => index));
-    for (const ended of [...this.leaving].filter((index) => !indexes.has(index))) {
+    this.names = new Map(present.map((link) => [link.index, link.name]));
+    for (const ended of [...this.leaving].filter((index) => !this.names.has(index))) {
       this.leaving.delete(ended);
     }
     const links = present.filter(({ index }) => !this.leaving.has(index));
@@ -137,36 +176,9 @@ export class NamespaceKernel {
       }
       this.nextIndex = Math.max(this.nextIndex, link.index + 1);
     }
-    const names = new Map(present.map((link) => [link.index, link.name]));
-    const nameOf = (index: number): string => names.get(index) ?? `#${index}`;
     this.socket.execute(links.filter(({ up }) => !up).map(({ index }) => setLink(index, true)));
     this.listener.hasHeard();
-    return stateOf([
-      ...links.flatMap(toLinkObject),
-      ...readAddresses(this.socket)
-        .filter(({ address }) => !/^(?:127\.|::1\/|fe80:)/.test(address))
-        .map(({ index, address }) => ({ type: 'address' as const, link: nameOf(index), address })),
-      ...[...readRoutes(this.socket), ...readRoutes(this.socket, AF.INET6)].map(
-        ({ type, index, destination, table, via, metric }) => ({
-          ...{ type: 'route' as const, destination, table, kind: type },
-          ...(via === undefined ? {} : { via }),
-          ...(index === undefined ? {} : { link: nameOf(index) }),
-          ...(metric === undefined ? {} : { metric }),
-        }),
-      ),
-      ...[...readNeighbours(this.socket), ...readNeighbours(this.socket, AF.INET6)].map(
-        ({ index, address, mac }) => ({
-          ...{ type: 'neighbour' as const, link: nameOf(index), address, mac },
-        }),
-      ),
-      ...readForwarding(this.socket).map(({ index, address, mac }) => ({
-        ...{ type: 'forwarding' as const, link: nameOf(index), address, mac },
-      })),
-      ...[...readRules(this.socket), ...readRules(this.socket, AF.INET6)].map((rule) => ({
-        type: 'rule' as const,
-        ...rule,
-      })),
-    ]);
+    return links.flatMap(toLinkObject);
   }
 
   /**

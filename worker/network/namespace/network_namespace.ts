@@ -1,7 +1,9 @@
 // One routed network on this node. Keeps its namespace in the desired state: links, routes and neighbours by netlink,
 // then the nft table, and what follows from it. Changes that come during a run share the next one.
+import { Semaphore } from '../../../shared/async/semaphore.ts';
+import { type Sliced, inSlices } from '../../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../../shared/clock.ts';
-import { assert, errorMessage } from '../../../shared/errors.ts';
+import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { isEncrypted } from '../../../shared/model/network.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
@@ -10,7 +12,7 @@ import type { OverlayIdentity } from '../api.ts';
 import type { Balancer } from '../balance/balancer.ts';
 import { Coalescer } from '../coalescer.ts';
 import { UPLINK, taskLinkName } from '../desired/addressing.ts';
-import { type Change, type LinkObject, describeObject, diff } from '../desired/kernel_state.ts';
+import { type Change, type LinkObject, describeObject } from '../desired/kernel_state.ts';
 import { taskObjects } from '../desired/network_state.ts';
 import { type DesiredStep, NetworkStateCache } from '../desired/state_cache.ts';
 import type { Encryption } from '../encryption/encryption.ts';
@@ -61,6 +63,8 @@ export class NetworkNamespace implements TaskNetwork {
   private readonly options: NetworkNamespaceOptions;
   private readonly keeper: TableKeeper;
   private readonly runner: Coalescer;
+  /** A run and a comparison exclude each other. */
+  private readonly kernelTurn = new Semaphore(1);
   private readonly ports = new Map<string, TaskPort>();
   private readonly carried: CarriedView;
   private readonly refused: RefusedLinks;
@@ -92,7 +96,7 @@ export class NetworkNamespace implements TaskNetwork {
       { clock, log },
       { namespace: options.path, exclusive: true, recordPath: options.recordPath },
     );
-    this.runner = new Coalescer(() => this.reconcile());
+    this.runner = new Coalescer(() => this.kernelTurn.run(() => this.reconcile()));
     this.crowding = new Crowding(
       { clock, log, onChange: () => this.update() },
       { path: options.path, share: host.connectionsPerTask },
@@ -185,6 +189,8 @@ export class NetworkNamespace implements TaskNetwork {
     this.refused.forget(link);
     if (this.applied.isKnown) {
       this.applied.removeTask(link, taskObjects(port.attachment, this.mtu), lingers);
+    }
+    if (this.applied.isOpen) {
       this.update();
     }
   }
@@ -195,27 +201,33 @@ export class NetworkNamespace implements TaskNetwork {
     if (!isAtRest || !this.canApply || this.closed) {
       return [];
     }
-    const differences: string[] = [];
-    let changes: readonly Change[] = [];
-    const { path } = this.options;
-    if (this.applied.isOpen && !isNamespace(path)) {
-      differences.push('put namespace');
-    } else if (this.applied.isOpen) {
-      const present = this.applied.look();
-      const { desired } = this.nextStep();
-      changes = diff(present, desired.state);
-      differences.push(
-        ...this.dependencies.balancer.differences(path, desired.balance),
-        ...repairSettings(path, this.sysctls(), this.isEncrypted),
-      );
-      if (!(await this.keeper.verify())) {
-        differences.push('change table inet skein');
-      }
+    const { changes, differences } = await this.kernelTurn.run(() => this.compare());
+    if (isNamespace(this.options.path) && !(await this.keeper.verify())) {
+      differences.push('change table inet skein');
     }
     await this.runner.request();
     // A change that the kernel refused is a problem, not a repaired difference.
     const repaired = changes.filter(({ object }) => !this.refused.concerns(object));
     return [...repaired.map(({ action, object }) => `${action} ${describeObject(object)}`), ...differences];
+  }
+
+  private async compare(): Promise<{ readonly changes: readonly Change[]; readonly differences: string[] }> {
+    const { clock, balancer } = this.dependencies;
+    const { path } = this.options;
+    const { view } = this;
+    // A change that is on its way is no drift.
+    if (view === undefined || !this.applied.isOpen || !this.runner.isIdle || this.closed) {
+      return { changes: [], differences: [] };
+    }
+    if (!isNamespace(path)) {
+      return { changes: [], differences: ['put namespace'] };
+    }
+    const { step, changes } = await inSlices(clock, this.applied.compare(this.nextStep(view)));
+    const differences = [
+      ...balancer.differences(path, step.desired.balance),
+      ...repairSettings(path, this.sysctls(), this.isEncrypted),
+    ];
+    return { changes, differences };
   }
 
   /** Stops following the desired state, and leaves the kernel as it is. */
@@ -239,6 +251,7 @@ export class NetworkNamespace implements TaskNetwork {
     this.retry?.cancel();
     this.limits?.cancel();
     await this.runner.idle();
+    await this.kernelTurn.run(() => Promise.resolve());
     this.crowding.stop();
   }
 
@@ -275,12 +288,12 @@ export class NetworkNamespace implements TaskNetwork {
     if (view === undefined || !this.canApply || this.closed) {
       return;
     }
-    const { balancer, encryption, onApplied } = this.dependencies;
+    const { clock, balancer, encryption, onApplied } = this.dependencies;
     if (this.isEncrypted) {
       encryption.require(view);
     }
-    this.openNamespace(view);
-    const { desired } = this.applied.follow(() => this.nextStep());
+    await inSlices(clock, this.openNamespace(view));
+    const { desired } = await inSlices(clock, this.applied.follow(this.nextStep(view)));
     const { balance } = desired;
     balancer.reconcile(this.options.path, balance);
     const before = await this.keeper.apply(networkTable(balance, balancer.rules(balance)));
@@ -290,10 +303,9 @@ export class NetworkNamespace implements TaskNetwork {
     onApplied(this.networkId, view.version);
   }
 
-  private nextStep(): DesiredStep {
-    const { view, dependencies } = this;
-    assert(view !== undefined, 'a desired state needs a view');
-    const step = this.cache.next({
+  private *nextStep(view: NetworkView): Sliced<DesiredStep> {
+    const { dependencies } = this;
+    const step = yield* this.cache.next({
       view,
       identity: this.carried.identity,
       locals: Array.from(this.ports.values(), ({ attachment }) => attachment),
@@ -316,7 +328,7 @@ export class NetworkNamespace implements TaskNetwork {
   }
 
   /** Makes the namespace if it is missing. Takes over one that the last daemon left. */
-  private openNamespace(view: NetworkView): void {
+  private *openNamespace(view: NetworkView): Sliced<void> {
     const { path } = this.options;
     const isThere = isNamespace(path);
     if (this.applied.isOpen && isThere) {
@@ -331,7 +343,7 @@ export class NetworkNamespace implements TaskNetwork {
       createNamespace(path);
     }
     repairSettings(path, this.sysctls(), this.isEncrypted);
-    for (const object of this.applied.open(path).values()) {
+    for (const object of (yield* this.applied.open(path)).values()) {
       const isUplink = object.type === 'address' && object.link === UPLINK && !object.address.includes(':');
       if (isUplink && !view.internal) {
         this.dependencies.host.adoptTransfer(this.networkId, object.address.split('/')[0] ?? '');

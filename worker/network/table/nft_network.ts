@@ -179,14 +179,23 @@ function marksOrigins({ peers }: DesiredBalance): boolean {
   return peers.length > 0;
 }
 
+/** The sets by their peers, so that unchanged peers are neither rendered nor compared. */
+const madeOrigins = new WeakMap<object, readonly (readonly [string, NftSet])[]>();
+
 /** By the MAC of the node that a packet comes from: its mark, and the same number as a zone of connection tracking. */
-function originSets({ peers }: DesiredBalance): (readonly [string, NftSet])[] {
+function originSets({ peers }: DesiredBalance): readonly (readonly [string, NftSet])[] {
+  const made = madeOrigins.get(peers);
+  if (made !== undefined) {
+    return made;
+  }
   const marks = peers.map(({ mac, mark }) => [mac, `0x${mark.toString(16).padStart(8, '0')}`] as const);
   const zones = peers.map(({ mac, mark }) => [mac, `${mark}`] as const);
-  return [
+  const sets: (readonly [string, NftSet])[] = [
     ['peers', { kind: 'map', type: 'ether_addr : mark', elements: new Map(marks) }],
     ['zones', { kind: 'map', type: 'ether saddr : ct zone', byExpressions: true, elements: new Map(zones) }],
   ];
+  madeOrigins.set(peers, sets);
+  return sets;
 }
 
 /**

@@ -109,6 +109,9 @@ function elementChanges(
   previous: ReadonlyMap<string, string>,
   next: ReadonlyMap<string, string>,
 ): string[] {
+  if (previous === next) {
+    return [];
+  }
   const gone: string[] = [];
   const added: (readonly [string, string])[] = [];
   for (const [key, value] of previous) {
