@@ -1,11 +1,13 @@
 // A node in the routing mesh of a large cluster. Two hosts are real, and the view names the others. Root only.
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { returnTable } from '../desired/addressing.ts';
 import { Fabric, type Host, ask, call, checkNetworks, identityOf, sh } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 
-const NODES = 1_000;
+const NODES = process.env['SKEIN_LONG_TESTS'] === '1' ? 5_000 : 1_000;
+const JOINS = 5;
 const INGRESS = 'ingress00001';
 const never = new AbortController().signal;
 const replica = { id: 'taska0000001', host: 2, address: '10.4.0.11' };
@@ -15,7 +17,7 @@ const subnets = [
   { subnet: 'fd00:4::/64', gateway: 'fd00:4::1' },
 ];
 
-describe.runIf(process.getuid?.() === 0)('a mesh of 1,000 nodes', () => {
+describe.runIf(process.getuid?.() === 0)(`a mesh of ${NODES} nodes`, () => {
   let fabric: Fabric;
   let version = 0;
   /** The rule for this host's connections comes last on the replica's host. */
@@ -67,8 +69,29 @@ describe.runIf(process.getuid?.() === 0)('a mesh of 1,000 nodes', () => {
     await applied;
   });
 
+  it('takes in one more node for a small part of the first cost', async () => {
+    const cost = async (next: NetworkView) => {
+      const delays = monitorEventLoopDelay({ resolution: 1 });
+      delays.enable();
+      const before = process.cpuUsage();
+      await apply(fabric.host(2), next);
+      const { user, system } = process.cpuUsage(before);
+      delays.disable();
+      return { ms: Math.round((user + system) / 1000), turnMs: Math.round(delays.max / 1e6) };
+    };
+    const first = await cost(view(3, NODES));
+    const joins = [];
+    for (let more = 1; more <= JOINS; more += 1) {
+      joins.push((await cost(view(3, NODES + more))).ms);
+    }
+    const join = Math.min(...joins);
+    process.stdout.write(
+      `first view: ${first.ms} ms, longest turn ${first.turnMs} ms; one more node: ${join} ms\n`,
+    );
+    expect(join).toBeLessThan(first.ms / 10);
+  });
+
   it('leads answers back to the node that was asked', async () => {
-    await apply(fabric.host(2), view(3, NODES));
     const { netnsPath } = await fabric
       .host(2)
       .plane.attach(requestOf(replica.id, [[INGRESS, replica.address]]), never);
