@@ -7,6 +7,7 @@ import { BoundedMap } from '../../../shared/bounded_map.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
 import { removeTree } from '../../kernel/remove_tree.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
+import { indexedFilter } from './filter_index.ts';
 
 /** crun(1): a compiled filter in base 64, which stands for the rules of the config. */
 const FILTER_ANNOTATION = 'run.oci.seccomp_bpf_data';
@@ -81,7 +82,7 @@ export class CrunShortcuts {
     const { nlink, size } = await stat(path);
     // A second name is in the cache that later builds of crun keep themselves.
     if (nlink === 1 && size > 0) {
-      this.filters.set(rules, await readFile(path, 'base64'));
+      this.filters.set(rules, indexedFilter(await readFile(path), process.arch).toString('base64'));
     }
   }
 }
