@@ -10,7 +10,7 @@ import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { until } from './engine.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { mebibytes, median, seconds, table } from './numbers.ts';
-import { memoryOf, sumMemory } from './processes.ts';
+import { memoryOf, processorMs, sumMemory } from './processes.ts';
 
 const NETWORK = 'skein-bench';
 /** Each poll costs either daemon some milliseconds for 100 tasks; finer would measure the polling. */
@@ -20,6 +20,8 @@ const CONVERGE_LIMIT_MS = 180_000;
 const SETTLE_MS = 3_000;
 /** A daemon is idle when it has been left alone for as long. */
 const IDLE_MS = 10_000;
+/** Daemons that use no more processor time than this have finished their work. */
+const QUIET = { windowMs: 2_000, processorMs: 40 } as const;
 const VERSION_RUNS = 9;
 
 type Where = 'overlay' | 'host';
@@ -104,7 +106,16 @@ async function converge(
   await engine.call('DELETE', `/services/${ID}`);
   await until(CONVERGE_LIMIT_MS, 'the end of all containers', () => isQuiet(contender, ID));
   await pause(SETTLE_MS);
+  await until(CONVERGE_LIMIT_MS, 'idle daemons', () => isIdle(contender));
   return took;
+}
+
+/** dockerd removes sandboxes long after their containers. That work must not fall into the time of the next round. */
+async function isIdle(contender: Contender): Promise<boolean> {
+  const pids = [...(await contender.daemons()).values()];
+  const before = await processorMs(pids);
+  await pause(QUIET.windowMs);
+  return (await processorMs(pids)) - before <= QUIET.processorMs;
 }
 
 async function isQuiet(contender: Contender, serviceId: string): Promise<boolean> {
