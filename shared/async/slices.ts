@@ -93,14 +93,8 @@ export class Slice {
 
   /** Resolves in a later turn, with a new slice. */
   async next(): Promise<void> {
-    const turns = turnsOf(this.clock);
-    turns.take();
-    await new Promise<void>((resolve) =>
-      turns.run(() => {
-        turns.take();
-        resolve();
-      }),
-    );
+    turnsOf(this.clock).take();
+    await ownTurn(this.clock);
     this.begin();
   }
 
@@ -152,4 +146,15 @@ export function* visited<T>(items: Iterable<T>, visit: (item: T) => void): Slice
     }
     visit(item);
   }
+}
+
+/** For work of which hundreds of pieces may begin together. Resolves at once, unless this turn has had its piece. */
+export function ownTurn(clock: Clock): Promise<void> {
+  const turns = turnsOf(clock);
+  return new Promise((resolve) =>
+    turns.run(() => {
+      turns.take();
+      resolve();
+    }),
+  );
 }

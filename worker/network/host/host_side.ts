@@ -6,16 +6,17 @@ import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { cidrsOverlap, parseCidr } from '../../../shared/model/cidr.ts';
+import { same } from '../../../shared/model/same.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { openNamespace } from '../../kernel/namespace.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
 import { applyNft } from '../../kernel/nft.ts';
-import { hasRoute, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
+import { type AddressState, hasRoute, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
 import { differingSysctls, readSysctl, writeSysctls } from '../../kernel/sysctl.ts';
 import type { OverlayIdentity } from '../api.ts';
 import { Coalescer } from '../coalescer.ts';
 import { rangeExhausted } from '../errors.ts';
-import { HOST_LINK_PREFIX, ipv4Range, ipv4Text, ipOf } from '../desired/addressing.ts';
+import { HOST_LINK_PREFIX, ipv4Range, ipv4Text } from '../desired/addressing.ts';
 import { encryptedPort } from '../desired/encrypted.ts';
 import {
   TRANSFER_LENGTH,
@@ -32,12 +33,12 @@ import { TableKeeper } from '../table/table_keeper.ts';
 import { HostForwarding } from './host_forwarding.ts';
 import { areApart, decideLegs, readLegs } from './host_legs.ts';
 import { readHostNetworks } from './host_networks.ts';
-import { type Published, readHostRecords, writeHostRecords } from './host_records.ts';
+import { type HostRecord, type Published, readHostRecords, writeHostRecords } from './host_records.ts';
 import { LoopbackRelays } from './loopback_relays.ts';
 import { decidePorts, portName } from './port_decision.ts';
+import { UnderlayLink } from './underlay_link.ts';
 import { Uplinks } from './uplinks.ts';
 
-const DEFAULT_MTU = 1500;
 /** The kernel's default on machines with 4 GiB and more (nf_conntrack_core.c). */
 const DEFAULT_TRACKED = 262_144;
 /** One task may fill a quarter of the kernel's table for a namespace, so that a flood leaves room for others. */
@@ -77,11 +78,12 @@ export class HostSide {
   /** The cluster's own ports, by `portName`. */
   private reserved: ReadonlySet<string> = new Set();
   private readonly recordPath: string;
+  private written: readonly HostRecord[] | undefined;
   private readonly legsPath: string;
   private legs: HostLegs | undefined;
   private readonly ownsDescriptor: boolean;
   private closed = false;
-  private measuredMtu = DEFAULT_MTU;
+  private readonly underlay: UnderlayLink;
   private readonly uplinks: Uplinks;
   private readonly relays: LoopbackRelays;
   private readonly keeper: TableKeeper;
@@ -104,6 +106,7 @@ export class HostSide {
     const tracked = Number(readSysctl(this.namespaceFd, 'net/netfilter/nf_conntrack_max'));
     this.connectionsPerTask = Math.floor((tracked > 0 ? tracked : DEFAULT_TRACKED) / TASKS_SHARE);
     this.uplinks = new Uplinks({ socket: this.socket }, { namespaceFd: this.namespaceFd });
+    this.underlay = new UnderlayLink(this.socket);
     this.relays = new LoopbackRelays({ log }, { namespaceFd: this.namespaceFd });
     this.keeper = new TableKeeper(
       { clock, log },
@@ -184,11 +187,11 @@ export class HostSide {
   }
 
   /** Sets up the host's end of an uplink. Returns what differed, one line each. */
-  ensureLink(networkId: string): string[] {
+  ensureLink(networkId: string, addresses?: readonly AddressState[]): string[] {
     const transfer = this.transfers.get(networkId);
     return transfer === undefined
       ? []
-      : this.uplinks.ensure(networkId, this.completed(transfer), this.ways.get(networkId) ?? []);
+      : this.uplinks.ensure(networkId, this.completed(transfer), this.ways.get(networkId) ?? [], addresses);
   }
 
   /** Reserves the ports that this node uses to talk to others: they lead into no network, even if a service publishes them. */
@@ -220,13 +223,9 @@ export class HostSide {
     return this.follow();
   }
 
-  /** MTU of the link with the address. While no link has it, as during a DHCP renewal, the last known MTU. */
+  /** MTU of the link with the address. */
   underlayMtu(vtepAddress: string): number {
-    const [wanted] = ipOf([vtepAddress]);
-    const address = readAddresses(this.socket).find((entry) => entry.address.split('/')[0] === wanted);
-    const link = readLinks(this.socket).find(({ index }) => index === address?.index);
-    this.measuredMtu = Math.min(link?.mtu ?? this.measuredMtu, 65_535);
-    return this.measuredMtu;
+    return this.underlay.mtuOf(vtepAddress);
   }
 
   /** Whether the host has a route to the address. */
@@ -257,8 +256,10 @@ export class HostSide {
     }
     const strays = this.uplinks.retain(this.transfers.keys());
     differences.push(...strays.map((name) => `remove link ${name}`));
+    this.underlay.forget();
+    const addresses = readAddresses(this.socket);
     for (const networkId of this.transfers.keys()) {
-      differences.push(...this.ensureLink(networkId));
+      differences.push(...this.ensureLink(networkId, addresses));
     }
     if (this.hasIpv6) {
       this.keepAdvertisements();
@@ -364,7 +365,10 @@ export class HostSide {
       const open = ports.filter((port) => !this.reserved.has(portName(port)));
       return { networkId, transfer, ...more, ports: open };
     });
-    writeHostRecords(this.recordPath, records);
+    if (!same(records, this.written)) {
+      writeHostRecords(this.recordPath, records);
+      this.written = records;
+    }
   }
 
   private get ports(): HostPort[] {

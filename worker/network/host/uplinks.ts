@@ -3,7 +3,7 @@
 import type { Request } from '../../kernel/netlink_message.ts';
 import type { NetlinkSocket } from '../../kernel/netlink_socket.ts';
 import { deleteLink, putAddress, putNeighbour, putRoute, setLink } from '../../kernel/rtnetlink.ts';
-import { findLink, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
+import { type AddressState, findLink, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
 import { differingSysctls, writeSysctls } from '../../kernel/sysctl.ts';
 import { GATEWAY_MAC, HOST_LINK_PREFIX, hostCidr, hostLinkName } from '../desired/addressing.ts';
 import { TRANSFER_LENGTH, TRANSFER_LENGTH6, type Transfer } from '../desired/transfer.ts';
@@ -27,9 +27,15 @@ export class Uplinks {
   /**
    * Sets up the host's end if the link exists, and leaves alone what is right.
    * @param subnets that the host reaches through the link
+   * @param addresses of all links, if the caller has just read them
    * @returns what was not right, one line each
    */
-  ensure(networkId: string, { host, inside, six }: Transfer, subnets: readonly string[]): string[] {
+  ensure(
+    networkId: string,
+    { host, inside, six }: Transfer,
+    subnets: readonly string[],
+    addresses?: readonly AddressState[],
+  ): string[] {
     const name = hostLinkName(networkId);
     const link = findLink(this.socket, name);
     if (link === undefined) {
@@ -45,7 +51,7 @@ export class Uplinks {
       ...(six !== undefined && { [`net/ipv6/conf/${name}/disable_ipv6`]: '0' }),
     });
     writeSysctls(this.options.namespaceFd, sysctls);
-    const present = readAddresses(this.socket).filter(({ index }) => index === link.index);
+    const present = (addresses ?? readAddresses(this.socket)).filter(({ index }) => index === link.index);
     const missing = wanted.filter((one) => !present.some(({ address }) => address === one));
     this.socket.execute([
       ...(link.up ? [] : [setLink(link.index, true)]),

@@ -1,7 +1,8 @@
 // One routed network on this node. Keeps its namespace in the desired state: links, routes and neighbours by netlink,
-// then the nft table, and what follows from it. Changes that come during a run share the next one.
+// then the nft table, and what follows from it. Changes that come during a run share the next one. A node may have
+// hundreds of networks, so each works in its own turn of the event loop.
 import { Semaphore } from '../../../shared/async/semaphore.ts';
-import { type Sliced, inSlices } from '../../../shared/async/slices.ts';
+import { type Sliced, inSlices, ownTurn } from '../../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
@@ -214,6 +215,7 @@ export class NetworkNamespace implements TaskNetwork {
   private async compare(): Promise<{ readonly changes: readonly Change[]; readonly differences: string[] }> {
     const { clock, balancer } = this.dependencies;
     const { path } = this.options;
+    await ownTurn(clock);
     const { view } = this;
     // A change that is on its way is no drift.
     if (view === undefined || !this.applied.isOpen || !this.runner.isIdle || this.closed) {
@@ -241,6 +243,7 @@ export class NetworkNamespace implements TaskNetwork {
   async destroy(): Promise<void> {
     await this.end();
     await this.dependencies.host.withdraw(this.networkId);
+    await ownTurn(this.dependencies.clock);
     this.leaveNamespace();
     removeNamespace(this.options.path);
     this.dependencies.host.releaseTransfer(this.networkId);
@@ -283,6 +286,7 @@ export class NetworkNamespace implements TaskNetwork {
 
   private async reconcile(): Promise<void> {
     await this.options.previous;
+    await ownTurn(this.dependencies.clock);
     this.carried.measure();
     const { view } = this;
     if (view === undefined || !this.canApply || this.closed) {

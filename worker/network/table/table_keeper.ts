@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { Semaphore } from '../../../shared/async/semaphore.ts';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
@@ -13,6 +14,8 @@ import { type NftTable, renderDelta, renderTable } from './nft_table.ts';
 
 /** Wait after the last change before the listing is taken, because the listing costs a process. */
 const RECORD_DELAY_MS = 1000;
+/** Hundreds of tables may have changed together, as when a node is lost. */
+const recordings = new Semaphore(2);
 
 export interface TableKeeperDependencies {
   readonly clock: Clock;
@@ -83,6 +86,12 @@ export class TableKeeper {
   /** Takes the kernel's listing of the last applied table as the reference for `verify`. */
   private async record(): Promise<void> {
     this.timer?.cancel();
+    if (this.listing === undefined) {
+      await recordings.run(() => this.recordNow());
+    }
+  }
+
+  private async recordNow(): Promise<void> {
     const table = this.known;
     if (table === undefined || this.listing !== undefined) {
       return;
