@@ -1,7 +1,7 @@
 // What a balancer must do. Two programs balance by the same desired state. `nft` needs only the namespace's table.
 // `ipvs` (ipvs_balancer.ts) sets marks in that table and programs IPVS services.
 import type { DesiredBalance } from '../desired/balance.ts';
-import { type BalanceRules, nftBalanceRules } from '../table/nft_network.ts';
+import { type BalanceRules, nftBalanceRules } from '../table/nft_balance.ts';
 
 export type BalancerProgram = 'nft' | 'ipvs';
 

@@ -15,7 +15,7 @@ import { NETLINK_GENERIC, NetlinkSocket } from '../../kernel/netlink_socket.ts';
 import { differingSysctls, writeSysctls } from '../../kernel/sysctl.ts';
 import { balancerUnavailable } from '../errors.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
-import type { BalanceRules } from '../table/nft_network.ts';
+import type { BalanceRules } from '../table/nft_balance.ts';
 import type { Balancer } from './balancer.ts';
 import { type IpvsEntry, type IpvsTable, diffIpvs, ipvsRules, desiredIpvs, sameTable } from './ipvs_table.ts';
 

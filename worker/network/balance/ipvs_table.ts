@@ -6,7 +6,7 @@ import { describeService } from '../../kernel/genetlink_ipvs.ts';
 import type { Request } from '../../kernel/netlink_message.ts';
 import { ipv4Number } from '../desired/addressing.ts';
 import type { Backend, DesiredBalance, BalancedPort, BalancedVip } from '../desired/balance.ts';
-import { type BalanceRules, nftBalanceRules } from '../table/nft_network.ts';
+import { type BalanceRules, nftBalanceRules } from '../table/nft_balance.ts';
 import type { NftChain, NftSet } from '../table/nft_table.ts';
 
 const SCHEDULER = 'rr';

@@ -36,14 +36,31 @@ function ownPort({ ports }: ViewEndpoint, wanted: PortConfig): Pick<Backend, 'po
   if (ports === undefined) {
     return {};
   }
-  const own = ports.filter(({ protocol }) => protocol === wanted.protocol);
+  const own = indexOf(ports);
   const held =
-    own.find(({ published }) => published === wanted.published) ??
-    own.find(({ target }) => target === wanted.target);
+    own.get(`${wanted.protocol} published ${wanted.published}`) ??
+    own.get(`${wanted.protocol} target ${wanted.target}`);
   if (held === undefined) {
     return undefined;
   }
   return held.target === wanted.target ? {} : { port: held.target };
+}
+
+/** A service may have thousands of ports, and each is looked up. */
+const indexes = new WeakMap<readonly PortConfig[], ReadonlyMap<string, PortConfig>>();
+
+/** The first port with each number. */
+function indexOf(ports: readonly PortConfig[]): ReadonlyMap<string, PortConfig> {
+  const index =
+    indexes.get(ports) ??
+    new Map(
+      ports.toReversed().flatMap((port) => [
+        [`${port.protocol} published ${port.published}`, port],
+        [`${port.protocol} target ${port.target}`, port],
+      ]),
+    );
+  indexes.set(ports, index);
+  return index;
 }
 
 /** Ports that every node of the cluster answers on. Only the ingress network has them. */
@@ -51,14 +68,18 @@ export function meshPortsOf({ ports }: ViewService): PortConfig[] {
   return ports.filter((port) => port.mode === 'ingress' && port.published !== 0);
 }
 
-/** The same ports, with the endpoints that they lead to. */
+/** The same ports, with the endpoints that they lead to. Ports with the same endpoints share their lists. */
 export function balancedMeshPorts(service: ViewService): BalancedPort[] {
-  return meshPortsOf(service).map((port) => ({
-    protocol: port.protocol,
-    published: port.published,
-    target: port.target,
-    backends: backendsOf(service.endpoints, true, port),
-    backends6: backendsOf(service.endpoints, false, port),
-    isMesh: true,
-  }));
+  const { endpoints } = service;
+  const outdated = endpoints.filter(({ ports }) => ports !== undefined);
+  const lists = new Map<string, Pick<BalancedPort, 'backends' | 'backends6'>>();
+  return meshPortsOf(service).map((port) => {
+    const key = JSON.stringify(outdated.map((endpoint) => ownPort(endpoint, port)));
+    const both = lists.get(key) ?? {
+      backends: backendsOf(endpoints, true, port),
+      backends6: backendsOf(endpoints, false, port),
+    };
+    lists.set(key, both);
+    return { protocol: port.protocol, published: port.published, target: port.target, ...both, isMesh: true };
+  });
 }

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { finished } from '../../../test/support/sliced.ts';
 import { desiredIpvs } from '../balance/ipvs_table.ts';
-import { nftBalanceRules } from '../table/nft_network.ts';
+import { nftBalanceRules } from '../table/nft_balance.ts';
 import { type TestTask, serviceOf, viewOf } from '../test/views.ts';
 import { type KernelObject, describeObject, diff, keyOf, stateOf } from './kernel_state.ts';
 import type { DesiredNetwork, NetworkInput } from './network_state.ts';

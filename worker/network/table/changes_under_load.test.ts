@@ -6,7 +6,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { applyNft } from '../../kernel/nft.ts';
 import { Fabric, sh } from '../test/fabric.ts';
-import { TABLE_NAME, nftBalanceRules } from './nft_network.ts';
+import { nftBalanceRules } from './nft_balance.ts';
+import { TABLE_NAME } from './nft_network.ts';
 import { type NftTable, renderDelta, renderTable } from './nft_table.ts';
 
 const VIP = '10.4.0.2';
@@ -32,7 +33,7 @@ socket.connect(80, '${VIP}', () => { console.log('sending'); burst(); });
 
 function tableOf(endpoints: number): NftTable {
   const backends = Array.from({ length: endpoints }, (_, at) => ({
-    address: `10.4.0.1${at}`,
+    address: `10.4.0.${10 + at}`,
     draining: false,
   }));
   const rules = nftBalanceRules({
@@ -55,7 +56,8 @@ it.runIf(process.getuid?.() === 0)('no new connection misses the balancing while
   await once(sender.stdout, 'data');
 
   for (let change = 1; change <= CHANGES; change += 1) {
-    const next = tableOf(2 + (change % 5));
+    // The fault needs a map. Up to eight endpoints have none.
+    const next = tableOf(7 + (change % 7));
     await applyNft(systemClock, namespace, renderDelta(table, next));
     table = next;
   }

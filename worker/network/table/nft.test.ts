@@ -11,7 +11,8 @@ import { ipvsRules } from '../balance/ipvs_table.ts';
 import { HostForwarding, forwardingRules } from '../host/host_forwarding.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
 import { hostTable } from './nft_host.ts';
-import { networkTable, nftBalanceRules } from './nft_network.ts';
+import { nftBalanceRules } from './nft_balance.ts';
+import { networkTable } from './nft_network.ts';
 import { type NftTable, renderDelta, renderTable } from './nft_table.ts';
 
 const root = process.getuid?.() === 0;
@@ -109,10 +110,12 @@ table inet skein {
     iifname vmap @tasks
   }
   chain vip-10-4-0-2 {
-    dnat ip to numgen inc mod 2 map { 0 : 10.4.0.11, 1 : 10.4.0.12 }
+    meta nfproto ipv4 numgen inc mod 2 0 dnat ip to 10.4.0.11
+    dnat ip to 10.4.0.12
   }
   chain port-tcp-8080 {
-    meta l4proto tcp dnat ip to numgen inc mod 2 map { 0 : 10.4.0.11, 1 : 10.4.0.12 }:80
+    meta l4proto tcp meta nfproto ipv4 numgen inc mod 2 0 dnat ip to 10.4.0.11:80
+    meta l4proto tcp dnat ip to 10.4.0.12:80
   }
   chain port-udp-5353 {
     meta l4proto udp dnat ip to 10.4.0.12:53
@@ -281,7 +284,12 @@ describe.runIf(root)('the kernel accepts', () => {
   });
 
   it('a port that leads to a different port at each endpoint, in both families', async () => {
-    const moved = [{ port: 8081 }, {}].map((own, index) => ({ ...own, draining: false, last: 11 + index }));
+    // So many endpoints get a map.
+    const moved = [{ port: 8081 }, ...Array.from({ length: 8 }, () => ({}))].map((own, index) => ({
+      ...own,
+      draining: false,
+      last: 11 + index,
+    }));
     const at = (prefix: string) =>
       moved.map(({ last, ...rest }) => ({ ...rest, address: `${prefix}${last}` }));
     const port = { protocol: 'tcp', published: 8080, target: 80 } as const;
@@ -289,8 +297,8 @@ describe.runIf(root)('the kernel accepts', () => {
     const one = { ...port, backends: all.backends.slice(0, 1), backends6: all.backends6.slice(0, 1) };
     await load(renderTable(table({ ...dual(), ports: [all] })));
     const both = await listing();
-    expect(both).toContain('map { 0 : 10.4.0.11 . 8081, 1 : 10.4.0.12 . 80 }');
-    expect(both).toContain('map { 0 : fd00:4::11 . 8081, 1 : fd00:4::12 . 80 }');
+    expect(both).toContain('map { 0 : 10.4.0.11 . 8081, 1 : 10.4.0.12 . 80, ');
+    expect(both).toContain('map { 0 : fd00:4::11 . 8081, 1 : fd00:4::12 . 80, ');
     await load(renderDelta(table({ ...dual(), ports: [all] }), table({ ...dual(), ports: [one] })));
     const single = await listing();
     expect(single).toContain('dnat ip to 10.4.0.11:8081');

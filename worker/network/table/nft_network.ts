@@ -1,131 +1,13 @@
-// The nft table of a network's namespace: virtual IPs and ports lead to serving endpoints, mesh connections are marked
-// by their origin, and source addresses are replaced where needed. Pure.
-import { isIPv4 } from 'node:net';
+// The nft table of a network's namespace: the balancer's rules, marks for the origin of mesh connections, and source
+// addresses that are replaced where needed. Pure.
 import { TASK_LINKS, UPLINK, VXLAN_LINK } from '../desired/addressing.ts';
-import type { Backend, DesiredBalance, BalancedPort, BalancedVip } from '../desired/balance.ts';
+import type { DesiredBalance } from '../desired/balance.ts';
 import type { HairpinCaller } from '../desired/hairpin.ts';
 import { meshSourceRules } from './mesh_source.ts';
+import type { BalanceRules } from './nft_balance.ts';
 import type { NftChain, NftSet, NftTable } from './nft_table.ts';
 
 export const TABLE_NAME = 'skein';
-
-/** The part of the table that depends on the balancer. */
-export interface BalanceRules {
-  readonly sets: ReadonlyMap<string, NftSet>;
-  readonly chains: ReadonlyMap<string, NftChain>;
-}
-
-export type AddressFamily = 4 | 6;
-const BOTH: readonly AddressFamily[] = [4, 6];
-
-/**
- * Balancing by nft itself: a verdict map leads to one chain per virtual IP or port, which picks the endpoint.
- * @param families that nft balances; another program balances the rest
- */
-export function nftBalanceRules(balance: DesiredBalance, families = BOTH): BalanceRules {
-  const vips = new Map<string, string>();
-  const vips6 = new Map<string, string>();
-  const ports = new Map<string, string>();
-  const picks = new Map<string, NftChain>();
-  const hasV4 = families.includes(4);
-  const hasV6 = families.includes(6) && balance.hairpin6 !== undefined;
-  const made = hasV4 ? madeChains : madeChains6;
-  for (const vip of balance.vips) {
-    const isV4 = isIPv4(vip.address);
-    const chain = !(isV4 ? hasV4 : hasV6) ? undefined : chainOf(vip, made, () => vipChain(vip));
-    if (chain !== undefined) {
-      (isV4 ? vips : vips6).set(vip.address, `goto ${chain.name}`);
-      picks.set(chain.name, chain.chain);
-    }
-  }
-  for (const port of balance.ports) {
-    const chain = chainOf(port, made, () => portChain(port, hasV4, hasV6));
-    if (chain !== undefined) {
-      ports.set(`${port.protocol} . ${port.published}`, `goto ${chain.name}`);
-      picks.set(chain.name, chain.chain);
-    }
-  }
-  const rules = [
-    ...(hasV4 ? ['meta l4proto { tcp, udp, sctp } ip daddr vmap @vips'] : []),
-    ...(hasV6 ? ['meta l4proto { tcp, udp, sctp } ip6 daddr vmap @vips6'] : []),
-    `iifname "${UPLINK}" fib daddr type local meta l4proto . th dport vmap @ports`,
-  ];
-  return {
-    sets: new Map<string, NftSet>([
-      ...(hasV4 ? [['vips', { kind: 'map', type: 'ipv4_addr : verdict', elements: vips }] as const] : []),
-      ...(hasV6 ? [['vips6', { kind: 'map', type: 'ipv6_addr : verdict', elements: vips6 }] as const] : []),
-      ['ports', { kind: 'map', type: 'inet_proto . inet_service : verdict', elements: ports }],
-    ]),
-    chains: new Map<string, NftChain>([
-      ...picks,
-      ['translate', { hook: 'type nat hook prerouting priority dstnat; policy accept;', rules }],
-      // A packet that is in the first chain while a change commits may find no endpoint there, and would be refused. The
-      // kernel takes only such untranslated packets to the next chain, which sees the complete change.
-      ['translate-again', { hook: 'type nat hook prerouting priority dstnat + 1; policy accept;', rules }],
-    ]),
-  };
-}
-
-interface NamedChain {
-  readonly name: string;
-  readonly chain: NftChain;
-}
-
-/**
- * Chains by what they were made from. Unchanged services keep their chain object, so that no texts are compared. One
- * map is for tables of both families, the other for those of IPv6 alone.
- */
-const madeChains = new WeakMap<object, NamedChain>();
-const madeChains6 = new WeakMap<object, NamedChain>();
-
-/** Undefined if no endpoint serves. */
-function chainOf(
-  balanced: object,
-  memory: WeakMap<object, NamedChain>,
-  make: () => NamedChain,
-): NamedChain | undefined {
-  const made = memory.get(balanced) ?? make();
-  memory.set(balanced, made);
-  return made.chain.rules.length === 0 ? undefined : made;
-}
-
-function vipChain({ address, backends }: BalancedVip): NamedChain {
-  const serving = servingOf(backends);
-  const rules = serving.length === 0 ? [] : [pick(serving)];
-  return { name: `vip-${address.replaceAll(/[.:]/g, '-')}`, chain: { hook: '', rules } };
-}
-
-function portChain(port: BalancedPort, hasV4: boolean, hasV6: boolean): NamedChain {
-  const { protocol, published, target, backends, backends6 } = port;
-  const rules = [hasV4 ? servingOf(backends) : [], hasV6 ? servingOf(backends6) : []]
-    .filter((serving) => serving.length > 0)
-    .map((serving) => `meta l4proto ${protocol} ${pick(serving, target)}`);
-  return { name: `port-${protocol}-${published}`, chain: { hook: '', rules } };
-}
-
-function servingOf(backends: readonly Backend[]): Backend[] {
-  return backends.filter(({ draining }) => !draining);
-}
-
-/**
- * Round robin over new connections. Later packets follow their conntrack entry and never come here.
- * @param target of a published port; absent: the destination port stays unchanged
- */
-function pick(backends: readonly Backend[], target?: number): string {
-  const [only] = backends;
-  const isV4 = isIPv4(only?.address ?? '');
-  const family = isV4 ? 'ip' : 'ip6';
-  if (only !== undefined && backends.length === 1) {
-    const { address, port = target } = only;
-    return `dnat ${family} to ${port === undefined ? address : `${isV4 ? address : `[${address}]`}:${port}`}`;
-  }
-  const isMixed = backends.some(({ port }) => port !== undefined);
-  const choices = backends.map(
-    ({ address, port = target }, index) => `${index} : ${address}${isMixed ? ` . ${port}` : ''}`,
-  );
-  const suffix = isMixed || target === undefined ? '' : `:${target}`;
-  return `dnat ${family} to numgen inc mod ${backends.length} map { ${choices.join(', ')} }${suffix}`;
-}
 
 /** Pairs of caller and called task for which the source address is replaced. */
 export function hairpinSet(type: 'ipv4_addr' | 'ipv6_addr', callers: readonly HairpinCaller[]): NftSet {

@@ -2,7 +2,7 @@
 // families, and names have AAAA records. Root only.
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Fabric, ask, call, identityOf, sh, checkNetworks } from './fabric.ts';
+import { Fabric, applyView, ask, call, identityOf, sh, checkNetworks } from './fabric.ts';
 import { type TestTask, requestOf, serviceOf, viewOf } from './views.ts';
 
 const root = process.getuid?.() === 0;
@@ -39,20 +39,7 @@ describe.runIf(root)('a network with IPv6', () => {
 
   async function show(states?: readonly TestTask['state'][]): Promise<void> {
     const next = view(states);
-    await Promise.all(
-      fabric.hosts.map(
-        ({ plane }) =>
-          new Promise<void>((resolve) => {
-            const off = plane.onApplied((id, seen) => {
-              if (id === NET && seen >= next.version) {
-                off();
-                resolve();
-              }
-            });
-            plane.setView(next);
-          }),
-      ),
-    );
+    await Promise.all(fabric.hosts.map((host) => applyView(host, next)));
   }
 
   beforeAll(async () => {

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
+import type { NetworkView } from '../../../shared/model/view.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { connectSocket, openSocket } from '../../kernel/socket.ts';
 import { LinuxNetworkPlane, type LinuxNetworkPlaneOptions } from '../plane.ts';
@@ -225,6 +226,19 @@ export function callUdp(
     socket.bind({ fd: openSocket(namespace, 'udp', '0.0.0.0', 0) });
     socket.connect(port, address, send);
   }).finally(() => socket.close());
+}
+
+/** Resolves when the host's kernel matches the view. */
+export function applyView({ plane }: Host, view: NetworkView): Promise<void> {
+  return new Promise((resolve) => {
+    const off = plane.onApplied((networkId, version) => {
+      if (networkId === view.networkId && version >= view.version) {
+        off();
+        resolve();
+      }
+    });
+    plane.setView(view);
+  });
 }
 
 /** Compares the kernel with the desired state. Returns what differed, by network; networks without a difference are left out. */

@@ -3,7 +3,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { returnTable } from '../desired/addressing.ts';
-import { Fabric, type Host, ask, call, checkNetworks, identityOf, sh } from './fabric.ts';
+import { Fabric, type Host, applyView, ask, call, checkNetworks, identityOf, sh } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 
 const NODES = process.env['SKEIN_LONG_TESTS'] === '1' ? 5_000 : 1_000;
@@ -43,26 +43,14 @@ describe.runIf(process.getuid?.() === 0)(`a mesh of ${NODES} nodes`, () => {
     return viewOf([entry, fabric.host(2), ...others], INGRESS, '10.4.0.0/24', services, more);
   }
 
-  function apply({ plane }: Host, next: NetworkView): Promise<void> {
-    return new Promise((resolve) => {
-      const off = plane.onApplied((_, seen) => {
-        if (seen >= next.version) {
-          off();
-          resolve();
-        }
-      });
-      plane.setView(next);
-    });
-  }
-
   function namespaceOf({ execRoot }: Host): string {
     return `${execRoot}/netns/net-${INGRESS}`;
   }
 
   it('is set up in slices', async () => {
     const counts = new Set<string>();
-    await apply(entry, view(3, 3));
-    const applied = apply(entry, view(3, NODES));
+    await applyView(entry, view(3, 3));
+    const applied = applyView(entry, view(3, NODES));
     // In one turn, there would be only the counts before and after.
     const look = (): number => counts.add(sh(namespaceOf(entry), 'ip rule | wc -l')).size;
     await expect.poll(look, { interval: 1, timeout: 10_000 }).toBe(3);
@@ -74,7 +62,7 @@ describe.runIf(process.getuid?.() === 0)(`a mesh of ${NODES} nodes`, () => {
       const delays = monitorEventLoopDelay({ resolution: 1 });
       delays.enable();
       const before = process.cpuUsage();
-      await apply(fabric.host(2), next);
+      await applyView(fabric.host(2), next);
       const { user, system } = process.cpuUsage(before);
       delays.disable();
       return { ms: Math.round((user + system) / 1000), turnMs: Math.round(delays.max / 1e6) };
@@ -101,7 +89,7 @@ describe.runIf(process.getuid?.() === 0)(`a mesh of ${NODES} nodes`, () => {
 
   it('has working shortcuts after the first nodes of a group have left', async () => {
     const host = fabric.host(2);
-    await apply(host, view(70, NODES));
+    await applyView(host, view(70, NODES));
     const path = namespaceOf(host);
     for (const [family, client] of [
       ['-4', '203.0.113.9'],
