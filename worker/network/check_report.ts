@@ -43,15 +43,19 @@ export async function compareParts(
   return findings;
 }
 
-/** @param peers how encrypted networks reach their other nodes */
+/**
+ * @param peers how encrypted networks reach their other nodes
+ * @param around CIDRs that the host's own routes lead to
+ */
 export function reportOf(
   findings: readonly Finding[],
   networks: readonly {
     readonly networkId: Id;
     readonly view: NetworkView | undefined;
-    problems(): readonly string[];
+    problems(around: readonly string[]): readonly string[];
   }[],
   peers: ReadonlyMap<Id, readonly PeerReport[]>,
+  around: readonly string[],
 ): readonly NetworkReport[] {
   const found = (networkId: Id): Pick<NetworkReport, 'differences' | 'problems' | 'silentTunnels'> => {
     const own = findings.filter((finding) => finding.networkId === networkId);
@@ -73,7 +77,7 @@ export function reportOf(
         name: view?.name ?? '',
         version: view?.version ?? 0,
         ...rest,
-        problems: [...problems, ...network.problems()],
+        problems: [...problems, ...network.problems(around)],
         ...(reached === undefined ? {} : { peers: reached }),
       };
     }),

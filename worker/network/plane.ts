@@ -369,7 +369,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
       identity === undefined ? [] : checkTunnels({ clock, host }, identity, networks),
     ]);
     const ofHost = { networkId: HOST_PART, differences: [], problems: host.problems };
-    return reportOf([...findings, ofHost, ...silent], networks, peers);
+    return reportOf([...findings, ofHost, ...silent], networks, peers, host.networksAround());
   }
 
   private parts(): readonly (readonly [networkId: Id, part: ComparedPart])[] {

@@ -1,5 +1,5 @@
 // The endpoints that virtual IPs and published ports lead to, and the port at each. Pure.
-import type { PortConfig } from '../../../shared/model/endpoint.ts';
+import type { PortConfig, PortProtocol } from '../../../shared/model/endpoint.ts';
 import type { ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
 import { ipv4Of, ipv6Of } from './addressing.ts';
 import type { Backend, BalancedPort } from './balance.ts';
@@ -36,30 +36,31 @@ function ownPort({ ports }: ViewEndpoint, wanted: PortConfig): Pick<Backend, 'po
   if (ports === undefined) {
     return {};
   }
-  const own = indexOf(ports);
-  const held =
-    own.get(`${wanted.protocol} published ${wanted.published}`) ??
-    own.get(`${wanted.protocol} target ${wanted.target}`);
+  const { byPublished, byTarget } = indexOf(ports, wanted.protocol);
+  const held = byPublished.get(wanted.published) ?? byTarget.get(wanted.target);
   if (held === undefined) {
     return undefined;
   }
   return held.target === wanted.target ? {} : { port: held.target };
 }
 
-/** A service may have thousands of ports, and each is looked up. */
-const indexes = new WeakMap<readonly PortConfig[], ReadonlyMap<string, PortConfig>>();
-
 /** The first port with each number. */
-function indexOf(ports: readonly PortConfig[]): ReadonlyMap<string, PortConfig> {
-  const index =
-    indexes.get(ports) ??
-    new Map(
-      ports.toReversed().flatMap((port) => [
-        [`${port.protocol} published ${port.published}`, port],
-        [`${port.protocol} target ${port.target}`, port],
-      ]),
-    );
-  indexes.set(ports, index);
+type PortIndex = Readonly<Record<'byPublished' | 'byTarget', ReadonlyMap<number, PortConfig>>>;
+
+/** A service may have thousands of ports, and each is looked up. */
+const indexes = new WeakMap<readonly PortConfig[], Partial<Record<PortProtocol, PortIndex>>>();
+
+function indexOf(ports: readonly PortConfig[], protocol: PortProtocol): PortIndex {
+  const known = indexes.get(ports);
+  if (known?.[protocol] !== undefined) {
+    return known[protocol];
+  }
+  const own = ports.filter((port) => port.protocol === protocol).reverse();
+  const index = {
+    byPublished: new Map(own.map((port) => [port.published, port])),
+    byTarget: new Map(own.map((port) => [port.target, port])),
+  };
+  indexes.set(ports, { ...known, [protocol]: index });
   return index;
 }
 

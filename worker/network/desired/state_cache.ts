@@ -157,10 +157,12 @@ function changedPieces(
 
 /** Of both families. */
 export function balancedAddresses({ vips, ports }: Pick<DesiredPiece, 'vips' | 'ports'>): string[] {
-  return [
-    ...vips.flatMap(({ backends }) => backends),
-    ...ports.flatMap(({ backends, backends6 }) => [...backends, ...backends6]),
-  ].map(({ address }) => address);
+  // The ports of a range share their lists.
+  const lists = new Set([
+    ...vips.map(({ backends }) => backends),
+    ...ports.flatMap(({ backends, backends6 }) => [backends, backends6]),
+  ]);
+  return [...lists].flat().map(({ address }) => address);
 }
 
 /** Compares all fields that matter here. Written by hand, because a thousand endpoints are compared at every change. */

@@ -9,7 +9,7 @@ import { IPV6_MTU_MIN, overlayMtu, underlayProblems } from '../desired/underlay.
 /** An uplink is an ordinary Ethernet segment inside the machine. */
 const UPLINK_MTU = 1500;
 
-type Underlay = Pick<HostSide, 'kernelHasIpv6' | 'underlayMtu' | 'hasRoute' | 'networksAround'>;
+type Underlay = Pick<HostSide, 'kernelHasIpv6' | 'underlayMtu' | 'hasRoute'>;
 
 export class CarriedView {
   private readonly host: Underlay;
@@ -77,15 +77,15 @@ export class CarriedView {
     }
   }
 
-  /** What keeps the network from working here, one line each. */
-  problems(): string[] {
+  /** What keeps the network from working here, one line each. @param around see `HostSide.networksAround` */
+  problems(around: readonly string[]): string[] {
     const { told, identity, host, overlay } = this;
     return told === undefined || identity === undefined
       ? []
       : underlayProblems(told, {
           ...{ identity, mtu: overlay },
           hasRoute: (address) => host.hasRoute(address),
-          around: host.networksAround(),
+          around,
         });
   }
 

@@ -132,8 +132,8 @@ export class NetworkNamespace implements TaskNetwork {
   }
 
   /** What keeps this network from working here, one line each. It is found out now, and skein cannot repair it. */
-  problems(): string[] {
-    return [...this.carried.problems(), ...this.refused.problems()];
+  problems(around: readonly string[]): string[] {
+    return [...this.carried.problems(around), ...this.refused.problems()];
   }
 
   /** Settles when what was set before this call is in the kernel; rejects when the kernel refused it. */
