@@ -1,5 +1,4 @@
 // Ports published in ingress mode. Each protocol and number has one owner in the whole cluster.
-import type { ClusterPort } from '../../shared/model/cluster_ports.ts';
 import type { PortProtocol } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 
@@ -8,20 +7,18 @@ const DYNAMIC_PORT_LOW = 30000;
 const DYNAMIC_PORT_HIGH = 32767;
 const DYNAMIC_PORT_COUNT = DYNAMIC_PORT_HIGH - DYNAMIC_PORT_LOW + 1;
 
-export type ReservedPort = Pick<ClusterPort, 'protocol' | 'port'>;
-
 export class PortPool {
   private readonly holders = new Map<string, Id>();
   /** Next-fit, so that a released port rests before another service gets it. */
   private readonly next = new Map<PortProtocol, number>();
 
   holder(protocol: PortProtocol, port: number): Id | undefined {
-    return this.holders.get(keyOf(protocol, port));
+    return this.holders.get(portKey(protocol, port));
   }
 
   /** True when the owner now holds the port. */
   claim(protocol: PortProtocol, port: number, owner: Id): boolean {
-    const key = keyOf(protocol, port);
+    const key = portKey(protocol, port);
     const holder = this.holders.get(key);
     if (holder !== undefined && holder !== owner) {
       return false;
@@ -32,22 +29,21 @@ export class PortPool {
 
   /** True when the port became free. */
   release(protocol: PortProtocol, port: number, owner: Id): boolean {
-    const key = keyOf(protocol, port);
+    const key = portKey(protocol, port);
     return this.holders.get(key) === owner && this.holders.delete(key);
   }
 
   /**
    * Takes a port of the dynamic range; undefined when all are in use.
-   * @param reserved ports to skip
+   * @param reserved ports to skip, by `portKey`
    */
-  take(protocol: PortProtocol, owner: Id, reserved: readonly ReservedPort[]): number | undefined {
+  take(protocol: PortProtocol, owner: Id, reserved: ReadonlySet<string>): number | undefined {
     const start = this.next.get(protocol) ?? 0;
     for (let step = 0; step < DYNAMIC_PORT_COUNT; step += 1) {
       const offset = (start + step) % DYNAMIC_PORT_COUNT;
       const port = DYNAMIC_PORT_LOW + offset;
-      const isReserved = reserved.some((one) => one.protocol === protocol && one.port === port);
-      if (!isReserved && this.holder(protocol, port) === undefined) {
-        this.holders.set(keyOf(protocol, port), owner);
+      if (!reserved.has(portKey(protocol, port)) && this.holder(protocol, port) === undefined) {
+        this.holders.set(portKey(protocol, port), owner);
         this.next.set(protocol, (offset + 1) % DYNAMIC_PORT_COUNT);
         return port;
       }
@@ -56,6 +52,6 @@ export class PortPool {
   }
 }
 
-function keyOf(protocol: PortProtocol, port: number): string {
+export function portKey(protocol: PortProtocol, port: number): string {
   return `${protocol}:${port}`;
 }

@@ -10,7 +10,7 @@ import type { ReadView, StoreChange } from '../store/api.ts';
 import { hostOf, type Cidr, type IpAddress, parseCidr } from '../../shared/model/cidr.ts';
 import { AddressPool } from './address_pool.ts';
 import { NumberPool } from './number_pool.ts';
-import { PortPool } from './port_pool.ts';
+import { PortPool, portKey } from './port_pool.ts';
 
 /** The nodes' inner addresses and MACs carry the index in 16 bits, some of which are reserved. */
 const OVERLAY_INDEX_LOW = 1;
@@ -260,10 +260,10 @@ export class UsedAddresses {
 
   private movePorts(owner: Id, before: Service | undefined, after: Service | undefined): FreedKey[] {
     const kept = after === undefined ? [] : publishedPorts(after);
+    const staying = new Set(kept.map(({ protocol, published }) => portKey(protocol, published)));
     const freed: FreedKey[] = [];
     for (const { protocol, published } of before === undefined ? [] : publishedPorts(before)) {
-      const stays = kept.some((port) => port.protocol === protocol && port.published === published);
-      if (!stays && this.ports.release(protocol, published, owner)) {
+      if (!staying.has(portKey(protocol, published)) && this.ports.release(protocol, published, owner)) {
         freed.push(`port:${protocol}:${published}`, `port:${protocol}`);
       }
     }
