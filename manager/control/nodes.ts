@@ -4,7 +4,8 @@ import type { Node, NodeSpec } from '../../shared/model/node.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { ControlService, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import { MAX_CHANGES_PER_TRANSACTION, type WriteTransaction } from '../store/api.ts';
+import type { WriteTransaction } from '../store/api.ts';
+import { firstBatch, taskWeight } from '../store/weight.ts';
 import type { CallRunner } from './call_runner.ts';
 import { invalid, outOfSequence, precondition } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
@@ -67,7 +68,7 @@ export class NodeCalls {
     });
     // A node may have more tasks than one transaction takes. The rest follows in further ones.
     const { view } = this.calls.store;
-    for (let left = view.tasksByNode(id).length; left > 0; left -= MAX_CHANGES_PER_TRANSACTION) {
+    for (let left = view.tasksByNode(id).length; left > 0; left -= 1) {
       if (!hasLiveTasks(view.tasksByNode(id))) {
         break;
       }
@@ -141,7 +142,7 @@ function expiryOf(node: Node, now: number, lifetimeMs: number): number {
 /** Orphans as many of the node's tasks as one transaction takes. */
 export function orphanTasks(tx: WriteTransaction, nodeId: Id): void {
   const live = tx.tasksByNode(nodeId).filter((task) => !isTerminal(task.status.state));
-  for (const task of live.slice(0, MAX_CHANGES_PER_TRANSACTION)) {
+  for (const task of firstBatch(live, taskWeight)) {
     tx.update('task', {
       ...task,
       status: {

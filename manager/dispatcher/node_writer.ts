@@ -4,7 +4,8 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeDescription } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import { isTerminal, taskStateRank } from '../../shared/model/task.ts';
-import { MAX_CHANGES_PER_TRANSACTION, type Store, type WriteTransaction } from '../store/api.ts';
+import type { Store, WriteTransaction } from '../store/api.ts';
+import { firstBatch, inBatches, nodeWeight, taskWeight } from '../store/weight.ts';
 import { nodeRemoved } from './errors.ts';
 
 export interface ReadyNode {
@@ -72,15 +73,12 @@ export async function writeDown(store: Store, nodeId: Id, isLost: () => boolean)
  * later registration is also written later.
  */
 export async function writeUnknown(store: Store, nodeIds: readonly Id[]): Promise<void> {
-  const parts: (readonly Id[])[] = [];
-  for (let start = 0; start < nodeIds.length; start += MAX_CHANGES_PER_TRANSACTION) {
-    parts.push(nodeIds.slice(start, start + MAX_CHANGES_PER_TRANSACTION));
-  }
+  const nodes = nodeIds.flatMap((nodeId) => store.view.get('node', nodeId) ?? []);
   const message = 'the leader changed: waiting for the node to register';
-  const writes = parts.map((part) =>
+  const writes = Array.from(inBatches(nodes, nodeWeight), (part) =>
     store.update((tx) => {
-      for (const nodeId of part) {
-        const node = tx.get('node', nodeId);
+      for (const { id } of part) {
+        const node = tx.get('node', id);
         if (node?.status.state === 'ready') {
           write(tx, node, { ...node, status: { ...node.status, state: 'unknown', message } });
         }
@@ -96,14 +94,15 @@ export async function writeOrphans(store: Store, nodeId: Id, isGone: () => boole
   while (more) {
     more = await store.update((tx) => {
       const tasks = isGone() ? tx.tasksByNode(nodeId).filter(({ status }) => isOrphan(status.state)) : [];
-      for (const task of tasks.slice(0, MAX_CHANGES_PER_TRANSACTION)) {
+      const batch = firstBatch(tasks, taskWeight);
+      for (const task of batch) {
         const message = 'the node was down for too long';
         tx.update('task', {
           ...task,
           status: { ...task.status, state: 'orphaned', timestamp: tx.now, message },
         });
       }
-      return tasks.length > MAX_CHANGES_PER_TRANSACTION;
+      return tasks.length > batch.length;
     });
   }
 }

@@ -4,10 +4,10 @@ import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task, type TaskState, taskStateRank } from '../../shared/model/task.ts';
-import { MAX_TRANSACTION_WEIGHT, taskWeight } from '../../shared/model/task_weight.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type WriteTransaction } from '../store/api.ts';
+import { MAX_TRANSACTION_WEIGHT, newTaskWeight, serviceWeight, taskWeight } from '../store/weight.ts';
 import { isUnassigned } from './instance.ts';
 import { newTask } from './new_task.ts';
 import type { Change, Step } from './plan.ts';
@@ -17,14 +17,14 @@ class Budget {
   private changes = MAX_CHANGES_PER_TRANSACTION;
   private bytes = MAX_TRANSACTION_WEIGHT;
 
-  /** Takes room for `changes` writes of `bytes` each; false when too little is left. The first call always succeeds. */
+  /** Takes room for `changes` writes of `bytes` together; false when too little is left. The first call always succeeds. */
   take(changes: number, bytes: number): boolean {
     const first = this.changes === MAX_CHANGES_PER_TRANSACTION;
-    if (!first && (changes > this.changes || changes * bytes > this.bytes)) {
+    if (!first && (changes > this.changes || bytes > this.bytes)) {
       return false;
     }
     this.changes -= changes;
-    this.bytes -= changes * bytes;
+    this.bytes -= bytes;
     return true;
   }
 }
@@ -40,7 +40,8 @@ export function applySteps(
   const cluster = [...tx.all('cluster')][0];
   let applied = 0;
   for (const step of steps) {
-    if (!budget.take(step.changes.length, stepWeight(tx, service, step))) {
+    const weight = step.changes.reduce((sum, change) => sum + changeWeight(tx, service, change), 0);
+    if (!budget.take(step.changes.length, weight)) {
       break;
     }
     for (const change of step.changes) {
@@ -51,15 +52,15 @@ export function applySteps(
   return applied;
 }
 
-/** Weight of the heaviest object that the step writes. */
-function stepWeight(tx: WriteTransaction, service: Service | undefined, step: Step): number {
-  let weight = service === undefined ? 0 : taskWeight(service.spec.task);
-  for (const change of step.changes) {
-    const task =
-      change.kind === 'desire' || change.kind === 'orphan' ? tx.get('task', change.taskId) : undefined;
-    weight = Math.max(weight, task === undefined ? 0 : taskWeight(task.spec));
+function changeWeight(tx: WriteTransaction, service: Service | undefined, change: Change): number {
+  if ('taskId' in change) {
+    const task = tx.get('task', change.taskId);
+    return task === undefined ? 0 : taskWeight(task);
   }
-  return weight;
+  if (service === undefined) {
+    return 0;
+  }
+  return change.kind === 'create' ? newTaskWeight(service) : serviceWeight(service);
 }
 
 function applyChange(

@@ -9,6 +9,7 @@ import { addResources, fitsBeside, noTotals, reservationsOf } from '../../shared
 import type { Placement } from '../../shared/model/service.ts';
 import { type ContainerTask, isTerminal, type Task } from '../../shared/model/task.ts';
 import type { ReadView, StoreChange, WriteTransaction } from '../store/api.ts';
+import { firstBatch, taskWeight } from '../store/weight.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { raiseDesiredState } from './apply.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
@@ -136,7 +137,7 @@ export class ConstraintEnforcer implements Startable {
       { node: id, tasks: done.map(({ taskId }) => taskId) },
       'tasks leave a node that no longer meets their constraints or reservations',
     );
-    if (evictions.length > EVICTIONS_PER_TRANSACTION) {
+    if (evictions.length > done.length) {
       this.dirty.add(id);
       this.loop.wake();
     }
@@ -155,7 +156,14 @@ function evictionsFrom(view: ReadView, nodeId: Id): readonly Eviction[] {
 }
 
 function evict(tx: WriteTransaction, nodeId: Id): readonly Eviction[] {
-  const evictions = evictionsFrom(tx, nodeId).slice(0, EVICTIONS_PER_TRANSACTION);
+  const evictions = firstBatch(
+    evictionsFrom(tx, nodeId).slice(0, EVICTIONS_PER_TRANSACTION),
+    ({ taskId }) => {
+      const task = tx.get('task', taskId);
+      // It is written twice.
+      return task === undefined ? 0 : 2 * taskWeight(task);
+    },
+  );
   for (const { taskId, reason } of evictions) {
     raiseDesiredState(tx, taskId, 'shutdown');
     const task = tx.get('task', taskId);

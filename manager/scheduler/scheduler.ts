@@ -7,14 +7,9 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
-import { MAX_TRANSACTION_WEIGHT, taskWeight } from '../../shared/model/task_weight.ts';
 import type { Random } from '../../shared/random.ts';
-import {
-  MAX_CHANGES_PER_TRANSACTION,
-  type Store,
-  type StoreChange,
-  type WriteTransaction,
-} from '../store/api.ts';
+import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
+import { inBatches, taskWeight } from '../store/weight.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import type { Advisor } from './advisor.ts';
@@ -180,8 +175,8 @@ export class Scheduler implements Startable {
   /** Starts all transactions at once, so that the store can put them into few raft entries. */
   private async write(assignments: readonly Assignment[], unplaced: readonly Explained[]): Promise<void> {
     const results = await Promise.allSettled([
-      ...inBatches(assignments).map((batch) => this.assign(batch)),
-      ...inBatches(unplaced).map((batch) => this.explain(batch)),
+      ...batchesOf(assignments).map((batch) => this.assign(batch)),
+      ...batchesOf(unplaced).map((batch) => this.explain(batch)),
     ]);
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) {
@@ -263,23 +258,6 @@ function isNews({ task, explanation, blockedBy }: Explained): boolean {
   return task.status.error !== explanation || task.status.blockedBy !== blockedBy;
 }
 
-/** Splits by number and size, so that each transaction fits into a raft entry. */
-function inBatches<T extends { readonly task: Task }>(items: readonly T[]): readonly (readonly T[])[] {
-  const batches: T[][] = [];
-  let batch: T[] = [];
-  let weight = 0;
-  for (const item of items) {
-    const itemWeight = taskWeight(item.task.spec);
-    if (
-      batch.length > 0 &&
-      (batch.length >= MAX_CHANGES_PER_TRANSACTION || weight + itemWeight > MAX_TRANSACTION_WEIGHT)
-    ) {
-      batches.push(batch);
-      batch = [];
-      weight = 0;
-    }
-    batch.push(item);
-    weight += itemWeight;
-  }
-  return batch.length === 0 ? batches : [...batches, batch];
+function batchesOf<T extends { readonly task: Task }>(items: readonly T[]): readonly (readonly T[])[] {
+  return [...inBatches(items, ({ task }) => taskWeight(task))];
 }

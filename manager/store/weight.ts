@@ -1,0 +1,77 @@
+// Estimates how many bytes objects take in a raft entry, so that control loops split their batches below the limit. A
+// batch above it would be refused at every try.
+import type { Node } from '../../shared/model/node.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { MAX_CHANGES_PER_TRANSACTION } from './api.ts';
+
+/** Bytes of an object without the parts that users can make large. Generous on purpose. */
+const OVERHEAD_BYTES = 2048;
+
+/** Most bytes of objects in one transaction. Well below the limit for an entry, 1.5 MiB. */
+export const MAX_TRANSACTION_WEIGHT = 1024 * 1024;
+
+/** By part. Siblings share their parts, and so do the versions of an object. */
+const weights = new WeakMap<object, number>();
+
+function weightOf(part: object | undefined): number {
+  if (part === undefined) {
+    return 0;
+  }
+  let weight = weights.get(part);
+  if (weight === undefined) {
+    // JSON is wider than the wire form, but counts UTF-16 units: twice its length is never too small.
+    weight = 2 * JSON.stringify(part).length;
+    weights.set(part, weight);
+  }
+  return weight;
+}
+
+export function taskWeight(task: Task): number {
+  const { spec, labels, endpoint, status } = task;
+  const ports = status.ports.length === 0 ? 0 : weightOf(status.ports);
+  return OVERHEAD_BYTES + weightOf(spec) + weightOf(labels) + weightOf(endpoint) + ports;
+}
+
+/** The task has no endpoint yet. */
+export function newTaskWeight({ spec }: Service): number {
+  return OVERHEAD_BYTES + weightOf(spec.task) + weightOf(spec.labels);
+}
+
+export function serviceWeight({ spec, previousSpec, endpoint, history }: Service): number {
+  return OVERHEAD_BYTES + weightOf(spec) + weightOf(previousSpec) + weightOf(endpoint) + weightOf(history);
+}
+
+export function nodeWeight({ spec }: Node): number {
+  return OVERHEAD_BYTES + weightOf(spec.labels);
+}
+
+/** Splits by number and weight, so that each batch fits into a transaction. No batch is empty. */
+export function* inBatches<T>(
+  items: Iterable<T>,
+  weigh: (item: T) => number,
+): Generator<readonly T[], undefined> {
+  let batch: T[] = [];
+  let weight = 0;
+  for (const item of items) {
+    const own = weigh(item);
+    if (
+      batch.length === MAX_CHANGES_PER_TRANSACTION ||
+      (batch.length > 0 && weight + own > MAX_TRANSACTION_WEIGHT)
+    ) {
+      yield batch;
+      batch = [];
+      weight = 0;
+    }
+    batch.push(item);
+    weight += own;
+  }
+  if (batch.length > 0) {
+    yield batch;
+  }
+}
+
+/** As many of the first items as one transaction takes. */
+export function firstBatch<T>(items: Iterable<T>, weigh: (item: T) => number): readonly T[] {
+  return inBatches(items, weigh).next().value ?? [];
+}
