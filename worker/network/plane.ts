@@ -2,7 +2,7 @@
 // tasks' sandboxes with their name servers, encryption, and the comparison against drift.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { begunInFreeTurn } from '../../shared/async/slices.ts';
+import { begunInFreeTurn, ownTurn } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -318,11 +318,14 @@ export class LinuxNetworkPlane implements NetworkPlane {
     return this.sandboxes.shut(taskId);
   }
 
-  farewell(taskId: Id, limitMs: number): Promise<void> {
-    return this.sandboxes.farewell(taskId, limitMs);
+  async farewell(taskId: Id, limitMs: number): Promise<void> {
+    await ownTurn(this.clock);
+    await this.sandboxes.farewell(taskId, limitMs);
   }
 
   async detach(taskId: Id): Promise<void> {
+    // Hundreds of tasks may end together.
+    await ownTurn(this.clock);
     const left = await this.sandboxes.detach(taskId);
     this.emitMembership('disconnect', taskId, left);
     for (const networkId of left) {
