@@ -115,6 +115,7 @@ export class Simulation implements FaultHost {
       await this.work();
       await disaster();
       await this.rest();
+      await this.lastAnswers();
       await this.finalReads();
       // A drain may have ended meanwhile.
       await this.untilRest();
@@ -298,6 +299,12 @@ export class Simulation implements FaultHost {
       REST_WITHIN_MS,
       'everything comes to rest',
       () => this.operator.todo ?? this.life?.todo ?? restlessness(this.fleet.hosts),
+    );
+  }
+
+  private lastAnswers(): Promise<void> {
+    return this.until(REST_WITHIN_MS, 'every call ends', () =>
+      this.clients.some(({ calling }) => calling) ? 'a client still waits' : undefined,
     );
   }
 

@@ -65,6 +65,8 @@ export class Client {
   unknown = 0;
   failed = 0;
   stopped = false;
+  /** A call waits for its answer, so the history does not have it yet. */
+  calling = false;
   private readonly dependencies: ClientDependencies;
   private readonly options: ClientOptions;
   private readonly random: Random;
@@ -89,7 +91,9 @@ export class Client {
       const places = this.dependencies.managers();
       const place = places[randomInt(this.random, 0, Math.max(0, places.length - 1))];
       if (place !== undefined && !this.stopped) {
+        this.calling = true;
         await this.one(place);
+        this.calling = false;
       }
     }
   }
