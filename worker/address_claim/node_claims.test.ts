@@ -173,6 +173,19 @@ describe('a container', () => {
     expect(attachments.attached('a'.repeat(64))).toEqual([]);
   });
 
+  it('releases a refused claim, because the managers may still serve its repetition', async () => {
+    const { attachments, session, ask, said } = await open();
+    attachments.enter();
+    session();
+    const answer = ask();
+    await settle();
+    session();
+    const claimId = said.flatMap(({ claims }) => claims)[0]?.id ?? '';
+    attachments.refused([{ claimId, code: 'address-taken', message: 'Address already in use' }]);
+    expect(await answer).toContain('Address already in use');
+    expect(said.at(-1)).toMatchObject({ complete: false, claims: [], released: [claimId] });
+  });
+
   it('loses an address that the managers refuse later', async () => {
     const { attachments, session, ask, give, said, lost } = await open();
     attachments.enter();

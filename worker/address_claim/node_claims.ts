@@ -206,12 +206,16 @@ export class NodeClaims implements ContainerAddresses, AddressClaims, Startable 
   }
 
   refused(refusals: readonly ClaimRefusal[]): void {
+    const ended: Id[] = [];
     for (const { claimId, code, message } of refusals) {
       const entry = this.entries.get(claimId);
       if (entry !== undefined) {
         this.lose(entry, refused(entry.target, { code, message }), message);
+        ended.push(claimId);
       }
     }
+    // A claim that was sent twice may be refused first and served later. Its address would stay taken.
+    this.tell([], ended);
   }
 
   /** The claim that the container already has for the network. */
