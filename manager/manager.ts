@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { endsWithin, withTimeLimit } from '../shared/async/time_limit.ts';
 import type { Clock } from '../shared/clock.ts';
 import { SkeinError } from '../shared/errors.ts';
-import { newRaftId } from '../shared/ids.ts';
+import { newId, newRaftId } from '../shared/ids.ts';
 import { factsOf } from '../shared/identity/certificate.ts';
 import { loadIdentity, saveIdentity } from '../shared/identity/files.ts';
 import type { Identity } from '../shared/identity/identity.ts';
@@ -193,7 +193,7 @@ export class Manager implements Startable {
   }
 
   private async join(running: RunningManager, managers: readonly string[]): Promise<MemberFile> {
-    const { clock } = this.dependencies;
+    const { clock, random } = this.dependencies;
     const address = this.config.advertiseAddress;
     // A manager that joins again still has its own address on the list, but cannot admit itself.
     const others = managers.filter((candidate) => candidate !== address);
@@ -204,7 +204,8 @@ export class Manager implements Startable {
         for (const other of others) {
           try {
             const remote = client(raftMembershipMethods, running.peers.get(other, ''));
-            return await remote.join({ address }, localContext(signal));
+            running.joinAttempt = newId(random);
+            return await remote.join({ address, attempt: running.joinAttempt }, localContext(signal));
           } catch (error) {
             failures.push(error);
           }

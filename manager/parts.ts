@@ -20,7 +20,7 @@ import { FigureCollector } from './figures/collector.ts';
 import { forecast } from './forecast/forecast.ts';
 import { LogBroker } from './logs/broker.ts';
 import { MembershipKeeper } from './membership/keeper.ts';
-import { MembershipService } from './membership/service.ts';
+import { MembershipService, type MembershipServiceDependencies } from './membership/service.ts';
 import { KeyManager } from './network_keys/key_manager.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { RaftNode } from './raft/api.ts';
@@ -49,8 +49,7 @@ export interface PartsDependencies {
   readonly heard?: () => ReadonlyMap<number, string>;
   /** What this manager shows to an external CA; absent: nothing. */
   readonly identity?: () => Identity;
-  /** Resolves when the manager with that node id answers at the address. */
-  readonly probe: (address: string, nodeId: string, signal: AbortSignal) => Promise<void>;
+  readonly probe: MembershipServiceDependencies['probe'];
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
 }

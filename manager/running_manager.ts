@@ -89,6 +89,7 @@ export class RunningManager {
   raft: ConsensusNode | undefined;
   leadership: LeaderLoops | undefined;
   hosts: HostWatch | undefined;
+  joinAttempt = '';
   private readonly dispatcher: Dispatcher;
   private transport: StreamTransport | undefined;
   private leads = false;
@@ -312,11 +313,11 @@ export class RunningManager {
     return status?.members.find((member) => member.raftId === status.leaderId)?.address ?? '';
   }
 
-  private async probe(address: string, nodeId: string, signal: AbortSignal): Promise<void> {
+  private async probe(address: string, nodeId: string, signal: AbortSignal): Promise<ManagerState> {
     // Use a new connection. One that was refused a moment ago would report that refusal again.
     const connection = this.peers.open(address, nodeId);
     try {
-      await client(managerMethods, connection).getState(localContext(signal));
+      return await client(managerMethods, connection).getState(localContext(signal));
     } finally {
       connection.close();
     }
@@ -325,17 +326,15 @@ export class RunningManager {
   private state(): ManagerState {
     const { nodeId } = this.identity.get();
     const status = this.raft?.status();
-    if (status === undefined) {
-      return { nodeId, leader: false, leaderNodeId: '', leaderAddress: '', managers: 0, hasQuorum: false };
-    }
-    const leader = status.members.find((member) => member.raftId === status.leaderId);
+    const leader = status?.members.find((member) => member.raftId === status.leaderId);
     return {
       nodeId,
       leader: this.leads,
       leaderNodeId: leader?.nodeId ?? '',
       leaderAddress: leader?.address ?? '',
-      managers: status.members.length,
+      managers: status?.members.length ?? 0,
       hasQuorum: leader !== undefined,
+      joinAttempt: this.joinAttempt,
     };
   }
 }

@@ -11,6 +11,15 @@ export function unreachableMember(address: string, cause: unknown): SkeinError {
   );
 }
 
+/** The manager at the address did not make this call, or has made a later one. */
+export function outdatedJoin(address: string): SkeinError {
+  return new SkeinError(
+    'conflict',
+    'outdated-join',
+    `the manager at ${address} does not wait for this call to join: check --advertise-addr and try again`,
+  );
+}
+
 /** A node may only make membership calls for itself. */
 export function notYourNode(nodeId: string): SkeinError {
   return new SkeinError('denied', 'not-your-node', `this certificate may not speak for node ${nodeId}`);

@@ -1,4 +1,4 @@
-// Managers that leave a cluster of two.
+// Managers that join and leave a small cluster.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
@@ -8,6 +8,7 @@ import { systemRandom } from '../../shared/random.ts';
 import { toLeader } from '../../shared/rpc/forward.ts';
 import { raftMembershipMethods } from '../../shared/wire/methods/raft_membership.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
+import { node } from '../../test/support/objects.ts';
 import { waitingForLeader } from '../leader/leader_wait.ts';
 import { TestCluster, until } from '../raft/test/cluster.ts';
 import { MembershipService } from './service.ts';
@@ -26,7 +27,7 @@ function served(raftId: number): RaftMembershipService {
     throw new Error(`no member ${raftId}`);
   }
   const parts = { store: memoryStore(), random: systemRandom, log: silentLogger };
-  const local = new MembershipService({ ...parts, raft, probe: async () => undefined });
+  const local = new MembershipService({ ...parts, raft, probe: async () => ({ joinAttempt: '' }) });
   const route = () => {
     const { leaderId, role } = raft.status();
     if (role === 'leader') {
@@ -63,4 +64,36 @@ it.each([
   const { node: left, raftId } = await cluster.leader();
   expect(left.status().members.map((member) => member.raftId)).toEqual([raftId]);
   await left.propose(Buffer.from('alone'));
+});
+
+async function joining() {
+  await cluster.bootstrap();
+  const { node: raft } = await cluster.leader();
+  const { nodeId, address } = cluster.member(2);
+  const store = memoryStore();
+  const joiner = node({ id: nodeId });
+  await store.update((tx) =>
+    tx.create('node', { ...joiner, spec: { ...joiner.spec, desiredRole: 'manager' } }),
+  );
+  const probe = async () => ({ joinAttempt: 'second' });
+  const service = new MembershipService({ store, raft, random: systemRandom, log: silentLogger, probe });
+  const peer = { kind: 'node', nodeId, role: 'manager', clusterId: 'c', address: '127.0.0.1' } as const;
+  return {
+    join: (attempt: string) =>
+      service.join({ address, attempt }, { peer, signal: new AbortController().signal }),
+    members: () => raft.status().members.map(({ raftId }) => raftId),
+  };
+}
+
+it('keeps a member when an earlier call of its node to join arrives late', async () => {
+  const { join, members } = await joining();
+  const { raftId } = await join('second');
+  await expect(join('first')).rejects.toMatchObject({ code: 'outdated-join' });
+  expect(members()).toEqual([1, raftId]);
+});
+
+it('admits a manager whose call came through an earlier release, and so has no name', async () => {
+  const { join, members } = await joining();
+  const { raftId } = await join('');
+  expect(members()).toEqual([1, raftId]);
 });

@@ -2,6 +2,7 @@
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { newRaftId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';
+import type { ManagerState } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftJoinRequest, RaftJoinResponse, RaftMembershipService } from '../../shared/protocol/raft.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -9,15 +10,19 @@ import { SkeinError } from '../../shared/errors.ts';
 import { leaderMoved } from '../../shared/rpc/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { Store } from '../store/api.ts';
-import { notAManager, notYourNode, unreachableMember } from './errors.ts';
+import { notAManager, notYourNode, outdatedJoin, unreachableMember } from './errors.ts';
 
 export interface MembershipServiceDependencies {
   readonly store: Store;
   readonly raft: RaftNode;
   readonly random: Random;
   readonly log: Logger;
-  /** Resolves when the manager with that node id answers at the address. */
-  readonly probe: (address: string, nodeId: string, signal: AbortSignal) => Promise<void>;
+  /** Asks the manager with that node id at the address for its state. */
+  readonly probe: (
+    address: string,
+    nodeId: string,
+    signal: AbortSignal,
+  ) => Promise<Pick<ManagerState, 'joinAttempt'>>;
 }
 
 export class MembershipService implements RaftMembershipService {
@@ -39,10 +44,12 @@ export class MembershipService implements RaftMembershipService {
       throw notAManager(nodeId);
     }
     const address = reachableAddress(request.address, context.peer.address);
-    try {
-      await probe(address, nodeId, context.signal);
-    } catch (error) {
+    const { joinAttempt } = await probe(address, nodeId, context.signal).catch((error: unknown) => {
       throw unreachableMember(address, error);
+    });
+    // A call can wait in a stopped follower while the node joins by a later one. It would put that member out.
+    if (request.attempt !== '' && request.attempt !== joinAttempt) {
+      throw outdatedJoin(address);
     }
     // A node whose first call was lost may call again while that one still runs.
     return await this.admissions.run(() => this.admit(nodeId, address));

@@ -177,6 +177,8 @@ export interface ManagerState {
   readonly leaderAddress: string;
   readonly managers: number;
   readonly hasQuorum: boolean;
+  /** The last call with which this process asked to join raft. Empty if it made none. */
+  readonly joinAttempt: string;
 }
 
 export interface ManagerService {

@@ -13,6 +13,8 @@ export interface RaftMember {
 export interface RaftJoinRequest {
   /** `host:port` under which the other managers reach the joining one. */
   readonly address: string;
+  /** Names this call. Empty from or through an earlier release. */
+  readonly attempt: string;
 }
 
 export interface RaftJoinResponse {

@@ -143,6 +143,7 @@ export const managerState = bytesCodec(
     leaderAddress: state.leaderAddress,
     managers: state.managers,
     hasQuorum: state.hasQuorum,
+    joinAttempt: state.joinAttempt,
   }),
   (wire): ManagerState => ({
     nodeId: nonEmpty(wire.nodeId, 'ManagerState.node_id'),
@@ -151,6 +152,7 @@ export const managerState = bytesCodec(
     leaderAddress: wire.leaderAddress,
     managers: integer(wire.managers, 'ManagerState.managers'),
     hasQuorum: wire.hasQuorum,
+    joinAttempt: wire.joinAttempt,
   }),
 );
 

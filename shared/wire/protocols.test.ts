@@ -157,13 +157,14 @@ const manager: Cases<typeof managerMethods> = {
       leaderAddress: values.text,
       managers: values.count,
       hasQuorum: fc.boolean(),
+      joinAttempt: values.text,
     }),
   ],
 };
 
 const membership: Cases<typeof raftMembershipMethods> = {
   join: [
-    record({ address: some }),
+    record({ address: some, attempt: values.text }),
     record({
       raftId: values.count,
       members: list(

@@ -27,8 +27,11 @@ export function decodeMember(wire: RaftMember__Output): RaftMember {
 
 export const joinRequest = bytesCodec(
   messages.message('RaftJoinRequest'),
-  (request: RaftJoinRequest) => ({ address: request.address }),
-  (wire): RaftJoinRequest => ({ address: nonEmpty(wire.address, 'RaftJoinRequest.address') }),
+  (request: RaftJoinRequest) => ({ address: request.address, attempt: request.attempt }),
+  (wire): RaftJoinRequest => ({
+    address: nonEmpty(wire.address, 'RaftJoinRequest.address'),
+    attempt: wire.attempt,
+  }),
 );
 
 export const joinResponse = bytesCodec(

@@ -523,6 +523,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [4,"leaderAddress","string","plain"],
     [5,"managers","uint64","plain"],
     [6,"hasQuorum","bool","plain"],
+    [7,"joinAttempt","string","plain"],
   ],
   ManagerStatus: [
     [1,"raftId","uint64","plain"],
@@ -779,6 +780,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
   ],
   RaftJoinRequest: [
     [1,"address","string","plain"],
+    [2,"attempt","string","plain"],
   ],
   RaftJoinResponse: [
     [1,"raftId","uint64","plain"],

@@ -87,6 +87,7 @@ export class ManagerProcess {
   leads = false;
   private readonly dependencies: ManagerDependencies;
   private transport: Transport | undefined;
+  private joinAttempt = '';
 
   constructor(dependencies: ManagerDependencies) {
     this.dependencies = dependencies;
@@ -102,11 +103,8 @@ export class ManagerProcess {
       defer: (callback) => void clock.after(0, callback),
       leaderAddress: () => this.leader()?.address ?? '',
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
-      probe: async (address, _nodeId, signal) => {
-        await rpc
-          .client(managerMethods, this.caller(), placeOfAddress(address))
-          .getState(this.context(signal));
-      },
+      probe: (address, _nodeId, signal) =>
+        rpc.client(managerMethods, this.caller(), placeOfAddress(address)).getState(this.context(signal)),
       hostLives: (address) => dependencies.hostLives(placeOfHost(address)),
     });
     const atLeader = <Service extends object>(table: MethodTable<Service>, service: Service): Service =>
@@ -124,6 +122,7 @@ export class ManagerProcess {
         leaderAddress: this.leader()?.address ?? '',
         managers: 0,
         hasQuorum: this.leader() !== undefined,
+        joinAttempt: this.joinAttempt,
       }),
     };
     const services = new Map<object, object>([
@@ -153,7 +152,8 @@ export class ManagerProcess {
           this.caller(),
           placeOfAddress(manager),
         );
-        return await remote.join({ address }, this.context());
+        this.joinAttempt = `${this.dependencies.scope.name} at ${manager}`;
+        return await remote.join({ address, attempt: this.joinAttempt }, this.context());
       } catch (error) {
         failure = error;
       }

@@ -9,6 +9,7 @@ export interface ManagerState {
   'leaderAddress'?: (string);
   'managers'?: (number | string | Long);
   'hasQuorum'?: (boolean);
+  'joinAttempt'?: (string);
 }
 
 export interface ManagerState__Output {
@@ -18,4 +19,5 @@ export interface ManagerState__Output {
   'leaderAddress': (string);
   'managers': (number);
   'hasQuorum': (boolean);
+  'joinAttempt': (string);
 }

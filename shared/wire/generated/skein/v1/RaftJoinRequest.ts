@@ -3,8 +3,10 @@
 
 export interface RaftJoinRequest {
   'address'?: (string);
+  'attempt'?: (string);
 }
 
 export interface RaftJoinRequest__Output {
   'address': (string);
+  'attempt': (string);
 }
