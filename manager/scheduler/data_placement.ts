@@ -113,11 +113,7 @@ export class DataPlacement {
     }
     // A `ready` task starts when the others have ended, so memory and processors are free by then. Ports are taken earlier.
     const startsLater = task.desiredState === 'ready';
-    return this.demand.hostPorts.some((port) => entry.isPortTaken(port))
-      ? 'soon'
-      : startsLater
-        ? 'now'
-        : 'no';
+    return entry.holdsAny(this.demand.hostPorts) ? 'soon' : startsLater ? 'now' : 'no';
   }
 
   /** False if the volume was removed there. A node that has not reported its volumes may have it. */

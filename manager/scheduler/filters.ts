@@ -1,6 +1,6 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
-import { nodeMatches, parseConstraints } from '../../shared/model/constraint.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
+import { placementAllows } from '../../shared/model/placement_allows.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volume_options.ts';
 import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/resource_math.ts';
@@ -52,7 +52,7 @@ export const FILTERS: readonly Filter[] = [
   {
     name: 'constraints',
     applies: ({ spec }) => (spec.placement?.constraints.length ?? 0) > 0,
-    admits: ({ spec }, { node }) => nodeMatches(parsedConstraints(spec.placement?.constraints ?? []), node),
+    admits: ({ spec }, { node }) => placementAllows(spec.placement, node),
     explain: onNodes('scheduling constraints not satisfied'),
   },
   {
@@ -60,15 +60,14 @@ export const FILTERS: readonly Filter[] = [
     applies: ({ spec }) => (spec.placement?.platforms.length ?? 0) > 0,
     admits: ({ spec }, { node }) => {
       const platform = node.description?.platform;
-      const accepted = spec.placement?.platforms ?? [];
-      return platform !== undefined && accepted.some((one) => platformMatches(one, platform));
+      return platform !== undefined && isAccepted(spec.placement?.platforms ?? [], platform);
     },
     explain: onNodes('unsupported platform'),
   },
   {
     name: 'host-port',
     applies: ({ hostPorts }) => hostPorts.length > 0,
-    admits: ({ hostPorts }, entry) => !hostPorts.some((port) => entry.isPortTaken(port)),
+    admits: ({ hostPorts }, entry) => !entry.holdsAny(hostPorts),
     explain: onNodes('host-mode port already in use'),
   },
   {
@@ -129,18 +128,16 @@ function withTag(plugin: string): string {
   return /:[^/]*$/.test(plugin) ? plugin : `${plugin}:latest`;
 }
 
-type Parsed = ReturnType<typeof parseConstraints>;
+/** By list, and then by a node's platform. Specs never change in place, and a cluster has few kinds of nodes. */
+const verdicts = new WeakMap<readonly Platform[], Map<string, boolean>>();
 
-/** Parsed once for each list, because a list is checked against every node. Specs never change in place. */
-const parsed = new WeakMap<readonly string[], Parsed>();
-
-export function parsedConstraints(list: readonly string[]): Parsed {
-  let constraints = parsed.get(list);
-  if (constraints === undefined) {
-    constraints = parseConstraints(list);
-    parsed.set(list, constraints);
-  }
-  return constraints;
+function isAccepted(accepted: readonly Platform[], actual: Platform): boolean {
+  const known = verdicts.get(accepted) ?? new Map<string, boolean>();
+  verdicts.set(accepted, known);
+  const key = JSON.stringify([actual.os, actual.architecture]);
+  const verdict = known.get(key) ?? accepted.some((one) => platformMatches(one, actual));
+  known.set(key, verdict);
+  return verdict;
 }
 
 /** Go's names by those of `uname -m`. */

@@ -23,9 +23,26 @@ export function demandOf(task: Task): Demand {
   };
 }
 
+const NO_PORTS: readonly PortConfig[] = [];
+/** Tasks of one version share their ports, which may be thousands. */
+const hostPorts = new WeakMap<
+  readonly PortConfig[],
+  { readonly list: readonly string[]; readonly key: string }
+>();
+
+function hostPortsIn({ endpoint }: Task) {
+  const ports = endpoint?.ports ?? NO_PORTS;
+  let known = hostPorts.get(ports);
+  if (known === undefined) {
+    const list = ports.filter((port) => port.mode === 'host' && port.published > 0).map(portKey);
+    known = { list, key: list.join(',') };
+    hostPorts.set(ports, known);
+  }
+  return known;
+}
+
 export function hostPortsOf(task: Task): readonly string[] {
-  const ports: readonly PortConfig[] = task.endpoint?.ports ?? [];
-  return ports.filter((port) => port.mode === 'host' && port.published > 0).map(portKey);
+  return hostPortsIn(task).list;
 }
 
 function portKey(port: PortConfig): string {
@@ -34,5 +51,5 @@ function portKey(port: PortConfig): string {
 
 /** Tasks of equal key have equal demands. */
 export function groupKey(task: Task): string {
-  return `${task.serviceId}@${task.specVersion}:${hostPortsOf(task).join(',')}`;
+  return `${task.serviceId}@${task.specVersion}:${hostPortsIn(task).key}`;
 }

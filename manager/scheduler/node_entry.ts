@@ -77,6 +77,10 @@ export class NodeEntry {
     return this.loads.of(serviceId, this);
   }
 
+  holdsAny(ports: readonly string[]): boolean {
+    return this.portUses.size > 0 && ports.some((port) => this.isPortTaken(port));
+  }
+
   isPortTaken(port: string): boolean {
     return (this.portUses.get(port) ?? 0) > 0;
   }

@@ -1,11 +1,17 @@
 // Says in detail what speaks against one node. The filters decide; this file only finds the words. Each sentence continues
 // the node's name. Pure.
 import { bytesText, counted } from '../../shared/amount_text.ts';
-import { nodeMatches, nodeProperty } from '../../shared/model/constraint.ts';
+import {
+  type Condition,
+  type Constraint,
+  conditionOf,
+  nodeProperty,
+  parseConstraints,
+} from '../../shared/model/constraint.ts';
 import { countKind, NO_RESOURCES, reservationsOf } from '../../shared/model/resource_math.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
-import { type Filter, missingDrivers, parsedConstraints } from './filters.ts';
+import { type Filter, missingDrivers } from './filters.ts';
 import type { Demand } from './group.ts';
 import type { NodeEntry } from './node_entry.ts';
 
@@ -70,10 +76,24 @@ function shortages({ spec }: Demand, { node, used }: NodeEntry): readonly string
   ];
 }
 
+/** Parsed once for each list, because a list is checked against every node. Specs never change in place. */
+const parsed = new WeakMap<readonly string[], readonly { constraint: Constraint; condition: Condition }[]>();
+
 function brokenConstraints({ spec }: Demand, { node }: NodeEntry): readonly string[] {
-  return parsedConstraints(spec.placement?.constraints ?? [])
-    .filter((constraint) => !nodeMatches([constraint], node))
-    .map((constraint) => {
+  const list = spec.placement?.constraints ?? [];
+  const all =
+    parsed.get(list) ??
+    parseConstraints(list).map((one) => ({ constraint: one, condition: conditionOf(one) }));
+  parsed.set(list, all);
+  const values = new Map<string, string>();
+  return all
+    .filter(({ constraint, condition: { property, read, value } }) => {
+      const own = values.get(property) ?? read(node);
+      values.set(property, own);
+      return (own === value) === constraint.negated;
+    })
+    .slice(0, MAX_OBJECTIONS)
+    .map(({ constraint }) => {
       const key = 'label' in constraint ? `${constraint.key}.${constraint.label}` : constraint.key;
       if (constraint.negated) {
         return `is excluded by ${key}!=${constraint.value}`;

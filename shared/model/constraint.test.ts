@@ -1,8 +1,19 @@
 // Constraints as tables: what parses, what is refused and why, which nodes match.
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { node } from '../../test/support/objects.ts';
 import { cidrsOverlap, formatCidr, hasHostBits, parseCidr, parseIp } from './cidr.ts';
-import { nodeMatches, parseConstraints } from './constraint.ts';
+import { parseConstraints } from './constraint.ts';
+import type { Node } from './node.ts';
+import { placementAllows } from './placement_allows.ts';
+
+const placementOf = (constraints: readonly string[]) => ({
+  constraints,
+  preferences: [],
+  maxReplicas: 0,
+  platforms: [],
+});
+const allows = (constraints: readonly string[], one: Node) => placementAllows(placementOf(constraints), one);
 
 const base = node({ id: 'abc' });
 const host = node({
@@ -47,18 +58,69 @@ test.each([
   ['node.ip==10.2.0.0/16', false],
   ['node.ip==fd00::/8', false],
 ])('%s: %s', (expression, matches) => {
-  expect(nodeMatches(parseConstraints([expression]), host)).toBe(matches);
+  expect(allows([expression], host)).toBe(matches);
 });
 
 test('IPv6 addresses and prefixes', () => {
-  expect(nodeMatches(parseConstraints(['node.ip==fd00::/8']), v6)).toBe(true);
-  expect(nodeMatches(parseConstraints(['node.ip==fd00:0:0::5']), v6)).toBe(true);
-  expect(nodeMatches(parseConstraints(['node.ip==10.0.0.0/8']), v6)).toBe(false);
+  expect(allows(['node.ip==fd00::/8'], v6)).toBe(true);
+  expect(allows(['node.ip==fd00:0:0::5'], v6)).toBe(true);
+  expect(allows(['node.ip==10.0.0.0/8'], v6)).toBe(false);
 });
 
 test('all constraints must hold, and an empty list always holds', () => {
-  expect(nodeMatches(parseConstraints(['node.role==manager', 'node.labels.zone==west']), host)).toBe(false);
-  expect(nodeMatches([], host)).toBe(true);
+  expect(allows(['node.role==manager', 'node.labels.zone==west'], host)).toBe(false);
+  expect(allows([], host)).toBe(true);
+});
+
+test('a list holds exactly if each of its constraints holds alone', () => {
+  const values = {
+    'node.hostname': ['alpha', 'ALPHA', 'beta'],
+    'node.platform.arch': ['amd64', 'x86_64', 'arm64'],
+    'node.labels.zone': ['east', 'west'],
+    'node.labels.disk': ['ssd'],
+    'engine.labels.disk': ['SSD', 'hdd'],
+    'node.ip': [
+      '10.1.2.3',
+      '10.1.2.4',
+      '10.1.2.9/24',
+      '10.1.2.0/24',
+      '10.2.0.0/16',
+      '0.0.0.0/0',
+      '::/0',
+      'fd00::5',
+    ],
+  };
+  const expressions = Object.entries(values).flatMap(([key, ofKey]) =>
+    ofKey.flatMap((value) => [`${key}==${value}`, `${key}!=${value}`]),
+  );
+  const many = Array.from({ length: 20 }, (_, at) => `node.labels.absent${at}!=x`);
+  const drawn = fc.array(fc.constantFrom(...expressions), { maxLength: 3 });
+  const property = fc.property(
+    drawn,
+    fc.constantFrom([], many),
+    fc.constantFrom(host, v6),
+    (some, more, one) => {
+      expect(allows([...some, ...more], one)).toBe(some.every((expression) => allows([expression], one)));
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: 3_000 });
+});
+
+test('a node is read a few times for thousands of constraints', () => {
+  const constraints = Array.from({ length: 1_000 }, (_, at) => [
+    `node.ip!=172.16.${at >> 8}.${at & 255}`,
+    `node.hostname!=n${at}`,
+    `node.labels.a${at}!=x`,
+  ]).flat();
+  let reads = 0;
+  const watched = new Proxy(host, {
+    get: (target, key) => {
+      reads += 1;
+      return Reflect.get(target, key);
+    },
+  });
+  expect(allows(constraints, watched)).toBe(true);
+  expect(reads).toBeLessThan(10);
 });
 
 test.each([

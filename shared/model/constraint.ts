@@ -2,7 +2,7 @@
 // control API refuses bad ones with this parser, the scheduler matches with the same. Semantics as
 // Docker's: operators == and !=, all must hold, whole value compared without regard to case.
 import { SkeinError } from '../errors.ts';
-import { type Cidr, cidrHasIp, type IpAddress, parseCidr, parseIp } from './cidr.ts';
+import { cidrAt, parseCidr, parseIp } from './cidr.ts';
 import { labelValue } from './meta.ts';
 import type { Node } from './node.ts';
 
@@ -93,26 +93,39 @@ function bad(expression: string, reason: string): SkeinError {
   });
 }
 
-/** True when the node satisfies every constraint. An absent label counts as an empty one. */
-export function nodeMatches(constraints: readonly Constraint[], node: Node): boolean {
-  return constraints.every((constraint) => holds(constraint, node) !== constraint.negated);
+/** A constraint without its operator: a node has the value if `read` gives exactly that. */
+export interface Condition {
+  /** Equal for conditions that read the same. */
+  readonly property: string;
+  readonly read: (node: Node) => string;
+  readonly value: string;
 }
 
-/** True when the node has the constraint's value, whatever its operator. */
-function holds(constraint: Constraint, node: Node): boolean {
-  const { value } = constraint;
-  switch (constraint.key) {
-    case 'node.labels':
-      return same(value, labelValue(node.spec.labels, constraint.label));
-    case 'engine.labels':
-      return same(value, labelValue(node.description?.engine.labels ?? {}, constraint.label));
-    case 'node.ip':
-      return addressMatches(value, node.status.address);
-    case 'node.platform.arch':
-      return same(architecture(value), PROPERTIES[constraint.key](node));
-    default:
-      return same(value, PROPERTIES[constraint.key](node));
+/** An absent label counts as an empty one. */
+export function conditionOf(constraint: Constraint): Condition {
+  const { key, value } = constraint;
+  if (key === 'node.ip') {
+    return addressCondition(value);
   }
+  const property = 'label' in constraint ? `${key}.${constraint.label}` : key;
+  const read = nodeProperty(property);
+  return {
+    property,
+    read: (node) => read?.(node).toLowerCase() ?? '',
+    value: key === 'node.platform.arch' ? architecture(value) : value.toLowerCase(),
+  };
+}
+
+/** A node is in a range if its address has the same first bits. */
+function addressCondition(text: string): Condition {
+  const range = parseCidr(text) ?? parseCidr(`${text}/${parseIp(text)?.family === 6 ? 128 : 32}`);
+  const read = ({ status }: Node): string => {
+    const ip = parseIp(status.address);
+    return range !== undefined && ip?.family === range.family
+      ? String(cidrAt(ip.family, ip.value, range.length).base)
+      : '';
+  };
+  return { property: `node.ip ${range?.family}/${range?.length}`, read, value: String(range?.base) };
 }
 
 /**
@@ -135,24 +148,7 @@ export function nodeProperty(descriptor: string): ((node: Node) => string) | und
 /** Every descriptor, for messages. */
 export const NODE_PROPERTIES = [...LABEL_PREFIXES.map((prefix) => `${prefix}NAME`), ...PLAIN_KEYS].join(', ');
 
-function same(left: string, right: string): boolean {
-  return left.toLowerCase() === right.toLowerCase();
-}
-
 function architecture(name: string): string {
   const lower = name.toLowerCase();
   return ARCHITECTURES.get(lower) ?? lower;
-}
-
-function addressMatches(value: string, address: string): boolean {
-  const ip: IpAddress | undefined = parseIp(address);
-  if (ip === undefined) {
-    return false;
-  }
-  const cidr: Cidr | undefined = parseCidr(value);
-  if (cidr !== undefined) {
-    return cidrHasIp(cidr, ip);
-  }
-  const wanted = parseIp(value);
-  return wanted !== undefined && wanted.family === ip.family && wanted.value === ip.value;
 }
