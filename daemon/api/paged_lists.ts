@@ -1,11 +1,15 @@
-// Gets all nodes or services from the leader page by page, so that no answer takes long to encode or decode.
+// Gets all nodes, services or configs from the leader page by page, so that no answer takes long to encode or decode.
+import { SkeinError } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
+import type { Config } from '../../shared/model/secret.ts';
 import type { ControlService, Filters, ListedService, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 
 /** The leader encodes this many in about 10 ms. */
 const PAGE_OBJECTS = 250;
+/** Configs come with their data. So many of the largest fit into one answer. */
+const PAGE_CONFIGS = 12;
 
 /** @param convert runs as each page arrives */
 export function allNodes<R>(
@@ -35,19 +39,47 @@ export function allServices<R>(
   );
 }
 
+/** @param convert runs as each page arrives */
+export function allConfigs<R>(
+  control: Pick<ControlService, 'listConfigs'>,
+  filters: Filters,
+  context: CallContext,
+  convert: (config: Config) => R,
+): Promise<R[]> {
+  return allPages(
+    (page) => control.listConfigs({ filters, ...page }, context),
+    ({ id }) => id,
+    convert,
+    PAGE_CONFIGS,
+  );
+}
+
+/** Pages get shorter when their objects do not fit into one answer. */
 async function allPages<V, R>(
   ask: (page: Page) => Promise<readonly V[]>,
   idOf: (object: V) => Id,
   convert: (object: V) => R,
+  firstLimit = PAGE_OBJECTS,
 ): Promise<R[]> {
   const pages: R[][] = [];
   let after = '';
+  let limit = firstLimit;
   while (true) {
+    const answer = await ask({ after, limit }).catch((error: unknown) => {
+      if (limit > 1 && error instanceof SkeinError && error.code === 'message-too-large') {
+        return undefined;
+      }
+      throw error;
+    });
+    if (answer === undefined) {
+      limit = Math.ceil(limit / 4);
+      continue;
+    }
     // A leader of an earlier release answers with the whole list.
-    const page = (await ask({ after, limit: PAGE_OBJECTS })).filter((object) => idOf(object) > after);
+    const page = answer.filter((object) => idOf(object) > after);
     pages.push(page.map((object) => convert(object)));
     const last = page.at(-1);
-    if (last === undefined || page.length !== PAGE_OBJECTS) {
+    if (last === undefined || page.length !== limit) {
       return pages.flat();
     }
     after = idOf(last);

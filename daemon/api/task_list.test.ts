@@ -1,7 +1,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { messageTooLarge } from '../../shared/rpc/errors.ts';
+import type { Page } from '../../shared/protocol/control.ts';
 import { apiBed } from '../../test/support/api_bed.ts';
-import { node, service, task } from '../../test/support/objects.ts';
+import { config, node, service, task } from '../../test/support/objects.ts';
 import { allNodes } from './paged_lists.ts';
+
+const context = { peer: { kind: 'local' }, signal: new AbortController().signal } as const;
 
 it('a long list of tasks is streamed whole, and a short one is not', async () => {
   const bed = await apiBed();
@@ -20,7 +24,7 @@ it('a long list of tasks is streamed whole, and a short one is not', async () =>
   expect((await bed.app.inject('/tasks?limit=0')).statusCode).toBe(400);
 });
 
-it('nodes and services of several pages are listed once each', async () => {
+it('nodes, services and configs of several pages are listed once each', async () => {
   const bed = await apiBed();
   onTestFinished(() => bed.close());
   const ids = Array.from({ length: 500 }, (_, at) => `paged${1_000 + at}`);
@@ -28,17 +32,29 @@ it('nodes and services of several pages are listed once each', async () => {
     for (const id of ids) {
       tx.create('node', node({ id }));
       tx.create('service', service({ id }));
+      tx.create('config', config({ id }));
     }
   });
-  for (const path of ['/nodes', '/services']) {
+  for (const path of ['/nodes', '/services', '/configs']) {
     const answer = await bed.app.inject(`${path}?filters={"id":["paged"]}`);
     expect(answer.json<{ ID: string }[]>().map(({ ID }) => ID)).toEqual(ids);
   }
 });
 
+it('pages get shorter until they fit into an answer', async () => {
+  const nodes = Array.from({ length: 100 }, (_, at) => node({ id: `n${1_000 + at}` }));
+  const holding = (most: number) => ({
+    listNodes: async ({ after = '', limit }: Page) => {
+      const page = nodes.filter(({ id }) => id > after).slice(0, limit);
+      return page.length > most ? Promise.reject(messageTooLarge('too large')) : page;
+    },
+  });
+  expect(await allNodes(holding(20), {}, context, (one) => one)).toEqual(nodes);
+  await expect(allNodes(holding(0), {}, context, (one) => one)).rejects.toThrow('too large');
+});
+
 it('a leader that ignores pages is asked at most twice', async () => {
   const nodes = Array.from({ length: 250 }, (_, at) => node({ id: `n${1_000 + at}` }));
-  const context = { peer: { kind: 'local' }, signal: new AbortController().signal } as const;
   const listNodes = vi.fn(async () => nodes);
   expect(await allNodes({ listNodes }, {}, context, (one) => one)).toEqual(nodes);
   expect(listNodes).toHaveBeenCalledTimes(2);

@@ -6,7 +6,7 @@ import { type Feature, upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { type ConfigSpec, versionNumber } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { ListRequest, Reference } from '../../shared/protocol/control.ts';
+import type { ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView, Tables } from '../store/api.ts';
 import type { CallRunner } from './call_runner.ts';
@@ -66,19 +66,29 @@ export class DataCalls<T extends DataTable> {
   }
 
   /** With the filter `versions-of`, it lists the versions of one object instead. */
-  list(request: ListRequest, context: CallContext): Promise<readonly DataObject[]> {
+  list(request: ListRequest & Page, context: CallContext): Promise<readonly DataObject[]> {
     const { table, visible } = this.noun;
     const { 'versions-of': [ref] = [], ...filters } = request.filters;
     const matches = compileFilters(filters, FILTERS);
     return this.calls.read(context, (view) => {
       const objects =
         ref === undefined
-          ? [...view.all(table)]
-              .filter(({ versionOf }) => versionOf === undefined)
-              .map((original) => shownData(view, table, original))
-          : versionsOf(view, table, resolve(view, table, ref));
-      return objects.filter(matches).map(visible);
+          ? this.page(view, request, matches)
+          : versionsOf(view, table, resolve(view, table, ref)).filter(matches);
+      return objects.map(visible);
     });
+  }
+
+  private page(view: ReadView, page: Page, matches: (object: DataObject) => boolean): readonly DataObject[] {
+    const { table } = this.noun;
+    const found: DataObject[] = [];
+    for (const object of this.calls.store.scan(table, page)) {
+      const shown = object.versionOf === undefined ? shownData(view, table, object) : undefined;
+      if (shown !== undefined && matches(shown) && found.push(shown) === page.limit) {
+        break;
+      }
+    }
+    return found;
   }
 
   get(request: Reference, context: CallContext): Promise<DataObject> {

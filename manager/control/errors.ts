@@ -57,7 +57,11 @@ export function outOfSequence(noun: string, id: Id): SkeinError {
 
 /** `list-too-long`: the caller asks for the list in slices instead. */
 export function listTooLong(most: number): SkeinError {
-  return new SkeinError('exhausted', 'list-too-long', `the list has more than ${most} entries`);
+  return new SkeinError(
+    'exhausted',
+    'list-too-long',
+    `the list has more than ${most} entries, or large ones`,
+  );
 }
 
 /** `deadline` (504): no majority answered in time. A change may still be committed later. */

@@ -3,7 +3,6 @@ import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Page } from '../../shared/protocol/control.ts';
 
-/** A slice fits a message even if each object has 100 KB. */
 const SLICE_OBJECTS = 128;
 
 /** No slice is empty. @param objects from `Store.scan` */

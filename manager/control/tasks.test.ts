@@ -45,3 +45,19 @@ test('tasks are filtered by the id of their container', async () => {
   expect(await ids({ container: [taskContainerId('t3').slice(0, 12)] })).toEqual(['t3']);
   expect(await ids({ container: ['abcdef'] })).toEqual([]);
 });
+
+test('few large tasks are no short list, and come in slices that fit into an answer', async () => {
+  const labels = { rules: 'x'.repeat(200_000) };
+  const { api, store, context } = await harness();
+  for (let slot = 100; slot < 200; slot += 1) {
+    await store.update((tx) => tx.create('task', task({ id: `t${slot}`, slot, labels })));
+  }
+  await expect(api.listTasks({ filters: {}, most: 1_000 }, context)).rejects.toMatchObject({
+    code: 'list-too-long',
+  });
+  const lengths: number[] = [];
+  for await (const slice of api.streamTasks({ filters: {} }, context)) {
+    lengths.push(slice.length);
+  }
+  expect(lengths).toEqual(new Array(50).fill(2));
+});

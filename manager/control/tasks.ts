@@ -7,6 +7,7 @@ import type { Filters, ListRequest, Page, Reference } from '../../shared/protoco
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Range, ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
+import { inBatches, taskWeight } from '../store/weight.ts';
 import type { CallRunner } from './call_runner.ts';
 import { withDataNote } from './data_notes.ts';
 import { invalid, listTooLong } from './errors.ts';
@@ -18,6 +19,8 @@ import { joined, slicesOf } from './pages.ts';
 const MAX_SLOTS = 1_000;
 /** So many are read and sorted in a few milliseconds. */
 const FEW_TASKS = 4_000;
+/** A thousand ordinary tasks weigh half of this. Heavier lists take too long to encode in one turn. */
+const SHORT_LIST_WEIGHT = 8 * 1024 * 1024;
 
 export class TaskCalls {
   private readonly calls: CallRunner;
@@ -34,7 +37,8 @@ export class TaskCalls {
   ): Promise<readonly Task[]> {
     const limit = Math.min(request.limit ?? Number.POSITIVE_INFINITY, most + 1);
     const tasks = await joined(this.stream({ ...request, limit }, context));
-    if (tasks.length > most) {
+    const isHeavy = () => tasks.reduce((sum, task) => sum + taskWeight(task), 0) > SHORT_LIST_WEIGHT;
+    if (tasks.length > most || (Number.isFinite(most) && isHeavy())) {
       throw listTooLong(most);
     }
     return tasks;
@@ -54,7 +58,10 @@ export class TaskCalls {
       return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
     });
     for await (const slice of slices) {
-      yield slice.map((task) => withDataNote(task, store.view, this.volumes));
+      yield* inBatches(
+        slice.map((task) => withDataNote(task, store.view, this.volumes)),
+        taskWeight,
+      );
     }
   }
 

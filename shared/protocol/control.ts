@@ -118,7 +118,6 @@ export interface ControlService {
   promoteService(request: Reference, context: CallContext): Promise<void>;
   cancelRebalance(request: Reference, context: CallContext): Promise<void>;
 
-  /** @throws SkeinError `list-too-long` for more than `most` tasks */
   /** These two refuse what the real calls would, and store nothing. */
   tryCreateService(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun>;
   tryUpdateService(
@@ -126,6 +125,7 @@ export interface ControlService {
     context: CallContext,
   ): Promise<DryRun>;
 
+  /** @throws SkeinError `list-too-long` if `most` is given, and the tasks are more than that or large */
   listTasks(
     request: ListRequest & Page & { readonly most?: number },
     context: CallContext,
@@ -153,7 +153,7 @@ export interface ControlService {
   ): Promise<Secret>;
   removeSecret(request: Reference, context: CallContext): Promise<void>;
 
-  listConfigs(request: ListRequest, context: CallContext): Promise<readonly Config[]>;
+  listConfigs(request: ListRequest & Page, context: CallContext): Promise<readonly Config[]>;
   getConfig(request: Reference, context: CallContext): Promise<Config>;
   createConfig(request: { readonly spec: ConfigSpec }, context: CallContext): Promise<Config>;
   updateConfig(

@@ -2,7 +2,7 @@
 
 /** The largest message to a server. Raft's entries of 1.5 MiB fit, and a few hundred messages fit in memory. */
 export const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
-/** The largest message from a server: a list of some 16,000 tasks. Docker has the same limit for lists. */
+/** The largest message from a server: a list of some 16,000 tasks. Most lists come in pages or slices. */
 export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 /**
  * Open calls on one connection of a member. A forwarding manager has the calls of many callers on one connection.

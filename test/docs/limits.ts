@@ -110,7 +110,7 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'A shorter one is refused.',
     ],
     [
-      'Answer of a manager to one list',
+      'A list of networks or of secrets',
       'shared/rpc',
       'MAX_ANSWER_BYTES',
       'bytes',

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
 import { readConfigSpec, readSecretSpec, writeConfig, writeHistory, writeSecret } from '../json/secret.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
-import { allServices } from '../paged_lists.ts';
+import { allConfigs, allServices } from '../paged_lists.ts';
 
 export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): void {
   app.get('/secrets', async (request, reply) => {
@@ -49,7 +49,7 @@ export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): voi
 export function configRoutes(app: FastifyInstance, backend: ClusterBackend): void {
   app.get('/configs', async (request, reply) => {
     const filters = new Query(request).filters();
-    return (await backend.node.control().listConfigs({ filters }, callContext(reply))).map(writeConfig);
+    return await allConfigs(backend.node.control(), filters, callContext(reply), writeConfig);
   });
   app.post('/configs/create', async (request, reply) => {
     const spec = readConfigSpec(body(request, 'ConfigSpec'));
