@@ -13,7 +13,7 @@ import type { CallRunner } from './call_runner.ts';
 import { newestOf, pruneVersions, requireOriginal, shownData, versionsOf } from './data_versions.ts';
 import { inUse, invalid, nameTaken, notSupported, outOfSequence } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
-import { checkDataName, checkLabels, sameName } from './names.ts';
+import { checkDataName, checkLabels } from './names.ts';
 import { resolve } from './reference.ts';
 
 type DataTable = 'secret' | 'config';
@@ -102,10 +102,9 @@ export class DataCalls<T extends DataTable> {
     this.validate(request.spec);
     const id = newId(this.calls.random);
     const created = await this.calls.writeObject(context, table, (tx) => {
-      for (const other of tx.all(table)) {
-        if (sameName(other.spec.name, request.spec.name)) {
-          throw nameTaken(`${table} ${other.spec.name} already exists`);
-        }
+      const [other] = tx.byFoldedName(table, request.spec.name);
+      if (other !== undefined) {
+        throw nameTaken(`${table} ${other.spec.name} already exists`);
       }
       checkTemplateRelease(tx, table, request.spec);
       tx.create(table, { id, meta: NO_META, spec: request.spec });

@@ -50,8 +50,3 @@ export function checkLabels(annotations: Annotations): void {
     throw invalid(`labels take ${bytes} bytes: at most ${MAX_LABELS_BYTES} are allowed`);
   }
 }
-
-/** Compares names without case, like DNS. */
-export function sameName(left: string, right: string): boolean {
-  return left.toLowerCase() === right.toLowerCase();
-}

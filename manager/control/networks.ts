@@ -19,7 +19,6 @@ import type { ReadView } from '../store/api.ts';
 import type { CallRunner } from './call_runner.ts';
 import { inUse, invalid, nameTaken, notPermitted } from './errors.ts';
 import { compileFilters, type FilterRules, labelRule } from './filters.ts';
-import { sameName } from './names.ts';
 import { resolve } from './reference.ts';
 import { validateNetworkSpec } from './validate_network.ts';
 
@@ -92,11 +91,12 @@ export function checkNetworkRelease(view: ReadView, { driver }: NetworkSpec): vo
 }
 
 function checkBesideOthers(view: ReadView, spec: NetworkSpec): void {
+  const [namesake] = view.byFoldedName('network', spec.name);
+  if (namesake !== undefined) {
+    throw nameTaken(`network with name ${namesake.spec.name} already exists`);
+  }
   const subnets = subnetsOfSpec(spec);
-  for (const other of view.all('network')) {
-    if (sameName(other.spec.name, spec.name)) {
-      throw nameTaken(`network with name ${other.spec.name} already exists`);
-    }
+  for (const other of spec.ingress || subnets.length > 0 ? view.all('network') : []) {
     if (spec.ingress && other.spec.ingress) {
       throw nameTaken(`ingress network (${other.spec.name}) is already present`);
     }

@@ -1,23 +1,22 @@
 // Checks a service spec against the cluster: its name and ports must be free, and its networks, secrets and configs must
 // exist. It replaces network names by ids, and writes nothing.
 import { clusterPorts } from '../../shared/model/cluster_ports.ts';
-import type { NetworkAttachmentConfig, PortConfig } from '../../shared/model/endpoint.ts';
+import type { NetworkAttachmentConfig } from '../../shared/model/endpoint.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';
+import { portKey, publishedBy } from '../store/indexes.ts';
 import { invalid, nameTaken } from './errors.ts';
-import { sameName } from './names.ts';
 import { resolve } from './reference.ts';
 
 /** Networks that every node has. A service uses them by these names. */
 const NODE_LOCAL_NETWORKS: readonly string[] = ['host', 'none'];
 
 export function checkServiceName(view: ReadView, name: string): void {
-  for (const other of view.all('service')) {
-    if (sameName(other.spec.name, name)) {
-      throw nameTaken(`name conflicts with an existing object: service ${other.spec.name} already exists`);
-    }
+  const [other] = view.byFoldedName('service', name);
+  if (other !== undefined) {
+    throw nameTaken(`name conflicts with an existing object: service ${other.spec.name} already exists`);
   }
 }
 
@@ -27,15 +26,12 @@ export function checkServiceName(view: ReadView, name: string): void {
  */
 export function checkPorts(view: ReadView, spec: ServiceSpec, serviceId: Id): void {
   const wanted = (spec.endpoint?.ports ?? []).filter((port) => port.published !== 0);
-  if (wanted.length === 0) {
-    return;
-  }
   const byKey = new Map(wanted.map((port) => [portKey(port), port]));
-  for (const other of view.all('service')) {
+  for (const other of new Set(wanted.flatMap((port) => view.servicesByPort(port)))) {
     if (other.id === serviceId) {
       continue;
     }
-    for (const taken of portsOf(other)) {
+    for (const taken of publishedBy(other)) {
       const port = byKey.get(portKey(taken));
       if (port === undefined || (port.mode === 'host' && taken.mode === 'host')) {
         continue;
@@ -66,17 +62,6 @@ export function checkClusterPorts(view: ReadView, spec: ServiceSpec, serviceId: 
       );
     }
   }
-}
-
-function portKey(port: Pick<PortConfig, 'protocol' | 'published'>): string {
-  return `${port.protocol}/${port.published}`;
-}
-
-/** Ports of the spec and allocated ports. They differ while an update is being allocated. */
-function portsOf(service: Service): readonly PortConfig[] {
-  return [...(service.spec.endpoint?.ports ?? []), ...(service.endpoint?.ports ?? [])].filter(
-    (port) => port.published !== 0,
-  );
 }
 
 /** Replaces the names of networks by ids, except the predefined ones. @throws SkeinError when a network does not exist */

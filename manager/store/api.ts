@@ -1,5 +1,6 @@
 // The interface of the store for the control loops: consistent reads, transactions, and an event for every commit.
 // Raft replicates the store behind it.
+import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -18,6 +19,11 @@ export interface ReadView {
   count(table: TableName): number;
   /** By exact name: the spec's name; for nodes the host name, which several may share; for tasks the task name. */
   byName<T extends TableName>(table: T, name: string): readonly Tables[T][];
+  /** Compares names without case, like DNS. */
+  byFoldedName<T extends 'service' | 'network' | 'secret' | 'config'>(
+    table: T,
+    name: string,
+  ): readonly Tables[T][];
   byIdPrefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][];
   tasksByService(serviceId: Id): readonly Task[];
   taskCounts(serviceId: Id): TaskCounts;
@@ -31,6 +37,8 @@ export interface ReadView {
   servicesByNetwork(networkId: Id): readonly Service[];
   servicesBySecret(secretId: Id): readonly Service[];
   servicesByConfig(configId: Id): readonly Service[];
+  /** Services that ask for the published port or still have it, in any mode. */
+  servicesByPort(port: PortConfig): readonly Service[];
 }
 
 /**

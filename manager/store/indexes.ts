@@ -1,6 +1,7 @@
 // The index keys of each object, by table. The committed state and the overlays use the same functions, so a
 // transaction finds its own writes too.
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
+import type { PortConfig } from '../../shared/model/endpoint.ts';
 import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
@@ -8,6 +9,8 @@ import type { TableName, Tables } from './api.ts';
 
 export const INDEX_NAMES = [
   'name',
+  'foldedName',
+  'port',
   'service',
   'node',
   'slot',
@@ -27,11 +30,27 @@ export function slotKey(serviceId: string, slot: number | string): string {
   return `${serviceId}/${slot}`;
 }
 
+/** The key of the port index. */
+export function portKey(port: Pick<PortConfig, 'protocol' | 'published'>): string {
+  return `${port.protocol}/${port.published}`;
+}
+
+/** Ports of the spec and allocated ports. They differ while an update is being allocated. */
+export function publishedBy(service: Service): readonly PortConfig[] {
+  return [...(service.spec.endpoint?.ports ?? []), ...(service.endpoint?.ports ?? [])].filter(
+    (port) => port.published !== 0,
+  );
+}
+
+const foldedName = ({ spec }: { readonly spec: { readonly name: string } }) => [spec.name.toLowerCase()];
+
 export const INDEXES: TableIndexes = {
   cluster: { name: (cluster) => [cluster.spec.name] },
   node: { name: (node) => (node.description === undefined ? [] : [node.description.hostname]) },
   service: {
     name: (service) => [service.spec.name],
+    foldedName,
+    port: (service) => publishedBy(service).map(portKey),
     network: networksOfService,
     secret: (service) =>
       service.spec.task.container.secrets.map((reference) => reference.originalId ?? reference.secretId),
@@ -49,9 +68,9 @@ export const INDEXES: TableIndexes = {
     secret: (task) => containerSpecOf(task).secrets.map((reference) => reference.secretId),
     config: (task) => containerSpecOf(task).configs.map((reference) => reference.configId),
   },
-  network: { name: (network) => [network.spec.name] },
-  secret: { name: namesOfData },
-  config: { name: namesOfData },
+  network: { name: (network) => [network.spec.name], foldedName },
+  secret: { name: namesOfData, foldedName },
+  config: { name: namesOfData, foldedName },
   volume: { name: (volume) => [volume.spec.name] },
 };
 
@@ -76,6 +95,9 @@ export function keepsKeys(index: IndexName, before: Tables[TableName], after: Ta
     case 'secret':
     case 'config':
       return before.spec === after.spec;
+    case 'foldedName':
+    case 'port':
+      return true;
   }
 }
 

@@ -44,11 +44,22 @@ function secretReference(secretId: string) {
   return { secretId, secretName: secretId, file: { name: secretId, uid: '0', gid: '0', mode: 0o444 } };
 }
 
-const anyService: fc.Arbitrary<Service> = fc.record({ id, name: key, networks: keys }).map((draw) =>
+const portAt = (published: number) =>
+  ({ name: '', protocol: 'tcp', mode: 'ingress', target: 80, published }) as const;
+/** None, a few, and more than an index compares one by one. */
+const ports = fc.constantFrom(
+  [],
+  [1],
+  [1, 2],
+  Array.from({ length: 20 }, (_, at) => at + 2),
+);
+
+const anyService: fc.Arbitrary<Service> = fc.record({ id, name: key, networks: keys, ports }).map((draw) =>
   service({
     id: draw.id,
     spec: serviceSpec({
       name: draw.name,
+      endpoint: { mode: 'vip', ports: draw.ports.map(portAt) },
       task: taskSpec({
         networks: draw.networks.map((target) => ({ target, aliases: [], driverOptions: {} })),
       }),
@@ -152,8 +163,14 @@ function expectEqual(view: ReadView, model: Model): void {
       bare(tasks.filter((t) => containerSpecOf(t).secrets.some((s) => s.secretId === k))),
     );
     expect(bare(view.byName('service', k))).toEqual(bare(services.filter((s) => s.spec.name === k)));
+    expect(view.byFoldedName('service', k.toUpperCase())).toEqual(view.byName('service', k));
     expect(bare(view.servicesByNetwork(k))).toEqual(
       bare(services.filter((s) => s.spec.task.networks.some((n) => n.target === k))),
+    );
+  }
+  for (const port of [1, 2, 21]) {
+    expect(bare(view.servicesByPort(portAt(port)))).toEqual(
+      bare(services.filter((s) => s.spec.endpoint?.ports.some(({ published }) => published === port))),
     );
   }
   for (const prefix of ['', 'a', 'ab', 'b', 'x']) {

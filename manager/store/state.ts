@@ -142,20 +142,29 @@ class Table<T extends TableName> {
  */
 type Index = Map<string, Id | SortedIds>;
 
+const FEW_KEYS = 16;
+
 function reindex(entries: Index, id: Id, before: readonly string[], after: readonly string[]): void {
   if (before.length === 1 && after.length === 1 && before[0] === after[0]) {
     return;
   }
+  const [wasKey, isKey] = [testFor(before), testFor(after)];
   for (const key of before) {
-    if (!after.includes(key)) {
+    if (!isKey(key)) {
       removeKey(entries, key, id);
     }
   }
   for (const key of after) {
-    if (!before.includes(key)) {
+    if (!wasKey(key)) {
       addKey(entries, key, id);
     }
   }
+}
+
+/** Nearly all objects have one key or none, but a service may have thousands of ports. */
+function testFor(keys: readonly string[]): (key: string) => boolean {
+  const set = keys.length > FEW_KEYS ? new Set(keys) : undefined;
+  return (key) => set?.has(key) ?? keys.includes(key);
 }
 
 function addKey(entries: Index, key: string, id: Id): void {

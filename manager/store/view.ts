@@ -1,10 +1,11 @@
 // The read interface of the store on top of any source. It translates calls like `tasksByService` into tables and
 // indexes.
+import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
-import { slotKey } from './indexes.ts';
+import { portKey, slotKey } from './indexes.ts';
 import type { Source } from './source.ts';
 import type { TaskCounts } from './task_counts.ts';
 
@@ -29,6 +30,10 @@ export class View implements ReadView {
 
   byName<T extends TableName>(table: T, name: string): readonly Tables[T][] {
     return this.source.lookup(table, 'name', name);
+  }
+
+  byFoldedName<T extends TableName>(table: T, name: string): readonly Tables[T][] {
+    return this.source.lookup(table, 'foldedName', name.toLowerCase());
   }
 
   byIdPrefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][] {
@@ -73,5 +78,9 @@ export class View implements ReadView {
 
   servicesByConfig(configId: Id): readonly Service[] {
     return this.source.lookup('service', 'config', configId);
+  }
+
+  servicesByPort(port: PortConfig): readonly Service[] {
+    return this.source.lookup('service', 'port', portKey(port));
   }
 }
