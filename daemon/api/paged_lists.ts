@@ -1,8 +1,8 @@
-// Gets all nodes, services or configs from the leader page by page, so that no answer takes long to encode or decode.
+// Gets all nodes, services, secrets or configs from the leader page by page, so that no answer takes long to encode or decode.
 import { SkeinError } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
-import type { Config } from '../../shared/model/secret.ts';
+import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { ControlService, Filters, ListedService, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 
@@ -35,6 +35,20 @@ export function allServices<R>(
   return allPages(
     (page) => control.listServices({ ...request, ...page }, context),
     ({ service }) => service.id,
+    convert,
+  );
+}
+
+/** @param convert runs as each page arrives */
+export function allSecrets<R>(
+  control: Pick<ControlService, 'listSecrets'>,
+  filters: Filters,
+  context: CallContext,
+  convert: (secret: Secret) => R,
+): Promise<R[]> {
+  return allPages(
+    (page) => control.listSecrets({ filters, ...page }, context),
+    ({ id }) => id,
     convert,
   );
 }

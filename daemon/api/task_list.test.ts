@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { messageTooLarge } from '../../shared/rpc/errors.ts';
 import type { Page } from '../../shared/protocol/control.ts';
 import { apiBed } from '../../test/support/api_bed.ts';
-import { config, node, service, task } from '../../test/support/objects.ts';
+import { config, node, secret, service, task } from '../../test/support/objects.ts';
 import { allNodes } from './paged_lists.ts';
 
 const context = { peer: { kind: 'local' }, signal: new AbortController().signal } as const;
@@ -24,7 +24,7 @@ it('a long list of tasks is streamed whole, and a short one is not', async () =>
   expect((await bed.app.inject('/tasks?limit=0')).statusCode).toBe(400);
 });
 
-it('nodes, services and configs of several pages are listed once each', async () => {
+it('nodes, services, secrets and configs of several pages are listed once each', async () => {
   const bed = await apiBed();
   onTestFinished(() => bed.close());
   const ids = Array.from({ length: 500 }, (_, at) => `paged${1_000 + at}`);
@@ -32,10 +32,11 @@ it('nodes, services and configs of several pages are listed once each', async ()
     for (const id of ids) {
       tx.create('node', node({ id }));
       tx.create('service', service({ id }));
+      tx.create('secret', secret({ id }));
       tx.create('config', config({ id }));
     }
   });
-  for (const path of ['/nodes', '/services', '/configs']) {
+  for (const path of ['/nodes', '/services', '/secrets', '/configs']) {
     const answer = await bed.app.inject(`${path}?filters={"id":["paged"]}`);
     expect(answer.json<{ ID: string }[]>().map(({ ID }) => ID)).toEqual(ids);
   }

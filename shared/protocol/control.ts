@@ -144,7 +144,7 @@ export interface ControlService {
    */
   rotateNetworkKeys(context: CallContext): Promise<void>;
 
-  listSecrets(request: ListRequest, context: CallContext): Promise<readonly Secret[]>;
+  listSecrets(request: ListRequest & Page, context: CallContext): Promise<readonly Secret[]>;
   getSecret(request: Reference, context: CallContext): Promise<Secret>;
   createSecret(request: { readonly spec: SecretSpec }, context: CallContext): Promise<Secret>;
   updateSecret(

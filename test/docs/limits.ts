@@ -109,13 +109,7 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'ms',
       'A shorter one is refused.',
     ],
-    [
-      'A list of networks or of secrets',
-      'shared/rpc',
-      'MAX_ANSWER_BYTES',
-      'bytes',
-      'The command fails. Use `--filter`.',
-    ],
+    ['A list of networks', 'shared/rpc', 'MAX_ANSWER_BYTES', 'bytes', 'The command fails. Use `--filter`.'],
     [
       'Events that a slow reader leaves waiting',
       'manager/control',

@@ -3,12 +3,12 @@ import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
 import { readConfigSpec, readSecretSpec, writeConfig, writeHistory, writeSecret } from '../json/secret.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
-import { allConfigs, allServices } from '../paged_lists.ts';
+import { allConfigs, allSecrets, allServices } from '../paged_lists.ts';
 
 export function secretRoutes(app: FastifyInstance, backend: ClusterBackend): void {
   app.get('/secrets', async (request, reply) => {
     const filters = new Query(request).filters();
-    return (await backend.node.control().listSecrets({ filters }, callContext(reply))).map(writeSecret);
+    return await allSecrets(backend.node.control(), filters, callContext(reply), writeSecret);
   });
   app.post('/secrets/create', async (request, reply) => {
     const spec = readSecretSpec(body(request, 'SecretSpec'));
