@@ -7,7 +7,7 @@ import { taskStateRank } from '../../shared/model/task.ts';
 import { absence, type DataVolume, dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
 import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { explain, type Filter, refusal } from './filters.ts';
+import { explain, type Filter, NO_NODE, refusal } from './filters.ts';
 import type { Demand } from './group.ts';
 import type { NodeResources } from './node_resources.ts';
 import type { NodeEntry } from './node_entry.ts';
@@ -66,7 +66,7 @@ export class DataPlacement {
       if (entry !== undefined && fit !== 'no') {
         return fit === 'now'
           ? { kind: 'home', entry }
-          : { kind: 'waits', explanation: explain(this.filters, this.demand, [entry]) };
+          : { kind: 'waits', explanation: explain(this.filters, this.demand, [entry]) ?? NO_NODE };
       }
     }
     const { usable, absent } = this.unclaimedWith(volumes);

@@ -93,19 +93,26 @@ export function refusal(filters: readonly Filter[], demand: Demand, entry: NodeE
   return undefined;
 }
 
-/** `no suitable node (…)`: each reason with its number of nodes, most frequent first. */
-export function explain(filters: readonly Filter[], demand: Demand, entries: Iterable<NodeEntry>): string {
+export const NO_NODE = 'no suitable node';
+
+/** `no suitable node (…)`: each reason with its number of nodes, most frequent first. Undefined if a node suits. */
+export function explain(
+  filters: readonly Filter[],
+  demand: Demand,
+  entries: Iterable<NodeEntry>,
+): string | undefined {
   const counts = new Map<Filter, number>();
   for (const entry of entries) {
     const filter = refusal(filters, demand, entry);
-    if (filter !== undefined) {
-      counts.set(filter, (counts.get(filter) ?? 0) + 1);
+    if (filter === undefined) {
+      return undefined;
     }
+    counts.set(filter, (counts.get(filter) ?? 0) + 1);
   }
   const reasons = [...counts]
     .sort((a, b) => b[1] - a[1])
     .map(([filter, count]) => filter.explain(count, demand));
-  return reasons.length === 0 ? 'no suitable node' : `no suitable node (${reasons.join('; ')})`;
+  return reasons.length === 0 ? NO_NODE : `${NO_NODE} (${reasons.join('; ')})`;
 }
 
 export function missingDrivers(spec: TaskSpec, node: Node): readonly string[] {

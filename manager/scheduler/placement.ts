@@ -4,7 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { dataVolumes } from '../../shared/task_volumes.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
-import { explain, type Filter, filtersFor, refusal } from './filters.ts';
+import { explain, type Filter, filtersFor, NO_NODE, refusal } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
 import type { NodeResources } from './node_resources.ts';
 import type { NodeEntry } from './node_entry.ts';
@@ -87,6 +87,11 @@ function spreadOut(
   if (tasks.length === 0) {
     return { assignments: [], unplaced: [] };
   }
+  // Waiting tasks are tried at every change of a node. Mostly no node suits, and none has to be ranked.
+  const before = explain(filters, demand, resources.nodes());
+  if (before !== undefined) {
+    return { assignments: [], unplaced: tasks.map((task) => ({ task, explanation: before })) };
+  }
   const next = chooser(resources, demand, filters, tasks.length, now);
   const assignments: Assignment[] = [];
   for (const task of tasks) {
@@ -97,7 +102,7 @@ function spreadOut(
     assignments.push({ task, nodeId: entry.node.id });
   }
   const rest = tasks.slice(assignments.length);
-  const explanation = rest.length === 0 ? '' : explain(filters, demand, resources.nodes());
+  const explanation = rest.length === 0 ? '' : (explain(filters, demand, resources.nodes()) ?? NO_NODE);
   return { assignments, unplaced: rest.map((task) => ({ task, explanation })) };
 }
 
@@ -105,12 +110,12 @@ function spreadOut(
 export function confirmNode(resources: NodeResources, task: Task): PlacementPlan {
   const entry = resources.get(task.nodeId);
   if (entry === undefined) {
-    return { assignments: [], unplaced: [{ task, explanation: 'no suitable node' }] };
+    return { assignments: [], unplaced: [{ task, explanation: NO_NODE }] };
   }
   const demand = demandOf(task);
-  const filters = filtersFor(demand);
-  if (refusal(filters, demand, entry) !== undefined) {
-    return { assignments: [], unplaced: [{ task, explanation: explain(filters, demand, [entry]) }] };
+  const explanation = explain(filtersFor(demand), demand, [entry]);
+  if (explanation !== undefined) {
+    return { assignments: [], unplaced: [{ task, explanation }] };
   }
   entry.book(task, true);
   return { assignments: [{ task, nodeId: entry.node.id }], unplaced: [] };

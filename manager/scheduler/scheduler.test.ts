@@ -214,3 +214,35 @@ it('confirms the node of a global task or explains', async () => {
   expect(state('b')).toBe('assigned n2');
   await scheduler.stop();
 });
+
+it('lets commits in between the groups of a pass, and books nothing for a task that went meanwhile', async () => {
+  const { clock, store, scheduler, state } = setUp();
+  clock.sliceMs = 0;
+  const spec = taskSpec({ placement: { constraints: [], preferences: [], maxReplicas: 1, platforms: [] } });
+  await scheduler.start();
+  await store.update((tx) => tx.create('node', node({ id: 'n1' })));
+  await clock.advance(100);
+  let turns = 0;
+  const removed = new Promise((resolve) => {
+    const inTurn = () => {
+      turns += 1;
+      return turns < 5 ? clock.after(0, inTurn) : resolve(store.update((tx) => tx.remove('task', 't29')));
+    };
+    const unwatch = store.watch(() => {
+      unwatch();
+      clock.after(0, inTurn);
+    });
+  });
+  await store.update((tx) => {
+    for (let at = 10; at < 30; at += 1) {
+      tx.create('task', pending(`t${at}`, { serviceId: `s${at}`, spec }));
+    }
+  });
+  const before = removed.then(() => state('t10'));
+  await clock.advance(100);
+  expect([await before, state('t10')]).toEqual(['pending ', 'assigned n1']);
+  await store.update((tx) => tx.create('task', pending('next', { serviceId: 's29', spec })));
+  await clock.advance(100);
+  expect(state('next')).toBe('assigned n1');
+  await scheduler.stop();
+});

@@ -1,6 +1,7 @@
 // The shell of the scheduler. It follows the store, plans where waiting tasks go, and writes the plan. A task that no node
 // can take waits, with the reason in its status, until resources become free or a node changes.
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -116,7 +117,15 @@ export class Scheduler implements Startable {
     const now = this.dependencies.clock.now();
     const assignments: Assignment[] = [];
     const unplaced: Explained[] = [];
-    for (const tasks of this.waiting.takeDue(this.resources.epoch)) {
+    const slice = new Slice(this.dependencies.clock);
+    for (const [at, tasks] of this.waiting.takeDue(this.resources.epoch).entries()) {
+      // Each group may read all nodes. Tasks that change meanwhile are checked when the plan is written.
+      if (at > 0 && slice.isOver) {
+        await slice.next();
+      }
+      if (this.loop.stopped) {
+        return;
+      }
       const plan = this.plan(tasks, now);
       assignments.push(...plan.assignments);
       unplaced.push(...plan.unplaced);
