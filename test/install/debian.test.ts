@@ -1,13 +1,14 @@
 // Installs, upgrades, removes and purges the Debian package on Debian 12 and 13 with systemd. It also replaces an installation
 // by hand. Each test goes on where the one before ended. They take minutes, so only the long run has them.
-// SKEIN_PACKAGE=FILE.deb tests a package that is already built.
-import { mkdtempSync, rmSync } from 'node:fs';
+// SKEIN_PACKAGE=FILE.deb tests a package that is already built. Otherwise the package gets the Node.js that runs this test.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
+import { nodeMirror } from './node_mirror.ts';
 
 const HOST = `${projectRoot}test/install/debian_host.sh`;
 const ADDRESS = '10.0.0.1';
@@ -62,7 +63,10 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
     folder = mkdtempSync(join(tmpdir(), 'skt-debian-'));
     const built = process.env['SKEIN_PACKAGE'];
     if (built === undefined) {
-      await run(`${projectRoot}deploy/package.sh`, [folder], { timeoutMs: BUILD_LIMIT_MS, env: NPM_ENV });
+      const [major = ''] = process.versions.node.split('.');
+      const mirror = await nodeMirror(folder, major, readFileSync(process.execPath));
+      const env = { ...NPM_ENV, ...mirror.env, SKEIN_PACKAGE_NODE: major };
+      await run(`${projectRoot}deploy/package.sh`, [folder], { timeoutMs: BUILD_LIMIT_MS, env });
     }
     await run('sh', ['-c', `cp ${built ?? `"${folder}"/skein_*.deb`} "${folder}/skein.deb"`]);
     await makeNewer(folder, join(folder, 'skein.deb'), join(folder, 'newer.deb'));
