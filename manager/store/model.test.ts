@@ -51,7 +51,7 @@ const ports = fc.constantFrom(
   [],
   [1],
   [1, 2],
-  Array.from({ length: 20 }, (_, at) => at + 2),
+  ...[1, 2].map((first) => Array.from({ length: 20 }, (_, at) => at + first)),
 );
 
 const anyService: fc.Arbitrary<Service> = fc.record({ id, name: key, networks: keys, ports }).map((draw) =>

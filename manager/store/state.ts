@@ -148,23 +148,20 @@ function reindex(entries: Index, id: Id, before: readonly string[], after: reado
   if (before.length === 1 && after.length === 1 && before[0] === after[0]) {
     return;
   }
-  const [wasKey, isKey] = [testFor(before), testFor(after)];
+  // Nearly all objects have one key or none, but a service may have thousands of ports.
+  const isLong = before.length > FEW_KEYS && after.length > FEW_KEYS;
+  const kept = isLong ? new Set(after) : undefined;
+  const known = isLong ? new Set(before) : undefined;
   for (const key of before) {
-    if (!isKey(key)) {
+    if (!(kept?.has(key) ?? after.includes(key))) {
       removeKey(entries, key, id);
     }
   }
   for (const key of after) {
-    if (!wasKey(key)) {
+    if (!(known?.has(key) ?? before.includes(key))) {
       addKey(entries, key, id);
     }
   }
-}
-
-/** Nearly all objects have one key or none, but a service may have thousands of ports. */
-function testFor(keys: readonly string[]): (key: string) => boolean {
-  const set = keys.length > FEW_KEYS ? new Set(keys) : undefined;
-  return (key) => set?.has(key) ?? keys.includes(key);
 }
 
 function addKey(entries: Index, key: string, id: Id): void {
