@@ -1,4 +1,5 @@
-// Gets all nodes, services, secrets or configs from the leader page by page, so that no answer takes long to encode or decode.
+// Gets all nodes, services, secrets or configs from the leader page by page. So no answer takes long to encode or
+// decode.
 import { SkeinError } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -8,7 +9,7 @@ import type { CallContext } from '../../shared/protocol/peer.ts';
 
 /** The leader encodes this many in about 10 ms. */
 const PAGE_OBJECTS = 250;
-/** Configs come with their data. So many of the largest fit into one answer. */
+/** Configs come with their data. This many of the largest fit into one answer. */
 const PAGE_CONFIGS = 12;
 
 /** @param convert runs as each page arrives */

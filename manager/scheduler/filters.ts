@@ -60,7 +60,7 @@ export const FILTERS: readonly Filter[] = [
     applies: ({ spec }) => (spec.placement?.platforms.length ?? 0) > 0,
     admits: ({ spec }, { node }) => {
       const platform = node.description?.platform;
-      return platform !== undefined && isAccepted(spec.placement?.platforms ?? [], platform);
+      return platform !== undefined && accepts(spec.placement?.platforms ?? [], platform);
     },
     explain: onNodes('unsupported platform'),
   },
@@ -135,16 +135,16 @@ function withTag(plugin: string): string {
   return /:[^/]*$/.test(plugin) ? plugin : `${plugin}:latest`;
 }
 
-/** By list, and then by a node's platform. Specs never change in place, and a cluster has few kinds of nodes. */
-const verdicts = new WeakMap<readonly Platform[], Map<string, boolean>>();
+/** The last answer for each list. Specs never change in place, and most nodes have the same platform. */
+const verdicts = new WeakMap<readonly Platform[], Platform & { readonly isAccepted: boolean }>();
 
-function isAccepted(accepted: readonly Platform[], actual: Platform): boolean {
-  const known = verdicts.get(accepted) ?? new Map<string, boolean>();
-  verdicts.set(accepted, known);
-  const key = JSON.stringify([actual.os, actual.architecture]);
-  const verdict = known.get(key) ?? accepted.some((one) => platformMatches(one, actual));
-  known.set(key, verdict);
-  return verdict;
+function accepts(accepted: readonly Platform[], actual: Platform): boolean {
+  let last = verdicts.get(accepted);
+  if (last?.os !== actual.os || last.architecture !== actual.architecture) {
+    last = { ...actual, isAccepted: accepted.some((one) => platformMatches(one, actual)) };
+    verdicts.set(accepted, last);
+  }
+  return last.isAccepted;
 }
 
 /** Go's names by those of `uname -m`. */

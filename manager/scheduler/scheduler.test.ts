@@ -246,3 +246,19 @@ it('lets commits in between the groups of a pass, and books nothing for a task t
   expect(state('next')).toBe('assigned n1');
   await scheduler.stop();
 });
+
+it('assigns no task to a node that lost its label after the plan', async () => {
+  const plain = node({ id: 'n1' });
+  const { clock, store, scheduler, state } = setUpWith((inner) =>
+    inner.update((tx) => tx.update('node', { ...plain, meta: tx.get('node', 'n1')?.meta ?? plain.meta })),
+  );
+  const placement = { constraints: ['node.labels.gpu==yes'], preferences: [], maxReplicas: 0, platforms: [] };
+  await store.update((tx) => {
+    tx.create('node', { ...plain, spec: { ...plain.spec, labels: { gpu: 'yes' } } });
+    tx.create('task', pending('t1', { spec: taskSpec({ placement }) }));
+  });
+  await scheduler.start();
+  await clock.advance(100);
+  expect(state('t1')).toBe('pending no suitable node (scheduling constraints not satisfied on 1 node)');
+  await scheduler.stop();
+});

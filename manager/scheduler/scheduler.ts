@@ -7,6 +7,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import { placementAllows } from '../../shared/model/placement_allows.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
@@ -228,13 +229,16 @@ export class Scheduler implements Startable {
   }
 }
 
-/** Assigns the tasks that still wait and whose node is still usable, and returns their ids. */
+/** Assigns the tasks that still wait and whose node is still usable and allowed, and returns their ids. */
 function assignAll(tx: WriteTransaction, batch: readonly Assignment[]): ReadonlySet<Id> {
   const placed = new Set<Id>();
   for (const { task, nodeId } of batch) {
     const stored = tx.get('task', task.id);
     const node = tx.get('node', nodeId);
-    const usable = node?.status.state === 'ready' && node.spec.availability === 'active';
+    const usable =
+      node?.status.state === 'ready' &&
+      node.spec.availability === 'active' &&
+      placementAllows(taskSpecOf(task).placement, node);
     if (stored === undefined || !isWaiting(stored) || stored.nodeId !== task.nodeId || !usable) {
       continue;
     }
