@@ -12,7 +12,7 @@ export const TASK_MUTANTS: readonly Mutant[] = [
   {
     name: 'does not orphan the tasks of a removed machine',
     rules: ['comes-to-rest'],
-    seed: 8,
+    seed: 13,
     histories: { machinesShare: 1 },
     breakIt: () =>
       patch(Transaction.prototype, 'update', (original) => {
@@ -57,7 +57,7 @@ export const TASK_MUTANTS: readonly Mutant[] = [
   {
     name: 'stops the old task as soon as the next one runs',
     rules: ['old-task-serves'],
-    seed: 1,
+    seed: 2,
     breakIt: () =>
       patch(ServiceLoop.prototype, 'plan', (original) => {
         return function plan(this: ServiceLoop, id: string, view: ReadView, now: number) {
