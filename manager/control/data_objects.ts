@@ -84,7 +84,10 @@ export class DataCalls<T extends DataTable> {
     const found: DataObject[] = [];
     for (const object of this.calls.store.scan(table, page)) {
       const shown = object.versionOf === undefined ? shownData(view, table, object) : undefined;
-      if (shown !== undefined && matches(shown) && found.push(shown) === page.limit) {
+      if (shown !== undefined && matches(shown)) {
+        found.push(shown);
+      }
+      if (found.length === page.limit) {
         break;
       }
     }

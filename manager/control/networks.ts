@@ -96,7 +96,10 @@ function checkBesideOthers(view: ReadView, spec: NetworkSpec): void {
     throw nameTaken(`network with name ${namesake.spec.name} already exists`);
   }
   const subnets = subnetsOfSpec(spec);
-  for (const other of spec.ingress || subnets.length > 0 ? view.all('network') : []) {
+  if (!spec.ingress && subnets.length === 0) {
+    return;
+  }
+  for (const other of view.all('network')) {
     if (spec.ingress && other.spec.ingress) {
       throw nameTaken(`ingress network (${other.spec.name}) is already present`);
     }

@@ -19,7 +19,7 @@ import { joined, slicesOf } from './pages.ts';
 const MAX_SLOTS = 1_000;
 /** So many are read and sorted in a few milliseconds. */
 const FEW_TASKS = 4_000;
-/** A thousand ordinary tasks weigh half of this. Heavier lists take too long to encode in one turn. */
+/** Estimated bytes. A heavier list takes too long to encode in one turn. */
 const SHORT_LIST_WEIGHT = 8 * 1024 * 1024;
 
 export class TaskCalls {

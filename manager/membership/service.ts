@@ -47,7 +47,7 @@ export class MembershipService implements RaftMembershipService {
     const { joinAttempt } = await probe(address, nodeId, context.signal).catch((error: unknown) => {
       throw unreachableMember(address, error);
     });
-    // A call can wait in a stopped follower while the node joins by a later one. It would put that member out.
+    // A paused follower may forward a call after the node has joined by another. Admitting it would remove that member.
     if (request.attempt !== '' && request.attempt !== joinAttempt) {
       throw outdatedJoin(address);
     }
