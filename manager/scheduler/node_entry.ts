@@ -19,8 +19,14 @@ import { adjust, type ServiceLoads } from './service_loads.ts';
 export const FAILURE_MEMORY_MS = 5 * 60_000;
 /** A node with this many recent failures of one service and spec is chosen last (Swarm's value). */
 const FAILURES_TO_AVOID = 5;
-/** Failures remembered for a node and spec. More would change no decision. */
+/** Failures remembered for a node and service. More would change no decision. */
 const MAX_FAILURES_KEPT = 64;
+
+interface Failure {
+  readonly taskId: Id;
+  readonly specVersion: number;
+  readonly atMs: number;
+}
 
 interface Booking {
   readonly serviceId: Id;
@@ -49,7 +55,8 @@ export class NodeEntry {
   private readonly bookings = new Map<Id, Booking>();
   private readonly loads: ServiceLoads;
   private readonly portUses = new Map<string, number>();
-  private failures: Map<string, Map<Id, number>> | undefined;
+  /** By service. The service that failed last comes last. */
+  private failures: Map<Id, readonly Failure[]> | undefined;
   private wantedCount = 0;
 
   constructor(node: Node, tieBreak: number, loads: ServiceLoads) {
@@ -64,7 +71,7 @@ export class NodeEntry {
       copy.bookings.set(taskId, booking);
       copy.count(booking, 1);
     }
-    copy.failures = this.failures && new Map([...this.failures].map(([key, known]) => [key, new Map(known)]));
+    copy.failures = this.failures && new Map(this.failures);
     return copy;
   }
 
@@ -138,41 +145,33 @@ export class NodeEntry {
     }
   }
 
-  recordFailure(task: Task, atMs: number): void {
-    const key = failureKey(task.serviceId, task.specVersion);
+  /** Also forgets the services whose failures are old, because nobody asks for a removed one. */
+  recordFailure({ id, serviceId, specVersion }: Task, atMs: number): void {
     this.failures ??= new Map();
-    const known = this.failures.get(key) ?? new Map<Id, number>();
-    known.set(task.id, atMs);
-    const oldest = known.size > MAX_FAILURES_KEPT ? known.keys().next().value : undefined;
-    if (oldest !== undefined) {
-      known.delete(oldest);
+    const others = this.failures.get(serviceId)?.filter(({ taskId }) => taskId !== id) ?? [];
+    this.failures.delete(serviceId);
+    this.failures.set(serviceId, [...others, { taskId: id, specVersion, atMs }].slice(-MAX_FAILURES_KEPT));
+    for (const [oldest, failures] of this.failures) {
+      if (failures.some((failure) => isRecent(failure, atMs))) {
+        return;
+      }
+      this.failures.delete(oldest);
     }
-    this.failures.set(key, known);
   }
 
   /** The number of recent failures of the service and spec, or 0 when they are too few to avoid the node. */
-  penalty(demand: Demand, now: number): number {
-    if (this.failures === undefined) {
+  penalty({ serviceId, specVersion }: Demand, now: number): number {
+    const failures = this.failures?.get(serviceId);
+    if (failures === undefined || failures.length < FAILURES_TO_AVOID) {
       return 0;
     }
-    const key = failureKey(demand.serviceId, demand.specVersion);
-    const known = this.failures.get(key);
-    if (known === undefined) {
-      return 0;
-    }
-    for (const [taskId, atMs] of known) {
-      if (now - atMs > FAILURE_MEMORY_MS) {
-        known.delete(taskId);
-      }
-    }
-    if (known.size === 0) {
-      this.failures.delete(key);
-      this.failures = this.failures.size === 0 ? undefined : this.failures;
-    }
-    return known.size >= FAILURES_TO_AVOID ? known.size : 0;
+    const { length } = failures.filter(
+      (failure) => failure.specVersion === specVersion && isRecent(failure, now),
+    );
+    return length >= FAILURES_TO_AVOID ? length : 0;
   }
 }
 
-function failureKey(serviceId: Id, specVersion: number): string {
-  return `${serviceId}@${specVersion}`;
+function isRecent({ atMs }: Failure, now: number): boolean {
+  return now - atMs <= FAILURE_MEMORY_MS;
 }
