@@ -65,47 +65,38 @@ export class Spread {
     for (const entry of others) {
       this.add(entry, false);
     }
+    this.root.order();
   }
 
   /** The best node, taken out of the set; its branches count the task that goes there. */
   take(): NodeEntry | undefined {
-    let branch = this.root;
-    while (branch.children.size > 0) {
-      branch.available -= 1;
-      branch.tasks += 1;
-      const next = branch.leastChild();
-      if (next === undefined) {
-        return undefined;
-      }
-      branch = next;
-    }
-    branch.available -= 1;
-    branch.tasks += 1;
-    return branch.heap.pop()?.entry;
+    return this.root.take();
   }
 
   /** Puts a node that still suits back, with its new load. */
   giveBack(entry: NodeEntry): void {
+    let parent: Branch | undefined;
     for (const branch of this.path(entry)) {
       branch.available += 1;
+      if (branch.available === 1) {
+        parent?.open.push(branch);
+      }
+      parent = branch;
     }
-    this.leafOf(entry).heap.push(rankOf(entry, this.demand, this.now));
+    parent?.heap.push(rankOf(entry, this.demand, this.now));
   }
 
   private add(entry: NodeEntry, suitable: boolean): void {
     const load = entry.serviceLoad(this.demand.serviceId);
-    for (const branch of this.path(entry)) {
+    const path = this.path(entry);
+    for (const branch of path) {
       branch.tasks += load;
       branch.available += suitable ? 1 : 0;
       branch.tieBreak = Math.min(branch.tieBreak, entry.tieBreak);
     }
     if (suitable) {
-      this.leafOf(entry).heap.push(rankOf(entry, this.demand, this.now));
+      path.at(-1)?.heap.push(rankOf(entry, this.demand, this.now));
     }
-  }
-
-  private leafOf(entry: NodeEntry): Branch {
-    return this.path(entry).at(-1) ?? this.root;
   }
 
   private path(entry: NodeEntry): readonly Branch[] {
@@ -121,6 +112,8 @@ export class Spread {
 
 class Branch {
   readonly children = new Map<string, Branch>();
+  /** The children that can take a task. A child's counts change only while it is taken out. */
+  readonly open = new Heap<Branch>([], compareBranches);
   readonly heap: Heap<Rank>;
   /** Tasks of the service below. */
   tasks = 0;
@@ -142,21 +135,32 @@ class Branch {
     return child;
   }
 
-  /** The child with fewest tasks among those that can take one. */
-  leastChild(): Branch | undefined {
-    let least: Branch | undefined;
+  /** Call it once, when all nodes are added. */
+  order(): void {
     for (const child of this.children.values()) {
-      if (child.available === 0) {
-        continue;
+      if (child.available > 0) {
+        child.order();
+        this.open.push(child);
       }
-      const better =
-        least === undefined ||
-        child.tasks < least.tasks ||
-        (child.tasks === least.tasks && child.tieBreak < least.tieBreak);
-      least = better ? child : least;
     }
-    return least;
   }
+
+  take(): NodeEntry | undefined {
+    const child = this.open.pop();
+    const entry = child === undefined ? this.heap.pop()?.entry : child.take();
+    if (child !== undefined && child.available > 0) {
+      this.open.push(child);
+    }
+    if (entry !== undefined) {
+      this.available -= 1;
+      this.tasks += 1;
+    }
+    return entry;
+  }
+}
+
+function compareBranches(a: Branch, b: Branch): number {
+  return a.tasks - b.tasks || a.tieBreak - b.tieBreak;
 }
 
 export type LabelOf = (node: Node) => string;
