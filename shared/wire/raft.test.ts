@@ -39,6 +39,18 @@ describe('raft messages', () => {
     expect(raftBatch.decode(raftBatch.encode(batch))).toEqual(batch);
   });
 
+  it('a small entry does not keep the received message alive', () => {
+    const body = { kind: 'append', prevIndex: 5, prevTerm: 1, commit: 4, entries } as const;
+    const bytes = raftBatch.encode({
+      from: 1,
+      address: '',
+      messages: [{ from: 1, to: 2, term: 3, ...body }],
+    });
+    const [message] = raftBatch.decode(bytes).messages;
+    const entry = message?.kind === 'append' ? message.entries[1] : undefined;
+    expect(entry?.kind === 'data' && entry.data.buffer.byteLength).toBe(3);
+  });
+
   it('parts of a snapshot go there and back', () => {
     const chunk = { kind: 'chunk', data: Buffer.from('state') } as const;
     expect(raftSnapshotPart.decode(raftSnapshotPart.encode(chunk))).toEqual(chunk);

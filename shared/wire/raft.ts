@@ -1,4 +1,4 @@
-// Codecs of raft's messages. Decoded entries share the memory of the received message, because all data of the
+// Codecs of raft's messages. Large decoded entries share the memory of the received message, because all data of the
 // cluster passes here and copying costs time.
 import type {
   RaftBatch,
@@ -10,6 +10,7 @@ import type {
   RaftSnapshotPart,
 } from '../protocol/raft.ts';
 import { integer, malformed, required } from './fields.ts';
+import { keptBytes } from './kept_bytes.ts';
 import type { ProtoGrpcType } from './generated/raft.ts';
 import type { RaftBatch__Output } from './generated/skein/v1/RaftBatch.ts';
 import type { RaftConfigChange__Output } from './generated/skein/v1/RaftConfigChange.ts';
@@ -95,7 +96,7 @@ function decodeEntry(wire: RaftEntry__Output): RaftEntry {
     case 'noop':
       return { kind: 'noop', ...place };
     case 'data':
-      return { kind: 'data', ...place, data: required(wire.data, 'RaftEntry.data') };
+      return { kind: 'data', ...place, data: keptBytes(required(wire.data, 'RaftEntry.data')) };
     case 'change':
       return { kind: 'config', ...place, change: decodeChange(required(wire.change, 'RaftEntry.change')) };
   }

@@ -33,6 +33,11 @@ describe('the store codec', () => {
     );
   });
 
+  it('keeps no memory alive beyond a small batch', () => {
+    const bytes = storeCodec.encodeBatch({ timestampMs: 1, changes: [] });
+    expect(bytes.buffer.byteLength).toBe(bytes.length);
+  });
+
   it('gives every record of a snapshot back, never as an empty one', () => {
     fc.assert(
       fc.property(record, (object) => {

@@ -12,6 +12,7 @@ import type { Encoded } from './schema.ts';
 import { bytesCodec } from './schema.ts';
 import { FieldReader } from './field_reader.ts';
 import { type FieldWriter, written } from './field_writer.ts';
+import { keptBytes } from './kept_bytes.ts';
 import { readTask, writeTask } from './task_bytes.ts';
 
 /** One change of a batch; an update carries the whole new object. */
@@ -85,7 +86,7 @@ const recordBytes = bytesCodec(
 );
 
 function encodeBatch(batch: ChangeBatch): Uint8Array {
-  return written((writer) => writeBatch(writer, batch));
+  return keptBytes(written((writer) => writeBatch(writer, batch)));
 }
 
 function writeBatch(writer: FieldWriter, batch: ChangeBatch): void {
