@@ -70,6 +70,10 @@ export class NodeAssignments {
     this.nodeId = nodeId;
   }
 
+  hasView(networkId: Id): boolean {
+    return this.views.has(networkId);
+  }
+
   /** Returns the changes of marked objects. Files and views come before the tasks that need them, removals come last. */
   changes(marks: Marks, sources: NodeSources): readonly AssignmentChange[] {
     const updates: AssignmentChange[] = [];

@@ -154,7 +154,8 @@ export class Session {
     if (this.queue.size >= BACKLOG_MESSAGES || this.queuedBytes >= BACKLOG_BYTES) {
       return false;
     }
-    if (this.wantsFull) {
+    const isFull = this.wantsFull;
+    if (isFull) {
       this.wantsFull = false;
       this.set = new NodeAssignments(this.nodeId);
       this.send('full', this.set.changes(all(), sources), slice);
@@ -164,8 +165,17 @@ export class Session {
         this.send('increment', changes, slice);
       }
     }
+    this.forgetLeftNetworks(isFull ? this.applied.keys() : this.marks.views);
     this.marks.clear();
     return true;
+  }
+
+  private forgetLeftNetworks(networkIds: Iterable<Id>): void {
+    for (const networkId of networkIds) {
+      if (!this.set.hasView(networkId)) {
+        this.applied.delete(networkId);
+      }
+    }
   }
 
   private send(mode: 'full' | 'increment', changes: Parameters<typeof chunks>[0], slice: Slice): void {
