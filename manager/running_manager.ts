@@ -1,6 +1,7 @@
 // The composition root of a manager: builds the store, the services, the servers and raft. `manager.ts` decides
 // when each part starts.
 import type { Clock } from '../shared/clock.ts';
+import { isRevoked } from '../shared/model/cluster.ts';
 import { CurrentIdentity, type Identity } from '../shared/identity/identity.ts';
 import { IdentityWatcher } from '../shared/identity/watcher.ts';
 import type { Sealing } from '../shared/identity/sealing.ts';
@@ -34,7 +35,7 @@ import { overviewMethods } from '../shared/wire/methods/overview.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { BackupMaker } from './backup/service.ts';
-import { isRevoked } from './ca/server.ts';
+import { clusterOf } from './dispatcher/session_info.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
@@ -143,7 +144,11 @@ export class RunningManager {
         { raft, clock },
       );
     this.listener = new TlsListener(
-      { ...dependencies, identity: this.identity, isRevoked: (nodeId) => isRevoked(store.view, nodeId) },
+      {
+        ...dependencies,
+        identity: this.identity,
+        isRevoked: (nodeId) => isRevoked(clusterOf(store.view), nodeId),
+      },
       hostAndPort(config.listenAddress),
     );
     // A stalled daemon may answer a ping late. The limit is one period below that of its heartbeats.

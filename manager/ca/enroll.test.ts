@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { description } from '../../test/support/dispatcher_agent.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { type Clock, systemClock } from '../../shared/clock.ts';
+import { isRevoked } from '../../shared/model/cluster.ts';
 import { enroll, renew } from '../../shared/enrolment/enroll.ts';
 import { CurrentIdentity, type Identity } from '../../shared/identity/identity.ts';
 import { makeJoinToken } from '../../shared/identity/token.ts';
@@ -19,7 +20,7 @@ import { RpcServer } from '../../shared/rpc/server.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import type { Store } from '../store/api.ts';
 import { type NewCluster, createCluster } from './bootstrap.ts';
-import { CaServer, isRevoked } from './server.ts';
+import { CaServer } from './server.ts';
 
 const HOUR_MS = 60 * 60_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -61,7 +62,7 @@ async function serve(
       identity: new CurrentIdentity(identity),
       clock,
       log: silentLogger,
-      isRevoked: (nodeId) => isRevoked(store.view, nodeId),
+      isRevoked: (nodeId) => isRevoked([...store.view.all('cluster')][0], nodeId),
     },
     { host: '127.0.0.1', port: 0 },
   );

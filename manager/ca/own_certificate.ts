@@ -2,12 +2,12 @@
 // can renew another's certificate, but each has the root key. The new certificate only serves to reach the others.
 // The daemon then has the leader renew it at once, because the leader knows the present role of the node.
 import { factsOf } from '../../shared/identity/certificate.ts';
+import { isRevoked } from '../../shared/model/cluster.ts';
 import type { Identity } from '../../shared/identity/identity.ts';
 import { createKey, createRequest } from '../../shared/identity/keys.ts';
 import type { ReadView } from '../store/api.ts';
 import { type IssueDependencies, issueNodeCertificate } from './issue.ts';
 import { decideRole } from './role.ts';
-import { isRevoked } from './server.ts';
 
 /**
  * Returns the same node and role with a new key. Returns undefined when the store does not list the node as a
@@ -23,7 +23,7 @@ export async function certifyOneself(
   const { nodeId } = held;
   const [cluster] = view.all('cluster');
   const node = view.get('node', nodeId);
-  if (cluster === undefined || node === undefined || isRevoked(view, nodeId)) {
+  if (cluster === undefined || node === undefined || isRevoked(cluster, nodeId)) {
     return undefined;
   }
   const decision = decideRole(node, now);

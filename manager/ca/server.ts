@@ -3,7 +3,7 @@
 import { newId } from '../../shared/ids.ts';
 import { roleOfToken } from '../../shared/identity/token.ts';
 import type { Logger } from '../../shared/log.ts';
-import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
+import { type Cluster, isRevoked, trustedRoots } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeRole } from '../../shared/model/node.ts';
 import type {
@@ -155,16 +155,6 @@ export class CaServer implements CaService {
   }
 }
 
-/** True when the certificates of that node are refused. The TLS listener asks this for every call. */
-export function isRevoked(view: ReadView, nodeId: Id): boolean {
-  for (const cluster of view.all('cluster')) {
-    if (cluster.revoked.some((entry) => entry.nodeId === nodeId)) {
-      return true;
-    }
-  }
-  return false;
-}
-
 function theCluster(view: ReadView): Cluster {
   for (const cluster of view.all('cluster')) {
     return cluster;
@@ -182,7 +172,7 @@ function roleFor(token: string, cluster: Cluster): NodeRole {
 
 function liveNode(view: ReadView, nodeId: Id): Node {
   const node = view.get('node', nodeId);
-  if (node === undefined || isRevoked(view, nodeId)) {
+  if (node === undefined || isRevoked(theCluster(view), nodeId)) {
     throw nodeRemoved(nodeId);
   }
   return node;

@@ -3,6 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { cluster, node, task } from '../../test/support/objects.ts';
 import type { Node, NodeRole, NodeSpec } from '../../shared/model/node.ts';
+import { storeCodec } from '../../shared/wire/store.ts';
+import { MAX_PROPOSAL_BYTES } from '../raft/options.ts';
 import { type Harness, harness, voters } from '../../test/support/control_harness.ts';
 
 const manager = (id: string, raftId: number): Node =>
@@ -158,6 +160,27 @@ describe('removal', () => {
     at.raft.members = voters([1, 'm1']);
     at.raft.active = [1];
     await expect(remove(at, 'm1', true)).rejects.toThrow('member of the raft cluster');
+  });
+
+  test('is refused while the list of refused certificates is full, and the full list fits into an entry', async () => {
+    const at = await cast(node({ id: 'w1', status: down }), node({ id: 'w2', status: down }));
+    const expiresAt = at.clock.now() + 1_000;
+    const revoked = Array.from({ length: 37_999 }, (_, number) => ({
+      nodeId: String(number).padStart(25, '0'),
+      expiresAt,
+    }));
+    await at.store.update((tx) =>
+      tx.update('cluster', { ...(tx.get('cluster', 'cluster') ?? cluster()), revoked }),
+    );
+    await remove(at, 'w1');
+    const object = at.store.view.get('cluster', 'cluster') ?? cluster();
+    expect(storeCodec.encodeRecord({ table: 'cluster', object }).length).toBeLessThan(
+      MAX_PROPOSAL_BYTES - 100_000,
+    );
+    await expect(remove(at, 'w2')).rejects.toThrow(`try again after ${new Date(expiresAt).toISOString()}`);
+    await at.clock.advance(1_000);
+    await remove(at, 'w2');
+    expect(at.store.view.get('cluster', 'cluster')?.revoked).toHaveLength(2);
   });
 
   test('revokes the certificate and orphans every task, however many', async () => {

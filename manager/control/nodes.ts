@@ -14,6 +14,9 @@ import { checkDemotion, type RaftMembers } from './quorum.ts';
 import { resolve } from './reference.ts';
 import { joined, slicesOf } from './pages.ts';
 
+/** Each takes 38 bytes of the cluster's object. That must still fit into a log entry when its keys or roots change. */
+const MAX_REVOKED = 38_000;
+
 const FILTERS: FilterRules<Node> = {
   id: idRule,
   name: { test: (node, value) => (node.description?.hostname ?? '').startsWith(value) },
@@ -63,6 +66,7 @@ export class NodeCalls {
     const id = await this.calls.write(context, (tx) => {
       const node = resolve(tx, 'node', request.ref);
       checkRemoval(node, request.force, tx.all('node'), this.calls.membership.status());
+      checkRoomToRevoke(tx);
       forgetNode(tx, node);
       return node.id;
     });
@@ -112,6 +116,20 @@ function checkRemoval(node: Node, force: boolean, nodes: Iterable<Node>, raft: R
   if (!force && node.status.state === 'ready') {
     throw precondition(
       `node ${node.id} is not down and can't be removed: let it leave the swarm first, or remove it by force`,
+    );
+  }
+}
+
+function checkRoomToRevoke(tx: WriteTransaction): void {
+  const [cluster] = tx.all('cluster');
+  const valid = cluster?.revoked.filter(({ expiresAt }) => expiresAt > tx.now) ?? [];
+  if (valid.length >= MAX_REVOKED) {
+    const first = valid.reduce(
+      (least, { expiresAt }) => Math.min(least, expiresAt),
+      Number.POSITIVE_INFINITY,
+    );
+    throw precondition(
+      `the cluster refuses the certificates of ${valid.length} removed nodes and has no room for more: try again after ${new Date(first).toISOString()}, when one expires. A shorter \`swarm update --cert-expiry\` keeps this list short`,
     );
   }
 }

@@ -376,6 +376,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
 
   private evict(nodeId: Id): void {
     this.liveness.forget(nodeId);
+    this.rate.forget(nodeId);
     this.dependencies.volumes.forget(nodeId);
     this.leaderState?.awaited.forget(nodeId);
     this.leaderState?.orphans.forget(nodeId);

@@ -3,6 +3,7 @@
 // changes. It never writes to the store.
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Logger } from '../../shared/log.ts';
+import { type Cluster, isRevoked } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, TASK_STATES } from '../../shared/model/task.ts';
@@ -16,7 +17,7 @@ import { AssignmentSender } from './assignment_sender.ts';
 import { Drains } from './drains.ts';
 import type { Marks } from './node_assignments.ts';
 import type { Session } from './session.ts';
-import { clusterOf, managersOf, sessionInfo } from './session_info.ts';
+import { clusterOf, managersOf, sessionInfo, tellsTheSame } from './session_info.ts';
 import { Views } from './views.ts';
 
 /** Changes are collected for this long after a flush, ms. So there are at most 25 updates of a view in a second. */
@@ -182,10 +183,7 @@ export class Distribution {
         this.followNode(change);
         return;
       case 'cluster':
-        for (const { nodeId } of change.object.revoked) {
-          this.dependencies.onRemoved(nodeId);
-        }
-        this.informAll();
+        this.followCluster(change.object, change.action === 'update' ? change.previous : undefined);
         return;
       default:
         return;
@@ -196,6 +194,17 @@ export class Distribution {
   private refuse(change: StoreChange & { readonly table: 'task' }): void {
     if (change.action === 'update' && change.previous.status.state !== 'rejected') {
       this.sessions.get(change.object.nodeId)?.refuse(rejectionOf(change.object));
+    }
+  }
+
+  private followCluster(cluster: Cluster, before: Cluster | undefined): void {
+    for (const { nodeId } of cluster.revoked) {
+      if (!isRevoked(before, nodeId)) {
+        this.dependencies.onRemoved(nodeId);
+      }
+    }
+    if (before === undefined || !tellsTheSame(before, cluster)) {
+      this.informAll();
     }
   }
 

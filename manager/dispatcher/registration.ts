@@ -4,6 +4,7 @@ import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { parseCidr } from '../../shared/model/cidr.ts';
+import { isRevoked } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isIncarnation, type NodeEncryption } from '../../shared/model/network_keys.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
@@ -37,8 +38,7 @@ export function requireMember(context: CallContext, view: ReadView): NodePeer {
   if (peer.kind !== 'node' || cluster === undefined || peer.clusterId !== cluster.id) {
     throw notANode();
   }
-  const isRevoked = cluster.revoked.some(({ nodeId }) => nodeId === peer.nodeId);
-  if (isRevoked || view.get('node', peer.nodeId) === undefined) {
+  if (isRevoked(cluster, peer.nodeId) || view.get('node', peer.nodeId) === undefined) {
     throw nodeRemoved(peer.nodeId);
   }
   return peer;
@@ -136,6 +136,10 @@ export class RegistrationRate {
       throw registerRate(Math.ceil(oldest + WINDOW_MS - now));
     }
     this.times.set(nodeId, [...recent, now]);
+  }
+
+  forget(nodeId: Id): void {
+    this.times.delete(nodeId);
   }
 
   clear(): void {

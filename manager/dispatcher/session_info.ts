@@ -1,6 +1,7 @@
 // Reads from the store what a session tells its agent about the cluster and the node.
 import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { Node } from '../../shared/model/node.ts';
+import { same } from '../../shared/model/same.ts';
 import type { DispatcherMessage, ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { ReadView } from '../store/api.ts';
 
@@ -27,9 +28,17 @@ export function sessionInfo(
     desiredRole: node.spec.desiredRole,
     availability: node.spec.availability,
     overlayIndex: node.overlayIndex ?? 0,
-    dataPathPort: cluster.dataPathPort,
-    rootCertPem: trustedRoots(cluster.rootCa),
+    ...factsOf(cluster),
   };
+}
+
+function factsOf(cluster: Cluster) {
+  return { dataPathPort: cluster.dataPathPort, rootCertPem: trustedRoots(cluster.rootCa) };
+}
+
+/** Whether agents would see no difference. Each removal of a node changes the cluster. */
+export function tellsTheSame(one: Cluster, other: Cluster): boolean {
+  return same(factsOf(one), factsOf(other));
 }
 
 /** The one Cluster object. */

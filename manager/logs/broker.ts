@@ -4,6 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
+import { isRevoked } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import {
@@ -278,7 +279,7 @@ export class LogBroker implements LogService, Startable {
     if (
       peer.kind !== 'node' ||
       peer.clusterId !== cluster?.id ||
-      cluster.revoked.some(({ nodeId }) => nodeId === peer.nodeId) ||
+      isRevoked(cluster, peer.nodeId) ||
       this.store.view.get('node', peer.nodeId) === undefined
     ) {
       throw notAMember();

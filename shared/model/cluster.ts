@@ -78,6 +78,21 @@ export interface RevokedNode {
   readonly expiresAt: number;
 }
 
+const revokedIds = new WeakMap<readonly RevokedNode[], ReadonlySet<Id>>();
+
+/** Managers ask this for every call and every open connection, and the list may have thousands of entries. */
+export function isRevoked(cluster: Pick<Cluster, 'revoked'> | undefined, nodeId: Id): boolean {
+  if (cluster === undefined) {
+    return false;
+  }
+  let ids = revokedIds.get(cluster.revoked);
+  if (ids === undefined) {
+    ids = new Set(cluster.revoked.map((entry) => entry.nodeId));
+    revokedIds.set(cluster.revoked, ids);
+  }
+  return ids.has(nodeId);
+}
+
 export interface Cluster {
   readonly id: Id;
   readonly meta: Meta;

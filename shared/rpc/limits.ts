@@ -87,6 +87,8 @@ export const RECONNECT_PAUSE_MS = 100;
 export const MAX_FORMER_CLIENTS = 4;
 /** Open connections are checked this often for certificates that have expired meanwhile. */
 export const RECHECK_PERIOD_MS = 60_000;
+/** Removals of nodes within this time share one check of all connections. New calls are refused at once. */
+export const RECHECK_GAP_MS = 50;
 /** Time for running calls to end after `stop`. */
 export const STOP_GRACE_MS = 1_000;
 /** Longer error texts are cut, because the HTTP/2 trailers that carry them are limited. */

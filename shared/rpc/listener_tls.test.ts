@@ -1,6 +1,6 @@
 // What time does to open connections: strangers are cut, certificates run out. Driven by a virtual clock.
-import { afterEach, beforeAll, expect, it } from 'vitest';
-import { VirtualClock } from '../../test/support/virtual_clock.ts';
+import { afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { settle, VirtualClock } from '../../test/support/virtual_clock.ts';
 import { CurrentIdentity, type Identity } from '../identity/identity.ts';
 import { type TestCluster, testCluster } from '../identity/test/test_cluster.ts';
 import { MAX_CONNECTIONS_PER_WORKER, RECHECK_PERIOD_MS, STRANGER_LIFE_MS } from './limits.ts';
@@ -60,6 +60,28 @@ it('the open stream of an expired certificate is cut at the next recheck', async
   const end = expect(answers.next()).rejects.toMatchObject({ kind: 'unavailable' });
   await clock.advance(HOUR_MS + RECHECK_PERIOD_MS);
   await end;
+});
+
+it('a recheck gives the event loop turns between connections', async () => {
+  const clock = new VirtualClock(Date.now());
+  clock.sliceMs = 0;
+  const { address, listener, revoked } = await harness.server(manager, undefined, { clock });
+  const ends: Promise<void>[] = [];
+  for (const identity of [await cluster.identity('worker'), await cluster.identity('worker')]) {
+    const answers = harness
+      .member(address, identity)
+      .chat(once('hello'), callContext())
+      [Symbol.asyncIterator]();
+    await answers.next();
+    ends.push(expect(answers.next()).rejects.toMatchObject({ kind: 'unavailable' }));
+    revoked.add(identity.nodeId);
+  }
+  const asked = vi.spyOn(revoked, 'has');
+  listener.recheck();
+  await settle();
+  expect(asked).toHaveBeenCalledTimes(1);
+  await clock.advance(10);
+  await Promise.all(ends);
 });
 
 it('a worker with too many connections loses its own oldest one', async () => {

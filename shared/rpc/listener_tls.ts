@@ -4,6 +4,8 @@ import type { X509Certificate } from 'node:crypto';
 import { constants } from 'node:crypto';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { type TLSSocket, createServer } from 'node:tls';
+import { PassLoop } from '../async/pass_loop.ts';
+import { inSlices, type Sliced } from '../async/slices.ts';
 import type { Clock, Timer } from '../clock.ts';
 import { SkeinError, assert } from '../errors.ts';
 import {
@@ -28,6 +30,7 @@ import {
   MAX_DOWNLOADS_PER_WORKER,
   MAX_HANDSHAKES,
   MAX_STRANGER_CONNECTIONS,
+  RECHECK_GAP_MS,
   RECHECK_PERIOD_MS,
   STRANGER_GRACE_MS,
   STRANGER_LIFE_MS,
@@ -76,6 +79,7 @@ export class TlsListener implements RpcListener {
   private readonly ofWorkers = new Map<Id, Set<TLSSocket>>();
   /** The number of each node's downloads. */
   private readonly downloads = new Map<Id, number>();
+  private readonly rechecks: PassLoop;
   private server: Server | undefined;
   private boundAddress = '';
   private unsubscribe: (() => void) | undefined;
@@ -90,6 +94,11 @@ export class TlsListener implements RpcListener {
       size: MAX_STRANGER_CONNECTIONS,
       graceMs: STRANGER_GRACE_MS,
     });
+    const { clock, log } = dependencies;
+    this.rechecks = new PassLoop(
+      { clock, log, pass: () => inSlices(clock, this.checkAll()) },
+      { gapMs: RECHECK_GAP_MS, retryMs: RECHECK_PERIOD_MS },
+    );
   }
 
   get address(): string {
@@ -138,6 +147,7 @@ export class TlsListener implements RpcListener {
     this.recheckTimer = undefined;
     this.server?.close();
     this.server = undefined;
+    await this.rechecks.stop();
   }
 
   closeConnections(): void {
@@ -156,9 +166,15 @@ export class TlsListener implements RpcListener {
 
   /** Closes every connection whose certificate is no longer accepted. Call this when a node was removed. */
   recheck(): void {
+    this.rechecks.wake();
+  }
+
+  /** Runs in slices, because new roots make it verify the signature of every certificate. */
+  private *checkAll(): Sliced<void> {
     for (const [key, connection] of this.connections) {
-      if (connection.chain.length > 0 && !this.strangers.has(key)) {
+      if (connection.chain.length > 0 && !this.strangers.has(key) && !this.rechecks.stopped) {
         this.cutUnlessAccepted(connection);
+        yield;
       }
     }
   }

@@ -103,6 +103,13 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'The managers give them up.',
     ],
     [
+      'Removed nodes whose certificates have not expired',
+      'manager/control',
+      'MAX_REVOKED',
+      'count',
+      '`node rm` is refused until one expires.',
+    ],
+    [
       'Shortest life of node certificates',
       'manager/control',
       'MIN_CERT_EXPIRY_MS',
