@@ -46,7 +46,7 @@ export class CertificateKeeper {
   private timer: Timer | undefined;
   private retryMs = RETRY_FIRST_MS;
   private desiredRole: NodeRole | undefined;
-  /** Empty until a session has named them. */
+  /** Empty while no session names them. */
   private desiredRoots = '';
   /** The role that this node took up last. Undefined after a failed attempt. */
   private taken: NodeRole | undefined;

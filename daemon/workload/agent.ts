@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../../shared/clock.ts';
+import { parseCertificates } from '../../shared/identity/certificate.ts';
 import type { CurrentIdentity } from '../../shared/identity/identity.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
@@ -117,7 +118,11 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
     },
   );
   const stopSharing = shareImages(parts.images, agent, connections);
-  const unsubscribe = identity.onChange((renewed) => agent.describe(parts.describe(renewed.rootPem)));
+  const unsubscribe = identity.onChange((renewed) => {
+    // The end of a rotation cuts the sessions that began with the old root. So each node moves its session before.
+    const isRotating = parseCertificates(renewed.rootPem).length > 1;
+    agent[isRotating ? 'reconnect' : 'describe'](parts.describe(renewed.rootPem));
+  });
   return {
     onSession: (listener) => agent.onSession(listener),
     connection: () => agent.connection(),

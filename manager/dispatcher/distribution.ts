@@ -16,6 +16,7 @@ import { rejectionOf } from './address_claims.ts';
 import { AssignmentSender } from './assignment_sender.ts';
 import { Drains } from './drains.ts';
 import type { Marks } from './node_assignments.ts';
+import { RootPace } from './root_pace.ts';
 import type { Session } from './session.ts';
 import { clusterOf, managersOf, sessionInfo, tellsTheSame } from './session_info.ts';
 import { Views } from './views.ts';
@@ -27,7 +28,7 @@ const REST_PER_NODE_MS = 0.5;
 /** A stopping replica waits for its view, so the rest stays well below that wait's limit. */
 const LONGEST_REST_MS = 500;
 const FLUSH_RETRY_MS = 200;
-/** Wait before a slow agent is tried again, ms. */
+/** Wait before a slow agent, or one that waits for new roots, is tried again, ms. */
 const BACKLOG_RETRY_MS = 100;
 
 export interface DistributionDependencies {
@@ -49,6 +50,7 @@ export class Distribution {
   private readonly views: Views;
   private readonly drains: Drains;
   private readonly sender: AssignmentSender;
+  private readonly roots: RootPace;
   private readonly loop: PassLoop;
   private readonly unwatch: () => void;
   /**
@@ -76,6 +78,7 @@ export class Distribution {
       lowestApplied: (networkId) => this.lowestApplied(networkId),
     });
     this.sender = new AssignmentSender({ clock, store, views: this.views, drains: this.drains });
+    this.roots = new RootPace(clock);
     this.loop = new PassLoop(
       { clock, log, pass: () => this.flush() },
       { gapMs: FLUSH_GAP_MS, retryMs: FLUSH_RETRY_MS },
@@ -115,6 +118,7 @@ export class Distribution {
   dismiss(session: Session): void {
     this.sender.remove(session);
     this.uninformed.delete(session);
+    this.roots.forget(session);
     this.drainsTouched = true;
     this.loop.wake();
   }
@@ -260,7 +264,11 @@ export class Distribution {
       this.loop.wake();
     }
     await this.tellDrained(slice);
-    if (this.sender.hasWork && this.backlogTimer === undefined && !this.loop.stopped) {
+    if (
+      (this.sender.hasWork || this.roots.isWaiting) &&
+      this.backlogTimer === undefined &&
+      !this.loop.stopped
+    ) {
       this.backlogTimer = this.dependencies.clock.after(BACKLOG_RETRY_MS, () => {
         this.backlogTimer = undefined;
         this.loop.wake();
@@ -296,11 +304,13 @@ export class Distribution {
 
   private async inform(slice: Slice): Promise<void> {
     const { view } = this.store;
-    for (const session of [...this.uninformed]) {
+    for (const session of new Set([...this.uninformed, ...this.roots.due()])) {
       const [cluster, node] = [clusterOf(view), view.get('node', session.nodeId)];
-      if (session.isReady && node !== undefined && cluster !== undefined) {
+      const isOpen = session.isReady && this.sessions.get(session.nodeId) === session;
+      if (isOpen && node !== undefined && cluster !== undefined) {
         this.managers ??= managersOf(view);
-        session.tell(sessionInfo(node, cluster, this.managers), slice);
+        const info = sessionInfo(node, cluster, this.managers);
+        session.tell({ ...info, rootCertPem: this.roots.rootsFor(session, node, info.rootCertPem) }, slice);
         this.uninformed.delete(session);
       }
       if (slice.isOver) {

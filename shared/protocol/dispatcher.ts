@@ -106,7 +106,7 @@ export type DispatcherMessage =
       readonly availability: NodeAvailability;
       readonly overlayIndex: number;
       readonly dataPathPort: number;
-      /** The roots that the node should trust: a difference makes it renew. */
+      /** The roots that the node should trust: a difference makes it renew. Empty while it waits for its turn. */
       readonly rootCertPem: string;
     }
   /**

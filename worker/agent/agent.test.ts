@@ -135,6 +135,18 @@ describe('the agent', () => {
     await scene.agent.stop();
   });
 
+  it('reconnects to the same manager with its new description', async () => {
+    const description = { ...SAMPLE_DESCRIPTION, trustRootPem: 'another root' };
+    scene.managers.leader = 'a:2377';
+    await scene.agent.start();
+    await scene.clock.advance(10);
+    scene.agent.reconnect(description);
+    await scene.clock.advance(150);
+    expect(scene.managers.transcript).toEqual(['a:2377 accepts', 'register', 'a:2377 accepts', 'register']);
+    expect(scene.managers.received.at(-1)).toMatchObject({ kind: 'register', description });
+    await scene.agent.stop();
+  });
+
   it('finds a new leader within a second, and sends unacknowledged states again', async () => {
     scene.managers.leader = 'a:2377';
     await scene.agent.start();

@@ -212,6 +212,14 @@ export class Agent implements Startable {
     this.current?.send({ kind: 'describe', description });
   }
 
+  /** As `describe`, but in a new session, which uses the node's newest certificate. */
+  reconnect(description: NodeDescription): void {
+    this.description = description;
+    this.current?.abandon(
+      new SkeinError('unavailable', 'session-renewed', 'this node has a new certificate'),
+    );
+  }
+
   private async run(signal: AbortSignal): Promise<void> {
     const pause = new RetryPause(this.dependencies);
     while (!signal.aborted && !this.leaving) {

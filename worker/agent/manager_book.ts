@@ -49,7 +49,7 @@ export class ManagerBook {
   }
 
   /**
-   * The leader, if the manager that was asked last has named it; otherwise the next one in turn. Undefined when no
+   * The leader, if it is known from the last try; otherwise the next one in turn. Undefined when no
    * manager is known.
    * @param now monotonic ms
    */
@@ -68,6 +68,9 @@ export class ManagerBook {
   failed(asked: string | undefined, error: unknown, now: number): void {
     if (asked !== undefined && error instanceof SkeinError && SILENCE.has(error.code)) {
       this.silent.set(asked, now + SPARED_MS);
+    }
+    if (error instanceof SkeinError && error.code === 'session-renewed') {
+      this.hint = asked;
     }
     if (!(error instanceof SkeinError) || !REDIRECTS.has(error.code)) {
       return;
