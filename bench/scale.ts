@@ -1,6 +1,6 @@
 // What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
-//   [--managers 1] [--global] [--publish] [--figures] [--stall SECONDS] [--restart] [--lose]
+//   [--managers 1] [--global] [--publish] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
 //   [--change] [--beside OTHER/bin/skeind] [--format json]
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
@@ -30,6 +30,7 @@ const { values } = parseArgs({
     figures: { type: 'boolean', default: false },
     stall: { type: 'string' },
     restart: { type: 'boolean', default: false },
+    rotate: { type: 'boolean', default: false },
     lose: { type: 'boolean', default: false },
     change: { type: 'boolean', default: false },
     beside: { type: 'string' },
@@ -60,6 +61,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   }
   if (values.restart) {
     yield ['a new leader has all nodes', () => on.restart()];
+  }
+  if (values.rotate) {
+    yield ['the root certificate is rotated', () => on.rotateRoot()];
   }
   if (values.lose) {
     yield ['a quarter of the nodes is replaced', () => on.loseNodes()];

@@ -17,6 +17,8 @@ import { joinMany } from './identities.ts';
 import { PlayedNode } from './played_node.ts';
 
 const STEP_LIMIT_MS = 180_000;
+/** Each node renews twice. */
+const ROTATION_LIMIT_MS = 600_000;
 const FIGURE_ROUNDS = 3;
 const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
@@ -27,6 +29,12 @@ const ON_WORKERS = { ContainerSpec: { Image: IMAGE }, Placement: { Constraints: 
 interface ListedService extends ServiceJson {
   readonly ServiceStatus: { readonly RunningTasks: number };
   readonly UpdateStatus?: { readonly State: string };
+}
+
+interface SwarmJson {
+  readonly Version: { readonly Index: number };
+  readonly Spec: { readonly CAConfig: object };
+  readonly TLSInfo: { readonly TrustRoot: string };
 }
 
 export interface Cost {
@@ -241,6 +249,20 @@ export class PlayedCluster {
     const areBack = async () =>
       this.nodes.every((node, at) => node.isReady && node.lostSessions !== lost[at]);
     await until(STEP_LIMIT_MS, 'all nodes are back', areBack, LOOK_MS);
+  }
+
+  async rotateRoot(): Promise<void> {
+    const swarm = () => this.engine.call<SwarmJson>('GET', '/swarm');
+    const { Version, Spec, TLSInfo: old } = await swarm();
+    const spec = { ...Spec, CAConfig: { ...Spec.CAConfig, ForceRotate: 1 } };
+    await this.engine.call('POST', `/swarm/update?version=${Version.Index}`, spec);
+    const isDone = async () => {
+      const { TrustRoot } = (await swarm()).TLSInfo;
+      return (
+        TrustRoot !== old.TrustRoot && this.nodes.every((node) => node.isReady && node.roots === TrustRoot)
+      );
+    };
+    await until(ROTATION_LIMIT_MS, 'all nodes trust only the new root', isDone, LOOK_MS);
   }
 
   /** A quarter of the nodes end together. */

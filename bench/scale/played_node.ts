@@ -2,16 +2,20 @@
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Semaphore } from '../../shared/async/semaphore.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
+import { renew } from '../../shared/enrolment/enroll.ts';
+import { parseCertificates } from '../../shared/identity/certificate.ts';
 import { CurrentIdentity, type Identity } from '../../shared/identity/identity.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { NOT_PROBED } from '../../shared/model/figures.ts';
+import type { NodeDescription } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { systemRandom as random } from '../../shared/random.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { contextOf } from '../../shared/rpc/credentials.ts';
+import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { Beat } from '../../worker/agent/beat.ts';
 import { ManagerBook } from '../../worker/agent/manager_book.ts';
@@ -22,6 +26,7 @@ import { skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
+const RENEW_RETRY_MS = 1_000;
 
 export class PlayedNode {
   /** It has got its assignments. */
@@ -39,6 +44,10 @@ export class PlayedNode {
   private readonly connections = new Map<string, RpcConnection>();
   private readonly ending = new AbortController();
   private sequence = 0;
+  private wantedRoots = '';
+  private isRenewing = false;
+  /** Of the open session. */
+  private describe: (() => void) | undefined;
 
   constructor(number: number, identity: Identity, address: string) {
     this.number = number;
@@ -70,6 +79,10 @@ export class PlayedNode {
     for (const connection of this.connections.values()) {
       connection.close();
     }
+  }
+
+  get roots(): string {
+    return this.identity.get().rootPem;
   }
 
   end(): void {
@@ -111,6 +124,15 @@ export class PlayedNode {
       said.push(message);
       beat.noteSent();
     };
+    this.describe = () => {
+      if (parseCertificates(this.roots).length > 1) {
+        // As an agent does during a rotation. This is no loss of the session.
+        this.isReady = false;
+        said.close();
+      } else {
+        say({ kind: 'describe', description: this.description() });
+      }
+    };
     try {
       for await (const message of dispatcher.session(said, { peer: { kind: 'local' }, signal })) {
         beat.noteHeard();
@@ -118,6 +140,8 @@ export class PlayedNode {
           beat.setPeriod(message.heartbeatPeriodMs);
         } else if (message.kind === 'session') {
           this.book.tell(message.managers);
+          this.wantedRoots = message.rootCertPem;
+          void this.followRoots();
         } else if (message.kind === 'assignments') {
           this.isReady = true;
           onReady();
@@ -125,8 +149,29 @@ export class PlayedNode {
         }
       }
     } finally {
+      this.describe = undefined;
       beat.stop();
       said.close();
+    }
+  }
+
+  private async followRoots(): Promise<void> {
+    const { signal } = this.ending;
+    while (
+      !this.isRenewing &&
+      !signal.aborted &&
+      this.wantedRoots !== '' &&
+      this.wantedRoots !== this.roots
+    ) {
+      this.isRenewing = true;
+      try {
+        const options = { identity: this.identity.get(), addresses: [this.managerAddress], signal };
+        this.identity.set(await renew({ clock, caMethods }, options));
+        this.describe?.();
+      } catch {
+        await clock.sleep(RENEW_RETRY_MS);
+      }
+      this.isRenewing = false;
     }
   }
 
@@ -156,17 +201,21 @@ export class PlayedNode {
     }
   }
 
+  private description(): NodeDescription {
+    return {
+      hostname: `played${this.number}`,
+      platform: { architecture: 'x86_64', os: 'linux' },
+      resources: { nanoCpus: 16e9, memoryBytes: 2 ** 36, generic: [] },
+      engine: { version: '1', labels: {}, plugins: FEATURE_PLUGINS },
+      trustRootPem: this.identity.get().rootPem,
+      networks: [],
+    };
+  }
+
   private registration(): AgentMessage {
     return {
       kind: 'register',
-      description: {
-        hostname: `played${this.number}`,
-        platform: { architecture: 'x86_64', os: 'linux' },
-        resources: { nanoCpus: 16e9, memoryBytes: 2 ** 36, generic: [] },
-        engine: { version: '1', labels: {}, plugins: FEATURE_PLUGINS },
-        trustRootPem: '',
-        networks: [],
-      },
+      description: this.description(),
       // From the range for benchmarks (RFC 2544). No packet goes there.
       vtepAddress: `198.18.${this.number >> 7}.${(this.number & 127) + 1}`,
       address: '',

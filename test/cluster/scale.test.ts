@@ -11,7 +11,7 @@ const RATIO_MAX = 2.2;
 afterAll(() => lab.down());
 
 test('twice the tasks cost the leader at most 2.2 times the processor time', async () => {
-  const options = ['--nodes=50', `--replicas=${REPLICAS}`, '--format=json'];
+  const options = ['--nodes=50', `--replicas=${REPLICAS}`, '--rotate', '--format=json'];
   const { stdout } = await run(process.execPath, [`${projectRoot}dist/bench/scale.js`, ...options], {
     env: { SKEIN_LAB: labName, SKEIN_LAB_SUBNET: subnet },
     timeoutMs: 110_000,
@@ -20,4 +20,5 @@ test('twice the tasks cost the leader at most 2.2 times the processor time', asy
   const [, , small = 0, large = 0] = costs.map(({ processorSeconds }) => processorSeconds);
   expect(Math.sqrt(large / small)).toBeLessThanOrEqual(RATIO_MAX);
   expect(costs.filter(({ downMarks }) => downMarks !== 0)).toEqual([]);
+  expect(costs.at(-1)).toMatchObject({ what: 'the root certificate is rotated', lostSessions: 0 });
 });
