@@ -184,6 +184,43 @@ describe('reading logs', () => {
     expect(again.items.at(-1)).toEqual({ action: 'close', id });
   });
 
+  it('of many nodes asks them in turn, and no more while the reader is slow', async () => {
+    const { broker, store, clock, placed } = await setUp();
+    const ids = Array.from({ length: 100 }, (_, at) => `w${at}`);
+    await store.update((tx) => {
+      for (const id of ids) {
+        tx.create('node', node({ id }));
+        tx.create('task', { ...placed(`of-${id}`, id), serviceId: 'wide' });
+      }
+    });
+    const heard = ids.map((id) => ({ id, ...collect(broker.listen(asNode(id))) }));
+    const asked = () => heard.filter(({ items }) => items.length > 0);
+    const messages = broker.subscribe(
+      { selector: { ...ofWeb, serviceIds: ['wide'] }, options: once },
+      { peer: { kind: 'local' }, signal: new AbortController().signal },
+    );
+    const firstLine = messages.next();
+    await settle();
+    expect(asked()).toHaveLength(64);
+    const senders = asked().map(({ id, items }) => ({ id, ...publisher(broker, id, opened(items)) }));
+    for (const { id, queue } of senders) {
+      queue.push({
+        kind: 'messages',
+        messages: Array.from({ length: 256 }, (_, at) => line(`of-${id}`, 'x', at)),
+      });
+      queue.push({ kind: 'done', error: '' });
+    }
+    await firstLine;
+    await clock.advance(1_000);
+    expect(asked()).toHaveLength(64);
+
+    const rest = collect(messages);
+    await clock.advance(1_000);
+    expect([asked().length, rest.items.length, rest.ended]).toEqual([100, 64 * 256 - 1, undefined]);
+    await clock.advance(5_000);
+    expect([rest.items.length, rest.ended]).toEqual([64 * 256 - 1 + 36, 'end']);
+  });
+
   it('senders wait for a slow reader', async () => {
     const { broker } = await setUp();
     const heard = collect(broker.listen(asNode('n1')));

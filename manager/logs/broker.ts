@@ -18,6 +18,7 @@ import {
 } from '../../shared/protocol/logs.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
+import { Slice } from '../../shared/async/slices.ts';
 import type { Random } from '../../shared/random.ts';
 import { beginningOf } from '../../shared/text.ts';
 import type { Store, StoreEvent } from '../store/api.ts';
@@ -43,6 +44,8 @@ const MAX_SELECTED = 10_000;
 const MAX_ANNOUNCEMENTS = 1_024;
 /** Characters of a node's reason why lines are missing. The reader gets it as one line. */
 const MAX_REASON_LENGTH = 1_024;
+/** What it takes to send a node the end of a subscription, and to end the node's call. */
+const MS_PER_CLOSE = 0.5;
 
 export interface LogBrokerDependencies {
   readonly store: Store;
@@ -218,14 +221,7 @@ export class LogBroker implements LogService, Startable {
       { id, selector: request.selector, options: request.options },
     );
     this.subscriptions.set(id, subscription);
-    // Every node is expected before the first is asked. Otherwise the answer that the first is down would end the reading.
-    for (const [nodeId, task] of nodes) {
-      subscription.expect(nodeId, task);
-    }
-    for (const nodeId of nodes.keys()) {
-      this.ask(subscription, nodeId);
-    }
-    subscription.endIfComplete();
+    void subscription.askAll(nodes, (nodeId) => this.ask(subscription, nodeId));
     return subscription;
   }
 
@@ -241,10 +237,19 @@ export class LogBroker implements LogService, Startable {
 
   private close(subscription: Subscription): void {
     this.subscriptions.delete(subscription.id);
-    for (const nodeId of subscription.nodeIds) {
-      this.listeners.get(nodeId)?.push({ action: 'close', id: subscription.id });
-    }
+    void this.tellClosed(subscription.id, subscription.nodeIds);
     subscription.drop();
+  }
+
+  private async tellClosed(id: Id, nodeIds: readonly Id[]): Promise<void> {
+    const slice = new Slice(this.dependencies.clock);
+    for (const nodeId of nodeIds) {
+      this.listeners.get(nodeId)?.push({ action: 'close', id });
+      slice.charge(MS_PER_CLOSE);
+      if (slice.isOver) {
+        await slice.next();
+      }
+    }
   }
 
   /** Asks the nodes of tasks that are placed later, for readers that follow. */

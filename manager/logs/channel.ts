@@ -11,23 +11,35 @@ export class LogChannel implements AsyncIterable<LogMessage> {
   private isClosed = false;
   private failure: unknown;
   private wakeReader: (() => void) | undefined;
-  private readonly wakeSenders = new Set<() => void>();
+  /** The senders that wait for room, in the order of their arrival. */
+  private readonly senders = new Set<() => void>();
 
-  /** Resolves with true when there is room, with false when the reader or the sender is gone. */
-  async room(sender: AbortSignal): Promise<boolean> {
-    const isOver = () => this.isClosed || sender.aborted;
-    while (!isOver() && (this.items.length >= CHANNEL_MESSAGES || this.bytes >= CHANNEL_BYTES)) {
-      await new Promise<void>((resolve) => {
-        const wake = () => {
-          this.wakeSenders.delete(wake);
-          sender.removeEventListener('abort', wake);
-          resolve();
-        };
-        this.wakeSenders.add(wake);
-        sender.addEventListener('abort', wake, { once: true });
-      });
-    }
-    return !isOver();
+  get isFull(): boolean {
+    return this.items.length >= CHANNEL_MESSAGES || this.bytes >= CHANNEL_BYTES;
+  }
+
+  /**
+   * Takes a sender's lines when there is room. Resolves with false when the reader or the sender is gone.
+   * @param lines called only then, so that the next sender finds the room that is left
+   */
+  send(sender: AbortSignal, lines: () => readonly LogMessage[]): Promise<boolean> {
+    return new Promise((resolve) => {
+      const serve = (): void => {
+        this.senders.delete(serve);
+        sender.removeEventListener('abort', serve);
+        const isOpen = !this.isClosed && !sender.aborted;
+        if (isOpen) {
+          this.push(lines());
+        }
+        resolve(isOpen);
+      };
+      if (this.isFull && !this.isClosed && !sender.aborted) {
+        this.senders.add(serve);
+        sender.addEventListener('abort', serve, { once: true });
+      } else {
+        serve();
+      }
+    });
   }
 
   push(messages: readonly LogMessage[]): void {
@@ -94,8 +106,11 @@ export class LogChannel implements AsyncIterable<LogMessage> {
   }
 
   private releaseSenders(): void {
-    for (const wake of [...this.wakeSenders]) {
-      wake();
+    for (const serve of this.senders) {
+      if (this.isFull && !this.isClosed) {
+        return;
+      }
+      serve();
     }
   }
 }

@@ -9,6 +9,11 @@ import { LogChannel } from './channel.ts';
 
 /** How long a node may be disconnected, or leave an announcement unanswered, ms. */
 const NODE_WAIT_MS = 5_000;
+/** So many nodes are asked without a pause. */
+const ASKED_AT_FIRST = 64;
+/** Further nodes are asked in groups. A node's answer costs the leader a millisecond. */
+const ASKED_AT_ONCE = 8;
+const ASK_GAP_MS = 5;
 
 /** The newest timestamp, and how many lines had it. One write of a container gives many lines the same time. */
 interface Position {
@@ -39,6 +44,10 @@ export class Subscription {
   /** The node's name for messages. */
   private readonly nameOf: (nodeId: Id) => string;
   private readonly sources = new Map<Id, Source>();
+  /** The nodes that have not been done yet. */
+  private readonly unfinished = new Set<Id>();
+  private areAllAsked = false;
+  private readonly dropped = new AbortController();
 
   constructor(
     dependencies: { readonly clock: Clock; readonly nameOf: (nodeId: Id) => string },
@@ -55,8 +64,8 @@ export class Subscription {
     return this.options.follow;
   }
 
-  get nodeIds(): Iterable<Id> {
-    return this.sources.keys();
+  get nodeIds(): readonly Id[] {
+    return [...this.sources.keys()];
   }
 
   /** True while lines of this node are expected. */
@@ -67,6 +76,31 @@ export class Subscription {
 
   has(nodeId: Id): boolean {
     return this.sources.has(nodeId);
+  }
+
+  /**
+   * Asks the nodes in turn, and no faster than the reader takes their lines. Thousands of answers at once would stop the
+   * leader, and would all wait in its memory.
+   * @param nodes each with one selected task
+   */
+  async askAll(nodes: ReadonlyMap<Id, Task>, ask: (nodeId: Id) => void): Promise<void> {
+    let left = ASKED_AT_FIRST;
+    for (const [nodeId, task] of nodes) {
+      if (left === 0) {
+        await this.clock.sleep(ASK_GAP_MS);
+        left = this.channel.isFull ? 1 : ASKED_AT_ONCE;
+        if (!(await this.channel.send(this.dropped.signal, () => []))) {
+          return;
+        }
+      }
+      left -= 1;
+      if (!this.has(nodeId)) {
+        this.expect(nodeId, task);
+        ask(nodeId);
+      }
+    }
+    this.areAllAsked = true;
+    this.endIfComplete();
   }
 
   /** Expects lines from a node with selected tasks. It has `NODE_WAIT_MS` to begin. */
@@ -80,6 +114,7 @@ export class Subscription {
       seen: new Map(),
     };
     this.sources.set(nodeId, source);
+    this.unfinished.add(nodeId);
     this.wait(nodeId, source);
   }
 
@@ -113,20 +148,7 @@ export class Subscription {
   /** Forwards the node's lines when there is room. Resolves with false when the reader or the sender is gone. */
   async take(nodeId: Id, messages: readonly LogMessage[], sender: AbortSignal): Promise<boolean> {
     const source = this.sources.get(nodeId);
-    if (source === undefined || !(await this.channel.room(sender))) {
-      return false;
-    }
-    const news = messages.filter((message) => isNew(message, source.seen));
-    for (const message of news) {
-      const newest = source.newest.get(message.taskId);
-      const order = newest === undefined ? 1 : compare(message, newest);
-      if (order >= 0) {
-        const { taskId, timestamp, nanos } = message;
-        source.newest.set(taskId, { timestamp, nanos, lines: order === 0 ? (newest?.lines ?? 0) + 1 : 1 });
-      }
-    }
-    this.channel.push(news);
-    return true;
+    return source !== undefined && (await this.channel.send(sender, () => takeNews(source, messages)));
   }
 
   /** The node's call ended. If the reader follows, the node may come back. Otherwise its remaining lines are missing. */
@@ -155,6 +177,7 @@ export class Subscription {
     }
     source.timer?.cancel();
     source.state = 'done';
+    this.unfinished.delete(nodeId);
     if (error !== '') {
       this.channel.push([this.complaint(nodeId, source.task, error)]);
     }
@@ -162,14 +185,15 @@ export class Subscription {
   }
 
   /** Ends the reading when all nodes are done. */
-  endIfComplete(): void {
-    if (!this.follows && [...this.sources.values()].every(({ state }) => state === 'done')) {
+  private endIfComplete(): void {
+    if (!this.follows && this.areAllAsked && this.unfinished.size === 0) {
       this.channel.close();
     }
   }
 
   /** The reader is gone. */
   drop(): void {
+    this.dropped.abort();
     for (const source of this.sources.values()) {
       source.timer?.cancel();
     }
@@ -194,6 +218,20 @@ export class Subscription {
       data: Buffer.from(text),
     };
   }
+}
+
+/** Returns the lines that the reader has not got yet, and notes how far each task has come. */
+function takeNews(source: Source, messages: readonly LogMessage[]): readonly LogMessage[] {
+  const news = messages.filter((message) => isNew(message, source.seen));
+  for (const message of news) {
+    const newest = source.newest.get(message.taskId);
+    const order = newest === undefined ? 1 : compare(message, newest);
+    if (order >= 0) {
+      const { taskId, timestamp, nanos } = message;
+      source.newest.set(taskId, { timestamp, nanos, lines: order === 0 ? (newest?.lines ?? 0) + 1 : 1 });
+    }
+  }
+  return news;
 }
 
 /** False for a line that arrived before the connection broke. Lines with the same timestamp are counted. */
