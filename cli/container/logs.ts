@@ -4,6 +4,7 @@ import { defineCommand } from '../command.ts';
 import { CliError, EXIT_INTERRUPTED } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { parseTime } from '../opts/time.ts';
+import { writePaced } from '../paced_write.ts';
 import { demultiplex } from '../service/frames.ts';
 import { containerPath } from './container_path.ts';
 import type { InspectedContainer } from './inspected.ts';
@@ -41,12 +42,12 @@ export const command = defineCommand({
       });
       if (Config?.Tty === true) {
         for await (const chunk of body) {
-          stdout.write(chunk instanceof Uint8Array ? chunk : String(chunk));
+          await writePaced(stdout, chunk, signal);
         }
         return 0;
       }
       for await (const { stream, data } of demultiplex(body)) {
-        (stream === 'stderr' ? stderr : stdout).write(data);
+        await writePaced(stream === 'stderr' ? stderr : stdout, data, signal);
       }
       return 0;
     } catch (error) {

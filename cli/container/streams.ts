@@ -2,6 +2,7 @@
 // one connection: 8 bytes of header, then the data.
 import type { Duplex } from 'node:stream';
 import type { Context, Output } from '../context.ts';
+import { writePaced } from '../paced_write.ts';
 
 const HEADER_BYTES = 8;
 const LENGTH_AT = 4;
@@ -64,9 +65,7 @@ type Split = (chunk: Buffer) => readonly (readonly [to: Output, data: Buffer])[]
 async function copyOutput(connection: Duplex, split: Split): Promise<void> {
   for await (const chunk of connection) {
     for (const [to, data] of split(Buffer.from(chunk))) {
-      if (!to.write(data)) {
-        await new Promise<void>((resolve) => to.once('drain', resolve));
-      }
+      await writePaced(to, data);
     }
   }
 }

@@ -4,6 +4,7 @@ import { rename, rm, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { Context, Output } from '../context.ts';
 import { CliError, messageOf, UsageError } from '../errors.ts';
+import { writePaced } from '../paced_write.ts';
 
 export async function openArchive(
   { stdin }: Pick<Context, 'stdin'>,
@@ -51,9 +52,7 @@ export async function receiveArchive(
 
 async function writeAll(from: AsyncIterable<unknown>, out: Output): Promise<void> {
   for await (const chunk of from) {
-    if (!out.write(chunk instanceof Uint8Array ? chunk : String(chunk))) {
-      await new Promise<void>((resolve) => out.once('drain', resolve));
-    }
+    await writePaced(out, chunk);
   }
 }
 

@@ -3,6 +3,7 @@
 import { ApiError, type Client } from '../client/client.ts';
 import type { Service, Task } from '../client/types.ts';
 import { shortId } from '../format/units.ts';
+import { ManyById } from '../task/many_by_id.ts';
 import { Names } from '../task/names.ts';
 
 export interface PrefixOptions {
@@ -53,18 +54,22 @@ function decode(text: string): string {
 }
 
 export class LogPrefix {
-  private readonly api: Client;
+  private readonly tasks: ManyById<Task>;
   private readonly options: PrefixOptions;
   private readonly names: Names;
   private readonly slots = new Map<string, Promise<string>>();
   /** Digits of the highest slot, so that names align. */
   private readonly slotDigits: number;
 
-  constructor(api: Client, options: PrefixOptions, slotDigits: number) {
-    this.api = api;
+  /** @param service undefined for the logs of one task */
+  constructor(api: Client, options: PrefixOptions, service: Service | undefined) {
+    this.tasks = new ManyById<Task>(
+      (id) => api.get(`/tasks/${id}`),
+      async () => (service === undefined ? [] : api.get('/tasks', { filters: { service: [service.ID] } })),
+    );
     this.options = options;
     this.names = new Names(api, options);
-    this.slotDigits = slotDigits;
+    this.slotDigits = String(service?.Spec.Mode?.Replicated?.Replicas ?? 1).length;
   }
 
   /** `web.2.x7k…@h3    | `, padded where slots have fewer digits than others. */
@@ -88,7 +93,7 @@ export class LogPrefix {
 
   private async askSlot(taskId: string, nodeId: string): Promise<string> {
     try {
-      const task = await this.api.get<Task>(`/tasks/${taskId}`);
+      const task = await this.tasks.get(taskId);
       return (task.Slot ?? 0) > 0 ? String(task.Slot) : nodeId;
     } catch (error) {
       // The task was removed since, and its lines are still in the log.
@@ -98,8 +103,4 @@ export class LogPrefix {
       throw error;
     }
   }
-}
-
-export function slotDigits(service: Service | undefined): number {
-  return String(service?.Spec.Mode?.Replicated?.Replicas ?? 1).length;
 }

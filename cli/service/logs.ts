@@ -6,8 +6,9 @@ import type { Output } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { parseTime } from '../opts/time.ts';
+import { writePaced } from '../paced_write.ts';
 import { demultiplex } from './frames.ts';
-import { LogPrefix, slotDigits, splitDetails } from './log_prefix.ts';
+import { LogPrefix, splitDetails } from './log_prefix.ts';
 
 export const command = defineCommand({
   usage: 'service logs [OPTIONS] SERVICE|TASK',
@@ -56,7 +57,7 @@ export const command = defineCommand({
       });
       if (target.tty) {
         for await (const chunk of body) {
-          stdout.write(chunk instanceof Uint8Array ? chunk : String(chunk));
+          await writePaced(stdout, chunk, signal);
         }
         return 0;
       }
@@ -65,10 +66,10 @@ export const command = defineCommand({
         noTaskIds: flags['no-task-ids'],
         noTrunc: flags['no-trunc'],
       };
-      const prefix = new LogPrefix(api, options, slotDigits(target.service));
+      const prefix = new LogPrefix(api, options, target.service);
       for await (const { stream, data } of demultiplex(body)) {
         const out: Output = stream === 'stderr' ? stderr : stdout;
-        out.write(flags.raw ? data : await formatLine(data, prefix, flags));
+        await writePaced(out, flags.raw ? data : await formatLine(data, prefix, flags), signal);
       }
       return 0;
     } catch (error) {

@@ -2,6 +2,7 @@
 import { connect as connectSocket } from 'node:net';
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
+import { writePaced } from '../paced_write.ts';
 
 export const command = defineCommand({
   usage: 'system dial-stdio',
@@ -23,9 +24,7 @@ export const command = defineCommand({
     });
     stdin.pipe(socket);
     for await (const chunk of socket) {
-      if (!stdout.write(chunk)) {
-        await new Promise((resolve) => stdout.once('drain', () => resolve(undefined)));
-      }
+      await writePaced(stdout, chunk);
     }
     return 0;
   },

@@ -1,20 +1,26 @@
 // Names of nodes and services by id. Each is asked for once. An id without a name stands for itself.
 import { ApiError, type Client } from '../client/client.ts';
 import type { Service, SwarmNode } from '../client/types.ts';
+import { ManyById } from './many_by_id.ts';
 
 export class Names {
   private readonly api: Client;
   private readonly off: boolean;
+  private readonly nodes: ManyById<SwarmNode>;
   private readonly known = new Map<string, Promise<string>>();
 
   constructor(api: Client, options: { readonly noResolve: boolean }) {
     this.api = api;
     this.off = options.noResolve;
+    this.nodes = new ManyById<SwarmNode>(
+      (id) => api.get(`/nodes/${id}`),
+      () => api.get('/nodes'),
+    );
   }
 
   node(id: string): Promise<string> {
-    return this.name(`/nodes/${id}`, id, async (path) => {
-      const { Spec, Description } = await this.api.get<SwarmNode>(path);
+    return this.name(`/nodes/${id}`, id, async () => {
+      const { Spec, Description } = await this.nodes.get(id);
       return Spec.Name || Description?.Hostname || id;
     });
   }
