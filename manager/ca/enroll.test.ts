@@ -1,6 +1,9 @@
 // Joining and renewing from end to end: nodes ask a real CA over real TLS.
 import { X509Certificate } from 'node:crypto';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { connect, type TLSSocket } from 'node:tls';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { MAX_STRANGER_CONNECTIONS } from '../../shared/rpc/limits.ts';
 import { description } from '../../test/support/dispatcher_agent.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { type Clock, systemClock } from '../../shared/clock.ts';
@@ -115,6 +118,26 @@ describe('a node joins', () => {
     const life = Date.parse(certificate.validTo) - Date.parse(certificate.validFrom);
     expect(life).toBe(90 * DAY_MS + HOUR_MS);
     expect(Math.abs(Date.parse(certificate.validFrom) - (Date.now() - HOUR_MS))).toBeLessThan(60_000);
+  });
+
+  it('although the manager has no room for it at first', async () => {
+    const [host, port] = server.address.split(':');
+    const crowd: TLSSocket[] = [];
+    onTestFinished(() => {
+      for (const socket of crowd) {
+        socket.destroy();
+      }
+    });
+    // The crowd stays young, so none of it gives way.
+    vi.spyOn(clock, 'monotonic').mockReturnValue(systemClock.monotonic());
+    while (crowd.length < MAX_STRANGER_CONNECTIONS) {
+      const socket = connect({ host, port: Number(port), ALPNProtocols: ['h2'], rejectUnauthorized: false });
+      crowd.push(socket.on('error', () => undefined));
+      await once(socket, 'data');
+    }
+    const sleep = vi.fn(async () => void crowd.pop()?.destroy());
+    const identity = await join(tokens().worker, { clock: { ...shifted(() => 0), sleep } });
+    expect([identity.role, sleep.mock.calls.length > 0]).toEqual(['worker', true]);
   });
 
   it('asks the second address when the first does not answer', async () => {

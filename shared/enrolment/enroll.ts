@@ -11,13 +11,17 @@ import { equalInConstantTime, parseJoinToken, rootDigest } from '../identity/tok
 import type { NodeAvailability } from '../model/node.ts';
 import type { CaService, IssueCertificateResponse } from '../protocol/ca.ts';
 import type { CallContext } from '../protocol/peer.ts';
+import type { Random } from '../random.ts';
 import { client } from '../rpc/client.ts';
 import type { RpcTarget } from '../rpc/client_link.ts';
 import { RpcConnection } from '../rpc/connection.ts';
 import type { MethodTable } from '../rpc/method.ts';
+import { whileBusy } from './busy_manager.ts';
 
 export interface EnrollDependencies {
   readonly clock: Clock;
+  /** Spreads the retries at a busy manager. */
+  readonly random?: Random;
   /** The CA's methods as shared/wire describes them. */
   readonly caMethods: MethodTable<CaService>;
 }
@@ -39,15 +43,15 @@ export interface RenewOptions {
 
 /**
  * Joins a cluster: gets its root, checks it against the token, and gets a certificate for a new key. Throws
- * `token-malformed`, `ca-mismatch`, `token-refused` (wrong or rotated), `clock-skew`, `unreachable` or
- * `managers-unreachable`. Writes nothing and does not keep the token.
+ * `token-malformed`, `ca-mismatch`, `token-refused` (wrong or rotated), `clock-skew`, `unreachable`,
+ * `manager-busy` or `managers-unreachable`. Writes nothing and does not keep the token.
  */
 export async function enroll(dependencies: EnrollDependencies, options: EnrollOptions): Promise<Identity> {
   const token = parseJoinToken(options.token);
   const { signal, availability } = options;
   const keyPem = await createKey();
   const request = { csrPem: await createRequest(keyPem), token: options.token.trim(), availability };
-  return await fromAny(options.addresses, async (address) => {
+  const joinAt = async (address: string): Promise<Identity> => {
     const rootPem = await fetchRoot(dependencies, address, signal);
     const digest = rootDigest(rootPem);
     if (!equalInConstantTime(digest, token.rootDigest)) {
@@ -58,7 +62,10 @@ export async function enroll(dependencies: EnrollDependencies, options: EnrollOp
       ca.issueCertificate(request, ownCall(signal)),
     );
     return accept(dependencies.clock, response, keyPem);
-  });
+  };
+  return await fromAny(options.addresses, (address) =>
+    whileBusy(dependencies, signal, () => joinAt(address)),
+  );
 }
 
 /**
@@ -100,10 +107,22 @@ async function withCa<T>(
   try {
     return await ask(client(dependencies.caMethods, connection));
   } catch (error) {
-    throw clockError(error, connection) ?? error;
+    throw clockError(error, connection) ?? busyError(error, connection) ?? error;
   } finally {
     connection.close();
   }
+}
+
+/** A manager that has too many connections without a certificate cuts a further one after the handshake. */
+function busyError(error: unknown, connection: RpcConnection): SkeinError | undefined {
+  return error instanceof SkeinError && error.code === 'unreachable' && connection.serverFacts() !== undefined
+    ? new SkeinError(
+        'unavailable',
+        'manager-busy',
+        `the manager at ${connection.address} is too busy: try again`,
+        { cause: error },
+      )
+    : undefined;
 }
 
 /** A server certificate outside its validity means, nearly always, that one of the clocks is wrong. */

@@ -64,6 +64,13 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
   ],
   Cluster: [
+    [
+      'Time in which `swarm join` asks a busy manager again',
+      'shared/enrolment',
+      'JOIN_PATIENCE_MS',
+      'ms',
+      'The command fails. Run it again.',
+    ],
     ['External CAs', 'manager/ca', 'MAX_EXTERNAL_CAS', 'count', REFUSED],
     ['Time for an external CA to sign', 'manager/ca', 'SIGNER_TIMEOUT_MS', 'ms', 'The next one is asked.'],
     ['Answer of an external CA', 'manager/ca', 'MAX_ANSWER_BYTES', 'bytes', 'The next one is asked.'],
