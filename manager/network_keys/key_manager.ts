@@ -16,6 +16,8 @@ const GAP_MS = 100;
 const RETRY_MS = 1_000;
 /** The longest timer. So the loop soon notices when the clock is corrected. */
 const LOOK_MS = 60_000;
+/** Ids in one line of the log. */
+const MAX_NAMED_NODES = 10;
 
 export interface KeyManagerDependencies {
   readonly store: Store;
@@ -84,7 +86,7 @@ export class KeyManager implements Startable {
     }
     if (decision.action === 'await-nodes') {
       log.info(
-        { nodes: decision.nodeIds },
+        { count: decision.nodeIds.length, nodes: decision.nodeIds.slice(0, MAX_NAMED_NODES) },
         'the rotation of keys waits for nodes that do not have the next key',
       );
     }
@@ -101,7 +103,7 @@ function decide(view: ReadView, now: number): KeyDecision {
     return { action: 'wait', dueAt: Number.POSITIVE_INFINITY };
   }
   const encrypted = [...view.all('network')].filter(({ spec }) => isEncrypted(spec.driverOptions));
-  const holders = holdersOf(view, encrypted);
+  const holders = () => holdersOf(view, encrypted);
   return decideKeys(cluster.networkKeys, encrypted.length > 0, holders, now);
 }
 

@@ -38,7 +38,7 @@ describe('when keys are made and changed', () => {
       { action: 'wait', dueAt: Number.POSITIVE_INFINITY },
     ],
   ] as const)('%s', (_name, keys, needed, holders, now, decision) => {
-    expect(decideKeys(keys, needed, holders, now)).toEqual(decision);
+    expect(decideKeys(keys, needed, () => holders, now)).toEqual(decision);
   });
 });
 

@@ -28,11 +28,14 @@ export type KeyDecision =
   | { readonly action: 'create' }
   | { readonly action: 'rotate' };
 
-/** @param needed whether the cluster has an encrypted network */
+/**
+ * @param needed whether the cluster has an encrypted network
+ * @param holders called only when a rotation is due, because it reads all tasks of encrypted networks
+ */
 export function decideKeys(
   keyring: NetworkKeyring | undefined,
   needed: boolean,
-  holders: readonly KeyHolder[],
+  holders: () => readonly KeyHolder[],
   now: number,
 ): KeyDecision {
   if (!needed) {
@@ -45,7 +48,9 @@ export function decideKeys(
   if (now < dueAt) {
     return { action: 'wait', dueAt };
   }
-  const late = holders.filter(({ epoch }) => epoch <= keyring.sending).map(({ nodeId }) => nodeId);
+  const late = holders()
+    .filter(({ epoch }) => epoch <= keyring.sending)
+    .map(({ nodeId }) => nodeId);
   if (late.length > 0 && now < dueAt + ACKNOWLEDGE_MS) {
     return { action: 'await-nodes', nodeIds: late, dueAt: dueAt + ACKNOWLEDGE_MS };
   }
