@@ -189,7 +189,7 @@ export class RunningManager {
       isLeader: () => this.leads,
     });
     this.local.serve(managerMetricsMethods, this.metrics);
-    this.images = new ImageCatalog({ store, random, selfId: () => this.identity.get().nodeId });
+    this.images = new ImageCatalog({ store, clock, random, selfId: () => this.identity.get().nodeId });
     const catalog = atLeader(imageCatalogMethods, this.images);
     this.local.serve(imageCatalogMethods, catalog);
     this.cluster.serve(imageCatalogMethods, catalog);

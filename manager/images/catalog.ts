@@ -1,5 +1,6 @@
 // The leader's memory of which node keeps which image. Nothing of it enters Raft: every node tells a new leader again. A node's
 // word is only a hint where to ask, because the node that fetches checks every byte.
+import type { Clock } from '../../shared/clock.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import { type ImagePin, type KeptImage, pinOf } from '../../shared/model/image.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -15,22 +16,29 @@ import type {
   WantedImage,
 } from '../../shared/protocol/images.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import type { Random } from '../../shared/random.ts';
+import { type Random, randomInt } from '../../shared/random.ts';
 import type { Store } from '../store/api.ts';
 import { imageNotYours } from './errors.ts';
-import { imageNeeds, isLiving, keyOf } from './needs.ts';
+import { ImageNeeds, isLiving, keyOf } from './needs.ts';
 
 /** Nodes that one answer offers. They are drawn by chance, so nodes that got an image help to spread it. */
 const SOURCES_MAX = 4;
 
 export interface ImageCatalogDependencies {
-  readonly store: Pick<Store, 'view' | 'watch'>;
+  readonly store: Pick<Store, 'view' | 'scan' | 'watch'>;
+  readonly clock: Clock;
   readonly random: Random;
   readonly selfId: () => Id;
 }
 
 interface NodeFacts {
   readonly managers: readonly Node[];
+  /** The nodes that are up and share images. */
+  readonly sharers: ReadonlyMap<Id, Node>;
+  /** Those of them that run a manager. */
+  readonly relays: readonly Node[];
+  /** Those of them that have not reported yet. */
+  readonly unreported: Set<Id>;
   /** Empty if all nodes share images. */
   readonly upgradeProblem: string;
 }
@@ -41,14 +49,22 @@ export class ImageCatalog implements ImageCatalogService {
   private readonly reported = new Map<Id, readonly string[]>();
   /** By an image's id, and by each of its names: the nodes that keep it. */
   private readonly keepers = new Map<string, Map<Id, KeptImage>>();
-  /** Every new service asks for these. Undefined after a change of a node. */
+  /** Every new service and every fetch asks for these. Undefined after a change of a node. */
   private nodeFacts: NodeFacts | undefined;
+  /** Undefined until the first review. */
+  private needs: ImageNeeds | undefined;
 
   constructor(dependencies: ImageCatalogDependencies) {
     this.dependencies = dependencies;
     dependencies.store.watch((event) => {
-      if (event.kind === 'restored' || event.commit.changes.some(({ table }) => table === 'node')) {
+      if (event.kind === 'restored') {
         this.nodeFacts = undefined;
+        this.needs = undefined;
+        return;
+      }
+      for (const change of event.commit.changes) {
+        this.nodeFacts = change.table === 'node' ? undefined : this.nodeFacts;
+        this.needs?.follow(change);
       }
     });
   }
@@ -57,6 +73,8 @@ export class ImageCatalog implements ImageCatalogService {
   clear(): void {
     this.reported.clear();
     this.keepers.clear();
+    this.nodeFacts = undefined;
+    this.needs = undefined;
   }
 
   async report({ images }: KeptImages, context: CallContext): Promise<void> {
@@ -76,22 +94,25 @@ export class ImageCatalog implements ImageCatalogService {
       }
     }
     this.reported.set(nodeId, keys);
+    this.nodeFacts?.unreported.delete(nodeId);
   }
 
   async review({ images }: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]> {
     const nodeId = callerOf(context);
+    this.needs ??= new ImageNeeds(this.dependencies);
+    const needOf = await this.needs.current();
     const { view } = this.dependencies.store;
-    const needOf = imageNeeds(view);
     const isOther = (id: Id): boolean => id !== nodeId && isUp(view.get('node', id));
     return images.map((image) => {
       const need = needOf(image);
       // Thousands of nodes may have what a registry has, and their copies do not matter.
-      const all = image.origin === 'pulled' && !need.isPinned ? [] : [...(this.keepers.get(image.id) ?? [])];
+      const matters = image.origin !== 'pulled' || need.isPinned;
       return {
         id: image.id,
         ...need,
-        isElsewhere: all.some(([id]) => isOther(id)),
-        isMadeElsewhere: all.some(([id, { origin }]) => origin === 'made' && isOther(id)),
+        isElsewhere: matters && this.isKept(image.id, isOther),
+        isMadeElsewhere:
+          matters && this.isKept(image.id, (id, { origin }) => origin === 'made' && isOther(id)),
       };
     });
   }
@@ -108,57 +129,69 @@ export class ImageCatalog implements ImageCatalogService {
       throw imageNotYours();
     }
     const id = this.idOf(keyOf(name), spec.imagePin);
-    const nodes = [...view.all('node')].filter((node) => isUp(node) && sharesImages(node));
-    const keepers = nodes.filter((node) => node.id !== nodeId && this.keepers.get(id)?.has(node.id) === true);
-    const managers = nodes.filter((node) => node.managerStatus !== undefined);
+    const { sharers, relays, unreported } = this.facts();
+    const keepers = this.drawn([...(this.keepers.get(id)?.keys() ?? [])], (one) =>
+      one === nodeId ? undefined : sharers.get(one),
+    );
     return {
       id,
-      sources: this.shuffled(keepers)
-        .slice(0, SOURCES_MAX)
-        .map((node) => this.source(node, nodeId, managers)),
-      isComplete: nodes.every((node) => this.reported.has(node.id)),
+      sources: keepers.map((node) => this.source(node, nodeId, relays)),
+      isComplete: unreported.size === 0,
     };
   }
 
   async find({ name }: { readonly name: string }): Promise<ImageClaims> {
-    this.nodeFacts ??= nodeFactsOf(this.dependencies.store.view.all('node'));
-    const silent = this.nodeFacts.managers.find(({ id }) => !this.reported.has(id));
-    return {
-      claims: this.claims(name),
-      silentManager: silent === undefined ? '' : hostnameOf(silent),
-      upgradeProblem: this.nodeFacts.upgradeProblem,
-    };
+    const { managers, upgradeProblem } = this.facts();
+    const silent = managers.find(({ id }) => !this.reported.has(id));
+    const all = [...(this.keepers.get(name)?.keys() ?? [])].flatMap((nodeId) => this.claimOf(name, nodeId));
+    // Thousands of workers may have pulled it, and one of them says as much as all.
+    const puller = all.find((claim) => claim.isPulled && !claim.isManager);
+    const claims = all.filter((claim) => claim === puller || !claim.isPulled || claim.isManager);
+    return { claims, silentManager: silent === undefined ? '' : hostnameOf(silent), upgradeProblem };
+  }
+
+  private facts(): NodeFacts {
+    this.nodeFacts ??= nodeFactsOf(this.dependencies.store.view.all('node'), this.reported);
+    return this.nodeFacts;
   }
 
   /** Only a manager's word counts here, because no user sees this choice. */
   private idOf(key: string, pin: ImagePin | undefined): string {
     const isNodeUp = (id: Id): boolean => isUp(this.dependencies.store.view.get('node', id));
-    const made = this.claims(key)
-      .filter((claim) => claim.isManager && !claim.isPulled)
+    const made = this.facts()
+      .managers.flatMap(({ id }) => this.claimOf(key, id))
+      .filter((claim) => !claim.isPulled)
       .map((claim) => claim.pin);
     if (pin === undefined) {
       return key.startsWith('sha256:')
         ? key
         : (made.sort((one, other) => other.namedAt - one.namedAt)[0]?.id ?? '');
     }
-    const isKept = [...(this.keepers.get(pin.id)?.keys() ?? [])].some(isNodeUp);
-    return isKept
+    return this.isKept(pin.id, isNodeUp)
       ? pin.id
       : (made.find(({ likeness, nodeId }) => likeness === pin.likeness && isNodeUp(nodeId)) ?? pin).id;
   }
 
-  private claims(name: string): ImageClaim[] {
-    return [...(this.keepers.get(name) ?? [])].flatMap(([nodeId, image]) => {
-      const node = this.dependencies.store.view.get('node', nodeId);
-      const named = image.names.find((one) => one.name === name);
-      if (node === undefined || named === undefined || named.origin === 'copied') {
-        return [];
+  private isKept(id: string, counts: (nodeId: Id, image: KeptImage) => boolean): boolean {
+    for (const [nodeId, image] of this.keepers.get(id) ?? []) {
+      if (counts(nodeId, image)) {
+        return true;
       }
-      const pin = pinOf(image, nodeId, isManager(node) ? named.namedAt : 0);
-      return [
-        { pin, hostname: hostnameOf(node), isManager: isManager(node), isPulled: named.origin === 'pulled' },
-      ];
-    });
+    }
+    return false;
+  }
+
+  private claimOf(name: string, nodeId: Id): ImageClaim[] {
+    const node = this.dependencies.store.view.get('node', nodeId);
+    const image = this.keepers.get(name)?.get(nodeId);
+    const named = image?.names.find((one) => one.name === name);
+    if (node === undefined || image === undefined || named === undefined || named.origin === 'copied') {
+      return [];
+    }
+    const pin = pinOf(image, nodeId, isManager(node) ? named.namedAt : 0);
+    return [
+      { pin, hostname: hostnameOf(node), isManager: isManager(node), isPulled: named.origin === 'pulled' },
+    ];
   }
 
   /** A manager at either end relays itself, so the bytes cross the network once. Otherwise the leader is spared. */
@@ -173,11 +206,17 @@ export class ImageCatalog implements ImageCatalogService {
     return { nodeId: keeper.id, hostname: hostnameOf(keeper), relay: address ?? '' };
   }
 
-  private shuffled(nodes: readonly Node[]): Node[] {
-    return nodes
-      .map((node) => ({ node, lot: this.dependencies.random.next() }))
-      .sort((one, other) => one.lot - other.lot)
-      .map(({ node }) => node);
+  /** Draws sources by chance. It empties `ids` as far as it needs. */
+  private drawn(ids: Id[], sourceOf: (nodeId: Id) => Node | undefined): Node[] {
+    const nodes: Node[] = [];
+    while (nodes.length < SOURCES_MAX && ids.length > 0) {
+      const [id = ''] = ids.splice(randomInt(this.dependencies.random, 0, ids.length - 1), 1);
+      const node = sourceOf(id);
+      if (node !== undefined) {
+        nodes.push(node);
+      }
+    }
+    return nodes;
   }
 
   private forget(nodeId: Id): void {
@@ -191,11 +230,15 @@ export class ImageCatalog implements ImageCatalogService {
   }
 }
 
-function nodeFactsOf(all: Iterable<Node>): NodeFacts {
+function nodeFactsOf(all: Iterable<Node>, reported: ReadonlyMap<Id, unknown>): NodeFacts {
   // A node that has just joined has not described itself yet.
   const nodes = [...all].filter((node) => node.description !== undefined);
+  const sharers = nodes.filter((node) => isUp(node) && sharesImages(node));
   return {
     managers: nodes.filter(isManager),
+    sharers: new Map(sharers.map((node) => [node.id, node])),
+    relays: sharers.filter(({ managerStatus }) => managerStatus !== undefined),
+    unreported: new Set(sharers.map(({ id }) => id).filter((id) => !reported.has(id))),
     upgradeProblem: upgradeProblem(nodes, 'image-sharing', 'running one version of it everywhere') ?? '',
   };
 }

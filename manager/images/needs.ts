@@ -1,10 +1,13 @@
 // Finds the images that services need: those of their specs, of the specs that they could roll back to, and of their living
-// tasks. Pure.
+// tasks. Each node may ask once a minute, so an answer must not read the tasks.
+import { inSlices, visited } from '../../shared/async/slices.ts';
+import type { Clock } from '../../shared/clock.ts';
 import { fullName, isImageId, parseNameIfValid, withDefaultTag } from '../../shared/image_reference.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { type ContainerTask, isContainerTask, isTerminal, type Task } from '../../shared/model/task.ts';
-import type { ReadView } from '../store/api.ts';
+import type { Store, StoreChange } from '../store/api.ts';
 
 /** What the image of a spec is found by: a digest or id (`sha256:…`), or a full name with a tag. */
 export function keyOf(image: string): string {
@@ -19,26 +22,97 @@ export function isLiving(task: Task): task is ContainerTask {
   return isContainerTask(task) && !isTerminal(task.status.state);
 }
 
-/** @returns a function that names a service which needs the image. Empty: none does. */
-export function imageNeeds(
-  view: ReadView,
-): (image: KeptImage) => { readonly service: string; readonly isPinned: boolean } {
+type Image = Pick<ContainerSpec, 'image' | 'imagePin'>;
+
+interface Use {
+  readonly image: Image;
+  tasks: number;
+}
+
+/** Names a service which needs the image. Empty: none does. */
+export type NeedOf = (image: KeptImage) => { readonly service: string; readonly isPinned: boolean };
+
+/** Reads all tasks once, and then follows the commits. */
+export class ImageNeeds {
+  private readonly store: Pick<Store, 'view'>;
+  /** For each service, its living tasks by their image. A count may be negative until all tasks are read. */
+  private readonly uses = new Map<Id, Map<string, Use>>();
+  private readonly isRead: Promise<void>;
+  /** Undefined after a change. */
+  private needOf: NeedOf | undefined;
+
+  /** The owner passes every later change to `follow`. */
+  constructor({ store, clock }: { readonly store: Pick<Store, 'view' | 'scan'>; readonly clock: Clock }) {
+    this.store = store;
+    this.isRead = inSlices(
+      clock,
+      visited(store.scan('task', {}), (task) => this.count(task, 1)),
+    );
+  }
+
+  follow(change: StoreChange): void {
+    if (change.table === 'service') {
+      this.needOf = undefined;
+    } else if (change.table === 'task') {
+      this.count(change.object, change.action === 'remove' ? -1 : 1);
+      if (change.action === 'update') {
+        this.count(change.previous, -1);
+      }
+    }
+  }
+
+  async current(): Promise<NeedOf> {
+    await this.isRead;
+    this.needOf ??= needsAmong(this.needed());
+    return this.needOf;
+  }
+
+  private count(task: Task, by: 1 | -1): void {
+    if (!isLiving(task)) {
+      return;
+    }
+    const image = task.spec.container;
+    const key = image.imagePin === undefined ? image.image : `pin ${image.imagePin.id}`;
+    const ofService = this.uses.get(task.serviceId) ?? new Map<string, Use>();
+    const use = ofService.get(key) ?? { image, tasks: 0 };
+    if (use.tasks === 0 || use.tasks + by === 0) {
+      this.needOf = undefined;
+    }
+    use.tasks += by;
+    if (use.tasks === 0) {
+      ofService.delete(key);
+    } else {
+      ofService.set(key, use);
+    }
+    if (ofService.size === 0) {
+      this.uses.delete(task.serviceId);
+    } else {
+      this.uses.set(task.serviceId, ofService);
+    }
+  }
+
+  private *needed(): Generator<readonly [image: Image, service: string]> {
+    for (const { id, spec, previousSpec } of this.store.view.all('service')) {
+      yield [spec.task.container, spec.name];
+      yield [(previousSpec ?? spec).task.container, spec.name];
+      for (const { image } of this.uses.get(id)?.values() ?? []) {
+        yield [image, spec.name];
+      }
+    }
+  }
+}
+
+function needsAmong(needed: Iterable<readonly [image: Image, service: string]>): NeedOf {
   const pins = new Set<string>();
   const needs = new Map<string, string>();
   const seen = new Set<string>();
-  const note = ({ image, imagePin }: ContainerSpec, service: string): void => {
+  for (const [{ image, imagePin }, service] of needed) {
     if (imagePin !== undefined) {
       pins.add(imagePin.id);
       needs.set(imagePin.id, service);
     } else if (!seen.has(image)) {
       seen.add(image);
       needs.set(keyOf(image), service);
-    }
-  };
-  for (const { id, spec, previousSpec } of view.all('service')) {
-    const tasks = view.tasksByService(id).filter(isLiving);
-    for (const { container } of [spec.task, (previousSpec ?? spec).task, ...tasks.map((task) => task.spec)]) {
-      note(container, spec.name);
     }
   }
   return ({ id, names }) => ({

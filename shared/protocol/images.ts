@@ -60,6 +60,7 @@ export interface ImageClaim {
 }
 
 export interface ImageClaims {
+  /** Of the workers that pulled the name, only one is listed. */
   readonly claims: readonly ImageClaim[];
   /** Host name of a manager whose images are unknown. Empty: none. */
   readonly silentManager: string;

@@ -30,7 +30,12 @@ export function specOf(container: Partial<ContainerSpec>) {
 
 export class Scene {
   readonly state = memoryStore();
-  readonly catalog = new ImageCatalog({ store: this.state, random: seededRandom(1), selfId: () => 'm1' });
+  readonly catalog = new ImageCatalog({
+    store: this.state,
+    clock: systemClock,
+    random: seededRandom(1),
+    selfId: () => 'm1',
+  });
   readonly fetched: FetchImageRequest[] = [];
   now = 1_700_000_000_000;
   /** Pauses take no time. */
