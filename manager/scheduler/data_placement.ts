@@ -77,7 +77,7 @@ export class DataPlacement {
       }
     }
     const last = before[0] === undefined ? undefined : this.on.resources.get(before[0].nodeId);
-    return this.waitFor(last ?? (this.isNew() ? absent.shift() : undefined), volumes);
+    return this.waitFor(last ?? (absent.length > 0 && this.isNew() ? absent.shift() : undefined), volumes);
   }
 
   private waitFor(home: NodeEntry | undefined, volumes: readonly DataVolume[]): DataNode {
