@@ -1,5 +1,6 @@
 // The shell of the autoscaler. Once a period it reads the figures, decides for each service that scales itself, and
 // writes the number of replicas. The orchestrator does the rest. Without such a service it does nothing at all.
+import { inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
 import { policySource, readPolicy } from '../../shared/autoscale/policy.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -91,24 +92,36 @@ export class Autoscaler implements Startable {
   }
 
   private async round(): Promise<void> {
-    const { store, collect } = this.dependencies;
-    const nodes = await collect();
-    const services = this.services();
-    const figures = new Map(services.map(({ id }): [Id, TaskFigures[]] => [id, []]));
-    for (const { tasks } of nodes) {
-      for (const task of tasks) {
-        figures.get(task.serviceId)?.push(task);
-      }
+    const { store, clock, collect } = this.dependencies;
+    const outcomes = await inSlices(clock, this.judgeAll(await collect()));
+    if (this.unwatch === undefined) {
+      return;
     }
-    const other = otherAutoscaler(store.view);
-    const outcomes = services.map(
-      (service) => [service, this.judge(service, figures.get(service.id) ?? [], other)] as const,
-    );
     this.watched = new Map(outcomes.map(([{ id }, { watched }]) => [id, watched]));
     const managers = [...store.view.all('node')].filter(({ role }) => role === 'manager');
     // A manager of an earlier release would drop the status.
     const isStatusKnown = upgradeProblem(managers, 'autoscale', 'autoscaling') === undefined;
     await Promise.all(outcomes.map(([service, outcome]) => this.write(service, outcome, isStatusKnown)));
+  }
+
+  /** A service may change between two slices. `write` notices that. */
+  private *judgeAll(nodes: readonly NodeFigures[]): Sliced<readonly (readonly [Service, Outcome])[]> {
+    const services = this.services();
+    const figures = new Map(services.map(({ id }): [Id, TaskFigures[]] => [id, []]));
+    yield* visited(nodes, ({ tasks }) => {
+      for (const task of tasks) {
+        figures.get(task.serviceId)?.push(task);
+      }
+    });
+    const other = otherAutoscaler(this.dependencies.store.view);
+    const outcomes: (readonly [Service, Outcome])[] = [];
+    for (const service of services) {
+      if (outcomes.length > 0) {
+        yield;
+      }
+      outcomes.push([service, this.judge(service, figures.get(service.id) ?? [], other)]);
+    }
+    return outcomes;
   }
 
   private judge(
