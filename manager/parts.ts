@@ -10,7 +10,7 @@ import type { Random } from '../shared/random.ts';
 import { storeCodec } from '../shared/wire/store.ts';
 import { Allocator } from './allocator/allocator.ts';
 import { Autoscaler } from './autoscaler/autoscaler.ts';
-import { probesByNode } from './autoscaler/scaled_services.ts';
+import { probesOf } from './autoscaler/scaled_services.ts';
 import { prepareRoot } from './ca/prepare_root.ts';
 import { RootRotator } from './ca/root_rotator.ts';
 import { CaServer } from './ca/server.ts';
@@ -99,7 +99,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   });
   const dispatcher = new Dispatcher({ ...served('dispatcher'), managerAddresses, hostLives, volumes });
   const logs = new LogBroker(served('logs'));
-  const figures = new FigureCollector({ store, clock, probes: () => probesByNode(store.view) });
+  const figures = new FigureCollector({ store, clock, probes: (nodeId) => probesOf(store.view, nodeId) });
   const membership = new MembershipService({ store, raft, random, log, probe });
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [

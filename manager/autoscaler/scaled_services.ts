@@ -11,9 +11,11 @@ import type { ReadView } from '../store/api.ts';
 const OTHER_AUTOSCALER = /auto[-_]?scaler|scalebee/;
 
 export function runningTasks(view: ReadView, serviceId: Id): readonly Task[] {
-  return view
-    .tasksByService(serviceId)
-    .filter(({ desiredState, status }) => desiredState === 'running' && status.state === 'running');
+  return view.tasksByService(serviceId).filter(isRunning);
+}
+
+function isRunning({ desiredState, status }: Task): boolean {
+  return desiredState === 'running' && status.state === 'running';
 }
 
 /** The name of a service that acts on the `swarm.autoscaler` labels itself. */
@@ -28,22 +30,30 @@ export function otherAutoscaler(view: ReadView): string | undefined {
   })?.spec.name;
 }
 
-/** What each node is to read from the metrics endpoints of its tasks. */
-export function probesByNode(view: ReadView): ReadonlyMap<Id, readonly MetricProbe[]> {
-  const byNode = new Map<Id, MetricProbe[]>();
-  for (const { id, spec } of view.all('service')) {
+/** What a node is to read from the metrics endpoints of its tasks. */
+export function probesOf(view: ReadView, nodeId: Id): readonly MetricProbe[] {
+  return view.tasksByNode(nodeId).flatMap((task) => {
+    const spec = isRunning(task) ? view.get('service', task.serviceId)?.spec : undefined;
+    return spec === undefined ? [] : readingsOf(spec).map((reading) => ({ taskId: task.id, ...reading }));
+  });
+}
+
+type Reading = Omit<MetricProbe, 'taskId'>;
+
+const readingsBySpec = new WeakMap<ServiceSpec, readonly Reading[]>();
+
+/** Empty for a service without a metrics endpoint. */
+function readingsOf(spec: ServiceSpec): readonly Reading[] {
+  let readings = readingsBySpec.get(spec);
+  if (readings === undefined) {
     const { policy } = readPolicy(spec);
-    if (policy?.endpoint === undefined) {
-      continue;
-    }
-    const queries = policy.rules.filter(isMetricRule).map(({ name }) => name);
-    for (const { id: taskId, nodeId } of runningTasks(view, id)) {
-      const probes = byNode.get(nodeId) ?? [];
-      probes.push({ taskId, ...policy.endpoint, queries });
-      byNode.set(nodeId, probes);
-    }
+    readings =
+      policy?.endpoint === undefined
+        ? []
+        : [{ ...policy.endpoint, queries: policy.rules.filter(isMetricRule).map(({ name }) => name) }];
+    readingsBySpec.set(spec, readings);
   }
-  return byNode;
+  return readings;
 }
 
 /**

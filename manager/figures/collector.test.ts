@@ -16,7 +16,8 @@ async function scene(report: NodeFigures | undefined) {
     tx.create('task', task({ id: 't1', nodeId: 'n1', serviceId: 'web' }));
     tx.create('task', task({ id: 't2', nodeId: 'n2', serviceId: 'web' }));
   });
-  const probes = () => new Map([['n1', [{ taskId: 't1', port: 80, path: '/', queries: ['jobs'] }]]]);
+  const probes = (nodeId: string) =>
+    nodeId === 'n1' ? [{ taskId: 't1', port: 80, path: '/', queries: ['jobs'] }] : [];
   const collector = new FigureCollector({ store, clock, probes });
   await collector.start();
   const agent = { report, requests: 0, reports: new AsyncQueue<NodeFigures>(1) };

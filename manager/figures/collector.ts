@@ -25,8 +25,8 @@ const BATCH_PAUSE_MS = 10;
 export interface FigureCollectorDependencies {
   readonly store: Pick<Store, 'view'>;
   readonly clock: Clock;
-  /** What each node is to read from the metrics endpoints of its tasks. */
-  readonly probes: () => ReadonlyMap<Id, readonly MetricProbe[]>;
+  /** What a node is to read from the metrics endpoints of its tasks. */
+  readonly probes: (nodeId: Id) => readonly MetricProbe[];
 }
 
 /** The stream of one node. */
@@ -123,14 +123,13 @@ export class FigureCollector implements FigureReportService, FigureService, Star
     if (reporters.length === 0) {
       return;
     }
-    const { clock } = this.dependencies;
-    const probes = this.dependencies.probes();
+    const { clock, probes } = this.dependencies;
     const answers: Promise<void>[] = [];
     for (const reporter of reporters) {
       if (reporter.pending !== undefined) {
         continue;
       }
-      const request = { probes: probes.get(reporter.nodeId) ?? [] };
+      const request = { probes: probes(reporter.nodeId) };
       answers.push(
         new Promise((answered) => {
           reporter.pending = { ...request, answered };
