@@ -119,9 +119,13 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   );
   const stopSharing = shareImages(parts.images, agent, connections);
   const unsubscribe = identity.onChange((renewed) => {
-    // The end of a rotation cuts the sessions that began with the old root. So each node moves its session before.
-    const isRotating = parseCertificates(renewed.rootPem).length > 1;
-    agent[isRotating ? 'reconnect' : 'describe'](parts.describe(renewed.rootPem));
+    // A node trusts two roots only during a rotation. It then opens a new session with its new certificate, because
+    // the end of the rotation would cut all older sessions at once.
+    if (parseCertificates(renewed.rootPem).length > 1) {
+      agent.reconnect(parts.describe(renewed.rootPem));
+    } else {
+      agent.describe(parts.describe(renewed.rootPem));
+    }
   });
   return {
     onSession: (listener) => agent.onSession(listener),

@@ -26,7 +26,10 @@ export class RootPace {
     return this.waiting.size > 0;
   }
 
-  /** The roots to tell the node now. Empty while it waits for its turn. Managers never wait, because they check all others. */
+  /**
+   * The roots to tell the node now. Empty while it waits for its turn.
+   * Managers never wait, because they must refuse the old root soon.
+   */
   rootsFor(session: Session, node: Node, roots: string): string {
     const reported = node.description?.trustRootPem ?? '';
     if (reported === '' || reported === roots || node.role === 'manager') {

@@ -206,7 +206,7 @@ export class ImageCatalog implements ImageCatalogService {
     return { nodeId: keeper.id, hostname: hostnameOf(keeper), relay: address ?? '' };
   }
 
-  /** Draws sources by chance. It empties `ids` as far as it needs. */
+  /** Draws sources by chance, and removes the drawn ids from the array. */
   private drawn(ids: Id[], sourceOf: (nodeId: Id) => Node | undefined): Node[] {
     const nodes: Node[] = [];
     while (nodes.length < SOURCES_MAX && ids.length > 0) {

@@ -42,6 +42,11 @@ export class LogChannel implements AsyncIterable<LogMessage> {
     });
   }
 
+  /** Waits behind the present senders until there is room. Resolves with false when the reader is gone. */
+  turn(): Promise<boolean> {
+    return this.send(new AbortController().signal, () => []);
+  }
+
   push(messages: readonly LogMessage[]): void {
     if (this.isClosed) {
       return;

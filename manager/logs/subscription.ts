@@ -44,10 +44,9 @@ export class Subscription {
   /** The node's name for messages. */
   private readonly nameOf: (nodeId: Id) => string;
   private readonly sources = new Map<Id, Source>();
-  /** The nodes that have not been done yet. */
+  /** The asked nodes that have not finished. */
   private readonly unfinished = new Set<Id>();
   private areAllAsked = false;
-  private readonly dropped = new AbortController();
 
   constructor(
     dependencies: { readonly clock: Clock; readonly nameOf: (nodeId: Id) => string },
@@ -89,7 +88,7 @@ export class Subscription {
       if (left === 0) {
         await this.clock.sleep(ASK_GAP_MS);
         left = this.channel.isFull ? 1 : ASKED_AT_ONCE;
-        if (!(await this.channel.send(this.dropped.signal, () => []))) {
+        if (!(await this.channel.turn())) {
           return;
         }
       }
@@ -193,7 +192,6 @@ export class Subscription {
 
   /** The reader is gone. */
   drop(): void {
-    this.dropped.abort();
     for (const source of this.sources.values()) {
       source.timer?.cancel();
     }

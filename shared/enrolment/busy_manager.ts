@@ -5,7 +5,7 @@ import type { Clock } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
 import type { Random } from '../random.ts';
 
-/** A leader admits over 2,000 nodes in this time. With the last try, it stays below the two minutes that `skein` waits. */
+/** A leader admits about 2,000 nodes in this time. The last try must end within the two minutes that `skein` waits. */
 const JOIN_PATIENCE_MS = 60_000;
 const RETRY = { firstMs: 1_000, lastMs: 16_000 };
 /** A busy manager lets a handshake wait before it cuts it. Other programs refuse at once. */
