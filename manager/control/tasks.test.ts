@@ -46,6 +46,12 @@ test('tasks are filtered by the id of their container', async () => {
   expect(await ids({ container: ['abcdef'] })).toEqual([]);
 });
 
+test('a task is found by its whole name, and not by another name with its id', async () => {
+  const { api, context } = await harness((tx) => tx.create('task', task({ id: 't1', name: 'web.2.t1' })));
+  expect((await api.getTask({ ref: 'web.2.t1' }, context)).id).toBe('t1');
+  await expect(api.getTask({ ref: 'web.3.t1' }, context)).rejects.toThrow('web.3.t1 not found');
+});
+
 test('few large tasks are no short list, and come in slices that fit into an answer', async () => {
   const labels = { rules: 'x'.repeat(200_000) };
   const { api, store, context } = await harness();

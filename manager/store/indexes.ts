@@ -58,8 +58,6 @@ export const INDEXES: TableIndexes = {
       service.spec.task.container.configs.map((reference) => reference.originalId ?? reference.configId),
   },
   task: {
-    // Plain containers have names that their users choose.
-    name: (task) => (task.work === 'container' ? [task.name] : []),
     service: (task) => (task.serviceId === '' ? [] : [task.serviceId]),
     node: (task) => (task.nodeId === '' ? [] : [task.nodeId]),
     slot: (task: Task) => (task.serviceId === '' ? [] : [slotKey(task.serviceId, slotOf(task))]),
@@ -80,8 +78,6 @@ export function keepsKeys(index: IndexName, before: Tables[TableName], after: Ta
     return false;
   }
   switch (index) {
-    case 'name':
-      return before.name === after.name;
     case 'service':
       return before.serviceId === after.serviceId;
     case 'slot':
@@ -95,6 +91,7 @@ export function keepsKeys(index: IndexName, before: Tables[TableName], after: Ta
     case 'secret':
     case 'config':
       return before.spec === after.spec;
+    case 'name':
     case 'foldedName':
     case 'port':
       return true;

@@ -6,6 +6,7 @@ import type { Range, TableName, Tables } from './api.ts';
 import { INDEXES, INDEX_NAMES, type IndexName, keepsKeys, keysOf } from './indexes.ts';
 import { SortedIds } from './sorted_ids.ts';
 import type { Source } from './source.ts';
+import { SplitMap } from './split_map.ts';
 import { counted, NO_TASKS, type TaskCounts } from './task_counts.ts';
 
 /** The objects of a table at one moment, while the table keeps changing. */
@@ -13,9 +14,9 @@ class FrozenTable<T extends TableName> {
   /** The former versions of objects that were changed or removed since. */
   readonly before = new Map<Id, Tables[T]>();
   private readonly ids: readonly (readonly Id[])[];
-  private readonly objects: ReadonlyMap<Id, Tables[T]>;
+  private readonly objects: SplitMap<Tables[T]>;
 
-  constructor(ids: readonly (readonly Id[])[], objects: ReadonlyMap<Id, Tables[T]>) {
+  constructor(ids: readonly (readonly Id[])[], objects: SplitMap<Tables[T]>) {
     this.ids = ids;
     this.objects = objects;
   }
@@ -35,7 +36,7 @@ class Table<T extends TableName> {
   readonly ids = new SortedIds();
   /** Weak references, because a frozen table that nobody reads needs no former versions. */
   private frozen: WeakRef<FrozenTable<T>>[] = [];
-  readonly objects = new Map<Id, Tables[T]>();
+  readonly objects = new SplitMap<Tables[T]>();
   private readonly indexes = new Map<IndexName, Index>();
   private readonly name: T;
 
@@ -43,7 +44,7 @@ class Table<T extends TableName> {
     this.name = name;
     for (const index of INDEX_NAMES) {
       if (INDEXES[name][index] !== undefined) {
-        this.indexes.set(index, new Map());
+        this.indexes.set(index, new SplitMap());
       }
     }
   }
@@ -140,7 +141,7 @@ class Table<T extends TableName> {
  * The id or ids for each key. Most keys (names, slots) have one id, and 100,000 sets of one id would take much
  * memory.
  */
-type Index = Map<string, Id | SortedIds>;
+type Index = SplitMap<Id | SortedIds>;
 
 const FEW_KEYS = 16;
 

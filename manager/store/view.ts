@@ -29,7 +29,14 @@ export class View implements ReadView {
   }
 
   byName<T extends TableName>(table: T, name: string): readonly Tables[T][] {
-    return this.source.lookup(table, 'name', name);
+    if (table !== 'task') {
+      return this.source.lookup(table, 'name', name);
+    }
+    // The name of a service's task ends with its id, so the largest table needs no index of names.
+    const task = this.source.get(table, name.slice(name.lastIndexOf('.') + 1));
+    return task !== undefined && 'work' in task && task.work === 'container' && task.name === name
+      ? [task]
+      : [];
   }
 
   byFoldedName<T extends TableName>(table: T, name: string): readonly Tables[T][] {
