@@ -13,6 +13,7 @@ import type {
   Platform,
   RaftReachability,
 } from '../model/node.ts';
+import { same } from '../model/same.ts';
 import type { Mutable } from './fields.ts';
 import { decodeTime, encodeTime, enumCodec, integer, nonEmpty, required } from './fields.ts';
 import type { ManagerStatus__Output } from './generated/skein/v1/ManagerStatus.ts';
@@ -108,6 +109,18 @@ export function encodeNodeDescription(description: NodeDescription): Encoded<Nod
   };
 }
 
+/** Returns the value before if it is the same. Nearly all nodes describe these parts alike, and so share one copy. */
+function sharing<T>(): (value: T) => T {
+  let last: T | undefined;
+  return (value) => {
+    last = last !== undefined && same(last, value) ? last : value;
+    return last;
+  };
+}
+
+const sharedPlugins = sharing<NodeDescription['engine']['plugins']>();
+const sharedRoots = sharing<string>();
+
 export function decodeNodeDescription(wire: NodeDescription__Output): NodeDescription {
   const engine = required(wire.engine, 'NodeDescription.engine');
   return {
@@ -117,9 +130,9 @@ export function decodeNodeDescription(wire: NodeDescription__Output): NodeDescri
     engine: {
       version: engine.version,
       labels: engine.labels,
-      plugins: engine.plugins.map(({ type, name }) => ({ type, name })),
+      plugins: sharedPlugins(engine.plugins.map(({ type, name }) => ({ type, name }))),
     },
-    trustRootPem: wire.trustRootPem,
+    trustRootPem: sharedRoots(wire.trustRootPem),
     networks: wire.networks,
   };
 }
