@@ -33,6 +33,11 @@ export async function memoryOf(pid: number): Promise<ProcessMemory> {
   }
 }
 
+/** The most resident memory that the process has ever had. */
+export async function peakKib(pid: number): Promise<number> {
+  return field(await readFile(`/proc/${pid}/status`, 'utf8'), 'VmHWM');
+}
+
 export async function sumMemory(pids: readonly number[]): Promise<ProcessMemory> {
   const all = await Promise.all(pids.map(memoryOf));
   return {

@@ -14,6 +14,7 @@ const HEAD = [
   'leader: processor s',
   'longest turn, ms',
   'MiB',
+  'at most',
   'sessions lost',
   'marked down',
 ];
@@ -76,7 +77,7 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
 }
 
 function rowOf({ what, seconds, processorSeconds, ...cost }: Cost & { readonly what: string }): string[] {
-  const counts = [cost.longestTurnMs, cost.mebibytes, cost.lostSessions, cost.downMarks];
+  const counts = [cost.longestTurnMs, cost.mebibytes, cost.peakMebibytes, cost.lostSessions, cost.downMarks];
   return [what, seconds.toFixed(2), processorSeconds.toFixed(1), ...counts.map((count) => count.toFixed(0))];
 }
 

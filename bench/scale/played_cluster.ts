@@ -12,7 +12,7 @@ import { FIGURES_PERIOD_MS } from '../../shared/model/figures.ts';
 import { IMAGE, run, say } from '../contender.ts';
 import { Engine, filters, type ServiceJson, until } from '../engine.ts';
 import { Lab, labOptions } from '../lab.ts';
-import { memoryOf, processorMs } from '../processes.ts';
+import { memoryOf, peakKib, processorMs } from '../processes.ts';
 import { joinMany } from './identities.ts';
 import { PlayedNode } from './played_node.ts';
 
@@ -42,6 +42,8 @@ export interface Cost {
   readonly processorSeconds: number;
   readonly longestTurnMs: number;
   readonly mebibytes: number;
+  /** Since the leader's start. */
+  readonly peakMebibytes: number;
   readonly lostSessions: number;
   /** Of nodes that live. */
   readonly downMarks: number;
@@ -112,6 +114,7 @@ export class PlayedCluster {
         ((await processorMs([this.leader])) - (spentMs[managers.indexOf(this.leader)] ?? 0)) / 1_000,
       longestTurnMs: await longestTurnMs(this.leader),
       mebibytes: (await memoryOf(this.leader)).rssKib / 1024,
+      peakMebibytes: (await peakKib(this.leader)) / 1024,
       lostSessions: lost() - lostBefore,
       downMarks: this.downMarks - marks,
     };
