@@ -19,6 +19,7 @@ const ALONE = [
   'cli/client/ssh.test.ts',
   'daemon/api/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
+  'manager/free_memory.test.ts',
   'shared/identity/unwatched.test.ts',
   'test/loops/*census.test.ts',
 ];

@@ -11,6 +11,7 @@ import type { Id } from '../shared/model/meta.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
 import { emptyCoreDumps } from './core_dump.ts';
+import { returnFreeMemory } from './free_memory.ts';
 import { Manager } from './manager.ts';
 
 /** A longer stop is cut short. That is safe because the log on disk is complete at any moment. */
@@ -63,6 +64,7 @@ function codeOf(error: unknown): string {
 
 async function run(config: ManagerConfig, input: ReturnType<typeof createInterface>): Promise<void> {
   const log = createLogger(config.logLevel, { process: 'manager' });
+  returnFreeMemory(systemClock, log);
   const manager = new Manager(
     {
       clock: systemClock,
