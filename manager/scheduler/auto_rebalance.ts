@@ -1,6 +1,6 @@
 // Rebalances the services that ask for it, once the nodes have been steady for a while. A new leader looks at each of them once.
 // A rebalance that fails is not repeated before the next change of a node.
-import { inSlices } from '../../shared/async/slices.ts';
+import { inSlices, ownTurn } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { type Move, movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
@@ -22,23 +22,26 @@ export interface AutoRebalanceDependencies {
 
 export class AutoRebalance implements DueWork {
   private readonly dependencies: AutoRebalanceDependencies;
+  /** The services that ask for it. Thousands of nodes may return together, so none of them reads all services. */
+  private auto = new Set<Id>();
   private steadyAt = 0;
 
   constructor(dependencies: AutoRebalanceDependencies) {
     this.dependencies = dependencies;
   }
 
-  all(): readonly Id[] {
-    const { store } = this.dependencies;
-    const ids = [...store.view.all('service')].filter(isAuto).map(({ id }) => id);
-    this.steadyAt = ids.length === 0 ? 0 : store.now() + STEADY_MS;
-    return ids;
+  all(): Iterable<Id> {
+    this.auto = new Set([...this.dependencies.store.view.all('service')].filter(isAuto).map(({ id }) => id));
+    return this.waitAnew();
   }
 
-  affectedBy(change: StoreChange): readonly Id[] {
+  affectedBy(change: StoreChange): Iterable<Id> {
+    if (change.table === 'service') {
+      this.auto[change.action !== 'remove' && isAuto(change.object) ? 'add' : 'delete'](change.object.id);
+    }
     if (change.table === 'node' && change.action !== 'remove') {
       const wasAway = change.action !== 'update' || absence(change.previous) !== undefined;
-      return wasAway && absence(change.object) === undefined ? this.all() : [];
+      return wasAway && absence(change.object) === undefined ? this.waitAnew() : [];
     }
     if (change.table !== 'service' || change.action !== 'update' || !isAuto(change.object)) {
       return [];
@@ -51,6 +54,10 @@ export class AutoRebalance implements DueWork {
 
   async handle(id: Id): Promise<number | undefined> {
     const { store, clock, advisor } = this.dependencies;
+    if (store.now() >= this.steadyAt) {
+      // A plan reads all nodes, and all services are due together.
+      await ownTurn(clock);
+    }
     if (store.now() < this.steadyAt) {
       return this.steadyAt;
     }
@@ -60,6 +67,12 @@ export class AutoRebalance implements DueWork {
     }
     const moves = await inSlices(clock, advisor.rebalance(planned, store));
     return store.update((tx) => begin(tx, planned, moves));
+  }
+
+  /** Starts the wait for steady nodes, and returns the services that wait. */
+  private waitAnew(): Iterable<Id> {
+    this.steadyAt = this.auto.size === 0 ? 0 : this.dependencies.store.now() + STEADY_MS;
+    return this.auto;
   }
 }
 

@@ -3,7 +3,7 @@ import { AutoRebalance, STEADY_MS } from '../../manager/scheduler/auto_rebalance
 import { DueLoop } from '../../manager/store/due_loop.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { Placement, ServiceSpec } from '../../shared/model/service.ts';
-import { containerSpec, taskSpec } from '../support/objects.ts';
+import { containerSpec, node, service, serviceSpec, taskSpec } from '../support/objects.ts';
 import { policy } from './harness.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
@@ -140,5 +140,22 @@ describe('a rebalance', () => {
     expect(loops.tasks('web')).toHaveLength(3);
     await loops.clock.advance(10 * STEADY_MS);
     expect([spread(), loops.tasks('web').length]).toEqual(['1,1,1', 5]);
+  });
+
+  it('by policy concerns the services that have the label when a node returns', () => {
+    const work = new AutoRebalance(loops);
+    const labelled = service({ id: 'a', spec: serviceSpec({ labels: { 'skein.rebalance': 'auto' } }) });
+    const plain = { ...labelled, spec: serviceSpec() };
+    const concerned = () => [
+      ...work.affectedBy({ table: 'node', action: 'create', object: node({ id: 'n2' }) }),
+    ];
+
+    work.affectedBy({ table: 'service', action: 'create', object: labelled });
+    expect(concerned()).toEqual(['a']);
+    work.affectedBy({ table: 'service', action: 'update', previous: labelled, object: plain });
+    expect(concerned()).toEqual([]);
+    work.affectedBy({ table: 'service', action: 'update', previous: plain, object: labelled });
+    work.affectedBy({ table: 'service', action: 'remove', object: labelled });
+    expect(concerned()).toEqual([]);
   });
 });
