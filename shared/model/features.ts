@@ -50,8 +50,11 @@ export function upgradeProblem(
   who = 'node',
 ): string | undefined {
   for (const { id, description } of nodes) {
-    if (description === undefined || !featuresOf(description).has(feature)) {
-      return `${part} needs this release on every ${who}: upgrade ${description?.hostname ?? id} first`;
+    if (description === undefined) {
+      return `${part} needs this release on every ${who}, but node ${id} has joined and not connected yet: wait for it, or remove it with "skein node rm --force ${id}"`;
+    }
+    if (!featuresOf(description).has(feature)) {
+      return `${part} needs this release on every ${who}: upgrade ${description.hostname} first`;
     }
   }
   return undefined;
