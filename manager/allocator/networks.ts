@@ -22,7 +22,7 @@ import {
 } from '../../shared/model/cidr.ts';
 import type { ReadView } from '../store/api.ts';
 import type { FreedKey, UsedAddresses } from './used_addresses.ts';
-import { type NodeRanges, nodesWithin, prefixesOf, rangesOf } from './node_ranges.ts';
+import { type NodeRanges, nodesWithin, rangesOf } from './node_ranges.ts';
 import { chooseSubnet, poolsOf } from './subnet_choice.ts';
 
 /** The smallest subnet with room for a gateway and a task. */
@@ -126,7 +126,7 @@ function chooseSubnets(
     if (own.some((prefix) => prefix.family === family)) {
       continue;
     }
-    const taken = [...others.map((other) => other.prefix), ...own, ...prefixesOf(ranges)];
+    const taken = [...others, ...ranges.addresses].map(({ prefix }) => prefix).concat(own);
     const free = chooseSubnet(family, pools, taken, ranges.networks);
     if (free === undefined) {
       const cidrs = poolsOf(family, pools);

@@ -15,20 +15,26 @@ const ADDRESS_BITS = { 4: 32, 6: 128 } as const;
 /** Nodes named in an error text. */
 const MAX_NAMED = 3;
 
+interface NodeAddress {
+  readonly address: IpAddress;
+  /** The address as a prefix of its own. */
+  readonly prefix: Cidr;
+  /** Of the node. */
+  readonly name: string;
+}
+
 export interface NodeRanges {
-  /** The addresses of the nodes, with their names. */
-  readonly addresses: readonly { readonly address: IpAddress; readonly name: string }[];
+  readonly addresses: readonly NodeAddress[];
   /** Networks of the nodes' own routes. */
   readonly networks: readonly Cidr[];
 }
 
 export function rangesOf(nodes: Iterable<Node>): NodeRanges {
-  const addresses: { readonly address: IpAddress; readonly name: string }[] = [];
+  const addresses: NodeAddress[] = [];
   // Most nodes report the same ones.
   const networks = new Set<string>();
   for (const node of nodes) {
-    const name = node.description?.hostname ?? node.id;
-    addresses.push(...addressesOf(node).map((address) => ({ address, name })));
+    addresses.push(...parsedAddresses(node));
     for (const cidr of node.description?.networks ?? []) {
       networks.add(cidr);
     }
@@ -36,9 +42,20 @@ export function rangesOf(nodes: Iterable<Node>): NodeRanges {
   return { addresses, networks: [...networks].flatMap((cidr) => parseCidr(cidr) ?? []) };
 }
 
-/** Each address as a prefix of its own. */
-export function prefixesOf({ addresses }: NodeRanges): readonly Cidr[] {
-  return addresses.map(({ address: { family, value } }) => cidrAt(family, value, ADDRESS_BITS[family]));
+/** Each new network asks every node, and a stored node never changes. */
+const parsed = new WeakMap<Node, readonly NodeAddress[]>();
+
+function parsedAddresses(node: Node): readonly NodeAddress[] {
+  let addresses = parsed.get(node);
+  if (addresses === undefined) {
+    const name = node.description?.hostname ?? node.id;
+    addresses = addressesOf(node).map((address) => {
+      const { family, value } = address;
+      return { address, prefix: cidrAt(family, value, ADDRESS_BITS[family]), name };
+    });
+    parsed.set(node, addresses);
+  }
+  return addresses;
 }
 
 /** Nodes that have their address in one of the pools, for an error text; empty when none has. */
