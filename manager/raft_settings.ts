@@ -2,6 +2,7 @@
 import { DEFAULT_CORE_OPTIONS } from './raft/core/types.ts';
 import type { LogSettings } from './raft/options.ts';
 import type { ReadView } from './store/api.ts';
+import { clusterOf } from './store/the_cluster.ts';
 
 /** A cluster waits one election time-out for this many nodes or tasks, because a larger leader has longer pauses. */
 const NODES_PER_TIMEOUT = 500;
@@ -23,7 +24,7 @@ export function logSettings(view: ReadView): LogSettings {
 
 /** How many election time-outs a leader may be silent. After a needless election, thousands of nodes would register again. */
 export function patience(view: ReadView): number {
-  const [cluster] = view.all('cluster');
+  const cluster = clusterOf(view);
   const bySetting = (cluster?.spec.raft.electionTick ?? 0) / DEFAULT_CORE_OPTIONS.electionTicks;
   const bySize = Math.max(view.count('node') / NODES_PER_TIMEOUT, view.count('task') / TASKS_PER_TIMEOUT);
   return Math.max(1, bySetting, Math.min(bySize, MOST_TIMEOUTS));

@@ -35,7 +35,6 @@ import { overviewMethods } from '../shared/wire/methods/overview.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { BackupMaker } from './backup/service.ts';
-import { clusterOf } from './dispatcher/session_info.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
@@ -66,6 +65,7 @@ import { RaftStorage } from './raft/storage/storage.ts';
 import { StreamTransport } from './raft/transport/transport.ts';
 import { requireFreeDisk } from './free_disk.ts';
 import type { StoreChange } from './store/api.ts';
+import { clusterOf } from './store/the_cluster.ts';
 import type { ReplicatedStore } from './store/store.ts';
 
 export interface ManagerDependencies extends Pick<TlsListenerDependencies, 'handOver'> {

@@ -5,6 +5,7 @@ import type { Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network } from '../../shared/model/network.ts';
 import type { Commit, ReadView, Store, StoreChange, WriteTransaction } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { isAllocated, UsedAddresses } from './used_addresses.ts';
 import { allocateNetwork } from './networks.ts';
 import { allocateService } from './services.ts';
@@ -113,7 +114,7 @@ export class Allocation {
 
   private serveNetwork(tx: WriteTransaction, id: Id): boolean {
     const network = tx.get('network', id);
-    const [cluster] = tx.all('cluster');
+    const cluster = clusterOf(tx);
     if (network === undefined || cluster === undefined || isAllocated(network)) {
       this.waiting.delete(id);
       return false;

@@ -14,6 +14,7 @@ import type { RaftNode } from '../raft/api.ts';
 import { realDisk } from '../raft/storage/disk.ts';
 import { DATA_KEY_FILE, openDataKey, writeDataKey } from '../raft/storage/key.ts';
 import type { Store } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 
 /** Time to the next try after a pass that failed (the disk is full) or that has to wait for a leader. */
 const RETRY_MS = 5_000;
@@ -113,7 +114,7 @@ export class LockKeeper implements Startable {
 
   /** The unlock key that the lock should have but does not. */
   private missing(state: LockState): string | undefined {
-    const [cluster] = this.dependencies.store.view.all('cluster');
+    const cluster = clusterOf(this.dependencies.store.view);
     return cluster === undefined || this.fits(state, cluster.unlockKey) ? undefined : cluster.unlockKey;
   }
 

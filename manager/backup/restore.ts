@@ -12,6 +12,7 @@ import { realDisk } from '../raft/storage/disk.ts';
 import { openDataKey } from '../raft/storage/key.ts';
 import { RaftStorage } from '../raft/storage/storage.ts';
 import type { Store } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { readSnapshot, writeSnapshot } from '../store/snapshot.ts';
 import type { State } from '../store/state.ts';
 import { backupDamaged } from './errors.ts';
@@ -30,7 +31,7 @@ export interface RestoredCluster {
 export async function readBackup(file: string, secret: BackupSecret): Promise<RestoredCluster> {
   const { meta, chunks } = await openBackup(createReadStream(file), secret);
   const state = await readSnapshot(chunks, storeCodec);
-  const [cluster] = state.all('cluster');
+  const cluster = clusterOf(state);
   if (cluster === undefined || cluster.id !== meta.clusterId) {
     throw backupDamaged('it contains no cluster');
   }

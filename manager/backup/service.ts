@@ -7,6 +7,7 @@ import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Random } from '../../shared/random.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { type BackupSecret, sealBackup } from './format.ts';
 
 export interface BackupMakerDependencies {
@@ -29,7 +30,7 @@ export class BackupMaker implements BackupService {
     const { store, raft, clock, random } = this.dependencies;
     await raft.readBarrier(context.signal);
     // There is no await from here to the snapshot, so index, secret and state match.
-    const [cluster] = store.view.all('cluster');
+    const cluster = clusterOf(store.view);
     if (cluster === undefined) {
       throw new SkeinError(
         'unavailable',

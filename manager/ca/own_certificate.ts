@@ -6,6 +6,7 @@ import { isRevoked } from '../../shared/model/cluster.ts';
 import type { Identity } from '../../shared/identity/identity.ts';
 import { createKey, createRequest } from '../../shared/identity/keys.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { type IssueDependencies, issueNodeCertificate } from './issue.ts';
 import { decideRole } from './role.ts';
 
@@ -21,7 +22,7 @@ export async function certifyOneself(
   dependencies: IssueDependencies,
 ): Promise<Identity | undefined> {
   const { nodeId } = held;
-  const [cluster] = view.all('cluster');
+  const cluster = clusterOf(view);
   const node = view.get('node', nodeId);
   if (cluster === undefined || node === undefined || isRevoked(cluster, nodeId)) {
     return undefined;

@@ -8,6 +8,7 @@ import { withExternalCas } from '../../shared/model/cluster.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { decideRotation, type RotationStep } from './rotation.ts';
 
@@ -85,7 +86,7 @@ export class RootRotator implements Startable {
     const finished = await store.update((tx) => {
       // Decide again, because a node may have joined, or another rotation may have replaced this one.
       const step = decide(tx);
-      const [cluster] = tx.all('cluster');
+      const cluster = clusterOf(tx);
       if (cluster === undefined || step.action !== 'finish') {
         return undefined;
       }
@@ -103,11 +104,11 @@ export class RootRotator implements Startable {
 }
 
 function isRotating(view: ReadView): boolean {
-  const [cluster] = view.all('cluster');
+  const cluster = clusterOf(view);
   return cluster?.rootCa.rotation !== undefined;
 }
 
 function decide(view: ReadView): RotationStep {
-  const [cluster] = view.all('cluster');
+  const cluster = clusterOf(view);
   return cluster === undefined ? { action: 'none' } : decideRotation(cluster.rootCa, view.all('node'));
 }

@@ -13,6 +13,7 @@ import type {
 } from '../../shared/protocol/ca.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
 import type { ReadView, Store } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { WriteBudget } from '../store/write_budget.ts';
 import {
   demotionPending,
@@ -156,10 +157,11 @@ export class CaServer implements CaService {
 }
 
 function theCluster(view: ReadView): Cluster {
-  for (const cluster of view.all('cluster')) {
-    return cluster;
+  const cluster = clusterOf(view);
+  if (cluster === undefined) {
+    throw noCluster();
   }
-  throw noCluster();
+  return cluster;
 }
 
 function roleFor(token: string, cluster: Cluster): NodeRole {

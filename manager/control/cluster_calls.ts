@@ -7,6 +7,7 @@ import { same } from '../../shared/model/same.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { judgeChange } from './changed_parts.ts';
 import type { CallRunner, ControlDependencies } from './call_runner.ts';
 import { invalid, notFound, notSupported, outOfSequence, precondition } from './errors.ts';
@@ -104,10 +105,11 @@ export class ClusterCalls {
 }
 
 function theCluster(view: ReadView): Cluster {
-  for (const cluster of view.all('cluster')) {
-    return cluster;
+  const cluster = clusterOf(view);
+  if (cluster === undefined) {
+    throw notFound('cluster', 'default');
   }
-  throw notFound('cluster', 'default');
+  return cluster;
 }
 
 /** The cluster, if it can take this update. */

@@ -5,6 +5,7 @@ import { isTerminal } from '../../shared/model/task.ts';
 import type { ControlService, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { WriteTransaction } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { firstBatch, taskWeight } from '../store/weight.ts';
 import type { CallRunner } from './call_runner.ts';
 import { invalid, outOfSequence, precondition } from './errors.ts';
@@ -121,7 +122,7 @@ function checkRemoval(node: Node, force: boolean, nodes: Iterable<Node>, raft: R
 }
 
 function checkRoomToRevoke(tx: WriteTransaction): void {
-  const [cluster] = tx.all('cluster');
+  const cluster = clusterOf(tx);
   const valid = cluster?.revoked.filter(({ expiresAt }) => expiresAt > tx.now) ?? [];
   if (valid.length >= MAX_REVOKED) {
     const first = valid.reduce(

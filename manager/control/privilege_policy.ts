@@ -9,13 +9,14 @@ import type { ClusterSpec } from '../../shared/model/cluster.ts';
 import { managerUpgradeProblem } from '../../shared/model/features.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { checkParts, type PartCheck } from './changed_parts.ts';
 
 /** Services that one error names. */
 const MAX_NAMED = 5;
 
 export function privilegeCheck(view: ReadView): PartCheck<ServiceSpec> {
-  const [cluster] = view.all('cluster');
+  const cluster = clusterOf(view);
   const check = checkParts(
     ({ task }: ServiceSpec) => [policyProblem(task.container, cluster?.spec.labels)],
     (problem) => problem,

@@ -11,6 +11,7 @@ import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
 import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
 import type { Store, StoreChange, StoreEvent } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { presentTasks } from '../store/task_scans.ts';
 import { rejectionOf } from './address_claims.ts';
 import { AssignmentSender } from './assignment_sender.ts';
@@ -18,7 +19,7 @@ import { Drains } from './drains.ts';
 import type { Marks } from './node_assignments.ts';
 import { RootPace } from './root_pace.ts';
 import type { Session } from './session.ts';
-import { clusterOf, managersOf, sessionInfo, tellsTheSame } from './session_info.ts';
+import { managersOf, sessionInfo, tellsTheSame } from './session_info.ts';
 import { Views } from './views.ts';
 
 /** Changes are collected for this long after a flush, ms. So there are at most 25 updates of a view in a second. */

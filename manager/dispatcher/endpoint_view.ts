@@ -11,9 +11,9 @@ import type {
   ViewService,
 } from '../../shared/model/view.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { containerEntries } from './container_endpoints.ts';
 import type { NetworkMembers } from './network_members.ts';
-import { clusterOf } from './session_info.ts';
 import { isReachable, isUp, meshPorts, withoutLength } from './task_endpoint.ts';
 
 export type ViewContent = Omit<NetworkView, 'version'>;

@@ -12,10 +12,10 @@ import { MAX_TOLD_VOLUMES, MAX_VOLUME_NAME, type NodeVolume } from '../../shared
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { badMessage, nodeRemoved, notANode, registerRate, registerTimeout } from './errors.ts';
 import type { ReadyNode } from './node_writer.ts';
 import type { AgentAbilities } from './session.ts';
-import { clusterOf } from './session_info.ts';
 
 /** Registrations of one node within the window, as in Swarm. More come only from a loop of failing sessions. */
 const MAX_REGISTRATIONS = 3;

@@ -42,9 +42,3 @@ export function tellsTheSame(one: Cluster, other: Cluster): boolean {
 }
 
 /** The one Cluster object. */
-export function clusterOf(view: ReadView): Cluster | undefined {
-  for (const cluster of view.all('cluster')) {
-    return cluster;
-  }
-  return undefined;
-}

@@ -1,7 +1,7 @@
 // Reads the heartbeat period that suits the cluster's size and setting.
 import type { Store } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { DEFAULT_CEILING_MS, heartbeatPeriodMs } from './heartbeat.ts';
-import { clusterOf } from './session_info.ts';
 
 /** Every message of an agent asks for the period. So the reader remembers the cluster's id, which saves a search. */
 export function usualPeriodReader(store: Store): () => number {

@@ -22,6 +22,7 @@ import { Slice } from '../../shared/async/slices.ts';
 import type { Random } from '../../shared/random.ts';
 import { beginningOf } from '../../shared/text.ts';
 import type { Store, StoreEvent } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { CHANNEL_MESSAGES } from './channel.ts';
 import { checkedDetails } from './details.ts';
 import {
@@ -280,7 +281,7 @@ export class LogBroker implements LogService, Startable {
 
   private requireMember(context: CallContext): Id {
     const { peer } = context;
-    const [cluster] = this.store.view.all('cluster');
+    const cluster = clusterOf(this.store.view);
     if (
       peer.kind !== 'node' ||
       peer.clusterId !== cluster?.id ||

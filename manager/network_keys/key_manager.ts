@@ -3,11 +3,11 @@
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
-import type { Cluster } from '../../shared/model/cluster.ts';
 import { isEncrypted, type Network } from '../../shared/model/network.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { createKeyring, decideKeys, type KeyDecision, type KeyHolder, rotateKeyring } from './rotation.ts';
 
@@ -67,7 +67,7 @@ export class KeyManager implements Startable {
     const decision = decide(store.view, store.now());
     if (decision.action === 'create' || decision.action === 'rotate') {
       const epoch = await store.update((tx) => {
-        const cluster = theCluster(tx);
+        const cluster = clusterOf(tx);
         // Decide again on the newest state, because another leader may have been first.
         const again = decide(tx, tx.now);
         if (cluster === undefined || (again.action !== 'create' && again.action !== 'rotate')) {
@@ -98,7 +98,7 @@ export class KeyManager implements Startable {
 }
 
 function decide(view: ReadView, now: number): KeyDecision {
-  const cluster = theCluster(view);
+  const cluster = clusterOf(view);
   if (cluster === undefined) {
     return { action: 'wait', dueAt: Number.POSITIVE_INFINITY };
   }
@@ -129,13 +129,6 @@ function holdersOf(view: ReadView, networks: readonly Network[]): readonly KeyHo
       ? []
       : [{ nodeId, epoch: node.encryption.epoch }];
   });
-}
-
-function theCluster(view: ReadView): Cluster | undefined {
-  for (const cluster of view.all('cluster')) {
-    return cluster;
-  }
-  return undefined;
 }
 
 function isOfKeys(change: StoreChange): boolean {

@@ -7,6 +7,7 @@ import { isTerminal, type Task, type TaskState, taskStateRank } from '../../shar
 import { newId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type WriteTransaction } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { MAX_TRANSACTION_WEIGHT, newTaskWeight, serviceWeight, taskWeight } from '../store/weight.ts';
 import { isUnassigned } from './instance.ts';
 import { newTask } from './new_task.ts';
@@ -37,7 +38,7 @@ export function applySteps(
   random: Random,
 ): number {
   const budget = new Budget();
-  const cluster = [...tx.all('cluster')][0];
+  const cluster = clusterOf(tx);
   let applied = 0;
   for (const step of steps) {
     const weight = step.changes.reduce((sum, change) => sum + changeWeight(tx, service, change), 0);

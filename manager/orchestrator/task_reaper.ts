@@ -9,6 +9,7 @@ import {
   type StoreChange,
   type WriteTransaction,
 } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { groupInstances, isWanted } from './instance.ts';
 import { DEFAULT_HISTORY_LIMIT, isRemovable, surplusHistory } from './obsolete_tasks.ts';
@@ -121,7 +122,7 @@ export class TaskReaper implements Startable {
 }
 
 export function historyLimit(view: ReadView): number {
-  const cluster = [...view.all('cluster')][0];
+  const cluster = clusterOf(view);
   return cluster?.spec.orchestration.taskHistoryRetentionLimit ?? DEFAULT_HISTORY_LIMIT;
 }
 

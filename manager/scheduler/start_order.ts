@@ -7,6 +7,7 @@ import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 
 /** Stands for the cluster's policy among the names of services. No service has this name. */
 const POLICY = '';
@@ -17,7 +18,7 @@ interface Hold extends Pick<Dependency, 'names'> {
 
 /** The first thing that keeps the task waiting. */
 export function holdOf(task: Task, view: ReadView): Hold | undefined {
-  const [cluster] = view.all('cluster');
+  const cluster = clusterOf(view);
   // The control API never checked an automatic rollback, or a spec that an earlier release stored.
   const denial = policyProblem(containerSpecOf(task), cluster?.spec.labels);
   if (denial !== undefined) {
