@@ -1,6 +1,6 @@
 // What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
-//   [--managers 1] [--global] [--publish] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
+//   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
 //   [--change] [--beside OTHER/bin/skeind] [--format json]
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
@@ -28,6 +28,7 @@ const { values } = parseArgs({
     overlay: { type: 'boolean', default: false },
     global: { type: 'boolean', default: false },
     publish: { type: 'boolean', default: false },
+    streams: { type: 'boolean', default: false },
     figures: { type: 'boolean', default: false },
     stall: { type: 'string' },
     restart: { type: 'boolean', default: false },
@@ -41,6 +42,9 @@ const { values } = parseArgs({
 
 function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<unknown>]> {
   yield [`${values.nodes} nodes are ready`, () => on.connect(Number(values['at-once']))];
+  if (values.streams || values.figures) {
+    yield ['they open streams for logs and figures', () => on.openStreams()];
+  }
   for (const size of values.replicas.split(',')) {
     const [replicas = 0, count = 1] = size.split('x').map(Number).reverse();
     yield [`${count} x ${replicas} replicas run`, () => on.runServices(count, replicas, values.overlay)];

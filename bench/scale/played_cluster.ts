@@ -20,6 +20,7 @@ const STEP_LIMIT_MS = 180_000;
 /** Each node renews twice. */
 const ROTATION_LIMIT_MS = 600_000;
 const FIGURE_ROUNDS = 3;
+const STREAMS_AT_ONCE = 10;
 const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
 const AFTERMATH_MS = 20_000;
@@ -280,10 +281,17 @@ export class PlayedCluster {
     this.downMarks -= lost.length;
   }
 
-  async readFigures(): Promise<void> {
-    for (const node of this.nodes) {
-      void node.reportFigures();
+  /** As agents do after they have registered, so not all in one turn. */
+  async openStreams(): Promise<void> {
+    for (const [at, node] of this.nodes.entries()) {
+      void node.openStreams();
+      if (at % STREAMS_AT_ONCE === 0) {
+        await clock.sleep(LOOK_MS / 10);
+      }
     }
+  }
+
+  async readFigures(): Promise<void> {
     for (let round = 0; round < FIGURE_ROUNDS; round += 1) {
       await clock.sleep(FIGURES_PERIOD_MS);
       await this.get('/skein/figures');

@@ -17,6 +17,7 @@ import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { contextOf } from '../../shared/rpc/credentials.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
+import { logMethods } from '../../shared/wire/methods/logs.ts';
 import { Beat } from '../../worker/agent/beat.ts';
 import { ManagerBook } from '../../worker/agent/manager_book.ts';
 import { RetryPause } from '../../worker/agent/retry_pause.ts';
@@ -26,7 +27,7 @@ import { skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
-const RENEW_RETRY_MS = 1_000;
+const RETRY_MS = 1_000;
 
 export class PlayedNode {
   /** It has got its assignments. */
@@ -90,7 +91,30 @@ export class PlayedNode {
     this.ending.abort();
   }
 
-  reportFigures(): Promise<void> {
+  /** An agent keeps these two open beside its session. Resolves at the node's end. */
+  async openStreams(): Promise<void> {
+    await Promise.all([this.reportFigures(), this.listenForLogs()]);
+  }
+
+  /** It has no logs, so it publishes nothing. */
+  private async listenForLogs(): Promise<void> {
+    const { signal } = this.ending;
+    while (!signal.aborted) {
+      try {
+        for await (const _ of client(logMethods, this.connection()).listen({
+          peer: { kind: 'local' },
+          signal,
+        })) {
+          // Only the open stream counts.
+        }
+      } catch {
+        // The leader has changed, or the node ends.
+      }
+      await clock.sleep(RETRY_MS, signal).catch(() => undefined);
+    }
+  }
+
+  private reportFigures(): Promise<void> {
     const use = { nanoCpus: 123_456_789, memoryBytes: 2 ** 32 };
     const totals = { totalNanoCpus: 16e9, totalMemoryBytes: 2 ** 36, totalDiskBytes: 2 ** 40 };
     return new FigureReporter({
@@ -169,7 +193,7 @@ export class PlayedNode {
         this.identity.set(await renew({ clock, caMethods }, options));
         this.describe?.();
       } catch {
-        await clock.sleep(RENEW_RETRY_MS);
+        await clock.sleep(RETRY_MS);
       }
       this.isRenewing = false;
     }
