@@ -291,6 +291,7 @@ export class PlayedCluster {
     }
   }
 
+  /** Needs `openStreams`. */
   async readFigures(): Promise<void> {
     for (let round = 0; round < FIGURE_ROUNDS; round += 1) {
       await clock.sleep(FIGURES_PERIOD_MS);
