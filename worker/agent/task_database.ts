@@ -8,6 +8,7 @@ import { isId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { type ContainerTask, isContainerTask } from '../../shared/model/task.ts';
+import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { decodeObject, encodeObject } from '../../shared/wire/objects.ts';
 
 export class TaskDatabase {
@@ -93,7 +94,12 @@ export class TaskDatabase {
   }
 }
 
+/** Replicas share a spec, and the encoder remembers the bytes of each spec. So they share its copy too. */
+const publicSpec = oncePerSiblings(({ spec }) => {
+  const { registryAuth: _secret, ...container } = spec.container;
+  return { ...spec, container };
+});
+
 function withoutCredentials(task: ContainerTask): ContainerTask {
-  const { registryAuth: _secret, ...container } = task.spec.container;
-  return { ...task, spec: { ...task.spec, container } };
+  return { ...task, spec: publicSpec(task) };
 }

@@ -6,6 +6,7 @@ import {
   NLM_F,
   type Request,
   attribute,
+  encodeAttributes,
   text,
   u32be,
 } from './netlink_message.ts';
@@ -48,8 +49,9 @@ export interface HeaderChange extends HeaderField {
   readonly checksumOffset: number;
 }
 
+/** Encodes the items at once, because the same requests are sent for every task. */
 function nest(type: number, items: readonly Attribute[]): Attribute {
-  return attribute(type | NLA_F_NESTED, items);
+  return attribute(type | NLA_F_NESTED, encodeAttributes(items));
 }
 
 function request(message: number, flags: number, attributes: readonly Attribute[], label: string): Request {
