@@ -116,7 +116,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       emit: containerEvents({
         ...{ emit: events.emit, images },
         containers: () => containers,
-        tasks: () => tasks(),
+        task: (id) => task(id),
       }),
     },
     { root, execRoot, cgroupParent: options.cgroupParent, logDriver: options.logDriver },
@@ -164,7 +164,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     ...{ images: clusterImages, volumes, runtime, sampler, claims, network, userNetworks, describe },
     acceptChannel: dependencies.acceptChannel,
   };
-  const { node, directChannels, tasks, unsentStates } = createNode(agentParts, events, log, options);
+  const { node, directChannels, tasks, task, unsentStates } = createNode(agentParts, events, log, options);
   const taskContainers: TaskContainers = new TaskContainers({
     ...{ runtime, images, tasks },
     networkName: (networkId) => network.nameOf(networkId),
@@ -308,6 +308,7 @@ function createNode(
     node,
     directChannels,
     tasks: () => current?.tasks() ?? [],
+    task: (id) => current?.task(id),
     unsentStates: () => current?.unsentStates() ?? 0,
   };
 }

@@ -54,6 +54,7 @@ export interface AgentParts {
 /** What other parts of the daemon may see of the agent. */
 export interface AgentView {
   readonly tasks: () => readonly ContainerTask[];
+  readonly task: (id: string) => ContainerTask | undefined;
   /** States of tasks that the leader has not confirmed yet. */
   readonly unsentStates: () => number;
 }
@@ -132,6 +133,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
     connection: () => agent.connection(),
     checkNetworks: () => network.report(),
     tasks: () => tasks.list(),
+    task: (id) => tasks.get(id),
     unsentStates: () => agent.statuses.size,
     start: async () => {
       await parts.network.started();

@@ -11,8 +11,8 @@ export interface ContainerEventsDependencies {
   readonly emit: EmitEvent;
   readonly images: Pick<ImageStore, 'find' | 'heldBy'>;
   readonly containers: () => Pick<Containers, 'find'>;
-  /** The tasks of this node's agent. */
-  readonly tasks: () => readonly ContainerTask[];
+  /** A task of this node's agent. */
+  readonly task: (id: string) => ContainerTask | undefined;
 }
 
 interface Subject {
@@ -51,8 +51,8 @@ function plainSubject(
   return { id, name, image: config.spec.image, labels };
 }
 
-function taskSubject({ tasks, images }: ContainerEventsDependencies, taskId: string): Subject | undefined {
-  const task = tasks().find(({ id }) => id === taskId);
+function taskSubject(dependencies: ContainerEventsDependencies, taskId: string): Subject | undefined {
+  const task = dependencies.task(taskId);
   if (task === undefined) {
     return undefined;
   }
@@ -61,6 +61,6 @@ function taskSubject({ tasks, images }: ContainerEventsDependencies, taskId: str
     id: taskContainerId(taskId),
     name: task.name,
     image,
-    labels: { ...images.heldBy(taskId)?.config.labels, ...labels, ...taskLabels(task) },
+    labels: { ...dependencies.images.heldBy(taskId)?.config.labels, ...labels, ...taskLabels(task) },
   };
 }

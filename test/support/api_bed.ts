@@ -219,7 +219,7 @@ export async function apiBed(
   await images.start();
   const played = new PlayedNode(control.api);
   const emit = containerEvents({
-    ...{ emit: events.emit, images, tasks: () => [] },
+    ...{ emit: events.emit, images, task: () => undefined },
     containers: () => backend.containers,
   });
   const runtime = await idleRuntime(directory, emit);

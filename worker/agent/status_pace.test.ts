@@ -1,22 +1,26 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { TaskStatus } from '../../shared/model/task.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { settle, VirtualClock } from '../../test/support/virtual_clock.ts';
 import { StatusPace } from './status_pace.ts';
 
-function update(state: TaskStatus['state'], more: Partial<TaskStatus> = {}): StatusUpdate {
-  return { taskId: 't', status: { state, timestamp: 0, message: state, error: '', ports: [], ...more } };
+function update(state: TaskStatus['state'], more: Partial<TaskStatus> = {}, taskId = 't'): StatusUpdate {
+  return { taskId, status: { state, timestamp: 0, message: state, error: '', ports: [], ...more } };
 }
 
 /** @param waiting tasks that wait for their start */
 function setUp(waiting: number) {
   const clock = new VirtualClock();
-  const present = Array.from({ length: waiting }, () => update('preparing'));
+  const states = new Map(
+    Array.from({ length: waiting }, (_, at) => [`t${at}`, update('preparing', {}, `t${at}`)]),
+  );
+  const present = vi.fn(() => [...states.values()]);
   const unsent: StatusUpdate[] = [];
   const messages: number[] = [];
   const send = () => void messages.push(unsent.splice(0).length);
-  const pace = new StatusPace({ clock, present: () => present, unsent: () => unsent, send });
+  const pace = new StatusPace({ clock, present, unsent: () => unsent, send });
   const report = (one: StatusUpdate) => {
+    states.set(one.taskId, one);
     unsent.push(one);
     pace.wake();
     return settle();
@@ -25,16 +29,24 @@ function setUp(waiting: number) {
 }
 
 it('in a crowd, starts share a message, and the last ones leave at once', async () => {
-  const { clock, present, messages, report } = setUp(8);
+  const { clock, messages, report } = setUp(8);
   await report(update('running'));
   await clock.advance(150);
   await report(update('running'));
   await clock.advance(50);
   expect(messages).toEqual([2]);
   await report(update('running'));
-  present.pop();
-  await report(update('running'));
+  await report(update('running', {}, 't0'));
   expect([messages, clock.timers]).toEqual([[2, 2], 0]);
+});
+
+it('reads the states of all tasks once for each message', async () => {
+  const { present, messages, report } = setUp(100);
+  for (let at = 0; at < 93; at += 1) {
+    await report(update('running', {}, `t${at}`));
+  }
+  expect(messages).toEqual([93]);
+  expect(present).toHaveBeenCalledOnce();
 });
 
 it.each([update('failed'), update('running', { unready: true }), update('running', { error: 'unhealthy' })])(

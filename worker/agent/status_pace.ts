@@ -1,6 +1,7 @@
 // Decides when the states of tasks leave for the leader. They leave at the end of the turn, unless many tasks wait for their
 // start here. Then good news waits for more, because each commit takes processor time from these starts.
 import type { Clock, Timer } from '../../shared/clock.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { isPassingStatus, type TaskStatus, taskStateRank } from '../../shared/model/task.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 
@@ -22,6 +23,8 @@ export class StatusPace {
   private readonly dependencies: StatusPaceDependencies;
   private isAsked = false;
   private timer: Timer | undefined;
+  /** Tasks that wait for their start. Read once for each message, because a node may have thousands of tasks. */
+  private waiting: Set<Id> | undefined;
 
   constructor(dependencies: StatusPaceDependencies) {
     this.dependencies = dependencies;
@@ -38,20 +41,35 @@ export class StatusPace {
   stop(): void {
     this.timer?.cancel();
     this.timer = undefined;
+    this.waiting = undefined;
   }
 
   private decide(): void {
-    const { clock, present, unsent } = this.dependencies;
+    const { clock, unsent } = this.dependencies;
     this.isAsked = false;
     if (unsent().length === 0) {
       return;
     }
     const mayWait = unsent().every(({ status }) => isGoodNews(status));
-    if (mayWait && present().filter(({ status }) => isPassingStatus(status)).length >= CROWD_TASKS) {
+    if (mayWait && this.countWaiting() >= CROWD_TASKS) {
       this.timer ??= clock.after(CROWD_WAIT_MS, () => this.send());
     } else {
       this.send();
     }
+  }
+
+  private countWaiting(): number {
+    const { present, unsent } = this.dependencies;
+    const news = this.waiting === undefined ? present() : unsent();
+    this.waiting ??= new Set();
+    for (const { taskId, status } of news) {
+      if (isPassingStatus(status)) {
+        this.waiting.add(taskId);
+      } else {
+        this.waiting.delete(taskId);
+      }
+    }
+    return this.waiting.size;
   }
 
   private send(): void {
