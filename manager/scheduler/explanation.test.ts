@@ -105,3 +105,12 @@ it.each([
   const [summary] = await explained([host('a'), host('b'), host('c', { availability: 'pause' })], tasks);
   expect(summary).toContain(words);
 });
+
+it('of many nodes, it names the chosen one and then the first by name', async () => {
+  const names = Array.from({ length: 1_000 }, (_, at) => `n${at}`);
+  const lines = await explained(
+    names.map((_, at) => host(`n${(at * 367) % names.length}`)),
+    [onA({ nodeId: 'n999' })],
+  );
+  expect(lines.slice(1).map((line) => line.split(' ')[1])).toEqual(['n999', ...names.slice(0, 199)]);
+});

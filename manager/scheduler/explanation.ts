@@ -83,19 +83,36 @@ export function verdicts(
   chosen?: NodeEntry,
 ): readonly NodeVerdict[] {
   const { compare } = new Intl.Collator('en', { numeric: true });
-  return weighed
-    .map(({ entry, against }): NodeVerdict => {
-      const verdict = entry === chosen ? 'chosen' : against.length === 0 ? 'possible' : 'refused';
-      const reasons = against.length > 0 ? against : standing(entry, demand, now);
-      return { nodeId: entry.node.id, hostname: hostnameOf(entry.node), verdict, reasons };
-    })
-    .sort(
-      (a, b) =>
-        VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] ||
-        a.reasons.length - b.reasons.length ||
-        compare(a.hostname, b.hostname),
-    )
-    .slice(0, MAX_EXPLAINED_NODES);
+  const ranked = weighed.map(({ entry, against }) => {
+    const verdict: NodeVerdict['verdict'] =
+      entry === chosen ? 'chosen' : against.length === 0 ? 'possible' : 'refused';
+    const flaws = against.length || Math.min(entry.penalty(demand, now), 1);
+    return { entry, against, verdict, flaws, hostname: hostnameOf(entry.node) };
+  });
+  return lowest(
+    ranked,
+    MAX_EXPLAINED_NODES,
+    (a, b) =>
+      VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] ||
+      a.flaws - b.flaws ||
+      compare(a.hostname, b.hostname),
+  ).map(({ entry, against, verdict, hostname }) => {
+    const reasons = against.length > 0 ? against : standing(entry, demand, now);
+    return { nodeId: entry.node.id, hostname, verdict, reasons };
+  });
+}
+
+/** The beginning of the sorted list. Most items are compared only once, because comparing names is slow. */
+function lowest<T>(items: readonly T[], count: number, compare: (a: T, b: T) => number): T[] {
+  let kept: T[] = [];
+  let last: T | undefined;
+  for (const item of items) {
+    if ((last === undefined || compare(item, last) < 0) && kept.push(item) === 2 * count) {
+      kept = kept.sort(compare).slice(0, count);
+      last = kept.at(-1);
+    }
+  }
+  return kept.sort(compare).slice(0, count);
 }
 
 /** The facts by which suitable nodes are ordered. */
