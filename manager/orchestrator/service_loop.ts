@@ -50,6 +50,8 @@ export class ServiceLoop implements Startable {
   private readonly censuses = new Map<Id, Census>();
   /** Censuses that lack slots until the loop has read all tasks. No plan may use them before. */
   private readonly begun = new Map<Id, Census>();
+  /** Services whose last plan did not fit into its transaction. The next one most likely has steps too. */
+  private readonly unfinished = new Set<Id>();
 
   constructor(dependencies: LoopDependencies) {
     this.dependencies = dependencies;
@@ -180,7 +182,7 @@ export class ServiceLoop implements Startable {
     }
   }
 
-  /** Plans from the applied state first, and opens a transaction only when the plan has steps. */
+  /** Plans from the applied state first, so that a service that needs no step needs no transaction either. */
   private async reconcile(id: Id, slice: Slice): Promise<void> {
     const { store, random, log } = this.dependencies;
     const census = this.censusOf(id);
@@ -192,8 +194,8 @@ export class ServiceLoop implements Startable {
       }
       this.memories.set(id, memory);
     }
-    let plan = this.plan(id, store.view, store.now());
-    if (plan.steps.length > 0) {
+    let plan = this.unfinished.delete(id) ? undefined : this.plan(id, store.view, store.now());
+    if (plan === undefined || plan.steps.length > 0) {
       const outcome = await store.update((tx) => {
         const fresh = this.plan(id, tx, tx.now);
         const service = tx.get('service', id);
@@ -204,6 +206,7 @@ export class ServiceLoop implements Startable {
       log.debug({ service: id, steps, planned: plan.steps.length }, 'service reconciled');
       if (outcome.applied < plan.steps.length) {
         await applyLasting(this.dependencies, outcome.service, plan.steps.slice(outcome.applied));
+        this.unfinished.add(id);
         this.planAgain(id);
       }
     }

@@ -4,7 +4,6 @@ import { expect, it, vi } from 'vitest';
 import { GrowingMap } from '../../manager/orchestrator/growing_map.ts';
 import { printStep } from '../../manager/orchestrator/plan.ts';
 import {
-  NO_MEMORY,
   planService,
   type ServiceMemory,
   type ServicePlan,
@@ -99,7 +98,7 @@ async function perform(loops: Loops, one: Event): Promise<unknown> {
 }
 
 /** Equal maps may have grown in different steps. */
-function withoutLayers({ run, rejections }: ServiceMemory): object {
+function withPlainMaps({ run, rejections }: ServiceMemory): object {
   const fields = Object.entries(run ?? {}).map(([name, value]) => [
     name,
     value instanceof GrowingMap ? KEYS.map((key) => value.get(key)).concat(value.size) : value,
@@ -114,7 +113,7 @@ function decided({ steps, memory, wakeAtMs }: ServicePlan, isOrdered: boolean): 
     ? removals.map(printStep).sort()
     : {
         steps: isOrdered ? steps.map(printStep) : steps.map(printStep).sort(),
-        memory: withoutLayers(memory),
+        memory: withPlainMaps(memory),
         wakeAtMs,
       };
 }
@@ -123,29 +122,18 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
   const loops = new Loops({ wholePlanReplicas: 0 });
   loops.behaviour = { ...loops.behaviour, startMs: 200, stopMs: 300 };
   const pairs: [object, object][] = [];
-  const { plan, survey } = SlotCensus.prototype;
-  /** The whole plan has not seen what the census found out for a new leader. */
-  let before = NO_MEMORY;
-  const surveySpy = vi.spyOn(SlotCensus.prototype, 'survey');
-  surveySpy.mockImplementation(function noting(this: SlotCensus, view, now, memory, slice) {
-    before = memory;
-    return survey.call(this, view, now, memory, slice);
-  });
-  const spy = vi.spyOn(SlotCensus.prototype, 'plan');
-  spy.mockImplementation(function both(this: SlotCensus, view, now, memory) {
-    const partial = plan.call(this, view, now, memory);
-    if (view === loops.store.view) {
+  const { survey } = SlotCensus.prototype;
+  const spy = vi.spyOn(SlotCensus.prototype, 'survey');
+  spy.mockImplementation(function both(this: SlotCensus, view, now, before, slice) {
+    const memory = survey.call(this, view, now, before, slice);
+    if (memory !== undefined) {
       const [service, tasks] = [view.get('service', 'web'), view.tasksByService('web')];
-      const node = (id: string) => view.get('node', id);
-      pairs.push([
-        decided(partial, !isGlobal(loops)),
-        decided(
-          planService({ service, tasks, node, allNodes: () => view.all('node'), now, memory: before }),
-          !isGlobal(loops),
-        ),
-      ]);
+      const nodes = { node: (id: string) => view.get('node', id), allNodes: () => view.all('node') };
+      // The whole plan has not seen what the census found out for a new leader.
+      const whole = planService({ service, tasks, ...nodes, now, memory: before });
+      pairs.push([decided(this.plan(view, now, memory), !isGlobal(loops)), decided(whole, !isGlobal(loops))]);
     }
-    return partial;
+    return memory;
   });
   try {
     await loops.start(mode.kind === 'global' ? 6 : 3);
@@ -158,7 +146,6 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
   } finally {
     await loops.stop();
     spy.mockRestore();
-    surveySpy.mockRestore();
   }
   expect(pairs).not.toEqual([]);
   for (const [partial, whole] of pairs) {

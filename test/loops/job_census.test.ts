@@ -59,18 +59,18 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
   const loops = new OperatedLoops({ wholePlanReplicas: 0 });
   loops.behaviour = { ...loops.behaviour, startMs: 200, stopMs: 300 };
   const pairs: [object, object][] = [];
-  const { plan } = JobCensus.prototype;
-  const spy = vi.spyOn(JobCensus.prototype, 'plan');
-  spy.mockImplementation(function both(this: JobCensus, view, now, memory) {
-    const partial = plan.call(this, view, now, memory);
-    if (view === loops.store.view) {
+  const { survey } = JobCensus.prototype;
+  const spy = vi.spyOn(JobCensus.prototype, 'survey');
+  spy.mockImplementation(function both(this: JobCensus, view, now, before, slice) {
+    const memory = survey.call(this, view, now, before, slice);
+    if (memory !== undefined) {
       const [service] = view.all('service');
       const tasks = [...view.all('task')];
       const nodes = { node: (id: string) => view.get('node', id), allNodes: () => view.all('node') };
       const whole = planService({ service, tasks, ...nodes, now, memory, historyLimit: historyLimit(view) });
-      pairs.push([decided(partial), decided(whole)]);
+      pairs.push([decided(this.plan(view, now, memory)), decided(whole)]);
     }
-    return partial;
+    return memory;
   });
   try {
     await loops.start(4, 2);

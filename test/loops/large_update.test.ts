@@ -1,5 +1,6 @@
 // Updates that replace more replicas at once than one transaction holds.
 import { afterEach, expect, it, vi } from 'vitest';
+import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
 import { Loops, policy } from './harness.ts';
 
 const REPLICAS = 600;
@@ -36,3 +37,21 @@ it.each(['stop-first', 'start-first'] as const)(
     }
   },
 );
+
+it('the plan after one that did not fit is made only once, in its transaction', async () => {
+  const loops = new Loops();
+  try {
+    await loops.start(3);
+    await loops.create('web', { mode: { kind: 'replicated', replicas: REPLICAS } });
+    await loops.clock.advance(2_000);
+    const { mock } = vi.spyOn(SlotCensus.prototype, 'plan');
+    await loops.change('web', { task: Loops.version(1), update: policy({ parallelism: 0 }) });
+    await loops.clock.advance(60_000);
+    expect(loops.updateState('web')).toBe('completed');
+    const isTrial = mock.calls.map(([view]) => view === loops.store.view);
+    expect(isTrial.slice(0, 3)).toEqual([true, false, false]);
+    expect(isTrial.at(-1)).toBe(true);
+  } finally {
+    await loops.stop();
+  }
+});
