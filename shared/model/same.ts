@@ -26,13 +26,22 @@ export function same(a: unknown, b: unknown): boolean {
       a.every((value, index) => same(value, b[index]))
     );
   }
-  return (
-    Object.entries(a).every(([key, value]) => same(value, own(b, key))) &&
-    Object.entries(b).every(([key, value]) => value === undefined || Object.hasOwn(a, key))
-  );
+  return sameFields(a as Fields, b as Fields);
 }
 
-/** Reads only the object's own members, because a label may be called `constructor`. */
-function own(object: object, key: string): unknown {
-  return Object.hasOwn(object, key) ? Reflect.get(object, key) : undefined;
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Reads only own members, because a label may be called `constructor`. Lists of entries would take longer than comparing. */
+function sameFields(a: Fields, b: Fields): boolean {
+  for (const key in a) {
+    if (Object.hasOwn(a, key) && !same(a[key], Object.hasOwn(b, key) ? b[key] : undefined)) {
+      return false;
+    }
+  }
+  for (const key in b) {
+    if (!Object.hasOwn(a, key) && Object.hasOwn(b, key) && b[key] !== undefined) {
+      return false;
+    }
+  }
+  return true;
 }
