@@ -5,7 +5,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { IndexName } from './indexes.ts';
+import type { IdIndexName } from './indexes.ts';
 import type { TaskCounts } from './task_counts.ts';
 
 export type Tables = ModelObjects;
@@ -83,7 +83,7 @@ export interface Range {
   /** Only objects with a greater id. */
   readonly after?: Id | undefined;
   /** Only objects with this key. */
-  readonly within?: { readonly index: IndexName; readonly key: string } | undefined;
+  readonly within?: { readonly index: IdIndexName; readonly key: string } | undefined;
 }
 
 export interface Store {

@@ -1,6 +1,6 @@
 // All readers share the objects of the store, so each object is frozen with all its parts when it is written.
 import type { Meta } from '../../shared/model/meta.ts';
-import { isPlain, joinParts, oncePerSiblings } from '../../shared/model/task_parts.ts';
+import { isPlain, isUsualStatus, joinParts, oncePerSiblings } from '../../shared/model/task_parts.ts';
 import type { ContainerTask, TaskStatus } from '../../shared/model/task.ts';
 import type { Mutable } from '../../shared/wire/fields.ts';
 import type { TableName, Tables } from './api.ts';
@@ -31,10 +31,17 @@ function frozenCopy<V>(value: V): V {
 /** Most tasks have no ports, and many no networks. They share one empty list, which saves the garbage collector work. */
 const NONE: readonly never[] = Object.freeze([]);
 
+/** A literal holds its fields in one piece of memory. A result of `Object.assign` needs two. */
 function frozenStatus(status: TaskStatus): TaskStatus {
-  return Object.isFrozen(status) || status.ports.length > 0
-    ? frozenCopy(status)
-    : deepFreeze(Object.assign({}, status, { ports: NONE }));
+  if (Object.isFrozen(status) || !isUsualStatus(status)) {
+    return frozenCopy(status);
+  }
+  const { state, timestamp, message, error, container } = status;
+  return Object.freeze(
+    container === undefined
+      ? { state, timestamp, message, error, ports: NONE }
+      : { state, timestamp, message, error, ports: NONE, container: frozenCopy(container) },
+  );
 }
 
 const freezeSharedPart = oncePerSiblings(deepFreeze);

@@ -1,8 +1,7 @@
 // A group: the transactions that share one raft entry, and how many fit. `group_commit.ts` runs and proposes groups.
-import type { TableName, Tables, WriteTransaction } from './api.ts';
+import type { WriteTransaction } from './api.ts';
 import type { RecordedChange } from './codec.ts';
-import { withVersion } from './freeze.ts';
-import type { Overlay, Touched } from './overlay.ts';
+import type { Touched } from './overlay.ts';
 
 /**
  * Transactions in one entry. A larger group saves little more. All callers of a group are answered together, so
@@ -57,14 +56,4 @@ export function toChange(touched: Touched): RecordedChange {
   const action = before === undefined ? 'create' : 'update';
   // Table and object match, but the compiler cannot see that.
   return { action, table, object: after } as RecordedChange;
-}
-
-/** Shows a transaction's write to later ones, under a version that no stale copy can have. */
-export function overlayWrite<T extends TableName>(
-  overlay: Overlay,
-  touched: { readonly table: T; readonly id: string; readonly after: Tables[T] | undefined },
-  version: number,
-): void {
-  const { table, id, after } = touched;
-  overlay.put(table, id, after && withVersion(after, version));
 }

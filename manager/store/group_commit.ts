@@ -8,15 +8,7 @@ import { MAX_ENTRY_BYTES, type WriteTransaction } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
 import { droppedWithGroup, notEncodable, storeBusy, transactionTooLarge } from './errors.ts';
 import { estimateChange } from './estimate.ts';
-import {
-  type Executed,
-  type Group,
-  hasRoom,
-  overlayWrite,
-  type Settled,
-  toChange,
-  type Waiting,
-} from './group.ts';
+import { type Executed, type Group, hasRoom, type Settled, toChange, type Waiting } from './group.ts';
 import { Overlay } from './overlay.ts';
 import { type Flight, Pipeline } from './pipeline.ts';
 import type { Source } from './source.ts';
@@ -304,9 +296,10 @@ export class GroupCommit {
     group.executed.push(executed);
     group.changes += executed.changes.length;
     group.bytes += executed.bytes;
-    for (const touched of executed.touched) {
+    // Later transactions see the writes under a version that no stale copy can have.
+    for (const { table, id, after } of executed.touched) {
       this.provisionalVersion -= 1;
-      overlayWrite(overlay, touched, this.provisionalVersion);
+      overlay.put(table, id, after, this.provisionalVersion);
     }
   }
 

@@ -2,6 +2,7 @@
 // transaction finds its own writes too.
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
+import { same } from '../../shared/model/same.ts';
 import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
@@ -21,14 +22,12 @@ export const INDEX_NAMES = [
 ] as const;
 export type IndexName = (typeof INDEX_NAMES)[number];
 
+/** The indexes whose objects are in the order of ids. */
+export type IdIndexName = Exclude<IndexName, 'slot'>;
+
 export type KeysOf<T extends TableName> = (object: Tables[T]) => readonly string[];
 
 type TableIndexes = { readonly [T in TableName]: { readonly [I in IndexName]?: KeysOf<T> } };
-
-/** The key of the slot index. */
-export function slotKey(serviceId: string, slot: number | string): string {
-  return `${serviceId}/${slot}`;
-}
 
 /** The key of the port index. */
 export function portKey(port: Pick<PortConfig, 'protocol' | 'published'>): string {
@@ -44,6 +43,8 @@ export function publishedBy(service: Service): readonly PortConfig[] {
 
 const foldedName = ({ spec }: { readonly spec: { readonly name: string } }) => [spec.name.toLowerCase()];
 
+const serviceOfTask = ({ serviceId }: Task) => (serviceId === '' ? [] : [serviceId]);
+
 export const INDEXES: TableIndexes = {
   cluster: { name: (cluster) => [cluster.spec.name] },
   node: { name: (node) => (node.description === undefined ? [] : [node.description.hostname]) },
@@ -58,9 +59,10 @@ export const INDEXES: TableIndexes = {
       service.spec.task.container.configs.map((reference) => reference.originalId ?? reference.configId),
   },
   task: {
-    service: (task) => (task.serviceId === '' ? [] : [task.serviceId]),
+    service: serviceOfTask,
     node: (task) => (task.nodeId === '' ? [] : [task.nodeId]),
-    slot: (task: Task) => (task.serviceId === '' ? [] : [slotKey(task.serviceId, slotOf(task))]),
+    // Its tasks are sorted by slot, because a key for each slot would take much memory.
+    slot: serviceOfTask,
     desiredState: (task) => [task.desiredState],
     network: (task) => task.networks.map((attachment) => attachment.networkId),
     secret: (task) => containerSpecOf(task).secrets.map((reference) => reference.secretId),
@@ -72,11 +74,20 @@ export const INDEXES: TableIndexes = {
   volume: { name: (volume) => [volume.spec.name] },
 };
 
-/** A cheap test that spares most updates of tasks the comparison of keys. False if the keys may differ. */
-export function keepsKeys(index: IndexName, before: Tables[TableName], after: Tables[TableName]): boolean {
-  if (!('work' in before && 'work' in after) || before.work !== after.work) {
-    return false;
-  }
+/** False if the object's place in the index may differ. */
+export function keepsKeys<T extends TableName>(
+  table: T,
+  index: IndexName,
+  before: Tables[T],
+  after: Tables[T],
+): boolean {
+  return 'work' in before && 'work' in after
+    ? before.work === after.work && taskKeepsKeys(index, before, after)
+    : same(keysOf(table, index, before), keysOf(table, index, after));
+}
+
+/** Makes no lists of keys, because tasks change often. */
+function taskKeepsKeys(index: IndexName, before: Task, after: Task): boolean {
   switch (index) {
     case 'service':
       return before.serviceId === after.serviceId;
@@ -87,7 +98,7 @@ export function keepsKeys(index: IndexName, before: Tables[TableName], after: Ta
     case 'desiredState':
       return before.desiredState === after.desiredState;
     case 'network':
-      return before.networks === after.networks;
+      return same(before.networks, after.networks);
     case 'secret':
     case 'config':
       return before.spec === after.spec;

@@ -1,8 +1,10 @@
 // Uncommitted writes on top of a state or of another overlay. A transaction sees its own writes and those below it.
 // Dropping an overlay undoes its writes.
 import type { Id } from '../../shared/model/meta.ts';
+import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { TableName, Tables } from './api.ts';
-import { type IndexName, keysOf } from './indexes.ts';
+import { withVersion } from './freeze.ts';
+import { type IdIndexName, keysOf } from './indexes.ts';
 import type { Source } from './source.ts';
 import { counted, NO_TASKS, type TaskCounts } from './task_counts.ts';
 
@@ -16,7 +18,16 @@ export type Touched = {
   };
 }[TableName];
 
-type Writes = { [T in TableName]?: Map<Id, Tables[T] | undefined> };
+/** The last write to one object. */
+interface Write<T extends TableName> {
+  readonly table: T;
+  readonly id: Id;
+  object: Tables[T] | undefined;
+  /** The object gets this version when it is first read. That takes a copy, and most objects are never read. */
+  version: number | undefined;
+}
+
+type Writes = { [T in TableName]?: Map<Id, Write<T>> };
 
 export class Overlay implements Source {
   private parent: Source;
@@ -26,9 +37,9 @@ export class Overlay implements Source {
    */
   private readonly writes: Writes = {};
   /** The changed objects, in the order of the first write. */
-  private readonly order: { readonly table: TableName; readonly id: Id }[] = [];
+  private readonly order: Write<TableName>[] = [];
   /** The written ids by table and index, then by key. Built by the first lookup after a write. */
-  private indexes: Map<string, Map<string, Id[]>> | undefined;
+  private indexes: Map<string, Map<string | number, Id[]>> | undefined;
 
   constructor(parent: Source) {
     this.parent = parent;
@@ -45,20 +56,26 @@ export class Overlay implements Source {
   }
 
   get<T extends TableName>(table: T, id: Id): Tables[T] | undefined {
-    const writes = this.written(table);
-    return writes?.has(id) === true ? writes.get(id) : this.parent.get(table, id);
+    const write = this.written(table)?.get(id);
+    return write === undefined ? this.parent.get(table, id) : objectOf(write);
   }
 
-  put<T extends TableName>(table: T, id: Id, object: Tables[T] | undefined): void {
+  /** @param version readers see it in place of the object's own */
+  put<T extends TableName>(table: T, id: Id, object: Tables[T] | undefined, version?: number): void {
     let writes = this.written(table);
     if (writes === undefined) {
       writes = new Map();
       (this.writes[table] as typeof writes) = writes;
     }
-    if (!writes.has(id)) {
-      this.order.push({ table, id });
+    const known = writes.get(id);
+    if (known === undefined) {
+      const write = { table, id, object, version };
+      writes.set(id, write);
+      this.order.push(write);
+    } else {
+      known.object = object;
+      known.version = version;
     }
-    writes.set(id, object);
     this.indexes = undefined;
   }
 
@@ -68,7 +85,7 @@ export class Overlay implements Source {
    */
   touched(): readonly Touched[] {
     return this.order
-      .map(({ table, id }) => this.touch(table, id))
+      .map((write) => this.touch(write))
       .filter((touched) => touched.before !== undefined || touched.after !== undefined);
   }
 
@@ -80,7 +97,7 @@ export class Overlay implements Source {
 
   count(table: TableName): number {
     let count = this.parent.count(table);
-    for (const [id, object] of this.writes[table] ?? []) {
+    for (const [id, { object }] of this.writes[table] ?? []) {
       const before = this.parent.get(table, id);
       count += (object === undefined ? 0 : 1) - (before === undefined ? 0 : 1);
     }
@@ -97,23 +114,34 @@ export class Overlay implements Source {
     );
   }
 
-  lookup<T extends TableName>(table: T, index: IndexName, key: string): readonly Tables[T][] {
+  lookup<T extends TableName>(table: T, index: IdIndexName, key: string): readonly Tables[T][] {
     return this.select(
       table,
       this.parent.lookup(table, index, key),
-      () => this.indexOf(table, index).get(key) ?? [],
+      () => this.indexOf(table, index, (object) => keysOf(table, index, object)).get(key) ?? [],
     );
   }
 
-  private indexOf<T extends TableName>(table: T, index: IndexName): ReadonlyMap<string, readonly Id[]> {
+  inSlot(serviceId: Id, slot: number | Id): readonly Task[] {
+    return this.select('task', this.parent.inSlot(serviceId, slot), (writes) => {
+      const bySlot = this.indexOf('task', 'slot', (task) => (task.serviceId === '' ? [] : [slotOf(task)]));
+      return bySlot.get(slot)?.filter((id) => writes.get(id)?.object?.serviceId === serviceId) ?? [];
+    });
+  }
+
+  private indexOf<T extends TableName>(
+    table: T,
+    index: string,
+    keys: (object: Tables[T]) => readonly (string | number)[],
+  ): ReadonlyMap<string | number, readonly Id[]> {
     this.indexes ??= new Map();
     const known = this.indexes.get(`${table} ${index}`);
     if (known !== undefined) {
       return known;
     }
-    const byKey = new Map<string, Id[]>();
-    for (const [id, object] of this.written(table) ?? []) {
-      for (const key of object === undefined ? [] : keysOf(table, index, object)) {
+    const byKey = new Map<string | number, Id[]>();
+    for (const { id, object } of this.written(table)?.values() ?? []) {
+      for (const key of object === undefined ? [] : keys(object)) {
         const ids = byKey.get(key) ?? [];
         byKey.set(key, ids);
         if (ids.at(-1) !== id) {
@@ -129,7 +157,7 @@ export class Overlay implements Source {
   private select<T extends TableName>(
     table: T,
     found: readonly Tables[T][],
-    matching: (writes: ReadonlyMap<Id, unknown>) => readonly Id[],
+    matching: (writes: ReadonlyMap<Id, Write<T>>) => readonly Id[],
   ): readonly Tables[T][] {
     const writes = this.written(table);
     if (writes === undefined) {
@@ -138,7 +166,7 @@ export class Overlay implements Source {
     const result = found.filter((object) => !writes.has(object.id));
     const kept = result.length;
     for (const id of matching(writes)) {
-      const object = writes.get(id);
+      const object = this.get(table, id);
       if (object !== undefined) {
         result.push(object);
       }
@@ -146,15 +174,24 @@ export class Overlay implements Source {
     return result.length === kept ? result : result.sort(byId);
   }
 
-  private written<T extends TableName>(table: T): Map<Id, Tables[T] | undefined> | undefined {
+  private written<T extends TableName>(table: T): Map<Id, Write<T>> | undefined {
     return this.writes[table];
   }
 
-  private touch<T extends TableName>(table: T, id: Id): Touched {
+  private touch(write: Write<TableName>): Touched {
+    const { table, id } = write;
     const before = this.parent.get(table, id);
     // The four fields match, but the compiler cannot see that.
-    return { table, id, before, after: this.writes[table]?.get(id) } as Touched;
+    return { table, id, before, after: objectOf(write) } as Touched;
   }
+}
+
+function objectOf<T extends TableName>(write: Write<T>): Tables[T] | undefined {
+  if (write.object !== undefined && write.version !== undefined) {
+    write.object = withVersion(write.object, write.version);
+    write.version = undefined;
+  }
+  return write.object;
 }
 
 interface HasId {
@@ -169,12 +206,14 @@ function byId(left: HasId, right: HasId): number {
  * Merges the parent's objects and the writes in the order of ids. Writes replace the parent's objects. Later writes
  * do not appear in a running iteration.
  */
-function* merged<V extends HasId>(
-  parent: Iterable<V>,
-  writes: ReadonlyMap<Id, V | undefined>,
-): Generator<V, void, undefined> {
+function* merged<T extends TableName>(
+  parent: Iterable<Tables[T]>,
+  writes: ReadonlyMap<Id, Write<T>>,
+): Generator<Tables[T], void, undefined> {
   const hidden = new Set(writes.keys());
-  const own = [...writes.values()].filter((object) => object !== undefined).sort(byId);
+  const own = Array.from(writes.values(), objectOf)
+    .filter((object) => object !== undefined)
+    .sort(byId);
   let next = 0;
   for (const object of parent) {
     for (let mine = own[next]; mine !== undefined && mine.id <= object.id; mine = own[next]) {

@@ -46,8 +46,8 @@ function* pieces(frozen: readonly FrozenTable[], codec: StoreCodec): Generator<U
 }
 
 function uint32(value: number): Uint8Array {
-  const bytes = new Uint8Array(LENGTH_BYTES);
-  new DataView(bytes.buffer).setUint32(0, value);
+  const bytes = Buffer.allocUnsafe(LENGTH_BYTES);
+  bytes.writeUInt32BE(value);
   return bytes;
 }
 
@@ -57,7 +57,8 @@ function* chunked(parts: Iterable<Uint8Array>): Generator<Uint8Array, void, unde
   let used = 0;
   for (const part of parts) {
     for (let from = 0; from < part.length; ) {
-      const piece = part.subarray(from, from + MAX_CHUNK_BYTES - used);
+      const room = MAX_CHUNK_BYTES - used;
+      const piece = from === 0 && part.length <= room ? part : part.subarray(from, from + room);
       chunk.set(piece, used);
       used += piece.length;
       from += piece.length;

@@ -1,7 +1,7 @@
 // The data behind a read view: the committed state, or an overlay. Results are in the order of ids.
 import type { Id } from '../../shared/model/meta.ts';
 import type { TableName, Tables } from './api.ts';
-import type { IndexName } from './indexes.ts';
+import type { IdIndexName } from './indexes.ts';
 import type { TaskCounts } from './task_counts.ts';
 
 export interface Source {
@@ -10,5 +10,6 @@ export interface Source {
   count(table: TableName): number;
   taskCounts(serviceId: Id): TaskCounts;
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][];
-  lookup<T extends TableName>(table: T, index: IndexName, key: string): readonly Tables[T][];
+  lookup<T extends TableName>(table: T, index: IdIndexName, key: string): readonly Tables[T][];
+  inSlot(serviceId: Id, slot: number | Id): readonly Tables['task'][];
 }

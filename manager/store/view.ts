@@ -5,9 +5,12 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
-import { portKey, slotKey } from './indexes.ts';
+import { portKey } from './indexes.ts';
 import type { Source } from './source.ts';
 import type { TaskCounts } from './task_counts.ts';
+
+/** A slot's number as a text. A node's id is longer. */
+const SLOT_NUMBER = /^[1-9]\d{0,14}$/;
 
 export class View implements ReadView {
   protected readonly source: Source;
@@ -60,7 +63,8 @@ export class View implements ReadView {
   }
 
   tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[] {
-    return this.source.lookup('task', 'slot', slotKey(serviceId, slot));
+    const isDigits = typeof slot === 'string' && SLOT_NUMBER.test(slot);
+    return this.source.inSlot(serviceId, isDigits ? Number(slot) : slot);
   }
 
   tasksByNetwork(networkId: Id): readonly Task[] {

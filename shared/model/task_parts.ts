@@ -1,6 +1,6 @@
 // The two parts of a task: its own fields, and those that it shares with its siblings. Siblings are the tasks that were
 // made from one version of a service. Work on the shared part is done once for all of them.
-import type { ContainerTask, Task } from './task.ts';
+import type { ContainerTask, Task, TaskStatus } from './task.ts';
 
 export type OwnPart = Pick<
   Task,
@@ -15,6 +15,17 @@ const MAX_PARTS_PER_SPEC = 8;
 /** A task that has nothing but the two parts. Nearly all tasks are plain. */
 export function isPlain(task: Task): task is ContainerTask & { replaces?: never } {
   return task.work === 'container' && task.replaces === undefined && task.namedResources === undefined;
+}
+
+/** The fields that every status has. */
+const REQUIRED_STATUS_FIELDS = 5;
+
+/** A status without ports, and without any optional field but the container. */
+export function isUsualStatus(status: TaskStatus): boolean {
+  return (
+    status.ports.length === 0 &&
+    Object.keys(status).length <= REQUIRED_STATUS_FIELDS + (status.container ? 1 : 0)
+  );
 }
 
 /** Compares by identity, so equal copies count as different. */
@@ -71,18 +82,28 @@ export function joinParts(
 type Listed<Optional extends keyof SharedPart> =
   Omit<SharedPart, Optional> extends Required<Omit<SharedPart, Optional>> ? SharedPart : unknown;
 
+/** A chain, because a list would cost each task two more reads from cold memory. */
+interface Remembered<R> {
+  readonly task: SharedPart;
+  readonly result: R;
+  older: Remembered<R> | undefined;
+}
+
 /** Remembers the result for as long as the spec lives. `compute` must depend only on the shared part. */
 export function oncePerSiblings<R>(compute: (task: ContainerTask) => R): (task: ContainerTask) => R {
-  const bySpec = new WeakMap<object, readonly { readonly task: SharedPart; readonly result: R }[]>();
+  const bySpec = new WeakMap<object, Remembered<R>>();
   return (task) => {
-    const known = bySpec.get(task.spec) ?? [];
-    for (const entry of known) {
-      if (areSiblings(entry.task, task)) {
-        return entry.result;
+    const newest = bySpec.get(task.spec);
+    for (let known = newest, count = 1; known !== undefined; known = known.older, count += 1) {
+      if (areSiblings(known.task, task)) {
+        return known.result;
+      }
+      if (count === MAX_PARTS_PER_SPEC) {
+        known.older = undefined;
       }
     }
     const result = compute(task);
-    bySpec.set(task.spec, [{ task, result }, ...known].slice(0, MAX_PARTS_PER_SPEC));
+    bySpec.set(task.spec, { task, result, older: newest });
     return result;
   };
 }

@@ -3,7 +3,14 @@
 // Protocol Buffers allow any order of fields, so every release reads these bytes. Anything unusual goes through `task.ts`.
 import type { NetworkAttachment } from '../model/endpoint.ts';
 import { TASK_STATES, type Task, type TaskState, type TaskStatus, taskStateRank } from '../model/task.ts';
-import { isPlain, joinParts, type OwnPart, oncePerSiblings, type SharedPart } from '../model/task_parts.ts';
+import {
+  isPlain,
+  isUsualStatus,
+  joinParts,
+  type OwnPart,
+  oncePerSiblings,
+  type SharedPart,
+} from '../model/task_parts.ts';
 import { decodeAttachment, encodeAttachment } from './endpoint.ts';
 import { FieldReader } from './field_reader.ts';
 import { type FieldWriter, written } from './field_writer.ts';
@@ -76,12 +83,9 @@ function stateNumber(state: TaskState): number {
   return (rank + 1) * STATE_STEP;
 }
 
-/** The fields that every status has. A status with more, apart from the container, is unusual. */
-const REQUIRED_STATUS_FIELDS = 5;
-
 function writeStatus(writer: FieldWriter, status: TaskStatus): void {
   const { container } = status;
-  if (status.ports.length > 0 || Object.keys(status).length > REQUIRED_STATUS_FIELDS + (container ? 1 : 0)) {
+  if (!isUsualStatus(status)) {
     writer.message(TASK.status, anyStatus.encode(status));
     return;
   }
