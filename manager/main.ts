@@ -20,6 +20,8 @@ const STOP_TIMEOUT_MS = 8_000;
 const FAILED_STOP_TIMEOUT_MS = 2_000;
 /** Connections that wait for the daemon. Strangers can make them too. A refused copy takes an ordinary channel. */
 const HANDOVERS_MAX = 64;
+/** With more room, new connections reach V8's limit of 64 MiB for buffers first. V8 then marks the heap in a few long turns. */
+const HEAP_ROOM_BYTES = 80 * 1024 * 1024;
 
 let handovers = 0;
 
@@ -113,7 +115,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
-sizeHeapRoom();
+sizeHeapRoom(HEAP_ROOM_BYTES);
 const input = createInterface({ input: process.stdin });
 input.once('line', (line) => {
   const config: ManagerConfig = JSON.parse(line);

@@ -8,16 +8,18 @@ import type { LogLevel } from '../log.ts';
 
 /** A manager's heap beyond this is a leak: 100,000 tasks need about a tenth of it. */
 const MAX_OLD_SPACE_MIB = 4096;
-/**
- * Most objects of a call should be garbage before V8 collects them. With V8's default, half of this, collecting
- * takes a tenth more CPU time per call under load. An idle manager needs far less.
- */
-const MAX_SEMI_SPACE_MIB = 32;
+/** A collection of young objects stops a busy leader for 10 to 15 ms. With twice the space, it takes twice as long. */
+const MAX_SEMI_SPACE_MIB = 16;
 
 /** Node's own arguments for the manager process. */
 export const MANAGER_NODE_ARGUMENTS: readonly string[] = [
   `--max-old-space-size=${MAX_OLD_SPACE_MIB}`,
   `--max-semi-space-size=${MAX_SEMI_SPACE_MIB}`,
+  // Stored tasks and their passing copies come from the same code. V8 would put them all into the old heap at once.
+  '--no-allocation-site-pretenuring',
+  // This task of V8 11 wants any heap marked in half a second. The main thread then marks for up to 120 ms of a turn.
+  // Without it, marking follows the allocations, and other threads do most of it.
+  ...(process.versions.v8.startsWith('11.') ? ['--no-incremental-marking-task'] : []),
 ];
 
 /** How the manager comes up. */
