@@ -111,7 +111,8 @@ export class TlsListener implements RpcListener {
       ...secureContextOptions(identity.get()),
       requestCert: true,
       rejectUnauthorized: false,
-      ALPNProtocols: ['h2', DOWNLOAD_PROTOCOL],
+      // Node.js would copy `ALPNProtocols` for each connection, and each copy keeps a pool of buffers alive.
+      ALPNCallback: ({ protocols }) => ['h2', DOWNLOAD_PROTOCOL].find((one) => protocols.includes(one)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
     const admission = new Admission({ clock, handOver, begin: (socket) => tls.emit('connection', socket) });

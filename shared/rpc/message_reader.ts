@@ -15,13 +15,16 @@ export const UNCOUNTED: ReadBudget = { take: () => true, give: () => undefined }
 export const PREFIX_BYTES = 5;
 /** A message of this size is not copied where that can be avoided: the copies would keep the garbage collector busy. */
 export const UNCOPIED_BYTES = 32 * 1024;
+/** The flag stands before the 32 bits of the length. */
+const COMPRESSED = 2 ** 32;
 const NO_BYTES = Buffer.alloc(0);
 
 export class MessageReader {
   private readonly maxBytes: number;
   private readonly firstBytes: number;
   private readonly budget: ReadBudget;
-  private readonly prefix = Buffer.allocUnsafe(PREFIX_BYTES);
+  /** The bytes of the prefix as one number. A small buffer would keep its whole pool alive as long as the call. */
+  private prefix = 0;
   private prefixFilled = 0;
   private message: Buffer = NO_BYTES;
   private filled = 0;
@@ -80,15 +83,19 @@ export class MessageReader {
     this.message = NO_BYTES;
     this.filled = 0;
     this.wanted = undefined;
+    this.prefix = 0;
     this.prefixFilled = 0;
   }
 
   private readPrefix(data: Buffer, at: number): number {
-    const copied = data.copy(this.prefix, this.prefixFilled, at, at + PREFIX_BYTES - this.prefixFilled);
+    const copied = Math.min(PREFIX_BYTES - this.prefixFilled, data.length - at);
+    for (let index = at; index < at + copied; index += 1) {
+      this.prefix = this.prefix * 256 + (data[index] ?? 0);
+    }
     this.prefixFilled += copied;
     if (this.prefixFilled === PREFIX_BYTES) {
-      const length = this.prefix.readUInt32BE(1);
-      if (this.prefix[0] !== 0) {
+      const length = this.prefix;
+      if (length >= COMPRESSED) {
         throw compressionRefused();
       }
       if (length > this.maxBytes) {
