@@ -31,7 +31,7 @@ export interface LinkDependencies {
 
 export interface LinkOptions {
   readonly target: RpcTarget;
-  /** It carries much data, so it gets BULK_WINDOW_BYTES. */
+  /** It carries much data, so it gets BULK_WINDOW_BYTES. The default for a unix socket, which carries long lists. */
   readonly isBulk?: boolean;
 }
 
@@ -156,7 +156,7 @@ export class ClientLink {
 
   /** Resolves with the server's settings, because only they show that it has accepted the connection. */
   private async greet(plain: Socket): Promise<ClientHttp2Session> {
-    const { isBulk = false } = this.options;
+    const { target, isBulk = target.kind === 'unix' } = this.options;
     if (this.credentials !== undefined) {
       this.dependencies.watchPeerHost?.(plain);
     }

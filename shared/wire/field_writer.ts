@@ -4,7 +4,7 @@ const FIRST_BYTES = 1_024;
 /** A tag and a varint of 64 bits. */
 const MAX_HEAD_BYTES = 15;
 /** Up to this length a loop copies a text faster than a call into Node does. Its length also fits one byte. */
-const SHORT_TEXT = 40;
+const SHORT_TEXT = 64;
 
 /** A writer is used again unless its buffer is larger than this. */
 const MAX_KEPT_BYTES = 4 * 1024 * 1024;
@@ -124,6 +124,14 @@ export class FieldWriter {
   /** `open` left one byte for the length. A longer length moves the content. */
   close(start: number): void {
     const buffered = this.at - start;
+    if (buffered <= 0x7f && this.large.length === 0) {
+      this.buffer[start - 1] = buffered;
+    } else {
+      this.closeLong(start, buffered);
+    }
+  }
+
+  private closeLong(start: number, buffered: number): void {
     const inside =
       this.large.length === 0
         ? NO_LARGE

@@ -41,24 +41,26 @@ export function nanoseconds(ms: number): number {
 
 export function timestamp(epochMs: number): string {
   const ms = Math.trunc(epochMs);
-  const minute = Math.floor(ms / MINUTE_MS) * MINUTE_MS;
-  const digits = String(ms - minute).padStart(5, '0');
-  return `${minuteText(minute)}${digits.slice(0, 2)}.${digits.slice(2)}Z`;
+  const minute = Math.floor(ms / MINUTE_MS);
+  const rest = ms - minute * MINUTE_MS;
+  return `${minuteText(minute)}${SECONDS[Math.floor(rest / 1_000)]}${FRACTIONS[rest % 1_000]}`;
 }
 
+const SECONDS = Array.from({ length: 60 }, (_, second) => String(second).padStart(2, '0'));
+const FRACTIONS = Array.from({ length: 1_000 }, (_, ms) => `.${String(ms).padStart(3, '0')}Z`);
 const MINUTE_MS = 60_000;
 const MAX_MINUTE_TEXTS = 4_096;
 /** Formatting dates would take a fifth of the time of a long list. */
 const minuteTexts = new Map<number, string>();
 
-function minuteText(epochMs: number): string {
-  let text = minuteTexts.get(epochMs);
+function minuteText(minute: number): string {
+  let text = minuteTexts.get(minute);
   if (text === undefined) {
     if (minuteTexts.size === MAX_MINUTE_TEXTS) {
       minuteTexts.clear();
     }
-    text = new Date(epochMs).toISOString().slice(0, -'00.000Z'.length);
-    minuteTexts.set(epochMs, text);
+    text = new Date(minute * MINUTE_MS).toISOString().slice(0, -'00.000Z'.length);
+    minuteTexts.set(minute, text);
   }
   return text;
 }
