@@ -167,9 +167,13 @@ export class Distribution {
         this.drains.follow(task.id, change.action === 'remove' ? undefined : task, this.storeVersion);
         this.drainsTouched ||= isTerminal(task.desiredState);
         this.refuse(change);
+        const staysOnNode = change.action === 'update' && change.previous.nodeId === task.nodeId;
+        if (staysOnNode && this.sessions.get(task.nodeId)?.absorb(change.previous, task)) {
+          return;
+        }
         const mayWait = change.action !== 'remove' && !isTerminal(task.desiredState);
         this.mark(task.nodeId, (marks) => marks.tasks.add(task.id), mayWait);
-        if (change.action === 'update' && change.previous.nodeId !== task.nodeId) {
+        if (change.action === 'update' && !staysOnNode) {
           this.mark(change.previous.nodeId, (marks) => marks.tasks.add(task.id));
         }
         return;
@@ -197,7 +201,11 @@ export class Distribution {
 
   /** The allocator could not serve a claim. */
   private refuse(change: StoreChange & { readonly table: 'task' }): void {
-    if (change.action === 'update' && change.previous.status.state !== 'rejected') {
+    if (
+      change.action === 'update' &&
+      change.object.work === 'address-claim' &&
+      change.previous.status.state !== 'rejected'
+    ) {
       this.sessions.get(change.object.nodeId)?.refuse(rejectionOf(change.object));
     }
   }

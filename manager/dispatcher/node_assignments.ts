@@ -24,10 +24,12 @@ export class Marks {
   }
 
   clear(): void {
-    this.tasks.clear();
-    this.secrets.clear();
-    this.configs.clear();
-    this.views.clear();
+    for (const ids of [this.tasks, this.secrets, this.configs, this.views]) {
+      // V8 allocates a new table at each call, also for an empty set.
+      if (ids.size > 0) {
+        ids.clear();
+      }
+    }
   }
 }
 
@@ -72,6 +74,19 @@ export class NodeAssignments {
 
   hasView(networkId: Id): boolean {
     return this.views.has(networkId);
+  }
+
+  /** Takes a change that means nothing new for the node, such as its own report. False if the task must be marked. */
+  absorb(previous: Task, task: Task): boolean {
+    const isQuiet =
+      this.tasks.get(task.id) === previous &&
+      belongsTo(task, this.nodeId) &&
+      isTerminal(previous.status.state) === isTerminal(task.status.state) &&
+      sameOrder(previous, task);
+    if (isQuiet) {
+      this.tasks.set(task.id, task);
+    }
+    return isQuiet;
   }
 
   /** Returns the changes of marked objects. Files and views come before the tasks that need them, removals come last. */

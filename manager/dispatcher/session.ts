@@ -4,6 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
+import type { Task } from '../../shared/model/task.ts';
 import type { AgentMessage, DispatcherMessage } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Slice } from '../../shared/async/slices.ts';
@@ -110,6 +111,11 @@ export class Session {
   /** Estimated bytes of the assignments that the connection may not have taken yet. */
   get unsentBytes(): number {
     return this.queue.isAwaited ? 0 : this.queuedBytes;
+  }
+
+  /** See `NodeAssignments.absorb`. */
+  absorb(previous: Task, task: Task): boolean {
+    return this.set.absorb(previous, task);
   }
 
   /** The next flush sends everything. */
