@@ -10,6 +10,7 @@ import { beginningOf } from '../../shared/text.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
+import { Heap } from './heap.ts';
 import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
 import { objections } from './objections.ts';
 
@@ -102,17 +103,11 @@ export function verdicts(
   });
 }
 
-/** The beginning of the sorted list. Most items are compared only once, because comparing names is slow. */
+/** The beginning of the sorted list. Sorting all of it would be slow, because it compares names. Equal items keep their order. */
 function lowest<T>(items: readonly T[], count: number, compare: (a: T, b: T) => number): T[] {
-  let kept: T[] = [];
-  let last: T | undefined;
-  for (const item of items) {
-    if ((last === undefined || compare(item, last) < 0) && kept.push(item) === 2 * count) {
-      kept = kept.sort(compare).slice(0, count);
-      last = kept.at(-1);
-    }
-  }
-  return kept.sort(compare).slice(0, count);
+  const numbered = items.map((item, at) => ({ item, at }));
+  const heap = new Heap(numbered, (a, b) => compare(a.item, b.item) || a.at - b.at);
+  return Array.from({ length: count }, () => heap.pop()?.item).filter((item) => item !== undefined);
 }
 
 /** The facts by which suitable nodes are ordered. */
