@@ -9,10 +9,7 @@ const ID_BYTES = 16;
 const RAFT_ID_BYTES = 6;
 
 export function newId(random: Random): Id {
-  let value = 0n;
-  for (const byte of random.bytes(ID_BYTES)) {
-    value = (value << 8n) | BigInt(byte);
-  }
+  const value = BigInt(`0x${Buffer.from(random.bytes(ID_BYTES)).toString('hex')}`);
   return value.toString(36).padStart(ID_LENGTH, '0');
 }
 

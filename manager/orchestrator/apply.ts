@@ -74,7 +74,7 @@ function applyChange(
   switch (change.kind) {
     case 'create':
       if (service !== undefined) {
-        tx.create('task', newTask(service, cluster, { ...change, id: newId(random), now: tx.now }));
+        tx.create('task', newTask(service, cluster, { id: newId(random), now: tx.now, ...change }));
       }
       return;
     case 'desire':

@@ -54,6 +54,10 @@ export interface Succession {
 
 /** Decides for an instance that should go on existing and has at least one task. */
 export function healInstance(instance: Instance, context: HealContext): Healed {
+  const first = instance.tasks[0];
+  if (instance.tasks.length === 1 && first !== undefined && needsNothing(first, context)) {
+    return { instance, alive: instance.tasks, dirty: false, isResting: false, steps: [] };
+  }
   const wanted = instance.tasks.filter(isWanted);
   const alive = wanted.filter((task) => !isTerminal(task.status.state) && !isLost(task, context.nodes));
   const changes: Change[] = [];
@@ -66,6 +70,18 @@ export function healInstance(instance: Instance, context: HealContext): Healed {
   return alive.length === 0
     ? replaceEnded(instance, changes, context)
     : keepBest(instance, alive, changes, context);
+}
+
+/** Most instances have only such a task. The general way has the same result for them, but makes twenty lists. */
+function needsNothing(task: Task, { nodes, isDirty }: HealContext): boolean {
+  const { state, error } = task.status;
+  return (
+    task.desiredState === 'running' &&
+    !isTerminal(state) &&
+    error === '' &&
+    !isLost(task, nodes) &&
+    !isDirty(task)
+  );
 }
 
 /** Marks tasks of removed nodes. Without it they would seem to run for ever. */

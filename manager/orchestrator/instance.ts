@@ -70,17 +70,20 @@ export function emptyInstance(key: string, global: boolean): Instance {
 
 /** Groups by slot (`global` false) or by node. */
 export function groupInstances(tasks: Iterable<Task>, global: boolean): Map<string, Instance> {
-  const grouped = new Map<string, { readonly tasks: Task[]; readonly leaving: Task[] }>();
+  const instances = new Map<string, Instance & { readonly tasks: Task[]; readonly leaving: Task[] }>();
   for (const task of tasks) {
     const key = global ? task.nodeId : String(task.slot);
-    const group = grouped.get(key) ?? { tasks: [], leaving: [] };
-    grouped.set(key, group);
-    (task.desiredState === 'remove' ? group.leaving : group.tasks).push(task);
+    let instance = instances.get(key);
+    if (instance === undefined) {
+      instance = { key, slot: global ? 0 : task.slot, nodeId: global ? key : '', tasks: [], leaving: [] };
+      instances.set(key, instance);
+    }
+    (task.desiredState === 'remove' ? instance.leaving : instance.tasks).push(task);
   }
-  const instances = new Map<string, Instance>();
-  for (const [key, group] of grouped) {
-    group.tasks.sort(compareNewestFirst);
-    instances.set(key, { ...emptyInstance(key, global), ...group });
+  for (const instance of instances.values()) {
+    if (instance.tasks.length > 1) {
+      instance.tasks.sort(compareNewestFirst);
+    }
   }
   return instances;
 }

@@ -28,7 +28,8 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
     id: made.id,
     work: 'container',
     meta: { version: 0, createdAt: made.now, updatedAt: made.now },
-    name: `${spec.name}.${place}.${made.id}`,
+    // `join` gives one piece of memory, and a template a tree of pieces.
+    name: [spec.name, place, made.id].join('.'),
     labels: spec.labels,
     serviceId: service.id,
     serviceName: spec.name,

@@ -54,10 +54,11 @@ export class TaskReaper implements Startable {
   private noteChange(change: StoreChange): void {
     const { view } = this.dependencies.store;
     if (change.table === 'task' && change.action !== 'remove') {
-      const { id, desiredState, status } = change.object;
-      if (change.action === 'create') {
+      const { id, serviceId, desiredState, status } = change.object;
+      if (change.action === 'create' && view.tasksBySlot(serviceId, slotOf(change.object)).length > 1) {
         this.tasks.add(id);
       } else if (
+        change.action === 'create' ||
         desiredState !== change.previous.desiredState ||
         status.state !== change.previous.status.state
       ) {

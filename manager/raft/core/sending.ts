@@ -12,7 +12,7 @@ export type NewEntry =
 
 /** Adds an entry of the leader's term to its log. Returns the size of the entry in bytes. */
 export function appendOwn(state: RaftState, entry: NewEntry): number {
-  const placed = { ...entry, term: state.term, index: state.log.lastIndex + 1 };
+  const placed = { term: state.term, index: state.log.lastIndex + 1, ...entry };
   state.log.append(placed);
   return entryBytes(placed);
 }

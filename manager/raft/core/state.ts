@@ -76,12 +76,12 @@ export class RaftState {
   }
 
   send(to: RaftId, body: MessageBody, term = this.term): void {
-    this.outbox.push({ ...body, from: this.id, to, term });
+    this.outbox.push({ from: this.id, to, term, ...body });
   }
 
   /** Queues an answer that is true only when everything decided so far is durable. */
   promise(to: RaftId, body: MessageBody, term = this.term): void {
-    this.promises.push({ ...body, from: this.id, to, term });
+    this.promises.push({ from: this.id, to, term, ...body });
   }
 
   /** Forgets everything that belonged to the role. A new term also forgets the vote. */
