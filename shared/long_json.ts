@@ -35,8 +35,13 @@ export function writeLongJson(value: unknown): string {
   if (typeof value === 'bigint') {
     return String(value);
   }
-  if (!hasBigint(value)) {
+  try {
     return JSON.stringify(value);
+  } catch (error) {
+    // Nearly no value has a bigint, and the search for one takes longer than the writing.
+    if (!hasBigint(value)) {
+      throw error;
+    }
   }
   if (Array.isArray(value)) {
     return `[${value.map((item) => writeLongJson(item ?? null)).join(',')}]`;

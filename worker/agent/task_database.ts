@@ -1,7 +1,7 @@
 // The tasks of this node on disk, one file each, so that a restarted daemon knows its containers without a manager.
 // The files hold no secrets and no registry credentials. So a task that still has to pull its image waits until the
 // managers assign it again.
-import { mkdir, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '../../shared/errors.ts';
 import { isId } from '../../shared/ids.ts';
@@ -10,6 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { type ContainerTask, isContainerTask } from '../../shared/model/task.ts';
 import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { decodeObject, encodeObject } from '../../shared/wire/objects.ts';
+import { replaceSmallFile } from '../kernel/small_file.ts';
 
 export class TaskDatabase {
   private readonly log: Logger;
@@ -89,8 +90,7 @@ export class TaskDatabase {
       await rm(path, { force: true });
       return;
     }
-    await writeFile(`${path}.tmp`, encodeObject('task', withoutCredentials(task)), { mode: 0o600 });
-    await rename(`${path}.tmp`, path);
+    await replaceSmallFile(path, encodeObject('task', withoutCredentials(task)));
   }
 }
 

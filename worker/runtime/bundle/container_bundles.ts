@@ -1,6 +1,6 @@
 // Creates and removes the files, mounts and processes of a container on this host. Keeps no state: `ContainerRuntime` knows
 // which containers there are.
-import { access, mkdir, readFile, rm, rmdir, stat, writeFile } from 'node:fs/promises';
+import { access, mkdir, rm, rmdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
@@ -26,6 +26,7 @@ import { startError } from '../conmon/start_error.ts';
 import { ImageAccounts } from './image_accounts.ts';
 import { ensureDirectory, mountRoot, resolveInRoot, unmountIfMounted } from './rootfs.ts';
 import type { UserRemap } from '../remap/user_remap.ts';
+import { readShortFile, writeSmallFile } from '../../kernel/small_file.ts';
 
 /** Files that nobody needs after a container has ended. Its log and its state file stay. */
 const PARTS_IN_BUNDLE = new Set(['upper', 'work', 'merged', 'l', 'attach', 'ctl', 'winsz', 'config.json']);
@@ -160,7 +161,7 @@ export class ContainerBundles {
         written,
         // Starts that follow each other share the wait anyway.
         this.oci.isBusy ? undefined : beginCgroupWait(this.host),
-        writeFile(join(bundle, 'config.json'), writeLongJson(final), { mode: 0o600 }),
+        writeSmallFile(join(bundle, 'config.json'), writeLongJson(final), { mode: 0o600 }),
       ]);
       const keep = desired.keep?.() ?? [];
       const pid = await createWithMonitor(
@@ -265,5 +266,5 @@ async function requireSources(desired: DesiredContainer): Promise<void> {
 }
 
 async function readPid(path: string): Promise<number> {
-  return Number((await readFile(path, 'utf8')).trim());
+  return Number((await readShortFile(path)).trim());
 }

@@ -1,11 +1,12 @@
 // Writes the files that this host makes for a container: resolv.conf, hosts, hostname, and its secrets and configs, which
 // are on a tmpfs only.
-import { chmod, chown, mkdir, writeFile } from 'node:fs/promises';
+import { chmod, chown, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MS, mount } from '../../kernel/mount.ts';
 import type { DesiredContainer, FilePayload } from '../api.ts';
 import { type ContainerFiles, payloadPath, SHM_BYTES } from '../spec/container_mounts.ts';
 import { badSpec } from '../errors.ts';
+import { writeSmallFile } from '../../kernel/small_file.ts';
 
 const TMPFS_PAGE_BYTES = 4096;
 /** The largest uid or gid that the kernel takes. */
@@ -32,9 +33,9 @@ export function containerFiles(runDirectory: string): ContainerFiles {
 export async function writeContainerFiles(desired: DesiredContainer, files: ContainerFiles): Promise<void> {
   if (desired.joined?.networkOf === undefined) {
     await Promise.all([
-      writeFile(files.resolvConf, desired.resolvConf, { mode: 0o644 }),
-      writeFile(files.hostname, `${desired.hostname}\n`, { mode: 0o644 }),
-      writeFile(files.hosts, hostsFile(desired.hostsLines, desired.spec.hosts), { mode: 0o644 }),
+      writeSmallFile(files.resolvConf, desired.resolvConf, { mode: 0o644 }),
+      writeSmallFile(files.hostname, `${desired.hostname}\n`, { mode: 0o644 }),
+      writeSmallFile(files.hosts, hostsFile(desired.hostsLines, desired.spec.hosts), { mode: 0o644 }),
     ]);
   }
   if (desired.host?.ipcMode === 'shareable') {
@@ -88,7 +89,7 @@ async function writePayloads(desired: DesiredContainer, files: ContainerFiles): 
 }
 
 async function writePayload(path: string, { data, target }: FilePayload): Promise<void> {
-  await writeFile(path, data, { mode: 0o600 });
+  await writeSmallFile(path, data, { mode: 0o600 });
   await chown(path, ownerId(target.uid, 'uid'), ownerId(target.gid, 'gid'));
   await chmod(path, target.mode & 0o7777);
 }

@@ -1,6 +1,6 @@
 // Keeps the files by which monitoring tools know Docker's containers, in `<root>/docker`. Containers see that folder as
 // /var/lib/docker. skein never reads these files, and a failure here never fails a container.
-import { access, mkdir, rm, rmdir, symlink, unlink, writeFile } from 'node:fs/promises';
+import { access, mkdir, rm, rmdir, symlink, unlink } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { errorMessage } from '../../../shared/errors.ts';
 import { shownContainerId } from '../../../shared/ids.ts';
@@ -12,6 +12,7 @@ import { type ForwardingDependencies, LogForwarding } from '../logs/forward/log_
 import type { LogRoute } from '../logs/forward/log_forwarder.ts';
 import type { ContainerState } from '../state/state_file.ts';
 import { JsonLogFile } from './json_log_file.ts';
+import { writeSmallFile } from '../../kernel/small_file.ts';
 
 const LOGS = 'containers';
 const LAYERS = 'overlay2';
@@ -85,7 +86,7 @@ export class DockerFolder {
   private async mark(id: string): Promise<void> {
     await mkdir(join(this.folder, MOUNTS, id), { recursive: true, mode: 0o710 });
     await Promise.all([
-      writeFile(join(this.folder, MOUNTS, id, 'mount-id'), id),
+      writeSmallFile(join(this.folder, MOUNTS, id, 'mount-id'), id),
       mkdir(join(this.folder, LAYERS, id, 'diff'), { recursive: true, mode: 0o710 }),
     ]);
   }

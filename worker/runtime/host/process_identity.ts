@@ -1,6 +1,6 @@
 // Recognizes a process again. The kernel reuses pids, but a pid with its start time is unique until the next reboot.
-import { readFile } from 'node:fs/promises';
 import { hasErrno } from '../../kernel/errors.ts';
+import { readShortFile } from '../../kernel/small_file.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -15,7 +15,7 @@ export async function identifyProcess(pid: number): Promise<ProcessIdentity | un
   }
   let stat: string;
   try {
-    stat = await readFile(`/proc/${pid}/stat`, 'utf8');
+    stat = await readShortFile(`/proc/${pid}/stat`);
   } catch {
     // ENOENT, or ESRCH when the process ends during the read.
     return undefined;

@@ -1,6 +1,6 @@
 // The state file of a container, by which skeind adopts the container after a restart. It is written atomically into the
 // bundle, and every field is checked when it is read. It holds no secret.
-import { open, readFile, rename } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { hasErrno } from '../../kernel/errors.ts';
@@ -9,6 +9,7 @@ import { keptDescriptors } from '../conmon/conmon.ts';
 import type { LogLimits } from '../logs/log_options.ts';
 import type { ProcessIdentity } from '../host/process_identity.ts';
 import { type LogOrigin, readLogFields } from '../logs/log_origin.ts';
+import { replaceSmallFile } from '../../kernel/small_file.ts';
 
 const FORMAT = 1;
 const FILE = 'state.json';
@@ -61,16 +62,8 @@ export function infoOf(state: ContainerState): ContainerInfo {
 }
 
 export async function saveState(bundle: string, state: ContainerState): Promise<void> {
-  const path = join(bundle, FILE);
-  const temporary = `${path}.tmp`;
   // No fsync: after a power cut no container runs any more, and one with a torn file is removed.
-  const file = await open(temporary, 'w', 0o600);
-  try {
-    await file.writeFile(JSON.stringify({ format: FORMAT, ...state }));
-  } finally {
-    await file.close();
-  }
-  await rename(temporary, path);
+  await replaceSmallFile(join(bundle, FILE), JSON.stringify({ format: FORMAT, ...state }));
 }
 
 /** The state. Undefined if there is none, or if it cannot be parsed. */
