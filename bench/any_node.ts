@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
 import { Engine, until } from './engine.ts';
 import { Lab, labOptions } from './lab.ts';
 import { median, table } from './numbers.ts';
+import { readOptions } from './options.ts';
 
 const COPY_ROUNDS = 5;
 const START_LIMIT_MS = 60_000;
@@ -47,7 +47,7 @@ async function replicaOnWorker(lab: Lab, manager: Engine, worker: Engine, archiv
   return `box.1.${(await running())?.ID}`;
 }
 
-const { values } = parseArgs({
+const { values } = readOptions({
   options: { rounds: { type: 'string', default: '25' }, megabytes: { type: 'string', default: '300' } },
 });
 const lab = new Lab(labOptions());

@@ -3,12 +3,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { BASE, writeProjects } from './build/projects.ts';
 import { type Contender, PROJECT, run, say } from './contender.ts';
 import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { median, seconds, table } from './numbers.ts';
+import { readOptions } from './options.ts';
 
 const BASE_ARCHIVE = '/var/cache/skein-test/build-bench.tar';
 const CASES = ['no cache', 'one file changed', 'unchanged'] as const;
@@ -67,7 +67,7 @@ function report(samples: Samples, version: string): string {
   return table([['median', 'skein', `dockerd ${version}`, 'times faster'], ...rows]);
 }
 
-const { values } = parseArgs({
+const { values } = readOptions({
   options: { rounds: { type: 'string', default: '3' }, format: { type: 'string' } },
 });
 say("making the base image of Debian's packages");

@@ -4,11 +4,12 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
+import { promisify } from 'node:util';
 import { type Contender, IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
 import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { median, table } from './numbers.ts';
+import { readOptions } from './options.ts';
 
 const execute = promisify(execFile);
 /** Made at once, so that making some hundred does not take minutes. */
@@ -71,7 +72,7 @@ function report(samples: Samples, names: readonly string[]): string {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       rounds: { type: 'string', default: '10' },
       megabytes: { type: 'string', default: '256' },

@@ -4,13 +4,13 @@
 import { spawn } from 'node:child_process';
 import { access, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { parseArgs } from 'node:util';
 import { type Contender, IMAGE, importWebImage, PROJECT, say, webArchive } from './contender.ts';
 import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { until } from './engine.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { mebibytes, median, seconds, table } from './numbers.ts';
 import { memoryOf, processorMs, sumMemory } from './processes.ts';
+import { readOptions } from './options.ts';
 
 const NETWORK = 'skein-bench';
 /** Each poll costs either daemon some milliseconds for 100 tasks; finer would measure the polling. */
@@ -50,7 +50,7 @@ interface Settings {
 }
 
 function settings(): Settings {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       replicas: { type: 'string', default: '3,20,100' },
       rounds: { type: 'string', default: '3' },

@@ -1,7 +1,6 @@
 // What the loss of a host costs a lab of three managers, the leader's host and another's: until new connections to the
 // service's replicas fail no more on any of the others, until the others name a new leader, and until all replicas run
 // on them. Build, then as root: node dist/bench/failover.js [--rounds N] [--leader-only] [--format json]
-import { parseArgs } from 'node:util';
 import { say } from './contender.ts';
 import { until } from './engine.ts';
 import { median, seconds, table, worst } from './numbers.ts';
@@ -9,6 +8,7 @@ import { ProcessorWait } from './processes.ts';
 import { HOSTS, type Host, ThreeManagers } from './three_managers.ts';
 import { endWatches } from './watch.ts';
 import { WebService } from './web_service.ts';
+import { readOptions } from './options.ts';
 
 /** Two on each host. */
 const REPLICAS = 6;
@@ -130,7 +130,7 @@ function report(losses: readonly Loss[]): string {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       rounds: { type: 'string', default: '5' },
       'leader-only': { type: 'boolean', default: false },

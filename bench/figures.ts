@@ -4,12 +4,12 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { FIGURES_PERIOD_MS } from '../shared/model/figures.ts';
 import { IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
 import { until } from './engine.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { median, table } from './numbers.ts';
+import { readOptions } from './options.ts';
 
 const START_LIMIT_MS = 300_000;
 /** What is read, and the usual seconds between two reads. */
@@ -25,7 +25,7 @@ async function spentMs(pid: number): Promise<number> {
   return texts.reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
 }
 
-const { values } = parseArgs({
+const { values } = readOptions({
   options: { containers: { type: 'string', default: '200' }, rounds: { type: 'string', default: '9' } },
 });
 const lab = new Lab(labOptions());

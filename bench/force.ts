@@ -5,10 +5,10 @@ import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { PROJECT, say } from './contender.ts';
 import { labOptions } from './lab.ts';
 import { median, seconds, table, worst } from './numbers.ts';
+import { readOptions } from './options.ts';
 
 /** As the tests write it, a line each (test/cluster/support/force.ts). */
 interface Figures {
@@ -96,7 +96,7 @@ function report(all: readonly Figures[]): string {
 }
 
 async function main(): Promise<number> {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: { long: { type: 'boolean', default: false }, format: { type: 'string', default: 'table' } },
   });
   const directory = await mkdtemp(`${tmpdir()}/skein-bench-`);

@@ -1,7 +1,6 @@
 // What many images cost: the list of images and the start of skeind, on a host with ten images and on one with a thousand, in turn.
 // Build, then as root: node dist/bench/image_store.js [--images 1000] [--rounds 5]
 import { readFile } from 'node:fs/promises';
-import { parseArgs } from 'node:util';
 import { tarOf } from './big_image.ts';
 import { say } from './contender.ts';
 import { Engine } from './engine.ts';
@@ -9,6 +8,7 @@ import { Lab, labOptions } from './lab.ts';
 import { median, table } from './numbers.ts';
 import { processorMs } from './processes.ts';
 import { digestOf } from './registry.ts';
+import { readOptions } from './options.ts';
 
 const FEW = 10;
 /** Images that share a layer, as the versions of one program do. */
@@ -16,7 +16,7 @@ const PER_LAYER = 10;
 /** With as many steps, a config has 3 kB, as those of public images have. */
 const STEPS = 15;
 
-const { values } = parseArgs({
+const { values } = readOptions({
   options: { images: { type: 'string', default: '1000' }, rounds: { type: 'string', default: '5' } },
 });
 const lab = new Lab(labOptions());

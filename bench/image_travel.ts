@@ -6,7 +6,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { makeLayer, tarOf } from './big_image.ts';
 import { PROJECT, run, say, webArchive } from './contender.ts';
@@ -15,6 +14,7 @@ import { Lab, labOptions } from './lab.ts';
 import { median, seconds, table } from './numbers.ts';
 import { listProcesses, processorMs } from './processes.ts';
 import { digestOf, LocalRegistry } from './registry.ts';
+import { readOptions } from './options.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'];
 const LAYERS = 6;
@@ -22,7 +22,7 @@ const LAYERS = 6;
 const PAUSE_MS = 11_000;
 const LIMIT_MS = 180_000;
 
-const { values } = parseArgs({
+const { values } = readOptions({
   options: {
     megabytes: { type: 'string', default: '300' },
     rounds: { type: 'string', default: '3' },

@@ -4,7 +4,6 @@
 // [--format json]. Needs iperf3, wrk and sockperf.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { parseArgs } from 'node:util';
 import { IMAGE, importWebImage, say, webArchive } from './contender.ts';
 import { dockerdVersion } from './dockerd.ts';
 import { DockerdPair } from './dockerd_pair.ts';
@@ -14,6 +13,7 @@ import { Lab, labOptions } from './lab.ts';
 import { Engine as EngineClient } from './engine.ts';
 import { median, table } from './numbers.ts';
 import { ECHO_PORT, HTTP_PORT, IPERF_PORT, OWN_PORTS, PlainVxlan, type Wire } from './wires.ts';
+import { readOptions } from './options.ts';
 
 const NETWORK = 'skein-bench';
 const READY_LIMIT_MS = 60_000;
@@ -32,7 +32,7 @@ interface Settings {
 }
 
 function settings(): Settings {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       rounds: { type: 'string', default: '3' },
       seconds: { type: 'string', default: '3' },

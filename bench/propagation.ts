@@ -1,12 +1,12 @@
 // How soon every node follows a change: from a replica reported healthy to its first answer, and from a replica's
 // death noticed to the last connection led to it, on each of three hosts, at the virtual IP from inside and at the
 // published port from outside. Build, then as root: node dist/bench/propagation.js [--samples N] [--format json]
-import { parseArgs } from 'node:util';
 import { until } from './engine.ts';
 import { median, quantile, table, worst } from './numbers.ts';
 import { ThreeManagers } from './three_managers.ts';
 import type { Watch } from './watch.ts';
 import { type StampedTask, WebService } from './web_service.ts';
+import { readOptions } from './options.ts';
 
 const LIMIT_MS = 60_000;
 /** Between turns: tables and views are at rest. */
@@ -76,7 +76,7 @@ function report(healthyMs: readonly number[], deadMs: readonly number[], json: b
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       samples: { type: 'string', default: '20' },
       format: { type: 'string', default: 'table' },

@@ -4,7 +4,6 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { makeLayer } from './big_image.ts';
 import { type Contender, say } from './contender.ts';
 import { Dockerd, dockerdVersion } from './dockerd.ts';
@@ -12,6 +11,7 @@ import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { mebibytes, median, seconds, table, worst } from './numbers.ts';
 import { LocalRegistry, type PackedLayer } from './registry.ts';
 import { processorMs } from './processes.ts';
+import { readOptions } from './options.ts';
 
 const ADDRESS = '127.0.0.1:5000';
 const NAME = 'bench/large';
@@ -107,7 +107,7 @@ function report(samples: readonly Sample[], contenders: readonly string[]): stri
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       layers: { type: 'string', default: '12' },
       megabytes: { type: 'string', default: '600' },

@@ -5,13 +5,13 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { run, say } from './contender.ts';
 import { median, table } from './numbers.ts';
 import type { Group } from './raft/contender.ts';
 import { EtcdGroup } from './raft/etcd_group.ts';
 import { load, type LoadResult } from './raft/load.ts';
 import { SkeinGroup } from './raft/skein_group.ts';
+import { readOptions } from './options.ts';
 
 interface Options {
   readonly clients: readonly number[];
@@ -111,7 +111,7 @@ function report(results: Results, options: Options): void {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
+  const { values } = readOptions({
     options: {
       clients: { type: 'string', default: '1,16,256' },
       seconds: { type: 'string', default: '5' },

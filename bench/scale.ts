@@ -2,11 +2,11 @@
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
 //   [--change] [--beside OTHER/bin/skeind] [--format json]
-import { parseArgs } from 'node:util';
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
 import { table } from './numbers.ts';
 import { type Cost, PlayedCluster } from './scale/played_cluster.ts';
+import { readOptions } from './options.ts';
 
 const HEAD = [
   '',
@@ -19,7 +19,7 @@ const HEAD = [
   'marked down',
 ];
 
-const { values } = parseArgs({
+const { values } = readOptions({
   options: {
     managers: { type: 'string', default: '1' },
     nodes: { type: 'string', default: '500' },

@@ -5,7 +5,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { parseArgs } from 'node:util';
 import { paced } from '../manager/raft/pacing.ts';
 import { Snapshotter } from '../manager/raft/snapshotter.ts';
 import { realDisk } from '../manager/raft/storage/disk.ts';
@@ -18,6 +17,7 @@ import type { Node } from '../shared/model/node.ts';
 import type { Task } from '../shared/model/task.ts';
 import { seededRandom, systemRandom } from '../shared/random.ts';
 import { storeCodec } from '../shared/wire/store.ts';
+import { readOptions } from './options.ts';
 
 const NODES = 5_000;
 const SERVICES = 1_000;
@@ -26,7 +26,7 @@ const TASKS = 100_000;
 const PER_TRANSACTION = 200;
 const SINGLE_WRITES = 5_000;
 
-const { values: flags } = parseArgs({
+const { values: flags } = readOptions({
   options: { directory: { type: 'string', default: tmpdir() }, format: { type: 'string', default: 'table' } },
 });
 const figures: Record<string, number> = {};
