@@ -11,15 +11,20 @@ const MAX_OLD_SPACE_MIB = 4096;
 /** A collection of young objects stops a busy leader for 10 to 15 ms. With twice the space, it takes twice as long. */
 const MAX_SEMI_SPACE_MIB = 16;
 
+/** For Node.js 20. Node.js does not start with a flag that its V8 lacks. */
+const V8_11_ARGUMENTS = [
+  // Stored tasks and their passing copies come from the same code. V8 would put them all into the old heap at once.
+  '--no-allocation-site-pretenuring',
+  // This task wants any heap marked in half a second. The main thread then marks for up to 120 ms of a turn.
+  // Without it, marking follows the allocations, and other threads do most of it.
+  '--no-incremental-marking-task',
+];
+
 /** Node's own arguments for the manager process. */
 export const MANAGER_NODE_ARGUMENTS: readonly string[] = [
   `--max-old-space-size=${MAX_OLD_SPACE_MIB}`,
   `--max-semi-space-size=${MAX_SEMI_SPACE_MIB}`,
-  // Stored tasks and their passing copies come from the same code. V8 would put them all into the old heap at once.
-  '--no-allocation-site-pretenuring',
-  // This task of V8 11 wants any heap marked in half a second. The main thread then marks for up to 120 ms of a turn.
-  // Without it, marking follows the allocations, and other threads do most of it.
-  ...(process.versions.v8.startsWith('11.') ? ['--no-incremental-marking-task'] : []),
+  ...(process.versions.v8.startsWith('11.') ? V8_11_ARGUMENTS : []),
 ];
 
 /** How the manager comes up. */
