@@ -9,10 +9,11 @@ import { Semaphore } from '../../shared/async/semaphore.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
 import { assert } from '../../shared/errors.ts';
 import { FIGURES_PERIOD_MS } from '../../shared/model/figures.ts';
-import { IMAGE, run, say } from '../contender.ts';
+import { IMAGE, say } from '../contender.ts';
 import { Engine, filters, type ServiceJson, until } from '../engine.ts';
 import { Lab, labOptions } from '../lab.ts';
 import { memoryOf, peakKib, processorMs } from '../processes.ts';
+import { runClient } from './client.ts';
 import { joinMany } from './identities.ts';
 import { PlayedNode } from './played_node.ts';
 
@@ -223,10 +224,9 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'all replicas run', allRun, LOOK_MS + (count * replicas) / 200);
   }
 
-  /** Clients are processes of their own, so that the played nodes go on. */
   get(path: string): Promise<string> {
-    return run('curl', [
-      '-fsSm120',
+    return runClient('curl', [
+      '-fsS',
       '-o/dev/null',
       '--unix-socket',
       this.engine.socket,
@@ -235,7 +235,7 @@ export class PlayedCluster {
   }
 
   docker(...args: readonly string[]): Promise<string> {
-    return run('docker', ['--host', `unix://${this.engine.socket}`, ...args]);
+    return runClient('docker', ['--host', `unix://${this.engine.socket}`, ...args]);
   }
 
   async stall(seconds: number): Promise<void> {
