@@ -38,7 +38,7 @@ export function writeLongJson(value: unknown): string {
   try {
     return JSON.stringify(value);
   } catch (error) {
-    // Nearly no value has a bigint, and the search for one takes longer than the writing.
+    // `JSON.stringify` throws for a bigint. Bigints are rare, so trying it is faster than searching for one first.
     if (!hasBigint(value)) {
       throw error;
     }

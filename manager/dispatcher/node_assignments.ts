@@ -76,7 +76,7 @@ export class NodeAssignments {
     return this.views.has(networkId);
   }
 
-  /** Takes a change that means nothing new for the node, such as its own report. False if the task must be marked. */
+  /** Records a change that the node need not hear of, such as its own report. False if the caller must mark the task. */
   absorb(previous: Task, task: Task): boolean {
     const isQuiet =
       this.tasks.get(task.id) === previous &&

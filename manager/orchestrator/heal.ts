@@ -72,7 +72,7 @@ export function healInstance(instance: Instance, context: HealContext): Healed {
     : keepBest(instance, alive, changes, context);
 }
 
-/** Most instances have only such a task. The general way has the same result for them, but makes twenty lists. */
+/** True for a healthy task of the present spec. `keepBest` has the same result for a lone one, but allocates many lists. */
 function needsNothing(task: Task, { nodes, isDirty }: HealContext): boolean {
   const { state, error } = task.status;
   return (

@@ -28,7 +28,7 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
     id: made.id,
     work: 'container',
     meta: { version: 0, createdAt: made.now, updatedAt: made.now },
-    // `join` gives one piece of memory, and a template a tree of pieces.
+    // V8 stores the result of `join` as a flat string. A template would make a tree of strings.
     name: [spec.name, place, made.id].join('.'),
     labels: spec.labels,
     serviceId: service.id,

@@ -61,7 +61,7 @@ export const INDEXES: TableIndexes = {
   task: {
     service: serviceOfTask,
     node: (task) => (task.nodeId === '' ? [] : [task.nodeId]),
-    // Its tasks are sorted by slot, because a key for each slot would take much memory.
+    // This index sorts the tasks of a service by slot. A key for each slot would take much memory.
     slot: serviceOfTask,
     desiredState: (task) => [task.desiredState],
     network: (task) => task.networks.map((attachment) => attachment.networkId),

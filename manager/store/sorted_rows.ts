@@ -14,7 +14,7 @@ const MAX_CHUNK_ENTRIES = 256;
 /** Picking the objects of more chunks takes longer than copying all rows. */
 const FEW_CHUNKS = 8;
 
-/** A later text never has a lower rank. */
+/** Packs the first characters of a text into a number. A text that sorts later never has a lower rank. */
 export function rankOfText(text: string): number {
   let rank = 0;
   let code = 0;

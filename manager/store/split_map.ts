@@ -3,7 +3,7 @@
 
 /** A power of two. */
 const PARTS = 64;
-/** Characters at the end of a key that choose its part. The keys of tasks end with a random id or a slot. */
+/** Characters at the end of a key that choose its part. The keys of tasks end with a random id. */
 const TAIL_CHARACTERS = 3;
 
 /** It cannot be iterated, because its keys have no order. */

@@ -8,14 +8,14 @@ import type { LogLevel } from '../log.ts';
 
 /** A manager's heap beyond this is a leak: 100,000 tasks need about a tenth of it. */
 const MAX_OLD_SPACE_MIB = 4096;
-/** A collection of young objects stops a busy leader for 10 to 15 ms. With twice the space, it takes twice as long. */
+/** A collection of young objects stops a busy leader for 10 to 15 ms. With 32 MiB, it takes about 20 ms. */
 const MAX_SEMI_SPACE_MIB = 16;
 
 /** For Node.js 20. Node.js does not start with a flag that its V8 lacks. */
 const V8_11_ARGUMENTS = [
-  // Stored tasks and their passing copies come from the same code. V8 would put them all into the old heap at once.
+  // Stored tasks and their short-lived copies come from the same code. V8 would put them all into the old heap at once.
   '--no-allocation-site-pretenuring',
-  // This task wants any heap marked in half a second. The main thread then marks for up to 120 ms of a turn.
+  // V8's marking task tries to mark the whole heap in half a second. The main thread then marks for up to 120 ms of a turn.
   // Without it, marking follows the allocations, and other threads do most of it.
   '--no-incremental-marking-task',
 ];

@@ -15,7 +15,7 @@ export const UNCOUNTED: ReadBudget = { take: () => true, give: () => undefined }
 export const PREFIX_BYTES = 5;
 /** A message of this size is not copied where that can be avoided: the copies would keep the garbage collector busy. */
 export const UNCOPIED_BYTES = 32 * 1024;
-/** The flag stands before the 32 bits of the length. */
+/** A prefix of this value or more has its compression flag set. The lower 32 bits are the length. */
 const COMPRESSED = 2 ** 32;
 const NO_BYTES = Buffer.alloc(0);
 
