@@ -61,7 +61,7 @@ export class Table<T extends TableName> {
     const held = within === undefined ? this.sorted : this.held(within.index, within.key);
     // No id lies between a text and the same text with a zero at its end.
     const chunks = held?.copy(rankOfText(after), `${after}\0`) ?? [];
-    return { [Symbol.iterator]: () => prefetched(chunks) };
+    return { [Symbol.iterator]: () => prefetched(this.name, chunks) };
   }
 
   /** Sets an object, or removes it when `object` is undefined. Returns the former one. */
