@@ -24,6 +24,21 @@ it('a long list of tasks is streamed whole, and a short one is not', async () =>
   expect((await bed.app.inject('/tasks?limit=0')).statusCode).toBe(400);
 });
 
+it('a streamed list shows siblings as its short pages do', async () => {
+  const bed = await apiBed();
+  onTestFinished(() => bed.close());
+  const [web, db] = [task({ serviceId: 'web' }), task({ serviceId: 'db', labels: { tier: 'data' } })];
+  const tasks = Array.from({ length: 1_200 }, (_, slot) => ({
+    ...(slot % 3 === 0 ? web : db),
+    ...{ id: `t${10_000 + slot}`, slot, status: { ...web.status, message: `"é\\${slot}\n` } },
+  }));
+  await Promise.all(tasks.map((one) => bed.store.update((tx) => tx.create('task', one))));
+  const listed = async (url: string) => (await bed.app.inject(url)).json<unknown[]>();
+  const streamed = await listed('/tasks');
+  expect(streamed).toEqual([...(await listed('/tasks?limit=600')), ...(await listed('/tasks?after=t10599'))]);
+  expect(streamed[4]).toMatchObject({ Labels: db.labels, Slot: 4, Status: { Message: '"é\\4\n' } });
+});
+
 it('nodes, services, secrets and configs of several pages are listed once each', async () => {
   const bed = await apiBed();
   onTestFinished(() => bed.close());

@@ -4,7 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { Page } from '../../shared/protocol/control.ts';
 
 /** Ordinary objects of one slice are encoded in about a millisecond. Slices of large tasks are split again. */
-const SLICE_OBJECTS = 128;
+const SLICE_OBJECTS = 256;
 
 /** No slice is empty. @param objects from `Store.scan` */
 export async function* slicesOf<V>(

@@ -5,15 +5,17 @@ import { TASK_STATES } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import type { Filters, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
+import type { ListedTask } from '../../shared/protocol/task_stream.ts';
 import type { Range, ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { inBatches, taskWeight } from '../store/weight.ts';
+import { taskWeight } from '../store/weight.ts';
 import type { CallRunner } from './call_runner.ts';
 import { withDataNote } from './data_notes.ts';
 import { invalid, listTooLong } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
 import { resolve, tryResolve } from './reference.ts';
 import { joined, slicesOf } from './pages.ts';
+import { TaskFamilies } from './task_families.ts';
 
 /** Their tasks are read in one turn. */
 const MAX_SLOTS = 1_000;
@@ -36,7 +38,7 @@ export class TaskCalls {
     context: CallContext,
   ): Promise<readonly Task[]> {
     const limit = Math.min(request.limit ?? Number.POSITIVE_INFINITY, most + 1);
-    const tasks = await joined(this.stream({ ...request, limit }, context));
+    const tasks = await joined(this.slices({ ...request, limit }, context));
     const isHeavy = () => tasks.reduce((sum, task) => sum + taskWeight(task), 0) > SHORT_LIST_WEIGHT;
     if (tasks.length > most || (Number.isFinite(most) && isHeavy())) {
       throw listTooLong(most);
@@ -44,7 +46,17 @@ export class TaskCalls {
     return tasks;
   }
 
-  async *stream(request: ListRequest & Page, context: CallContext): AsyncGenerator<readonly Task[]> {
+  async *stream(
+    request: ListRequest & Page & { readonly takesFamilies?: boolean },
+    context: CallContext,
+  ): AsyncGenerator<readonly ListedTask[]> {
+    const families = new TaskFamilies(request);
+    for await (const slice of this.slices(request, context)) {
+      yield* families.messagesOf(slice);
+    }
+  }
+
+  private async *slices(request: ListRequest & Page, context: CallContext): AsyncGenerator<readonly Task[]> {
     const { store, clock } = this.calls;
     const filters = lowerCaseStates(request.filters);
     const slices = await this.calls.read(context, (view) => {
@@ -58,10 +70,7 @@ export class TaskCalls {
       return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
     });
     for await (const slice of slices) {
-      yield* inBatches(
-        slice.map((task) => withDataNote(task, store.view, this.volumes)),
-        taskWeight,
-      );
+      yield slice.map((task) => withDataNote(task, store.view, this.volumes));
     }
   }
 

@@ -28,9 +28,16 @@ function weightOf(part: object | undefined): number {
 }
 
 export function taskWeight(task: Task): number {
-  const { spec, labels, endpoint, status } = task;
-  const ports = status.ports.length === 0 ? 0 : weightOf(status.ports);
-  return OVERHEAD_BYTES + weightOf(spec) + weightOf(labels) + weightOf(endpoint) + ports;
+  return ownWeight(task) + sharedWeight(task);
+}
+
+export function ownWeight({ status: { ports } }: Pick<Task, 'status'>): number {
+  return OVERHEAD_BYTES + (ports.length === 0 ? 0 : weightOf(ports));
+}
+
+/** Of the part that a task shares with its siblings. */
+export function sharedWeight({ spec, labels, endpoint }: Task): number {
+  return weightOf(spec) + weightOf(labels) + weightOf(endpoint);
 }
 
 /** The task has no endpoint yet. */

@@ -8,6 +8,7 @@ import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Task } from '../model/task.ts';
 import type { DryRun, TaskExplanation } from './advice.ts';
 import type { CallContext } from './peer.ts';
+import type { ListedTask } from './task_stream.ts';
 import type { Rebalance } from '../model/move.ts';
 
 /**
@@ -130,8 +131,11 @@ export interface ControlService {
     request: ListRequest & Page & { readonly most?: number },
     context: CallContext,
   ): Promise<readonly Task[]>;
-  /** The same list in slices, all from one state of the store. */
-  streamTasks(request: ListRequest & Page, context: CallContext): AsyncIterable<readonly Task[]>;
+  /** The same list in slices, all from one state of the store. Without `takesFamilies`, all tasks come whole. */
+  streamTasks(
+    request: ListRequest & Page & { readonly takesFamilies?: boolean },
+    context: CallContext,
+  ): AsyncIterable<readonly ListedTask[]>;
   getTask(request: Reference, context: CallContext): Promise<Task>;
   explainTask(request: Reference, context: CallContext): Promise<TaskExplanation>;
 

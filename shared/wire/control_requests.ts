@@ -54,6 +54,20 @@ export const listTasksRequest = bytesCodec(
   }),
 );
 
+export const streamTasksRequest = bytesCodec(
+  messages.message('StreamTasksRequest'),
+  ({ filters, takesFamilies = false, ...page }: RequestOf<'streamTasks'>) => ({
+    filters: encodeFilters(filters),
+    page: encodePage(page),
+    takesFamilies,
+  }),
+  ({ filters, page, takesFamilies }): RequestOf<'streamTasks'> => ({
+    filters: decodeFilters(filters),
+    ...decodePage(page),
+    ...(takesFamilies && { takesFamilies }),
+  }),
+);
+
 export const listServicesRequest = bytesCodec(
   messages.message('ListServicesRequest'),
   (request: RequestOf<'listServices'>) => ({

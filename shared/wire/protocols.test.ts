@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as model from '../../test/support/arbitraries.ts';
 import * as protocol from '../../test/support/protocol_arbitraries.ts';
+import { listedTask } from '../../test/support/sibling_arbitraries.ts';
 import * as values from '../../test/support/value_arbitraries.ts';
 import { caMethods } from './methods/ca.ts';
 import { controlMethods } from './methods/control.ts';
@@ -106,7 +107,10 @@ const control: Cases<typeof controlMethods> = {
   cancelRebalance: [reference, done],
   removeService: [reference, done],
   listTasks: [record({ filters: protocol.filters, most: fc.integer({ min: 1 }) }), list(model.task)],
-  streamTasks: [listRequest, list(model.task)],
+  streamTasks: [
+    fc.oneof(listRequest, record({ filters: protocol.filters, takesFamilies: fc.constant(true) })),
+    list(listedTask),
+  ],
   tryCreateService: [record({ spec: model.serviceSpec }), dryRun],
   tryUpdateService: [record({ ...update, spec: model.serviceSpec, rollback: fc.constant('none') }), dryRun],
   getTask: [reference, model.task],

@@ -1,4 +1,5 @@
 // Codec of tasks and of the status that workers report.
+import { joinParts, type OwnPart, type SharedPart } from '../model/task_parts.ts';
 import { taskSpecOf } from '../model/task_spec.ts';
 import {
   type ContainerStatus,
@@ -122,23 +123,30 @@ export function encodeTask(task: Task): Encoded<Task__Output> {
   };
 }
 
-export function decodeTask(wire: Task__Output): Task {
-  const task: Mutable<ContainerTask> = {
-    work: 'container',
+export function decodeOwnPart(wire: Task__Output): OwnPart {
+  return {
     id: nonEmpty(wire.id, 'Task.id'),
     meta: decodeMeta(wire.meta, 'Task'),
     name: wire.name,
-    labels: wire.labels,
-    serviceId: wire.serviceId,
-    serviceName: wire.serviceName,
     slot: integer(wire.slot, 'Task.slot'),
     nodeId: wire.nodeId,
-    spec: decodeTaskSpec(required(wire.spec, 'Task.spec')),
-    specVersion: integer(wire.specVersion, 'Task.spec_version'),
     desiredState: taskState.decode(wire.desiredState, 'Task.desired_state'),
     status: decodeTaskStatus(required(wire.status, 'Task.status')),
     networks: wire.networks.map(decodeAttachment),
   };
+}
+
+export function decodeTask(wire: Task__Output): Task {
+  const own = decodeOwnPart(wire);
+  const shared: SharedPart = {
+    work: 'container',
+    labels: wire.labels,
+    serviceId: wire.serviceId,
+    serviceName: wire.serviceName,
+    spec: decodeTaskSpec(required(wire.spec, 'Task.spec')),
+    specVersion: integer(wire.specVersion, 'Task.spec_version'),
+  };
+  const task: Mutable<ContainerTask> = joinParts(shared, own);
   if (wire.endpoint) {
     task.endpoint = decodeEndpoint(wire.endpoint);
   }

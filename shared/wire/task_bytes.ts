@@ -57,6 +57,11 @@ function writeFields(writer: FieldWriter, task: Task): void {
     writer.fields(anyTask.encode(task));
     return;
   }
+  writeOwnPart(writer, task);
+  writer.fields(sharedBytes(task));
+}
+
+export function writeOwnPart(writer: FieldWriter, task: OwnPart): void {
   writer.text(TASK.id, task.id);
   const meta = writer.open(TASK.meta);
   // The store's provisional versions are negative.
@@ -72,7 +77,6 @@ function writeFields(writer: FieldWriter, task: Task): void {
   for (const attachment of task.networks) {
     writeAttachment(writer, attachment);
   }
-  writer.fields(sharedBytes(task));
 }
 
 function stateNumber(state: TaskState): number {
@@ -153,7 +157,8 @@ function remember(key: string, part: SharedPart): void {
   remembered.bytes += key.length;
 }
 
-function readOwnPart(reader: FieldReader): OwnPart | undefined {
+/** Undefined if the fields do not come as `writeOwnPart` writes them. */
+export function readOwnPart(reader: FieldReader): OwnPart | undefined {
   const id = reader.text(TASK.id);
   const inner = reader.message(TASK.meta);
   const meta = {

@@ -6,13 +6,20 @@ import type { Network } from '../../../shared/model/network.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { isPlain, oncePerSiblings } from '../../../shared/model/task_parts.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
-import { listOrNothing, numberOrNothing, textOrNothing, timestamp } from './fields.ts';
+import { listOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';
 import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
 
 /** A member of an object with its leading comma; empty for undefined. */
 function member(name: string, value: unknown): string {
   return value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`;
+}
+
+const NEEDS_NO_ESCAPE = /^[\w ]*$/;
+
+/** The JSON of a text without its quotes. Ids and most messages take the faster way. */
+function escaped(text: string): string {
+  return NEEDS_NO_ESCAPE.test(text) ? text : JSON.stringify(text).slice(1, -1);
 }
 
 function sharedMembers(task: Task): { readonly spec: string; readonly resources: string } {
@@ -36,10 +43,10 @@ export function taskText(task: Task, networks: ReadonlyMap<Id, string>): string 
   const { meta, jobIteration } = task;
   const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
   return (
-    `{"ID":${JSON.stringify(task.id)},"Version":{"Index":${meta.version}}` +
-    `,"CreatedAt":"${timestamp(meta.createdAt)}","UpdatedAt":"${timestamp(meta.updatedAt)}",${spec}` +
-    member('Slot', numberOrNothing(task.slot)) +
-    (task.nodeId === '' ? '' : member('NodeID', task.nodeId) + resources) +
+    `{"ID":"${escaped(task.id)}","Version":{"Index":${meta.version}},"CreatedAt":"${timestamp(meta.createdAt)}` +
+    `","UpdatedAt":"${timestamp(meta.updatedAt)}",${spec}` +
+    (task.slot === 0 ? '' : `,"Slot":${task.slot}`) +
+    (task.nodeId === '' ? '' : `,"NodeID":"${escaped(task.nodeId)}"${resources}`) +
     `,"Status":${statusText(task)},"DesiredState":"${isJobDone(task) ? 'complete' : task.desiredState}"` +
     member('JobIteration', jobIteration === undefined ? undefined : { Index: jobIteration }) +
     // Not in Docker: the task that this one moves to another node.
@@ -51,16 +58,14 @@ export function taskText(task: Task, networks: ReadonlyMap<Id, string>): string 
 function statusText(task: Task): string {
   const { timestamp: at, state, message, error, container, ports } = task.status;
   // Agents report the runtime's id, which clients do not know.
-  const shown = container && {
-    ContainerID: containerIdOf(task),
-    PID: container.pid,
-    ExitCode: container.exitCode,
-  };
+  const shown =
+    container &&
+    `{"ContainerID":"${escaped(containerIdOf(task))}","PID":${container.pid},"ExitCode":${container.exitCode}}`;
   return (
     `{"Timestamp":"${timestamp(at)}","State":"${state}"` +
-    member('Message', textOrNothing(message)) +
+    (message === '' ? '' : `,"Message":"${escaped(message)}"`) +
     member('Err', textOrNothing(error)) +
-    member('ContainerStatus', shown) +
+    (shown === undefined ? '' : `,"ContainerStatus":${shown}`) +
     `,"PortStatus":${ports.length === 0 ? '{}' : JSON.stringify({ Ports: ports.map(writePort) })}}`
   );
 }

@@ -56,6 +56,7 @@ import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServic
 import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from './skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from './skein/v1/ListTasksResponse.ts';
 import type { ListedService as _skein_v1_ListedService, ListedService__Output as _skein_v1_ListedService__Output } from './skein/v1/ListedService.ts';
+import type { ListedTask as _skein_v1_ListedTask, ListedTask__Output as _skein_v1_ListedTask__Output } from './skein/v1/ListedTask.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { ManagerClient as _skein_v1_ManagerClient, ManagerDefinition as _skein_v1_ManagerDefinition } from './skein/v1/Manager.ts';
 import type { ManagerState as _skein_v1_ManagerState, ManagerState__Output as _skein_v1_ManagerState__Output } from './skein/v1/ManagerState.ts';
@@ -112,10 +113,12 @@ import type { ServiceStatusCounts as _skein_v1_ServiceStatusCounts, ServiceStatu
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
 import type { SigningCa as _skein_v1_SigningCa, SigningCa__Output as _skein_v1_SigningCa__Output } from './skein/v1/SigningCa.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
+import type { StreamTasksRequest as _skein_v1_StreamTasksRequest, StreamTasksRequest__Output as _skein_v1_StreamTasksRequest__Output } from './skein/v1/StreamTasksRequest.ts';
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
 import type { TaskDefaults as _skein_v1_TaskDefaults, TaskDefaults__Output as _skein_v1_TaskDefaults__Output } from './skein/v1/TaskDefaults.ts';
 import type { TaskExplanation as _skein_v1_TaskExplanation, TaskExplanation__Output as _skein_v1_TaskExplanation__Output } from './skein/v1/TaskExplanation.ts';
+import type { TaskSlice as _skein_v1_TaskSlice, TaskSlice__Output as _skein_v1_TaskSlice__Output } from './skein/v1/TaskSlice.ts';
 import type { TaskSpec as _skein_v1_TaskSpec, TaskSpec__Output as _skein_v1_TaskSpec__Output } from './skein/v1/TaskSpec.ts';
 import type { TaskStatus as _skein_v1_TaskStatus, TaskStatus__Output as _skein_v1_TaskStatus__Output } from './skein/v1/TaskStatus.ts';
 import type { Templating as _skein_v1_Templating, Templating__Output as _skein_v1_Templating__Output } from './skein/v1/Templating.ts';
@@ -207,6 +210,7 @@ export interface ProtoGrpcType {
       ListTasksRequest: MessageTypeDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksRequest__Output>
       ListTasksResponse: MessageTypeDefinition<_skein_v1_ListTasksResponse, _skein_v1_ListTasksResponse__Output>
       ListedService: MessageTypeDefinition<_skein_v1_ListedService, _skein_v1_ListedService__Output>
+      ListedTask: MessageTypeDefinition<_skein_v1_ListedTask, _skein_v1_ListedTask__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       Manager: SubtypeConstructor<typeof grpc.Client, _skein_v1_ManagerClient> & { service: _skein_v1_ManagerDefinition }
       ManagerState: MessageTypeDefinition<_skein_v1_ManagerState, _skein_v1_ManagerState__Output>
@@ -277,10 +281,12 @@ export interface ProtoGrpcType {
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SigningCa: MessageTypeDefinition<_skein_v1_SigningCa, _skein_v1_SigningCa__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
+      StreamTasksRequest: MessageTypeDefinition<_skein_v1_StreamTasksRequest, _skein_v1_StreamTasksRequest__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>
       TaskDefaults: MessageTypeDefinition<_skein_v1_TaskDefaults, _skein_v1_TaskDefaults__Output>
       TaskExplanation: MessageTypeDefinition<_skein_v1_TaskExplanation, _skein_v1_TaskExplanation__Output>
+      TaskSlice: MessageTypeDefinition<_skein_v1_TaskSlice, _skein_v1_TaskSlice__Output>
       TaskSpec: MessageTypeDefinition<_skein_v1_TaskSpec, _skein_v1_TaskSpec__Output>
       TaskState: EnumTypeDefinition
       TaskStatus: MessageTypeDefinition<_skein_v1_TaskStatus, _skein_v1_TaskStatus__Output>

@@ -445,6 +445,11 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [1,"service","Service","plain"],
     [2,"status","ServiceStatusCounts","optional"],
   ],
+  ListedTask: [
+    [1,"family","uint64","plain"],
+    [2,"whole","Task","plain"],
+    [3,"sibling","Task","plain"],
+  ],
   LogClose: [
     [1,"id","string","plain"],
   ],
@@ -1036,6 +1041,11 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [7,"config","Config","optional","variant"],
     [8,"volume","Volume","optional","variant"],
   ],
+  StreamTasksRequest: [
+    [1,"filters","FilterValues","map"],
+    [2,"page","Page","plain"],
+    [3,"takesFamilies","bool","plain"],
+  ],
   Subnet: [
     [1,"subnet","string","plain"],
     [2,"gateway","string","plain"],
@@ -1079,6 +1089,10 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [4,"memoryBytes","uint64","plain"],
     [5,"readings","MetricReading","repeated"],
     [6,"problem","string","plain"],
+  ],
+  TaskSlice: [
+    [1,"tasks","Task","repeated"],
+    [2,"listed","ListedTask","repeated"],
   ],
   TaskSpec: [
     [1,"container","ContainerSpec","plain"],

@@ -15,6 +15,7 @@ import {
   rebalanceServiceRequest,
   reference,
   removeNodeRequest,
+  streamTasksRequest,
   updateClusterRequest,
   updateConfigRequest,
   updateNodeRequest,
@@ -36,6 +37,7 @@ import { emptyResponse } from '../empty.ts';
 import { objectBytes } from '../objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
 import { taskList } from '../task_bytes.ts';
+import { taskSlice } from '../task_slice.ts';
 
 /** Long enough for an election and a commit on a slow disk, shorter than a person's patience. */
 const CONTROL_TIMEOUT_MS = 20_000;
@@ -75,7 +77,7 @@ export const controlMethods: MethodTable<ControlService> = {
   tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),
 
   listTasks: control.read('ListTasks', listTasksRequest, taskList),
-  streamTasks: streams.serverStream('StreamTasks', listRequest, taskList),
+  streamTasks: streams.serverStream('StreamTasks', streamTasksRequest, taskSlice),
   getTask: control.read('GetTask', reference, task),
   explainTask: control.read('ExplainTask', reference, taskExplanation),
 

@@ -31,8 +31,10 @@ import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeReques
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from '../../skein/v1/Secret.ts';
 import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service__Output } from '../../skein/v1/Service.ts';
 import type { ServiceResponse as _skein_v1_ServiceResponse, ServiceResponse__Output as _skein_v1_ServiceResponse__Output } from '../../skein/v1/ServiceResponse.ts';
+import type { StreamTasksRequest as _skein_v1_StreamTasksRequest, StreamTasksRequest__Output as _skein_v1_StreamTasksRequest__Output } from '../../skein/v1/StreamTasksRequest.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from '../../skein/v1/Task.ts';
 import type { TaskExplanation as _skein_v1_TaskExplanation, TaskExplanation__Output as _skein_v1_TaskExplanation__Output } from '../../skein/v1/TaskExplanation.ts';
+import type { TaskSlice as _skein_v1_TaskSlice, TaskSlice__Output as _skein_v1_TaskSlice__Output } from '../../skein/v1/TaskSlice.ts';
 import type { UnlockKey as _skein_v1_UnlockKey, UnlockKey__Output as _skein_v1_UnlockKey__Output } from '../../skein/v1/UnlockKey.ts';
 import type { UpdateClusterRequest as _skein_v1_UpdateClusterRequest, UpdateClusterRequest__Output as _skein_v1_UpdateClusterRequest__Output } from '../../skein/v1/UpdateClusterRequest.ts';
 import type { UpdateConfigRequest as _skein_v1_UpdateConfigRequest, UpdateConfigRequest__Output as _skein_v1_UpdateConfigRequest__Output } from '../../skein/v1/UpdateConfigRequest.ts';
@@ -302,10 +304,10 @@ export interface ControlClient extends grpc.Client {
   rotateNetworkKeys(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   rotateNetworkKeys(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
-  StreamTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
-  StreamTasks(argument: _skein_v1_ListRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
-  streamTasks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
-  streamTasks(argument: _skein_v1_ListRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ListTasksResponse__Output>;
+  StreamTasks(argument: _skein_v1_StreamTasksRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
+  StreamTasks(argument: _skein_v1_StreamTasksRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
+  streamTasks(argument: _skein_v1_StreamTasksRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
+  streamTasks(argument: _skein_v1_StreamTasksRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
   
   TryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
   TryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
@@ -436,7 +438,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RotateNetworkKeys: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_Empty>;
   
-  StreamTasks: grpc.handleServerStreamingCall<_skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse>;
+  StreamTasks: grpc.handleServerStreamingCall<_skein_v1_StreamTasksRequest__Output, _skein_v1_TaskSlice>;
   
   TryCreateService: grpc.handleUnaryCall<_skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun>;
   
@@ -486,7 +488,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RotateNetworkKeys: MethodDefinition<_skein_v1_Empty, _skein_v1_Empty, _skein_v1_Empty__Output, _skein_v1_Empty__Output>
-  StreamTasks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListTasksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListTasksResponse__Output>
+  StreamTasks: MethodDefinition<_skein_v1_StreamTasksRequest, _skein_v1_TaskSlice, _skein_v1_StreamTasksRequest__Output, _skein_v1_TaskSlice__Output>
   TryCreateService: MethodDefinition<_skein_v1_CreateServiceRequest, _skein_v1_DryRun, _skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun__Output>
   TryUpdateService: MethodDefinition<_skein_v1_UpdateServiceRequest, _skein_v1_DryRun, _skein_v1_UpdateServiceRequest__Output, _skein_v1_DryRun__Output>
   UpdateCluster: MethodDefinition<_skein_v1_UpdateClusterRequest, _skein_v1_Cluster, _skein_v1_UpdateClusterRequest__Output, _skein_v1_Cluster__Output>
