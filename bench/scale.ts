@@ -1,7 +1,7 @@
 // What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
-//   [--change] [--beside OTHER/bin/skeind] [--format json]
+//   [--change] [--env-bytes 0] [--beside OTHER/bin/skeind] [--format json]
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
 import { table } from './numbers.ts';
@@ -26,6 +26,7 @@ const { values } = readOptions({
     'at-once': { type: 'string', default: '500' },
     replicas: { type: 'string', default: '10000,20000' },
     overlay: { type: 'boolean', default: false },
+    'env-bytes': { type: 'string', default: '0' },
     global: { type: 'boolean', default: false },
     publish: { type: 'boolean', default: false },
     streams: { type: 'boolean', default: false },
@@ -45,9 +46,10 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   if (values.streams || values.figures) {
     yield ['they open streams for logs and figures', () => on.openStreams()];
   }
+  const shape = { onOverlay: values.overlay, envBytes: Number(values['env-bytes']) };
   for (const size of values.replicas.split(',')) {
     const [replicas = 0, count = 1] = size.split('x').map(Number).reverse();
-    yield [`${count} x ${replicas} replicas run`, () => on.runServices(count, replicas, values.overlay)];
+    yield [`${count} x ${replicas} replicas run`, () => on.runServices(count, replicas, shape)];
   }
   if (values.global) {
     yield ['a global service runs', () => on.runGlobal()];

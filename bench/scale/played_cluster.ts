@@ -22,11 +22,18 @@ const STEP_LIMIT_MS = 180_000;
 const ROTATION_LIMIT_MS = 600_000;
 const FIGURE_ROUNDS = 3;
 const STREAMS_AT_ONCE = 10;
+const VARIABLE_BYTES = 64;
 const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
 const AFTERMATH_MS = 20_000;
 
 const ON_WORKERS = { ContainerSpec: { Image: IMAGE }, Placement: { Constraints: ['node.role==worker'] } };
+
+interface ServiceShape {
+  readonly onOverlay: boolean;
+  /** The size of the environment, which makes a spec as large as those of real stacks. */
+  readonly envBytes: number;
+}
 
 interface ListedService extends ServiceJson {
   readonly ServiceStatus: { readonly RunningTasks: number };
@@ -131,7 +138,7 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'all nodes are ready', async () => this.nodes.every((node) => node.isReady));
   }
 
-  async runServices(count: number, replicas: number, onOverlay: boolean): Promise<void> {
+  async runServices(count: number, replicas: number, { onOverlay, envBytes }: ServiceShape): Promise<void> {
     const { engine } = this;
     const batch = `b${performance.now().toFixed(0)}`;
     this.batch = { name: batch, count, replicas };
@@ -141,10 +148,17 @@ export class PlayedCluster {
       };
       await engine.call('POST', '/networks/create', { Name: batch, Driver: 'overlay', IPAM });
     }
+    const Env = Array.from({ length: Math.ceil(envBytes / VARIABLE_BYTES) }, (_, at) =>
+      `V${at}=`.padEnd(VARIABLE_BYTES, 'x'),
+    );
     for (let number = 0; number < count; number += 1) {
       await engine.call('POST', '/services/create', {
         ...{ Name: `${batch}-${number}`, Labels: { batch }, Mode: { Replicated: { Replicas: replicas } } },
-        TaskTemplate: { ...ON_WORKERS, Networks: onOverlay ? [{ Target: batch }] : [] },
+        TaskTemplate: {
+          ...ON_WORKERS,
+          ContainerSpec: { Image: IMAGE, Env },
+          Networks: onOverlay ? [{ Target: batch }] : [],
+        },
       });
     }
     await this.untilRunning(batch, count, replicas);
