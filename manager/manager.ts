@@ -205,7 +205,8 @@ export class Manager implements Startable {
           try {
             const remote = client(raftMembershipMethods, running.peers.get(other, ''));
             running.joinAttempt = newId(random);
-            return await remote.join({ address, attempt: running.joinAttempt }, localContext(signal));
+            const request = { address, attempt: running.joinAttempt, readsCompactLog: true };
+            return await remote.join(request, localContext(signal));
           } catch (error) {
             failures.push(error);
           }

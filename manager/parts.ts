@@ -19,6 +19,7 @@ import { Dispatcher } from './dispatcher/dispatcher.ts';
 import { FigureCollector } from './figures/collector.ts';
 import { forecast } from './forecast/forecast.ts';
 import { LogBroker } from './logs/broker.ts';
+import { CompactLogSwitch } from './membership/compact_log.ts';
 import { MembershipKeeper } from './membership/keeper.ts';
 import { MembershipService, type MembershipServiceDependencies } from './membership/service.ts';
 import { KeyManager } from './network_keys/key_manager.ts';
@@ -52,6 +53,8 @@ export interface PartsDependencies {
   readonly probe: MembershipServiceDependencies['probe'];
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
+  /** From so many tasks on, the log is compact. The simulator's clusters have fewer than the default. */
+  readonly compactLogTasks?: number | undefined;
 }
 
 export interface ManagerParts {
@@ -115,6 +118,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),
+    new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
   ];
   return { store, ca, control, dispatcher, logs, figures, membership, createLoops };
 }

@@ -27,7 +27,10 @@ it('a long list of tasks is streamed whole, and a short one is not', async () =>
 it('a streamed list shows siblings as its short pages do', async () => {
   const bed = await apiBed();
   onTestFinished(() => bed.close());
-  const [web, db] = [task({ serviceId: 'web' }), task({ serviceId: 'db', labels: { tier: 'data' } })];
+  const [web, db] = [
+    task({ id: 't', serviceId: 'web' }),
+    task({ id: 't', serviceId: 'db', labels: { tier: 'data' } }),
+  ];
   const tasks = Array.from({ length: 1_200 }, (_, slot) => ({
     ...(slot % 3 === 0 ? web : db),
     ...{ id: `t${10_000 + slot}`, slot, status: { ...web.status, message: `"é\\${slot}\n` } },

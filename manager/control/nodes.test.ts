@@ -31,6 +31,14 @@ function setRole(at: Harness, ref: string, desiredRole: NodeRole): Promise<Node>
 }
 
 describe('promotion', () => {
+  test('of a node of an earlier release is refused once the log is compact', async () => {
+    const at = await harness((tx) => {
+      tx.update('cluster', { ...(tx.get('cluster', 'cluster') ?? cluster()), hasCompactLog: true });
+      tx.create('node', node({ id: 'w1' }));
+    });
+    await expect(setRole(at, 'w1', 'manager')).rejects.toThrow('on every manager: upgrade w1 first');
+  });
+
   test('of a node during its demotion makes it a manager again', async () => {
     const half = manager('m2', 2);
     const { managerStatus: _left, ...rest } = half;

@@ -1,10 +1,12 @@
 // The calls on nodes: what an operator may change, and when a node may be removed. A changed role is carried out elsewhere.
+import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeSpec } from '../../shared/model/node.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { ControlService, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { WriteTransaction } from '../store/api.ts';
+import { hasCompactLog } from '../store/siblings.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { firstBatch, taskWeight } from '../store/weight.ts';
 import type { CallRunner } from './call_runner.ts';
@@ -54,6 +56,9 @@ export class NodeCalls {
       if (node.spec.desiredRole === 'manager' && request.spec.desiredRole === 'worker') {
         checkDemotion(node, tx.all('node'), this.calls.membership.status());
       }
+      if (node.spec.desiredRole === 'worker' && request.spec.desiredRole === 'manager') {
+        checkPromotion(tx, node);
+      }
       const { drainDeadline: _, ...undrained } = node;
       tx.update('node', {
         ...(request.spec.availability === 'pause' ? node : undrained),
@@ -93,6 +98,15 @@ function validateNodeSpec(spec: NodeSpec): void {
     throw invalid(`invalid Membership: "${spec.membership}": use accepted or pending`);
   }
   checkLabels(spec);
+}
+
+/** A node that has not described itself yet is checked when it joins raft. */
+function checkPromotion(tx: WriteTransaction, node: Node): void {
+  const problem =
+    node.description && upgradeProblem([node], 'compact-log', 'the log of this cluster', 'manager');
+  if (problem !== undefined && hasCompactLog(tx)) {
+    throw precondition(problem);
+  }
 }
 
 /**

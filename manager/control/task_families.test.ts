@@ -4,8 +4,8 @@ import { MAX_FAMILIES } from '../../shared/protocol/task_stream.ts';
 import { task } from '../../test/support/objects.ts';
 import { TaskFamilies } from './task_families.ts';
 
-const [web, db] = [task({ serviceId: 'web' }), task({ serviceId: 'db' })];
-const large = task({ labels: { rules: 'x'.repeat(200_000) } });
+const [web, db] = [task({ id: 't', serviceId: 'web' }), task({ id: 't', serviceId: 'db' })];
+const large = task({ id: 't', labels: { rules: 'x'.repeat(200_000) } });
 
 function listed(families: TaskFamilies, tasks: readonly Task[]): string[] {
   return [...families.messagesOf(tasks)].flat().map(({ kind, family }) => `${kind} ${family}`);

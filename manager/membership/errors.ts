@@ -20,6 +20,15 @@ export function outdatedJoin(address: string): SkeinError {
   );
 }
 
+/** The node could not read the cluster's compact log. */
+export function earlierRelease(name: string): SkeinError {
+  return new SkeinError(
+    'invalid',
+    'earlier-release',
+    `the log of this cluster needs a later release on every manager: upgrade ${name} first`,
+  );
+}
+
 /** A node may only make membership calls for itself. */
 export function notYourNode(nodeId: string): SkeinError {
   return new SkeinError('denied', 'not-your-node', `this certificate may not speak for node ${nodeId}`);

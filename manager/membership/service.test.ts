@@ -8,7 +8,7 @@ import { systemRandom } from '../../shared/random.ts';
 import { toLeader } from '../../shared/rpc/forward.ts';
 import { raftMembershipMethods } from '../../shared/wire/methods/raft_membership.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
-import { node } from '../../test/support/objects.ts';
+import { cluster as clusterObject, node } from '../../test/support/objects.ts';
 import { waitingForLeader } from '../leader/leader_wait.ts';
 import { TestCluster, until } from '../raft/test/cluster.ts';
 import { MembershipService } from './service.ts';
@@ -79,8 +79,9 @@ async function joining() {
   const service = new MembershipService({ store, raft, random: systemRandom, log: silentLogger, probe });
   const peer = { kind: 'node', nodeId, role: 'manager', clusterId: 'c', address: '127.0.0.1' } as const;
   return {
-    join: (attempt: string) =>
-      service.join({ address, attempt }, { peer, signal: new AbortController().signal }),
+    store,
+    join: (attempt: string, readsCompactLog = false) =>
+      service.join({ address, attempt, readsCompactLog }, { peer, signal: new AbortController().signal }),
     members: () => raft.status().members.map(({ raftId }) => raftId),
   };
 }
@@ -95,5 +96,14 @@ it('keeps a member when an earlier call of its node to join arrives late', async
 it('admits a manager whose call came through an earlier release, and so has no name', async () => {
   const { join, members } = await joining();
   const { raftId } = await join('');
+  expect(members()).toEqual([1, raftId]);
+});
+
+it('admits to a compact log only a manager that reads it', async () => {
+  const { store, join, members } = await joining();
+  await store.update((tx) => tx.create('cluster', clusterObject({ hasCompactLog: true })));
+  await expect(join('second')).rejects.toMatchObject({ code: 'earlier-release' });
+  expect(members()).toEqual([1]);
+  const { raftId } = await join('second', true);
   expect(members()).toEqual([1, raftId]);
 });

@@ -10,7 +10,8 @@ import { SkeinError } from '../../shared/errors.ts';
 import { leaderMoved } from '../../shared/rpc/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { Store } from '../store/api.ts';
-import { notAManager, notYourNode, outdatedJoin, unreachableMember } from './errors.ts';
+import { hasCompactLog } from '../store/siblings.ts';
+import { earlierRelease, notAManager, notYourNode, outdatedJoin, unreachableMember } from './errors.ts';
 
 export interface MembershipServiceDependencies {
   readonly store: Store;
@@ -42,6 +43,9 @@ export class MembershipService implements RaftMembershipService {
     const node = store.view.get('node', nodeId);
     if (node === undefined || node.spec.desiredRole !== 'manager') {
       throw notAManager(nodeId);
+    }
+    if (!request.readsCompactLog && hasCompactLog(store.view)) {
+      throw earlierRelease(node.description?.hostname ?? context.peer.address);
     }
     const address = reachableAddress(request.address, context.peer.address);
     const { joinAttempt } = await probe(address, nodeId, context.signal).catch((error: unknown) => {

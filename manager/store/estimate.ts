@@ -1,11 +1,13 @@
 // Estimates the encoded size of a value. It is cheap, so most transactions need not be encoded just to be measured.
-import { isPlain, oncePerSiblings } from '../../shared/model/task_parts.ts';
+import { isPlain, type OwnPart, oncePerSiblings } from '../../shared/model/task_parts.ts';
 import type { RecordedChange } from './codec.ts';
 
 /** Tag, length and the longest varint of a number: the size of a field without its text. */
 const BYTES_PER_FIELD = 12;
 /** A UTF-16 unit takes at most three bytes in UTF-8. */
 const BYTES_PER_CHARACTER = 3;
+/** The fields of a task in short, and the messages around them. */
+const SIBLING_FIELDS = 16;
 
 /** A rough upper limit for a plain value, in bytes. Field names count as text, because map keys are text. */
 function estimateBytes(value: unknown): number {
@@ -26,15 +28,23 @@ function estimateBytes(value: unknown): number {
   return total;
 }
 
-const estimateSibling = oncePerSiblings((task) =>
+const estimateShared = oncePerSiblings((task) =>
   estimateBytes({ ...task, id: '', name: '', nodeId: '', status: undefined, networks: undefined }),
 );
 
 export function estimateChange(change: RecordedChange): number {
+  if ('sibling' in change) {
+    return (
+      SIBLING_FIELDS * BYTES_PER_FIELD + estimateBytes(change.sibling.like) + estimateOwn(change.sibling.own)
+    );
+  }
   if (change.action === 'remove' || change.table !== 'task' || !isPlain(change.object)) {
     return estimateBytes(change);
   }
-  const { id, name, nodeId, status, networks } = change.object;
+  return estimateShared(change.object) + estimateOwn(change.object);
+}
+
+function estimateOwn({ id, name, nodeId, status, networks }: OwnPart): number {
   const texts = (id.length + name.length + nodeId.length) * BYTES_PER_CHARACTER;
-  return estimateSibling(change.object) + texts + estimateBytes(status) + estimateBytes(networks);
+  return texts + estimateBytes(status) + estimateBytes(networks);
 }

@@ -2,6 +2,8 @@
 import type { WriteTransaction } from './api.ts';
 import type { RecordedChange } from './codec.ts';
 import type { Touched } from './overlay.ts';
+import { hasCompactLog, Siblings } from './siblings.ts';
+import type { Source } from './source.ts';
 
 /**
  * Transactions in one entry. A larger group saves little more. All callers of a group are answered together, so
@@ -48,12 +50,23 @@ export function hasRoom(group: Group): boolean {
   return group.changes < MAX_BATCH_CHANGES && group.executed.length < MAX_GROUP_TRANSACTIONS;
 }
 
-export function toChange(touched: Touched): RecordedChange {
+/** @param base the state on which the transaction ran */
+export function toChanges(touched: readonly Touched[], base: Source): readonly RecordedChange[] {
+  const isCompact = touched.some(({ table }) => table === 'task') && hasCompactLog(base);
+  const siblings = isCompact ? new Siblings() : undefined;
+  return touched.map((one) => toChange(one, siblings));
+}
+
+function toChange(touched: Touched, siblings: Siblings | undefined): RecordedChange {
   const { table, id, before, after } = touched;
   if (after === undefined) {
     return { action: 'remove', table, id };
   }
   const action = before === undefined ? 'create' : 'update';
+  const sibling = table === 'task' ? siblings?.shorten(after, before) : undefined;
+  if (sibling !== undefined) {
+    return { action, table: 'task', sibling };
+  }
   // Table and object match, but the compiler cannot see that.
   return { action, table, object: after } as RecordedChange;
 }

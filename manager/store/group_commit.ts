@@ -8,7 +8,7 @@ import { MAX_ENTRY_BYTES, type WriteTransaction } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
 import { droppedWithGroup, notEncodable, storeBusy, transactionTooLarge } from './errors.ts';
 import { estimateChange } from './estimate.ts';
-import { type Executed, type Group, hasRoom, type Settled, toChange, type Waiting } from './group.ts';
+import { type Executed, type Group, hasRoom, type Settled, toChanges, type Waiting } from './group.ts';
 import { Overlay } from './overlay.ts';
 import { type Flight, Pipeline } from './pipeline.ts';
 import type { Source } from './source.ts';
@@ -264,7 +264,7 @@ export class GroupCommit {
       caller.run(tx);
       const touched = tx.overlay.touched();
       if (touched.length > 0) {
-        const changes = touched.map(toChange);
+        const changes = toChanges(touched, overlay);
         const bytes = this.measure(group.now, changes);
         this.admit(group, { caller, now: group.now, touched, changes, bytes }, overlay);
         return;

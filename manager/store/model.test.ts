@@ -11,7 +11,7 @@ import type { Task } from '../../shared/model/task.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { storeCodec } from '../../shared/wire/store.ts';
 import type { ReadView, WriteTransaction } from './api.ts';
-import type { SnapshotRecord } from './codec.ts';
+import type { ObjectRecord } from './codec.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';
 import { ReplicatedStore } from './store.ts';
 import { counted, NO_TASKS } from './task_counts.ts';
@@ -248,7 +248,7 @@ test.each([
 
 test('a follower and a restored member have exactly the objects of the leader', async () => {
   const record = fc.oneof(
-    ...TABLE_NAMES.map((table) => objects[table].map((object) => ({ table, object }) as SnapshotRecord)),
+    ...TABLE_NAMES.map((table) => objects[table].map((object) => ({ table, object }) as ObjectRecord)),
   );
   const property = fc.asyncProperty(fc.array(record, { maxLength: 8 }), async (records) => {
     const log: { index: number; data: Uint8Array }[] = [];
@@ -308,7 +308,7 @@ test.each([
   ['of another kind', (bytes: Uint8Array) => bytes.map((byte, at) => (at === 0 ? byte ^ 1 : byte))],
   [
     'of a newer version',
-    (bytes: Uint8Array) => bytes.map((byte, at) => (at === 'skein-store-'.length ? byte + 1 : byte)),
+    (bytes: Uint8Array) => bytes.map((byte, at) => (at === 'skein-store-'.length ? byte + 2 : byte)),
     'snapshot-newer',
   ],
 ])('a snapshot %s is refused and the state kept', async (_what, spoil, code = 'bad-snapshot') => {

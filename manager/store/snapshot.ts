@@ -3,14 +3,17 @@
 import { ExactReader } from '../../shared/async/exact_reader.ts';
 import { assert, errorMessage, type SkeinError } from '../../shared/errors.ts';
 import type { TableName, Tables } from './api.ts';
-import type { SnapshotRecord, StoreCodec } from './codec.ts';
+import type { ObjectRecord, StoreCodec } from './codec.ts';
 import { badSnapshot, newerSnapshot } from './errors.ts';
 import { deepFreeze } from './freeze.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';
+import { hasCompactLog, Siblings, wholeTask } from './siblings.ts';
 import { State } from './state.ts';
 
-const VERSION = 1;
-const MAGIC = new TextEncoder().encode(`skein-store-${VERSION}\n`);
+/** Version 2 may have tasks in short (`siblings.ts`). A cluster without a compact log still writes version 1. */
+const VERSION = 2;
+const COMPACT_MAGIC = new TextEncoder().encode(`skein-store-${VERSION}\n`);
+const MAGIC = new TextEncoder().encode('skein-store-1\n');
 /** Raft's limit for one chunk of a snapshot. */
 const MAX_CHUNK_BYTES = 64 * 1024;
 /** No object is larger than a raft entry of 1.5 MiB, so a larger record is damaged. */
@@ -20,7 +23,8 @@ const LENGTH_BYTES = 4;
 /** Freezes the present tables, and encodes them as the reader asks for chunks. */
 export function writeSnapshot(state: State, codec: StoreCodec): Iterable<Uint8Array> {
   const frozen = TABLE_NAMES.map((table) => ({ table, objects: state.freeze(table) }));
-  return { [Symbol.iterator]: () => chunked(pieces(frozen, codec)) };
+  const isCompact = hasCompactLog(state);
+  return { [Symbol.iterator]: () => chunked(pieces(frozen, codec, isCompact)) };
 }
 
 interface FrozenTable {
@@ -28,13 +32,20 @@ interface FrozenTable {
   readonly objects: Iterable<Tables[TableName]>;
 }
 
-function* pieces(frozen: readonly FrozenTable[], codec: StoreCodec): Generator<Uint8Array, void, undefined> {
-  yield MAGIC;
+function* pieces(
+  frozen: readonly FrozenTable[],
+  codec: StoreCodec,
+  isCompact: boolean,
+): Generator<Uint8Array, void, undefined> {
+  yield isCompact ? COMPACT_MAGIC : MAGIC;
+  const siblings = new Siblings();
   let count = 0;
   for (const { table, objects } of frozen) {
     for (const object of objects) {
       // Table and object match, but the compiler cannot see that.
-      const bytes = codec.encodeRecord({ table, object } as SnapshotRecord);
+      const whole = { table, object } as ObjectRecord;
+      const sibling = isCompact && whole.table === 'task' ? siblings.shorten(whole.object) : undefined;
+      const bytes = codec.encodeRecord(sibling === undefined ? whole : { table: 'task', sibling });
       assert(bytes.length > 0 && bytes.length <= MAX_RECORD_BYTES, `a record of ${bytes.length} bytes`);
       yield uint32(bytes.length);
       yield bytes;
@@ -81,7 +92,7 @@ function* chunked(parts: Iterable<Uint8Array>): Generator<Uint8Array, void, unde
 export async function readSnapshot(chunks: AsyncIterable<Uint8Array>, codec: StoreCodec): Promise<State> {
   const reader = new ExactReader(chunks, () => badSnapshot('it is cut off'));
   const magic = await reader.take(MAGIC.length);
-  if (Buffer.compare(magic, MAGIC) !== 0) {
+  if (Buffer.compare(magic, MAGIC) !== 0 && Buffer.compare(magic, COMPACT_MAGIC) !== 0) {
     throw unknownMagic(magic);
   }
   const state = new State();
@@ -94,7 +105,7 @@ export async function readSnapshot(chunks: AsyncIterable<Uint8Array>, codec: Sto
     if (length > MAX_RECORD_BYTES) {
       throw badSnapshot(`record ${count} claims ${length} bytes`);
     }
-    insert(state, decode(await reader.take(length), count, codec));
+    insert(state, decode(await reader.take(length), count, codec, state));
   }
 }
 
@@ -106,9 +117,10 @@ function unknownMagic(magic: Uint8Array): SkeinError {
     : badSnapshot('its first line is not that of a snapshot');
 }
 
-function decode(bytes: Uint8Array, count: number, codec: StoreCodec): SnapshotRecord {
+function decode(bytes: Uint8Array, count: number, codec: StoreCodec, state: State): ObjectRecord {
   try {
-    return codec.decodeRecord(bytes);
+    const record = codec.decodeRecord(bytes);
+    return 'sibling' in record ? { table: 'task', object: wholeTask(record.sibling, state) } : record;
   } catch (cause) {
     throw badSnapshot(`record ${count}: ${errorMessage(cause)}`, cause);
   }

@@ -256,7 +256,7 @@ describe('group commit', () => {
 
   test('an object that cannot be encoded fails its writer; the others in its entry may retry', async () => {
     const encodeBatch: typeof jsonCodec.encodeBatch = (batch) => {
-      if (batch.changes.some((change) => change.action === 'create' && change.object.id === 'bad')) {
+      if (batch.changes.some((change) => 'object' in change && change.object.id === 'bad')) {
         throw new Error('no bytes for this');
       }
       return jsonCodec.encodeBatch(batch);

@@ -19,6 +19,7 @@ import type {
 } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
 import { GroupCommit, type Proposer } from './group_commit.ts';
+import { wholeTask } from './siblings.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
 import { StoreTime } from './store_time.ts';
@@ -124,6 +125,10 @@ function applyBatch(state: State, index: number, batch: StoreBatch): Commit {
 function applyChange(state: State, version: number, time: number, change: RecordedChange): StoreChange {
   if (change.action === 'remove') {
     return applyRemoval(state, change.table, change.id);
+  }
+  if ('sibling' in change) {
+    const object = wholeTask(change.sibling, state);
+    return applyWrite(state, version, time, { action: change.action, table: 'task', object });
   }
   return applyWrite(state, version, time, change);
 }

@@ -113,4 +113,6 @@ export interface Cluster {
    * networks.
    */
   readonly networkKeys?: NetworkKeyring;
+  /** Log entries and snapshots may have tasks in the form `Sibling`, which earlier releases cannot read. */
+  readonly hasCompactLog?: true;
 }

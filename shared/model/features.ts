@@ -33,6 +33,8 @@ const FEATURES = [
   'endpoint-options',
   // Rotation of the root certificate.
   'root-rotation',
+  // Log entries and snapshots that have each spec once. Only managers need it.
+  'compact-log',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -1,5 +1,6 @@
 // The two parts of a task: its own fields, and those that it shares with its siblings. Siblings are the tasks that were
 // made from one version of a service. Work on the shared part is done once for all of them.
+import type { Id } from './meta.ts';
 import type { ContainerTask, Task, TaskStatus } from './task.ts';
 
 export type OwnPart = Pick<
@@ -8,6 +9,12 @@ export type OwnPart = Pick<
 >;
 
 export type SharedPart = Omit<ContainerTask, keyof OwnPart | 'replaces' | 'namedResources'>;
+
+/** A task in short: it has the shared part of the stored task `like`. That may be its own earlier version. */
+export interface Sibling {
+  readonly like: Id;
+  readonly own: OwnPart;
+}
 
 /** Shared parts that are remembered for one spec. They differ in their labels, or before and after allocation. */
 const MAX_PARTS_PER_SPEC = 8;

@@ -15,6 +15,8 @@ export interface RaftJoinRequest {
   readonly address: string;
   /** Names this call. Empty from or through an earlier release. */
   readonly attempt: string;
+  /** See `Cluster.hasCompactLog`. */
+  readonly readsCompactLog: boolean;
 }
 
 export interface RaftJoinResponse {

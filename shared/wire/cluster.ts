@@ -130,6 +130,7 @@ export function encodeCluster(cluster: Cluster): Encoded<Cluster__Output> {
     dataPathPort: cluster.dataPathPort,
     unlockKey: cluster.unlockKey,
     networkKeys: cluster.networkKeys && encodeKeyring(cluster.networkKeys),
+    hasCompactLog: cluster.hasCompactLog,
   };
 }
 
@@ -148,5 +149,6 @@ export function decodeCluster(wire: Cluster__Output): Cluster {
     dataPathPort: integer(wire.dataPathPort, 'Cluster.data_path_port'),
     unlockKey: wire.unlockKey,
     ...(wire.networkKeys ? { networkKeys: decodeKeyring(wire.networkKeys) } : {}),
+    ...(wire.hasCompactLog === true && { hasCompactLog: true }),
   };
 }

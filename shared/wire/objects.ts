@@ -30,6 +30,7 @@ const NONE: Encoded<StoreObject__Output> = {
   secret: undefined,
   config: undefined,
   volume: undefined,
+  sibling: undefined,
 };
 
 function objectCodec<Table extends TableName, Output>(

@@ -168,7 +168,7 @@ const manager: Cases<typeof managerMethods> = {
 
 const membership: Cases<typeof raftMembershipMethods> = {
   join: [
-    record({ address: some, attempt: values.text }),
+    record({ address: some, attempt: values.text, readsCompactLog: fc.boolean() }),
     record({
       raftId: values.count,
       members: list(

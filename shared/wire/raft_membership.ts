@@ -27,10 +27,11 @@ export function decodeMember(wire: RaftMember__Output): RaftMember {
 
 export const joinRequest = bytesCodec(
   messages.message('RaftJoinRequest'),
-  (request: RaftJoinRequest) => ({ address: request.address, attempt: request.attempt }),
+  ({ address, attempt, readsCompactLog }: RaftJoinRequest) => ({ address, attempt, readsCompactLog }),
   (wire): RaftJoinRequest => ({
     address: nonEmpty(wire.address, 'RaftJoinRequest.address'),
     attempt: wire.attempt,
+    readsCompactLog: wire.readsCompactLog,
   }),
 );
 

@@ -2,16 +2,19 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { objects } from '../../test/support/arbitraries.ts';
+import { ownPart } from '../../test/support/sibling_arbitraries.ts';
 import { id, time } from '../../test/support/value_arbitraries.ts';
 import { TABLE_NAMES } from '../model/objects.ts';
 import type { TableObject } from './objects.ts';
 import { messages } from './messages.ts';
 import { storeCodec } from './store.ts';
-import type { BatchChange } from './store.ts';
+import type { BatchChange, StoreRecord } from './store.ts';
 
 const table = fc.constantFrom(...TABLE_NAMES);
 const record = fc.oneof(
   ...TABLE_NAMES.map((name) => objects[name].map((object) => ({ table: name, object }) as TableObject)),
+  ownPart.map((own): StoreRecord => ({ table: 'task', sibling: { like: own.id, own } })),
+  fc.tuple(id, ownPart).map(([like, own]): StoreRecord => ({ table: 'task', sibling: { like, own } })),
 );
 const change: fc.Arbitrary<BatchChange> = fc.oneof(
   record.map((object): BatchChange => ({ action: 'create', ...object })),

@@ -1,29 +1,26 @@
 // Bytes of what raft replicates: batches of changes, and the records of a snapshot. Framing the records of
 // a snapshot is the store's work.
 import type { Id } from '../model/meta.ts';
-import type { ModelObjects, TableName } from '../model/objects.ts';
-import { decodeTime, encodeTime, enumCodec, malformed, nonEmpty } from './fields.ts';
+import type { TableName } from '../model/objects.ts';
+import type { OwnPart, Sibling } from '../model/task_parts.ts';
+import { decodeTime, encodeTime, enumCodec, malformed, nonEmpty, required } from './fields.ts';
 import type { StoreChange__Output } from './generated/skein/v1/StoreChange.ts';
+import type { StoreObject__Output } from './generated/skein/v1/StoreObject.ts';
 import type { StoreTable__Output } from './generated/skein/v1/StoreTable.ts';
 import { messages } from './messages.ts';
 import type { TableObject } from './objects.ts';
 import { fromStoreObject, toStoreObject } from './objects.ts';
-import type { Encoded } from './schema.ts';
-import { bytesCodec } from './schema.ts';
 import { FieldReader } from './field_reader.ts';
 import { type FieldWriter, written } from './field_writer.ts';
 import { keptBytes } from './kept_bytes.ts';
-import { readTask, writeTask } from './task_bytes.ts';
+import { decodeOwnPart } from './task.ts';
+import { readOwnPart, readTask, writeOwnPart, writeTask } from './task_bytes.ts';
 
-/** One change of a batch; an update carries the whole new object. */
+/** A whole object, or a task in short. */
+export type StoreRecord = TableObject | { readonly table: 'task'; readonly sibling: Sibling };
+
 export type BatchChange =
-  | {
-      readonly [Table in TableName]: {
-        readonly action: 'create' | 'update';
-        readonly table: Table;
-        readonly object: ModelObjects[Table];
-      };
-    }[TableName]
+  | ({ readonly action: 'create' | 'update' } & StoreRecord)
   | { readonly action: 'remove'; readonly table: TableName; readonly id: Id };
 
 /** Changes applied in order as one unit, under the leader's stamp (epoch ms, kept to the microsecond). */
@@ -44,25 +41,22 @@ const storeTable = enumCodec<StoreTable__Output, TableName>()({
   STORE_TABLE_VOLUME: 'volume',
 });
 
-const NONE: Encoded<StoreChange__Output> = { create: undefined, update: undefined, remove: undefined };
+function siblingRecord(like: Id, own: OwnPart): StoreRecord {
+  return { table: 'task', sibling: { like: like === '' ? own.id : like, own } };
+}
 
-function encodeChange(change: BatchChange): Encoded<StoreChange__Output> {
-  switch (change.action) {
-    case 'create':
-      return { ...NONE, create: toStoreObject(change.table, change.object) };
-    case 'update':
-      return { ...NONE, update: toStoreObject(change.table, change.object) };
-    case 'remove':
-      return { ...NONE, remove: { table: storeTable.encode(change.table), id: change.id } };
-  }
+function decodeObject(wire: StoreObject__Output): StoreRecord {
+  return wire.sibling
+    ? siblingRecord(wire.sibling.like, decodeOwnPart(required(wire.sibling.own, 'SiblingTask.own')))
+    : fromStoreObject(wire);
 }
 
 function decodeChange(wire: StoreChange__Output): BatchChange {
   if (wire.create) {
-    return { action: 'create', ...fromStoreObject(wire.create) };
+    return { action: 'create', ...decodeObject(wire.create) };
   }
   if (wire.update) {
-    return { action: 'update', ...fromStoreObject(wire.update) };
+    return { action: 'update', ...decodeObject(wire.update) };
   }
   if (wire.remove) {
     const table = storeTable.decode(wire.remove.table, 'RemovedObject.table');
@@ -74,16 +68,12 @@ function decodeChange(wire: StoreChange__Output): BatchChange {
 // Field numbers of store.proto and objects.proto. The messages around a task are framed by hand, for `task_bytes.ts`.
 const BATCH = { timestamp: 1, changes: 2 };
 const CHANGE = { create: 1, update: 2 };
-const OBJECT = { task: 4 };
+const OBJECT = { task: 4, sibling: 9 };
+const SIBLING = { like: 1, own: 2 };
 
 const batchMessage = messages.message('StoreBatch');
-const changeBytes = bytesCodec(messages.message('StoreChange'), encodeChange, decodeChange);
-
-const recordBytes = bytesCodec(
-  messages.message('StoreObject'),
-  (record: TableObject) => toStoreObject(record.table, record.object),
-  fromStoreObject,
-);
+const changeMessage = messages.message('StoreChange');
+const objectMessage = messages.message('StoreObject');
 
 function encodeBatch(batch: ChangeBatch): Uint8Array {
   return keptBytes(written((writer) => writeBatch(writer, batch)));
@@ -93,12 +83,13 @@ function writeBatch(writer: FieldWriter, batch: ChangeBatch): void {
   writer.integer(BATCH.timestamp, encodeTime(batch.timestampMs));
   for (const change of batch.changes) {
     const start = writer.open(BATCH.changes);
-    if (change.action !== 'remove' && change.table === 'task') {
-      const object = writer.open(CHANGE[change.action]);
-      writeTask(writer, OBJECT.task, change.object);
-      writer.close(object);
+    if (change.action === 'remove') {
+      const remove = { table: storeTable.encode(change.table), id: change.id };
+      writer.fields(changeMessage.encode({ create: undefined, update: undefined, remove }));
     } else {
-      writer.fields(changeBytes.encode(change));
+      const object = writer.open(CHANGE[change.action]);
+      writeRecord(writer, change);
+      writer.close(object);
     }
     writer.close(start);
   }
@@ -121,23 +112,46 @@ function decodeBatch(bytes: Uint8Array): ChangeBatch {
 function readChange(reader: FieldReader): BatchChange {
   const action = reader.has(CHANGE.create) ? 'create' : 'update';
   const object = reader.message(CHANGE[action]);
-  const task = object.message(OBJECT.task);
-  return reader.isDone && object.isDone
-    ? { action, table: 'task', object: readTask(task) }
-    : changeBytes.decode(reader.bytes);
+  return reader.isDone ? { action, ...readRecord(object) } : decodeChange(changeMessage.decode(reader.bytes));
 }
 
-function encodeRecord(record: TableObject): Uint8Array {
-  if (record.table !== 'task') {
-    return recordBytes.encode(record);
+function writeRecord(writer: FieldWriter, record: StoreRecord): void {
+  if ('sibling' in record) {
+    const { like, own } = record.sibling;
+    const start = writer.open(OBJECT.sibling);
+    writer.text(SIBLING.like, like === own.id ? '' : like);
+    writeOwnPart(writer, SIBLING.own, own);
+    writer.close(start);
+  } else if (record.table === 'task') {
+    writeTask(writer, OBJECT.task, record.object);
+  } else {
+    writer.fields(objectMessage.encode(toStoreObject(record.table, record.object)));
   }
-  return written((writer) => writeTask(writer, OBJECT.task, record.object));
 }
 
-function decodeRecord(bytes: Uint8Array): TableObject {
-  const reader = new FieldReader(bytes);
+function readRecord(reader: FieldReader): StoreRecord {
+  const record = reader.has(OBJECT.sibling) ? readSibling(reader) : readWholeTask(reader);
+  return record ?? decodeObject(objectMessage.decode(reader.bytes));
+}
+
+function readWholeTask(reader: FieldReader): StoreRecord | undefined {
   const task = reader.message(OBJECT.task);
-  return reader.isDone ? { table: 'task', object: readTask(task) } : recordBytes.decode(bytes);
+  return reader.isDone ? { table: 'task', object: readTask(task) } : undefined;
+}
+
+function readSibling(reader: FieldReader): StoreRecord | undefined {
+  const sibling = reader.message(OBJECT.sibling);
+  const like = sibling.text(SIBLING.like);
+  const own = readOwnPart(sibling.message(SIBLING.own));
+  return own !== undefined && sibling.isDone && reader.isDone ? siblingRecord(like, own) : undefined;
+}
+
+function encodeRecord(record: StoreRecord): Uint8Array {
+  return written((writer) => writeRecord(writer, record));
+}
+
+function decodeRecord(bytes: Uint8Array): StoreRecord {
+  return readRecord(new FieldReader(bytes));
 }
 
 /** What the store asks of a byte format; decoding throws `malformed-message`. */

@@ -57,11 +57,18 @@ function writeFields(writer: FieldWriter, task: Task): void {
     writer.fields(anyTask.encode(task));
     return;
   }
-  writeOwnPart(writer, task);
+  writeOwnFields(writer, task);
   writer.fields(sharedBytes(task));
 }
 
-export function writeOwnPart(writer: FieldWriter, task: OwnPart): void {
+/** A message `Task` without the shared part. */
+export function writeOwnPart(writer: FieldWriter, field: number, task: OwnPart): void {
+  const start = writer.open(field);
+  writeOwnFields(writer, task);
+  writer.close(start);
+}
+
+function writeOwnFields(writer: FieldWriter, task: OwnPart): void {
   writer.text(TASK.id, task.id);
   const meta = writer.open(TASK.meta);
   // The store's provisional versions are negative.
@@ -130,7 +137,7 @@ const remembered = { parts: new Map<string, SharedPart>(), bytes: 0 };
 
 /** Throws `malformed-message`. */
 export function readTask(reader: FieldReader): Task {
-  const own = readOwnPart(reader);
+  const own = readOwnFields(reader);
   const rest = reader.rest();
   if (own === undefined || !reader.isDone) {
     return anyTask.decode(reader.bytes);
@@ -159,6 +166,11 @@ function remember(key: string, part: SharedPart): void {
 
 /** Undefined if the fields do not come as `writeOwnPart` writes them. */
 export function readOwnPart(reader: FieldReader): OwnPart | undefined {
+  const own = readOwnFields(reader);
+  return reader.isDone ? own : undefined;
+}
+
+function readOwnFields(reader: FieldReader): OwnPart | undefined {
   const id = reader.text(TASK.id);
   const inner = reader.message(TASK.meta);
   const meta = {

@@ -39,9 +39,7 @@ function writeListed(writer: FieldWriter, { kind, family, task }: ListedTask): v
   if (kind === 'whole') {
     writeTask(writer, LISTED.whole, task);
   } else {
-    const inner = writer.open(LISTED.sibling);
-    writeOwnPart(writer, task);
-    writer.close(inner);
+    writeOwnPart(writer, LISTED.sibling, task);
   }
   writer.close(start);
 }
@@ -68,9 +66,8 @@ function readListed(reader: FieldReader): ListedTask | undefined {
   if (reader.has(LISTED.whole)) {
     return { kind: 'whole', family, task: readTask(reader.message(LISTED.whole)) };
   }
-  const inner = reader.message(LISTED.sibling);
-  const task = readOwnPart(inner);
-  return task !== undefined && inner.isDone ? { kind: 'sibling', family, task } : undefined;
+  const task = readOwnPart(reader.message(LISTED.sibling));
+  return task && { kind: 'sibling', family, task };
 }
 
 function decodeBySchema(bytes: Uint8Array): ListedTask[] {

@@ -9,12 +9,13 @@ import { POLICY_PREFIX } from '../../shared/container/host_access.ts';
 import { Cluster, WEB_IMAGE } from './support/cluster.ts';
 import { NPM_ENV } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, projectRoot } from './support/lab.ts';
+import { type Host, lab, logOf, projectRoot } from './support/lab.ts';
 import { service } from './support/services.ts';
 
 const FIRST_RELEASE = '7555174';
 /** Its packages are installed and its sources built, on a machine at work. */
 const BUILD_LIMIT_MS = 400_000;
+const MANY_TASKS = 1_100;
 
 /** False in a source tree without its history. */
 function hasFirstRelease(): boolean {
@@ -111,6 +112,15 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     }
   };
 
+  const hasMany = (host: Host) =>
+    eventually(
+      'all tasks are listed',
+      20_000,
+      async () => (await cluster.on(host).tasks('many')).length === MANY_TASKS,
+    );
+  const isLogCompact = async () =>
+    (await Promise.all(cluster.hosts.map((host) => logOf(host)))).join().includes('the log is compact');
+
   /** The old leader comes back as a follower. */
   const loseLeadership = async (leader: Host, witness: Host): Promise<void> => {
     await lab.stop(leader);
@@ -150,7 +160,19 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
 
     await upgrade(second);
     await loseLeadership(leader, first);
+    // Enough tasks for a compact log, which the old follower could not read. No node takes them.
+    await cluster.on(first).createService({
+      Name: 'many',
+      Mode: { Replicated: { Replicas: MANY_TASKS } },
+      TaskTemplate: {
+        ContainerSpec: { Image: WEB_IMAGE },
+        Placement: { Constraints: ['node.labels.no==node'] },
+      },
+    });
+    await hasMany(first);
     await serves(leader, 'old-follower');
+    await hasMany(leader);
+    expect(await isLogCompact()).toBe(false);
     const gated: Requests = {
       'data-versions': await changed('/configs/site', { Data: 'Yg==' }),
       ...newParts(leader),
@@ -158,6 +180,7 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     await expectRefusals(first, { ...gated, privileges: await allowDevices() });
 
     await upgrade(leader);
+    await eventually('the log is compact', 20_000, isLogCompact);
     await serves(leader, 'all-new');
     expect(await containersOf('kept')).toEqual(before);
     for (const [what, [method, path, body]] of Object.entries({

@@ -289,8 +289,9 @@ export const cluster: Arbitrary<Cluster> = record<Cluster>(
     dataPathPort: amount,
     unlockKey: fc.string(),
     networkKeys: keyring,
+    hasCompactLog: fc.constant(true),
   },
-  ['networkKeys'],
+  ['networkKeys', 'hasCompactLog'],
 );
 
 const nodeRole = fc.constantFrom('worker' as const, 'manager' as const);

@@ -111,6 +111,7 @@ import type { ServiceResponse as _skein_v1_ServiceResponse, ServiceResponse__Out
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceStatusCounts as _skein_v1_ServiceStatusCounts, ServiceStatusCounts__Output as _skein_v1_ServiceStatusCounts__Output } from './skein/v1/ServiceStatusCounts.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
+import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from './skein/v1/SiblingTask.ts';
 import type { SigningCa as _skein_v1_SigningCa, SigningCa__Output as _skein_v1_SigningCa__Output } from './skein/v1/SigningCa.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
 import type { StreamTasksRequest as _skein_v1_StreamTasksRequest, StreamTasksRequest__Output as _skein_v1_StreamTasksRequest__Output } from './skein/v1/StreamTasksRequest.ts';
@@ -279,6 +280,7 @@ export interface ProtoGrpcType {
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceStatusCounts: MessageTypeDefinition<_skein_v1_ServiceStatusCounts, _skein_v1_ServiceStatusCounts__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
+      SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
       SigningCa: MessageTypeDefinition<_skein_v1_SigningCa, _skein_v1_SigningCa__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       StreamTasksRequest: MessageTypeDefinition<_skein_v1_StreamTasksRequest, _skein_v1_StreamTasksRequest__Output>

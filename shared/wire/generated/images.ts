@@ -117,6 +117,7 @@ import type { ServiceMode as _skein_v1_ServiceMode, ServiceMode__Output as _skei
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
 import type { SessionInfo as _skein_v1_SessionInfo, SessionInfo__Output as _skein_v1_SessionInfo__Output } from './skein/v1/SessionInfo.ts';
+import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from './skein/v1/SiblingTask.ts';
 import type { StatusAck as _skein_v1_StatusAck, StatusAck__Output as _skein_v1_StatusAck__Output } from './skein/v1/StatusAck.ts';
 import type { StatusReport as _skein_v1_StatusReport, StatusReport__Output as _skein_v1_StatusReport__Output } from './skein/v1/StatusReport.ts';
 import type { StatusUpdate as _skein_v1_StatusUpdate, StatusUpdate__Output as _skein_v1_StatusUpdate__Output } from './skein/v1/StatusUpdate.ts';
@@ -286,6 +287,7 @@ export interface ProtoGrpcType {
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SessionInfo: MessageTypeDefinition<_skein_v1_SessionInfo, _skein_v1_SessionInfo__Output>
+      SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
       StatusAck: MessageTypeDefinition<_skein_v1_StatusAck, _skein_v1_StatusAck__Output>
       StatusReport: MessageTypeDefinition<_skein_v1_StatusReport, _skein_v1_StatusReport__Output>
       StatusUpdate: MessageTypeDefinition<_skein_v1_StatusUpdate, _skein_v1_StatusUpdate__Output>

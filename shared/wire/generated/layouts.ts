@@ -117,6 +117,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [8,"dataPathPort","int64","plain"],
     [9,"unlockKey","string","plain"],
     [10,"networkKeys","NetworkKeyring","optional"],
+    [11,"hasCompactLog","bool","optional"],
   ],
   ClusterEvent: [
     [1,"type","EventType","plain"],
@@ -786,6 +787,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
   RaftJoinRequest: [
     [1,"address","string","plain"],
     [2,"attempt","string","plain"],
+    [3,"readsCompactLog","bool","plain"],
   ],
   RaftJoinResponse: [
     [1,"raftId","uint64","plain"],
@@ -1007,6 +1009,10 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [5,"dataPathPort","int64","plain"],
     [6,"rootCertPem","string","plain"],
   ],
+  SiblingTask: [
+    [1,"like","string","plain"],
+    [2,"own","Task","plain"],
+  ],
   SigningCa: [
     [1,"certPem","string","plain"],
     [2,"keyPem","string","plain"],
@@ -1040,6 +1046,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [6,"secret","Secret","optional","variant"],
     [7,"config","Config","optional","variant"],
     [8,"volume","Volume","optional","variant"],
+    [9,"sibling","SiblingTask","optional"],
   ],
   StreamTasksRequest: [
     [1,"filters","FilterValues","map"],

@@ -77,6 +77,7 @@ import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service
 import type { ServiceMode as _skein_v1_ServiceMode, ServiceMode__Output as _skein_v1_ServiceMode__Output } from './skein/v1/ServiceMode.ts';
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
+import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from './skein/v1/SiblingTask.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
@@ -195,6 +196,7 @@ export interface ProtoGrpcType {
       ServiceMode: MessageTypeDefinition<_skein_v1_ServiceMode, _skein_v1_ServiceMode__Output>
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
+      SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>

@@ -78,6 +78,7 @@ import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service
 import type { ServiceMode as _skein_v1_ServiceMode, ServiceMode__Output as _skein_v1_ServiceMode__Output } from './skein/v1/ServiceMode.ts';
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
+import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from './skein/v1/SiblingTask.ts';
 import type { StoreBatch as _skein_v1_StoreBatch, StoreBatch__Output as _skein_v1_StoreBatch__Output } from './skein/v1/StoreBatch.ts';
 import type { StoreChange as _skein_v1_StoreChange, StoreChange__Output as _skein_v1_StoreChange__Output } from './skein/v1/StoreChange.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
@@ -199,6 +200,7 @@ export interface ProtoGrpcType {
       ServiceMode: MessageTypeDefinition<_skein_v1_ServiceMode, _skein_v1_ServiceMode__Output>
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
+      SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
       StoreBatch: MessageTypeDefinition<_skein_v1_StoreBatch, _skein_v1_StoreBatch__Output>
       StoreChange: MessageTypeDefinition<_skein_v1_StoreChange, _skein_v1_StoreChange__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>

@@ -50,10 +50,12 @@ async function drain(chunks: AsyncIterable<Uint8Array>): Promise<void> {
 
 function stateBytes(): Buffer {
   const state = new State();
-  state.put('cluster', ID, cluster({ id: ID }));
+  state.put('cluster', ID, cluster({ id: ID, hasCompactLog: true }));
   state.put('node', 'b'.repeat(25), node({ id: 'b'.repeat(25) }));
   state.put('service', 's'.repeat(25), service({ id: 's'.repeat(25) }));
-  state.put('task', 't'.repeat(25), task({ id: 't'.repeat(25) }));
+  const first = task({ id: 't'.repeat(25) });
+  state.put('task', first.id, first);
+  state.put('task', 'u'.repeat(25), { ...first, id: 'u'.repeat(25) });
   state.put('secret', 'x'.repeat(25), secret({ id: 'x'.repeat(25) }));
   return Buffer.concat([...writeSnapshot(state, storeCodec)]);
 }

@@ -44,6 +44,9 @@ import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
 import type { Scope } from '../world.ts';
 
+/** So the switch comes in the middle of a history, if its nodes list their features. */
+const COMPACT_LOG_TASKS = 6;
+
 export interface MemberRecord {
   readonly raftId: number;
   readonly members: readonly RaftMember[];
@@ -100,6 +103,7 @@ export class ManagerProcess {
       raft,
       // Half of the managers plan every service as a large one.
       wholePlanReplicas: random.next() < 0.5 ? 0 : undefined,
+      compactLogTasks: COMPACT_LOG_TASKS,
       defer: (callback) => void clock.after(0, callback),
       leaderAddress: () => this.leader()?.address ?? '',
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
@@ -153,7 +157,10 @@ export class ManagerProcess {
           placeOfAddress(manager),
         );
         this.joinAttempt = `${this.dependencies.scope.name} at ${manager}`;
-        return await remote.join({ address, attempt: this.joinAttempt }, this.context());
+        return await remote.join(
+          { address, attempt: this.joinAttempt, readsCompactLog: true },
+          this.context(),
+        );
       } catch (error) {
         failure = error;
       }

@@ -18,7 +18,9 @@ export interface Cluster {
   'dataPathPort'?: (number | string | Long);
   'unlockKey'?: (string);
   'networkKeys'?: (_skein_v1_NetworkKeyring | null);
+  'hasCompactLog'?: (boolean);
   '_networkKeys'?: "networkKeys";
+  '_hasCompactLog'?: "hasCompactLog";
 }
 
 export interface Cluster__Output {
@@ -32,5 +34,7 @@ export interface Cluster__Output {
   'dataPathPort': (number);
   'unlockKey': (string);
   'networkKeys'?: (_skein_v1_NetworkKeyring__Output | null);
+  'hasCompactLog'?: (boolean);
   '_networkKeys'?: "networkKeys";
+  '_hasCompactLog'?: "hasCompactLog";
 }

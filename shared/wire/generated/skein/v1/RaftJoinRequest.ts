@@ -4,9 +4,11 @@
 export interface RaftJoinRequest {
   'address'?: (string);
   'attempt'?: (string);
+  'readsCompactLog'?: (boolean);
 }
 
 export interface RaftJoinRequest__Output {
   'address': (string);
   'attempt': (string);
+  'readsCompactLog': (boolean);
 }

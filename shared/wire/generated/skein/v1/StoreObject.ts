@@ -8,6 +8,7 @@ import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from '../../skein/v1/Secret.ts';
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from '../../skein/v1/Config.ts';
 import type { Volume as _skein_v1_Volume, Volume__Output as _skein_v1_Volume__Output } from '../../skein/v1/Volume.ts';
+import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from '../../skein/v1/SiblingTask.ts';
 
 export interface StoreObject {
   'cluster'?: (_skein_v1_Cluster | null);
@@ -18,7 +19,9 @@ export interface StoreObject {
   'secret'?: (_skein_v1_Secret | null);
   'config'?: (_skein_v1_Config | null);
   'volume'?: (_skein_v1_Volume | null);
+  'sibling'?: (_skein_v1_SiblingTask | null);
   'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume";
+  '_sibling'?: "sibling";
 }
 
 export interface StoreObject__Output {
@@ -30,5 +33,7 @@ export interface StoreObject__Output {
   'secret'?: (_skein_v1_Secret__Output | null);
   'config'?: (_skein_v1_Config__Output | null);
   'volume'?: (_skein_v1_Volume__Output | null);
+  'sibling'?: (_skein_v1_SiblingTask__Output | null);
   'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume";
+  '_sibling'?: "sibling";
 }
