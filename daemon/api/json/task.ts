@@ -1,4 +1,4 @@
-// Tasks in the Engine API's JSON. They are written as text, so that a long list renders each spec and network once.
+// Tasks in the Engine API's JSON. They are written piece by piece, so that a long list renders each spec and network once.
 import { taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { assignedResources } from '../../../shared/model/named_resources.ts';
@@ -10,23 +10,25 @@ import { listOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';
 import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
 
+const NEEDS_NO_ESCAPE = /^[\w ]*$/;
+/** Of a UTF-16 unit in UTF-8. */
+const MOST_BYTES_PER_UNIT = 3;
+
 /** A member of an object with its leading comma; empty for undefined. */
 function member(name: string, value: unknown): string {
   return value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`;
 }
-
-const NEEDS_NO_ESCAPE = /^[\w ]*$/;
 
 /** The JSON of a text without its quotes. Ids and most messages take the faster way. */
 function escaped(text: string): string {
   return NEEDS_NO_ESCAPE.test(text) ? text : JSON.stringify(text).slice(1, -1);
 }
 
-function sharedMembers(task: Task): { readonly spec: string; readonly resources: string } {
+function sharedMembers(task: Task): { readonly spec: Buffer; readonly resources: string } {
   const resources = listOrNothing(assignedResources(task).map(writeGenericResource));
   const spec = { Labels: task.labels, Spec: writeTaskSpec(taskSpecOf(task)), ServiceID: task.serviceId };
   return {
-    spec: JSON.stringify(spec).slice(1, -1),
+    spec: Buffer.from(JSON.stringify(spec).slice(1, -1)),
     // Docker's command reads the first name, and the API's description has the second.
     resources: member('GenericResources', resources) + member('AssignedGenericResources', resources),
   };
@@ -38,13 +40,45 @@ export function networkTexts(networks: readonly Network[]): ReadonlyMap<Id, stri
   return new Map(networks.map((network) => [network.id, JSON.stringify(writeAttachedNetwork(network))]));
 }
 
-/** @param networks from `networkTexts` */
-export function taskText(task: Task, networks: ReadonlyMap<Id, string>): string {
-  const { meta, jobIteration } = task;
-  const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
+/**
+ * The tasks with commas between them.
+ * @param networks from `networkTexts`
+ * @param before comes first
+ */
+export function tasksJson(tasks: readonly Task[], networks: ReadonlyMap<Id, string>, before = ''): Buffer {
+  const pieces: (string | Buffer)[] = [];
+  let text = before;
+  for (const task of tasks) {
+    const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
+    pieces.push(text + (pieces.length === 0 ? '' : ',') + textBeforeSpec(task), spec);
+    text = textAfterSpec(task, resources, networks);
+  }
+  return joinedBytes([...pieces, text]);
+}
+
+function joinedBytes(pieces: readonly (string | Buffer)[]): Buffer {
+  const most = pieces.reduce(
+    (sum, piece) => sum + piece.length * (typeof piece === 'string' ? MOST_BYTES_PER_UNIT : 1),
+    0,
+  );
+  const bytes = Buffer.allocUnsafe(most);
+  let at = 0;
+  for (const piece of pieces) {
+    at += typeof piece === 'string' ? bytes.write(piece, at) : piece.copy(bytes, at);
+  }
+  return bytes.subarray(0, at);
+}
+
+function textBeforeSpec({ id, meta }: Task): string {
   return (
-    `{"ID":"${escaped(task.id)}","Version":{"Index":${meta.version}},"CreatedAt":"${timestamp(meta.createdAt)}` +
-    `","UpdatedAt":"${timestamp(meta.updatedAt)}",${spec}` +
+    `{"ID":"${escaped(id)}","Version":{"Index":${meta.version}},"CreatedAt":"${timestamp(meta.createdAt)}` +
+    `","UpdatedAt":"${timestamp(meta.updatedAt)}",`
+  );
+}
+
+function textAfterSpec(task: Task, resources: string, networks: ReadonlyMap<Id, string>): string {
+  const { jobIteration } = task;
+  return (
     (task.slot === 0 ? '' : `,"Slot":${task.slot}`) +
     (task.nodeId === '' ? '' : `,"NodeID":"${escaped(task.nodeId)}"${resources}`) +
     `,"Status":${statusText(task)},"DesiredState":"${isJobDone(task) ? 'complete' : task.desiredState}"` +

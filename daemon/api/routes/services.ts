@@ -7,7 +7,7 @@ import type { Task } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { readServiceSpec, writeService } from '../json/service.ts';
-import { networkTexts, taskText } from '../json/task.ts';
+import { networkTexts, tasksJson } from '../json/task.ts';
 import { randomName } from '../random_name.ts';
 import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
 import { registryAuthHeader } from '../registry_auth.ts';
@@ -70,8 +70,8 @@ export function serviceRoutes(
     const filters = query.filters();
     const slices = await taskSlices(backend.node.control(), filters, context, query.page());
     const writer = taskWriter(backend, context);
-    const write = (tasks: readonly Task[]) =>
-      writer('_up-to-date' in filters ? tasks.map(forProgress) : tasks);
+    const write: typeof writer = (tasks, before) =>
+      writer('_up-to-date' in filters ? tasks.map(forProgress) : tasks, before);
     return Symbol.asyncIterator in slices
       ? sendStream(reply, 'application/json', jsonList(slices, write), log)
       : reply.type('application/json').send(`[${await write([...slices].flat())}]`);
@@ -80,7 +80,7 @@ export function serviceRoutes(
   app.get('/tasks/:id', async (request, reply) => {
     const context = callContext(reply);
     const task = await backend.node.control().getTask({ ref: parameter(request, 'id') }, context);
-    return reply.type('application/json').send(await taskWriter(backend, context)([task]));
+    return reply.type('application/json').send(String(await taskWriter(backend, context)([task])));
   });
 }
 
@@ -154,13 +154,12 @@ function forProgress(task: Task): Task {
 /** The writer returns the JSON of the tasks, with commas between them. */
 function taskWriter(backend: ClusterBackend, context: CallContext) {
   let byId: ReadonlyMap<string, string> | undefined;
-  return async (tasks: readonly Task[]): Promise<string> => {
+  return async (tasks: readonly Task[], before?: string): Promise<Buffer> => {
     if (byId === undefined && tasks.some((task) => task.networks.length > 0)) {
       const networks = await backend.node.control().listNetworks({ filters: {} }, context);
       byId = networkTexts(networks);
     }
-    const networks = byId ?? new Map();
-    return tasks.map((task) => taskText(task, networks)).join(',');
+    return tasksJson(tasks, byId ?? new Map(), before);
   };
 }
 
@@ -168,11 +167,11 @@ function taskWriter(backend: ClusterBackend, context: CallContext) {
 async function* jsonList(
   slices: AsyncIterable<readonly Task[]>,
   write: ReturnType<typeof taskWriter>,
-): AsyncGenerator<string> {
+): AsyncGenerator<string | Buffer> {
   let before = '';
   yield '[';
   for await (const slice of slices) {
-    yield before + (await write(slice));
+    yield await write(slice, before);
     before = ',';
   }
   yield ']';
