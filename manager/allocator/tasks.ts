@@ -3,7 +3,7 @@
 import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
-import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
+import { isTerminal, type Task, PENDING_MESSAGE, taskStateRank } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
 import { noRoom, resolveTarget } from './network_target.ts';
 import { allocateClaim } from './address_claims.ts';
@@ -42,7 +42,7 @@ export function allocateTask(
     ...task.status,
     state: 'pending' as const,
     timestamp: now,
-    message: 'pending task scheduling',
+    message: PENDING_MESSAGE,
     error: '',
   };
   const endpoint = service?.endpoint;

@@ -26,6 +26,9 @@ export const TASK_STATES = [
 
 export type TaskState = (typeof TASK_STATES)[number];
 
+/** Swarm's message for a task that waits for the scheduler. */
+export const PENDING_MESSAGE = 'pending task scheduling';
+
 const RANKS: ReadonlyMap<TaskState, number> = new Map(TASK_STATES.map((state, rank) => [state, rank]));
 
 /** Position of a state in the life of a task; a greater one is later. */
