@@ -12,15 +12,17 @@ interface Rank {
   readonly penalty: number;
   readonly serviceLoad: number;
   readonly load: number;
+  readonly tieBreak: number;
 }
 
 function rankOf(entry: NodeEntry, demand: Demand, now: number): Rank {
-  const { load } = entry;
+  const { load, tieBreak } = entry;
   return {
     entry,
     penalty: entry.penalty(demand, now),
     serviceLoad: entry.serviceLoad(demand.serviceId),
     load,
+    tieBreak,
   };
 }
 
@@ -29,7 +31,7 @@ function compareRanks(a: Rank, b: Rank): number {
     a.penalty - b.penalty ||
     a.serviceLoad - b.serviceLoad ||
     a.load - b.load ||
-    a.entry.tieBreak - b.entry.tieBreak ||
+    a.tieBreak - b.tieBreak ||
     (a.entry.node.id < b.entry.node.id ? -1 : 1)
   );
 }
