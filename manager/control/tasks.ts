@@ -19,6 +19,8 @@ import { TaskFamilies } from './task_families.ts';
 
 /** Their tasks are read in one turn. */
 const MAX_SLOTS = 1_000;
+/** A node's id is longer. */
+const SLOT_NUMBER = /^[1-9]\d{0,14}$/;
 /** So many are read and sorted in a few milliseconds. */
 const FEW_TASKS = 4_000;
 /** Estimated bytes. A heavier list takes too long to encode in one turn. */
@@ -139,7 +141,7 @@ function tasksInSlots(view: ReadView, { slot: slots = [] }: Filters): Task[] | u
     if (!service || !slot || rest.length > 0) {
       throw invalid(`invalid filter 'slot=${value}': use SERVICE_ID.SLOT`);
     }
-    return view.tasksBySlot(service, slot);
+    return view.tasksBySlot(service, SLOT_NUMBER.test(slot) ? Number(slot) : slot);
   });
 }
 

@@ -153,9 +153,9 @@ function expectEqual(view: ReadView, model: Model): void {
       view.tasksByService(k).reduce((sum, t) => counted(sum, t, 1), NO_TASKS),
     );
     expect(bare(view.tasksByNode(k))).toEqual(bare(tasks.filter((t) => t.nodeId === k)));
-    for (const slot of [1, '1', ...KEYS]) {
+    for (const slot of [1, ...KEYS]) {
       expect(bare(view.tasksBySlot(k, slot))).toEqual(
-        bare(tasks.filter((t) => t.serviceId === k && String(t.slot || t.nodeId) === String(slot))),
+        bare(tasks.filter((t) => t.serviceId === k && (t.slot || t.nodeId) === slot)),
       );
     }
     expect(bare(view.tasksByNetwork(k))).toEqual(

@@ -9,9 +9,6 @@ import { portKey } from './indexes.ts';
 import type { Source } from './source.ts';
 import type { TaskCounts } from './task_counts.ts';
 
-/** A slot's number as a text. A node's id is longer. */
-const SLOT_NUMBER = /^[1-9]\d{0,14}$/;
-
 export class View implements ReadView {
   protected readonly source: Source;
 
@@ -63,8 +60,7 @@ export class View implements ReadView {
   }
 
   tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[] {
-    const isDigits = typeof slot === 'string' && SLOT_NUMBER.test(slot);
-    return this.source.inSlot(serviceId, isDigits ? Number(slot) : slot);
+    return this.source.inSlot(serviceId, slot);
   }
 
   tasksByNetwork(networkId: Id): readonly Task[] {
