@@ -1,5 +1,6 @@
 // Errors for a manager that joins or leaves raft.
 import { SkeinError } from '../../shared/errors.ts';
+import type { Node } from '../../shared/model/node.ts';
 
 /** The leader cannot reach the address of the new manager. Such a member would only cost quorum. */
 export function unreachableMember(address: string, cause: unknown): SkeinError {
@@ -20,12 +21,16 @@ export function outdatedJoin(address: string): SkeinError {
   );
 }
 
-/** The node could not read the cluster's compact log. */
-export function earlierRelease(name: string): SkeinError {
+/** The node could not read the cluster's compact log. A node without a description has just tried `swarm join`. */
+export function earlierRelease({ id, description }: Node): SkeinError {
+  const advice =
+    description === undefined
+      ? `upgrade this node, and remove this try with "skein node rm --force ${id}"`
+      : `upgrade ${description.hostname} first`;
   return new SkeinError(
     'invalid',
     'earlier-release',
-    `the log of this cluster needs a later release on every manager: upgrade ${name} first`,
+    `the log of this cluster needs a later release on every manager: ${advice}`,
   );
 }
 

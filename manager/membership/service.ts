@@ -45,7 +45,7 @@ export class MembershipService implements RaftMembershipService {
       throw notAManager(nodeId);
     }
     if (!request.readsCompactLog && hasCompactLog(store.view)) {
-      throw earlierRelease(node.description?.hostname ?? context.peer.address);
+      throw earlierRelease(node);
     }
     const address = reachableAddress(request.address, context.peer.address);
     const { joinAttempt } = await probe(address, nodeId, context.signal).catch((error: unknown) => {

@@ -1,5 +1,6 @@
 // Parts of a spec that earlier releases silently drop. Each node lists the parts that it knows among its plugins. A
-// manager accepts such a part only when every node knows it, so that no node runs half of a spec.
+// manager accepts such a part only when every node knows it, so that no node runs half of a spec. New forms of the log
+// are listed in the same way.
 import type { EnginePlugin, Node, NodeDescription } from './node.ts';
 
 const FEATURES = [
