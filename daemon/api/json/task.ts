@@ -6,6 +6,7 @@ import type { Network } from '../../../shared/model/network.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { isPlain, oncePerSiblings } from '../../../shared/model/task_parts.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
+import { keptBytes } from '../../../shared/wire/kept_bytes.ts';
 import { listOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';
 import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
@@ -24,11 +25,11 @@ function escaped(text: string): string {
   return NEEDS_NO_ESCAPE.test(text) ? text : JSON.stringify(text).slice(1, -1);
 }
 
-function sharedMembers(task: Task): { readonly spec: Buffer; readonly resources: string } {
+function sharedMembers(task: Task): { readonly spec: Uint8Array; readonly resources: string } {
   const resources = listOrNothing(assignedResources(task).map(writeGenericResource));
   const spec = { Labels: task.labels, Spec: writeTaskSpec(taskSpecOf(task)), ServiceID: task.serviceId };
   return {
-    spec: Buffer.from(JSON.stringify(spec).slice(1, -1)),
+    spec: keptBytes(Buffer.from(JSON.stringify(spec).slice(1, -1))),
     // Docker's command reads the first name, and the API's description has the second.
     resources: member('GenericResources', resources) + member('AssignedGenericResources', resources),
   };
@@ -46,7 +47,7 @@ export function networkTexts(networks: readonly Network[]): ReadonlyMap<Id, stri
  * @param before comes first
  */
 export function tasksJson(tasks: readonly Task[], networks: ReadonlyMap<Id, string>, before = ''): Buffer {
-  const pieces: (string | Buffer)[] = [];
+  const pieces: (string | Uint8Array)[] = [];
   let text = before;
   for (const task of tasks) {
     const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
@@ -56,7 +57,7 @@ export function tasksJson(tasks: readonly Task[], networks: ReadonlyMap<Id, stri
   return joinedBytes([...pieces, text]);
 }
 
-function joinedBytes(pieces: readonly (string | Buffer)[]): Buffer {
+function joinedBytes(pieces: readonly (string | Uint8Array)[]): Buffer {
   const most = pieces.reduce(
     (sum, piece) => sum + piece.length * (typeof piece === 'string' ? MOST_BYTES_PER_UNIT : 1),
     0,
@@ -64,7 +65,12 @@ function joinedBytes(pieces: readonly (string | Buffer)[]): Buffer {
   const bytes = Buffer.allocUnsafe(most);
   let at = 0;
   for (const piece of pieces) {
-    at += typeof piece === 'string' ? bytes.write(piece, at) : piece.copy(bytes, at);
+    if (typeof piece === 'string') {
+      at += bytes.write(piece, at);
+    } else {
+      bytes.set(piece, at);
+      at += piece.length;
+    }
   }
   return bytes.subarray(0, at);
 }
