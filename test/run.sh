@@ -140,13 +140,13 @@ else
   lab_used=1
   suite cluster 2700 --config test/cluster.config.ts
   on_newest_node
-  await_simulator
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
     suite lab 1500 --config test/lab.config.ts
   else
     say 'lab tests: SKIPPED, qemu-system-x86 and mmdebstrap cannot be installed here'
   fi
+  await_simulator
   if [ "${1:-}" = long ]; then
     SKEIN_LONG_TESTS=1 suite force 3600 --config test/cluster.config.ts
   fi
