@@ -3,7 +3,7 @@ import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Page } from '../../shared/protocol/control.ts';
 
-/** Ordinary objects of one slice are encoded in about a millisecond. Slices of large tasks are split again. */
+/** Ordinary objects of one slice are encoded in a few milliseconds. Slices of large tasks are split again. */
 const SLICE_OBJECTS = 256;
 
 /** No slice is empty. @param objects from `Store.scan` */

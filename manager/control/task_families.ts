@@ -9,7 +9,7 @@ const MAX_KEPT_WEIGHT = 64 * 1024 * 1024;
 
 export class TaskFamilies {
   private readonly familyOf = oncePerSiblings((task) => ({ number: NO_FAMILY, weight: sharedWeight(task) }));
-  /** Of the shared parts, by the family's number. */
+  /** Estimated bytes of each family's shared part, by its number. */
   private readonly weights = [0];
   private keptWeight = 0;
   private readonly most: number;

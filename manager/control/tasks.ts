@@ -19,7 +19,7 @@ import { TaskFamilies } from './task_families.ts';
 
 /** Their tasks are read in one turn. */
 const MAX_SLOTS = 1_000;
-/** A node's id is longer. */
+/** Tells a slot's number from a node's id, which is longer. */
 const SLOT_NUMBER = /^[1-9]\d{0,14}$/;
 /** So many are read and sorted in a few milliseconds. */
 const FEW_TASKS = 4_000;

@@ -81,7 +81,7 @@ function switchIfKnown(tx: WriteTransaction): boolean {
   return true;
 }
 
-/** Also while the node is being promoted or demoted. */
+/** True for a manager, also while it is being promoted or demoted. */
 function mayReadLog({ role, spec, managerStatus }: Node): boolean {
   return role === 'manager' || spec.desiredRole === 'manager' || managerStatus !== undefined;
 }

@@ -21,11 +21,11 @@ export function outdatedJoin(address: string): SkeinError {
   );
 }
 
-/** The node could not read the cluster's compact log. A node without a description has just tried `swarm join`. */
+/** The node's release cannot read the cluster's compact log. A node without a description has just tried `swarm join`. */
 export function earlierRelease({ id, description }: Node): SkeinError {
   const advice =
     description === undefined
-      ? `upgrade this node, and remove this try with "skein node rm --force ${id}"`
+      ? `run "skein node rm --force ${id}" on a manager, upgrade this node, and join again`
       : `upgrade ${description.hostname} first`;
   return new SkeinError(
     'invalid',

@@ -6,7 +6,7 @@ import type { RecordedChange } from './codec.ts';
 const BYTES_PER_FIELD = 12;
 /** A UTF-16 unit takes at most three bytes in UTF-8. */
 const BYTES_PER_CHARACTER = 3;
-/** The fields of a task in short, and the messages around them. */
+/** The number of fields of a `Sibling`, with the messages around them. */
 const SIBLING_FIELDS = 16;
 
 /** A rough upper limit for a plain value, in bytes. Field names count as text, because map keys are text. */

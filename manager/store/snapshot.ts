@@ -10,7 +10,7 @@ import { TABLE_NAMES } from '../../shared/model/objects.ts';
 import { hasCompactLog, Siblings, wholeTask } from './siblings.ts';
 import { State } from './state.ts';
 
-/** Version 2 may have tasks in short (`siblings.ts`). A cluster without a compact log still writes version 1. */
+/** Version 2 may have tasks without their spec (`siblings.ts`). A cluster without a compact log still writes version 1. */
 const VERSION = 2;
 const COMPACT_MAGIC = new TextEncoder().encode(`skein-store-${VERSION}\n`);
 const MAGIC = new TextEncoder().encode('skein-store-1\n');

@@ -35,7 +35,7 @@ export function ownWeight({ status: { ports } }: Pick<Task, 'status'>): number {
   return OVERHEAD_BYTES + (ports.length === 0 ? 0 : weightOf(ports));
 }
 
-/** Of the part that a task shares with its siblings. */
+/** Estimated bytes of the part that a task shares with its siblings. */
 export function sharedWeight({ spec, labels, endpoint }: Task): number {
   return weightOf(spec) + weightOf(labels) + weightOf(endpoint);
 }

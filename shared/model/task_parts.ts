@@ -10,7 +10,7 @@ export type OwnPart = Pick<
 
 export type SharedPart = Omit<ContainerTask, keyof OwnPart | 'replaces' | 'namedResources'>;
 
-/** A task in short: it has the shared part of the stored task `like`. That may be its own earlier version. */
+/** A task without its shared part. That part comes from the stored task `like`, which may be its own earlier version. */
 export interface Sibling {
   readonly like: Id;
   readonly own: OwnPart;

@@ -16,7 +16,7 @@ import { keptBytes } from './kept_bytes.ts';
 import { decodeOwnPart } from './task.ts';
 import { readOwnPart, readTask, writeOwnPart, writeTask } from './task_bytes.ts';
 
-/** A whole object, or a task in short. */
+/** A whole object, or a task without its shared part. */
 export type StoreRecord = TableObject | { readonly table: 'task'; readonly sibling: Sibling };
 
 export type BatchChange =

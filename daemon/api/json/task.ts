@@ -12,7 +12,7 @@ import { writeAttachedNetwork } from './network.ts';
 import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
 
 const NEEDS_NO_ESCAPE = /^[\w ]*$/;
-/** Of a UTF-16 unit in UTF-8. */
+/** A UTF-16 unit takes at most so many bytes in UTF-8. */
 const MOST_BYTES_PER_UNIT = 3;
 
 /** A member of an object with its leading comma; empty for undefined. */
@@ -44,7 +44,7 @@ export function networkTexts(networks: readonly Network[]): ReadonlyMap<Id, stri
 /**
  * The tasks with commas between them.
  * @param networks from `networkTexts`
- * @param before comes first
+ * @param before text to put in front of the first task
  */
 export function tasksJson(tasks: readonly Task[], networks: ReadonlyMap<Id, string>, before = ''): Buffer {
   const pieces: (string | Uint8Array)[] = [];
