@@ -7,12 +7,14 @@ import { BoundedMap } from '../../../shared/bounded_map.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
 import { removeTree } from '../../kernel/remove_tree.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
-import { indexedFilter } from './filter_index.ts';
+import { shortestFilter } from './filter_tree.ts';
 
 /** crun(1): a compiled filter in base 64, which stands for the rules of the config. */
 const FILTER_ANNOTATION = 'run.oci.seccomp_bpf_data';
 /** A filter depends on the profile and the capabilities. A node has a handful, of 20 kB each with their rules. */
 const FILTERS_MAX = 32;
+
+const ruleTexts = new WeakMap<object, string>();
 
 export class CrunShortcuts {
   private readonly stateRoot: string;
@@ -29,9 +31,7 @@ export class CrunShortcuts {
   async create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
     const rules = sharedRules(config);
     const filter = rules === undefined ? undefined : this.filters.get(rules);
-    const created = await create(
-      filter === undefined ? config : { ...config, annotations: { [FILTER_ANNOTATION]: filter } },
-    );
+    const created = await create(filter === undefined ? config : withFilter(config, filter));
     if (rules !== undefined && filter === undefined) {
       await this.learnFilter(id, rules).catch(() => undefined);
     }
@@ -82,14 +82,23 @@ export class CrunShortcuts {
     const { nlink, size } = await stat(path);
     // A second name is in the cache that later builds of crun keep themselves.
     if (nlink === 1 && size > 0) {
-      this.filters.set(rules, indexedFilter(await readFile(path), process.arch).toString('base64'));
+      this.filters.set(rules, shortestFilter(await readFile(path)).toString('base64'));
     }
   }
 }
 
+/** The rules are two thirds of a config, so they are left out. A crun that ignored the filter would allow no call at all. */
+function withFilter(config: OciSpec, filter: string): OciSpec {
+  const seccomp = { ...config.linux.seccomp, defaultAction: 'SCMP_ACT_ERRNO', syscalls: [] } as const;
+  return { ...config, annotations: { [FILTER_ANNOTATION]: filter }, linux: { ...config.linux, seccomp } };
+}
+
 /** Undefined for a container with annotations, because they can change or replace its filter. */
 function sharedRules({ annotations, linux }: OciSpec): string | undefined {
-  return linux.seccomp === undefined || Object.keys(annotations).length > 0
-    ? undefined
-    : writeLongJson(linux.seccomp);
+  if (linux.seccomp === undefined || Object.keys(annotations).length > 0) {
+    return undefined;
+  }
+  const text = ruleTexts.get(linux.seccomp) ?? writeLongJson(linux.seccomp);
+  ruleTexts.set(linux.seccomp, text);
+  return text;
 }

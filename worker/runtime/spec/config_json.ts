@@ -1,4 +1,5 @@
 // Builds the config.json of a container, which tells the OCI runtime what to do. Pure.
+import { BoundedMap } from '../../../shared/bounded_map.ts';
 import {
   parseSeccompProfile,
   type RuntimeSeccomp,
@@ -41,6 +42,10 @@ export const READONLY_PATHS: readonly string[] = [
   '/proc/sys',
   '/proc/sysrq-trigger',
 ];
+
+/** A node's containers have a handful of different sets of capabilities. */
+const RULE_SETS_MAX = 32;
+const defaultRules = new BoundedMap<string, RuntimeSeccomp>(RULE_SETS_MAX);
 
 export interface ConfigInput {
   readonly desired: DesiredContainer;
@@ -172,12 +177,14 @@ function seccompOf(
   if (mode === 'unconfined' || (desired.host?.privileged === true && mode !== 'custom')) {
     return undefined;
   }
-  const profile = mode === 'custom' ? parseSeccompProfile(profileJson) : DEFAULT_SECCOMP;
-  return seccompFor(profile, {
-    machine: host.architecture,
-    kernelRelease: host.kernelRelease,
-    capabilities,
-  });
+  const subject = { machine: host.architecture, kernelRelease: host.kernelRelease, capabilities };
+  if (mode === 'custom') {
+    return seccompFor(parseSeccompProfile(profileJson), subject);
+  }
+  const key = JSON.stringify(subject);
+  const rules = defaultRules.get(key) ?? seccompFor(DEFAULT_SECCOMP, subject);
+  defaultRules.set(key, rules);
+  return rules;
 }
 
 function requireInit(host: HostFacts): string {

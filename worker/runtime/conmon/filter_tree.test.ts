@@ -1,15 +1,8 @@
-// A filter with its search tree answers every call as it did without, and needs few steps for a call without conditions.
+// A filter's search tree answers every call as the filter does, and is short.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  FIELD,
-  type Instruction,
-  OPCODE,
-  decodeFilter,
-  encodeFilter,
-  indexedFilter,
-  runFilter,
-} from './filter_index.ts';
+import { decodeFilter, encodeFilter, FIELD, type Instruction, OPCODE } from './filter_code.ts';
+import { filterTree, shortestFilter } from './filter_tree.ts';
 
 const X86_64 = 0xc000_003e;
 const I386 = 0x4000_0003;
@@ -20,7 +13,7 @@ const KILL = 0;
 const ARGUMENT = 16;
 
 const op = (code: number, k: number, jt = 0, jf = 0): Instruction => ({ code, jt, jf, k });
-const indexed = (filter: readonly Instruction[]) => decodeFilter(indexedFilter(encodeFilter(filter), 'x64'));
+const treeOf = (filter: readonly Instruction[]) => decodeFilter(filterTree(filter)) ?? [];
 const callOf = (number: number, architecture: number, argument: number) => [
   number,
   architecture,
@@ -28,6 +21,29 @@ const callOf = (number: number, architecture: number, argument: number) => [
   0,
   argument,
 ];
+
+/** Runs a filter as the kernel does. @param call the first words of struct seccomp_data */
+function runFilter(filter: readonly Instruction[], call: readonly number[]): number {
+  let value = 0;
+  for (let at = 0; ; at += 1) {
+    const { code, jt, jf, k } = filter[at] ?? expect.fail('the filter ends without an answer');
+    const comparisons: Record<number, boolean> = {
+      [OPCODE.equal]: value === k,
+      [OPCODE.above]: value > k,
+      [OPCODE.atLeast]: value >= k,
+      [OPCODE.anyBit]: (value & k) !== 0,
+    };
+    if (code === OPCODE.return) {
+      return k;
+    } else if (code === OPCODE.load) {
+      value = call[k / 4] ?? 0;
+    } else if (code === OPCODE.and) {
+      value = (value & k) >>> 0;
+    } else {
+      at += code === OPCODE.jump ? k : comparisons[code] ? jt : jf;
+    }
+  }
+}
 
 /** As libseccomp writes it. Call 56 is allowed only without the bit 0x100 in its first argument. */
 function listOf(allowed: readonly number[]): Instruction[] {
@@ -45,9 +61,9 @@ function listOf(allowed: readonly number[]): Instruction[] {
   ];
 }
 
-describe('a filter with a search tree', () => {
+describe('the search tree of a filter', () => {
   /** So many ranges that a comparison cannot skip half of the tree. */
-  const even = Array.from({ length: 250 }, (_, index) => 2 * index).filter((number) => number !== 56);
+  const even = Array.from({ length: 400 }, (_, index) => 2 * index).filter((number) => number !== 56);
 
   it.each([
     ['an allowed call', callOf(498, X86_64, 0), ALLOW],
@@ -58,16 +74,20 @@ describe('a filter with a search tree', () => {
     ['a call of another architecture', callOf(2, I386, 0), KILL],
   ])('answers %s', (_, call, answer) => {
     expect(runFilter(listOf(even), call)).toBe(answer);
-    expect(runFilter(indexed(listOf(even)), call)).toBe(answer);
+    expect(runFilter(treeOf(listOf(even)), call)).toBe(answer);
   });
 
-  it('needs the filter only for calls with conditions', () => {
-    const filter = listOf(even);
-    const tree = indexed(filter).slice(0, -filter.length);
-    const numbers = Array.from({ length: 512 }, (_, number) => number);
-    expect(numbers.filter((number) => runFilter(tree, callOf(number, X86_64, 0)) === undefined)).toEqual([
-      56,
-    ]);
+  it('reaches its answers also from far away', () => {
+    const tree = treeOf(listOf(even));
+    const numbers = Array.from({ length: 1_000 }, (_, number) => number);
+    expect(numbers.filter((number) => runFilter(tree, callOf(number, X86_64, 0x100)) === ALLOW)).toEqual(
+      even,
+    );
+  });
+
+  it('has one comparison for a row of calls with the same answer', () => {
+    const row = Array.from({ length: 300 }, (_, index) => 100 + index);
+    expect(decodeFilter(shortestFilter(encodeFilter(listOf(row))))?.length).toBeLessThan(20);
   });
 
   it('gives the answers of any filter', () => {
@@ -89,22 +109,22 @@ describe('a filter with a search tree', () => {
       fc.property(fc.array(any, { maxLength: 20 }), calls, (middle, tried) => {
         const filter = [op(OPCODE.load, FIELD.number), ...middle, ...ends];
         const answers = (one: readonly Instruction[]) => tried.map((call) => runFilter(one, callOf(...call)));
-        expect(answers(indexed(filter))).toEqual(answers(filter));
+        expect(answers(treeOf(filter))).toEqual(answers(filter));
       }),
       { numRuns: 500, seed: 19 },
     );
   });
 
   it.each([
+    ['has an unknown instruction', [op(OPCODE.load, 0), op(0x07, 0), ...listOf(even)]],
+    ['does not begin with a load', [op(OPCODE.equal, 0), ...listOf(even)]],
+    ['jumps beyond its end', [...listOf(even), op(OPCODE.jump, 0)]],
     [
-      'would get too long',
-      [...listOf(even), ...Array.from({ length: 3_000 }, () => op(OPCODE.return, KILL))],
+      'is shorter',
+      [op(OPCODE.load, 0), op(OPCODE.equal, 5, 1), op(OPCODE.return, ALLOW), op(OPCODE.return, DENY)],
     ],
-    [
-      'does not begin with a load',
-      [op(OPCODE.equal, 0, 0, 1), op(OPCODE.return, ALLOW), op(OPCODE.return, KILL)],
-    ],
-  ])('is left alone if it %s', (_, filter) => {
-    expect(indexed(filter)).toEqual(filter);
+  ])('is not used if the filter %s', (_, filter) => {
+    const compiled = encodeFilter(filter);
+    expect(shortestFilter(compiled)).toBe(compiled);
   });
 });
