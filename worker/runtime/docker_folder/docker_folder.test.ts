@@ -35,10 +35,13 @@ describe.runIf(canRunContainers)("Docker's folder", () => {
     const { pid } = await runtime.startContainer(TASK);
     expect(await seen).toBe('running');
     expect(readFileSync(`/proc/${pid}/cgroup`, 'utf8')).toContain(`/${ID}`);
-    expect(readFileSync(join(host.root, 'image/overlay2/layerdb/mounts', ID, 'mount-id'), 'utf8')).toBe(ID);
-    expect(existsSync(join(host.root, 'overlay2', ID, 'diff'))).toBe(true);
+    const layer = readFileSync(join(host.root, 'image/overlay2/layerdb/mounts', ID, 'mount-id'), 'utf8');
+    expect(existsSync(join(host.root, 'overlay2', layer, 'diff'))).toBe(true);
     await runtime.remove(TASK);
-    expect([namesIn('overlay2'), namesIn('image/overlay2/layerdb/mounts')]).toEqual([[], []]);
+    expect([namesIn(`overlay2/${layer}`), namesIn('image/overlay2/layerdb/mounts')]).toEqual([
+      ['diff', 'mount-id'],
+      [],
+    ]);
   });
 
   it('a shipper reads earlier lines as JSON, and the copies end with the next start without it', async () => {

@@ -1,9 +1,9 @@
 // Keeps the files by which monitoring tools know Docker's containers, in `<root>/docker`. Containers see that folder as
 // /var/lib/docker. skein never reads these files, and a failure here never fails a container.
-import { access, mkdir, rm, rmdir, symlink, unlink } from 'node:fs/promises';
+import { access, mkdir, rm, symlink } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { errorMessage } from '../../../shared/errors.ts';
-import { shownContainerId } from '../../../shared/ids.ts';
+import { isContainerId, shownContainerId } from '../../../shared/ids.ts';
 import { DEFAULT_LOG_DRIVER } from '../../../shared/log_driver.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import type { DockerPaths } from '../host/docker_paths.ts';
@@ -12,12 +12,15 @@ import { type ForwardingDependencies, LogForwarding } from '../logs/forward/log_
 import type { LogRoute } from '../logs/forward/log_forwarder.ts';
 import type { ContainerState } from '../state/state_file.ts';
 import { JsonLogFile } from './json_log_file.ts';
-import { writeSmallFile } from '../../kernel/small_file.ts';
+import { replaceSmallFile } from '../../kernel/small_file.ts';
 
 const LOGS = 'containers';
 const LAYERS = 'overlay2';
 const LAYER_RECORDS = 'image/overlay2';
 const MOUNTS = `${LAYER_RECORDS}/layerdb/mounts`;
+/** The one layer that all containers name. It stays empty. */
+const SHARED_LAYER = 'skein';
+const MARK_TARGET = relative(`/${MOUNTS}`, `/${LAYERS}/${SHARED_LAYER}`);
 const POSITION_FILE = 'copied';
 /** Only dockerd writes these. */
 const DOCKERD_FILES = ['engine-id', 'network/files/local-kv.db', `${LAYER_RECORDS}/repositories.json`];
@@ -49,6 +52,7 @@ export class DockerFolder {
     const { dockerPaths, containers, filesOf } = this.dependencies;
     this.isOurs =
       dockerPaths !== undefined && !(await isOfDockerd(this.folder)) && !(await isOfDockerd(this.root));
+    await this.try(() => this.makeSharedLayer());
     await this.try(async () => {
       const known = new Map(containers().map((container) => [shownContainerId(container.id), container]));
       const [marked, copied] = [
@@ -83,26 +87,28 @@ export class DockerFolder {
   }
 
   /** cAdvisor reads the name of the writable layer from `mount-id`, and finds the container's disk by the folder `diff`. */
-  private async mark(id: string): Promise<void> {
-    await mkdir(join(this.folder, MOUNTS, id), { recursive: true, mode: 0o710 });
-    await Promise.all([
-      writeSmallFile(join(this.folder, MOUNTS, id, 'mount-id'), id),
-      mkdir(join(this.folder, LAYERS, id, 'diff'), { recursive: true, mode: 0o710 }),
-    ]);
+  private async makeSharedLayer(): Promise<void> {
+    const layer = join(this.folder, LAYERS, SHARED_LAYER);
+    for (const folder of [join(layer, 'diff'), join(this.folder, MOUNTS)]) {
+      await mkdir(folder, { recursive: true, mode: 0o710 });
+    }
+    await replaceSmallFile(join(layer, 'mount-id'), SHARED_LAYER);
   }
 
+  private async mark(id: string): Promise<void> {
+    await ensureLink(MARK_TARGET, join(this.folder, MOUNTS, id));
+  }
+
+  /** Earlier releases made two folders for each container. */
   private async unmark(id: string): Promise<void> {
-    await this.delete(LAYERS, id, (path) => rmdir(join(path, 'diff')));
-    await this.delete(MOUNTS, id, (path) => unlink(join(path, 'mount-id')));
+    await Promise.all([this.delete(LAYERS, id), this.delete(MOUNTS, id)]);
   }
 
   /** cAdvisor looks below `DockerRootDir` of the API's info, which is skeind's root. */
   private async linkFromRoot(path: string): Promise<void> {
     const [link, target] = [join(this.root, path), join(this.folder, path)];
     await Promise.all([dirname(link), target].map((one) => mkdir(one, { recursive: true, mode: 0o710 })));
-    await symlink(relative(dirname(link), target), link).catch((error: unknown) =>
-      hasErrno(error, 'EEXIST') ? undefined : Promise.reject(error),
-    );
+    await ensureLink(relative(dirname(link), target), link);
   }
 
   private async noteReader({ mounts }: ContainerState): Promise<void> {
@@ -132,20 +138,10 @@ export class DockerFolder {
     };
   }
 
-  /**
-   * Leaves all that is not named like a container, because shippers keep their own files beside the logs.
-   * @param empty removes the one entry that skein made there. That is quicker than a recursive removal.
-   */
-  private async delete(parent: string, id: string, empty?: (path: string) => Promise<void>): Promise<void> {
-    if (!/^[\da-f]{64}$/.test(id)) {
-      return;
-    }
-    const path = join(this.folder, parent, id);
-    try {
-      await empty?.(path);
-      await rmdir(path);
-    } catch {
-      await rm(path, { recursive: true, force: true });
+  /** Leaves all that is not named like a container, because shippers keep their own files beside the logs. */
+  private async delete(parent: string, id: string): Promise<void> {
+    if (isContainerId(id)) {
+      await rm(join(this.folder, parent, id), { recursive: true, force: true });
     }
   }
 
@@ -159,6 +155,12 @@ export class DockerFolder {
       );
     }
   }
+}
+
+async function ensureLink(target: string, link: string): Promise<void> {
+  await symlink(target, link).catch((error: unknown) =>
+    hasErrno(error, 'EEXIST') ? undefined : Promise.reject(error),
+  );
 }
 
 async function isOfDockerd(directory: string): Promise<boolean> {
