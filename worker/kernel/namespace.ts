@@ -72,6 +72,9 @@ export function createNamespace(path: string, made?: number): void {
 
 /** Unpins a namespace. The kernel deletes it when nobody uses it. Does nothing if it is gone. */
 export function removeNamespace(path: string): void {
+  if (!existsSync(path)) {
+    return;
+  }
   for (let round = 0; round < STACKED_MOUNTS_MAX && isNamespace(path); round += 1) {
     umount2(path, MNT.DETACH);
   }

@@ -44,6 +44,12 @@ function lines(desired: DesiredNetwork): string[] {
 const view = viewOf(hosts, 'net1', '10.5.0.0/24', [serviceOf('web', '10.5.0.2', tasks)]);
 
 describe('the desired state of an overlay', () => {
+  it('masquerades a task that calls itself only where something is balanced', () => {
+    const callers = (of: NetworkView) => desiredOf(input(of)).balance.hairpin?.callers;
+    expect(callers(view)).toEqual([['10.5.0.11', '10.5.0.11']]);
+    expect(callers({ ...view, services: [] })).toEqual([]);
+  });
+
   it('routes to local tasks by their link, and to others by their node', () => {
     expect(lines(desiredOf(input(view)))).toEqual([
       'address 10.5.0.1/32 dev lo',

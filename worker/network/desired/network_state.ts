@@ -268,15 +268,21 @@ export function desiredBalance(
   const subnets = subnetsOf(view);
   const gateway = subnets[0]?.gateway;
   const gateway6 = subnets6Of(view)[0]?.gateway;
-  const called = input.locals.map((local) => ({
-    addresses: localAddresses(local),
-    subnets: local.otherSubnets,
-  }));
+  const vips = pieces.flatMap((piece) => piece.vips);
+  // Tasks come last: a task that has a port keeps it when a service publishes the same one.
+  const ports = pieces.toReversed().flatMap((piece) => piece.ports);
+  // Without either, no call comes back to its task. Then a start or an end needs no change of the table.
+  const isBalanced = vips.length + ports.length > 0;
+  const called = input.locals
+    .filter(({ otherSubnets }) => isBalanced || otherSubnets.length > 0)
+    .map((local) => ({
+      addresses: localAddresses(local),
+      subnets: local.otherSubnets,
+    }));
   const six = transfer6Of(input);
   return {
-    vips: pieces.flatMap(({ vips }) => vips),
-    // Tasks come last: a task that has a port keeps it when a service publishes the same one.
-    ports: pieces.toReversed().flatMap(({ ports }) => ports),
+    vips,
+    ports,
     hairpin: gateway === undefined ? undefined : { gateway, callers: hairpinCallers(called, 4) },
     hairpin6: gateway6 === undefined ? undefined : { gateway: gateway6, callers: hairpinCallers(called, 6) },
     outbound:

@@ -284,7 +284,10 @@ export class SandboxKeeper {
       this.records.write(taskId, record);
       const hasIpv6 = interfaces.some(({ six }) => six !== undefined);
       writeSysctls(path, sandboxSysctls(request.sysctls, hasIpv6, this.dependencies.host.kernelHasIpv6));
-      this.interfaces.configure(taskId, []);
+      // Each interface also sets up the loopback.
+      if (interfaces.length === 0) {
+        this.interfaces.configure(taskId, []);
+      }
       for (const item of interfaces) {
         this.interfaces.add(taskId, item, record);
       }
