@@ -8,8 +8,8 @@ import type { ImageRecord } from './index_file.ts';
 export function describeImage(record: ImageRecord, config: ParsedConfig, names: ImageNames): LocalImage {
   return {
     id: record.id,
-    repoTags: names.tags.map(familiar),
-    repoDigests: names.digests.map(familiar),
+    repoTags: familiarOnes(names.tags),
+    repoDigests: familiarOnes(names.digests),
     architecture: config.architecture,
     os: config.os,
     ...(config.variant !== undefined && { variant: config.variant }),
@@ -20,6 +20,15 @@ export function describeImage(record: ImageRecord, config: ParsedConfig, names: 
     config: config.config,
     diffIds: config.diffIds,
   };
+}
+
+/** Each event of a container describes its image, and a list of names never changes. */
+const shortened = new WeakMap<readonly string[], readonly string[]>();
+
+function familiarOnes(names: readonly string[]): readonly string[] {
+  const short = shortened.get(names) ?? names.map(familiar);
+  shortened.set(names, short);
+  return short;
 }
 
 /** The short form of a full name. */
