@@ -19,23 +19,23 @@ function setUp(tasks: number, workMs: number) {
 }
 
 it('lets the next tasks begin as the first ones end', async () => {
-  const { clock, begun, all } = setUp(20, 100);
+  const { clock, begun, all } = setUp(40, 100);
   await clock.advance(99);
-  expect(begun).toHaveLength(12);
+  expect(begun).toHaveLength(24);
   await clock.advance(101);
   expect(await all).toEqual(begun);
 });
 
 it('does not hold others up for tasks that wait long', async () => {
-  const { clock, begun, all } = setUp(13, 10_000);
+  const { clock, begun, all } = setUp(25, 10_000);
   await clock.advance(1_000);
-  expect(begun).toHaveLength(13);
+  expect(begun).toHaveLength(25);
   await clock.advance(10_000);
   expect(await all).toEqual(begun);
 });
 
 it('does not prepare a task that was told to end while it waited', async () => {
-  const { clock, line } = setUp(12, 100);
+  const { clock, line } = setUp(24, 100);
   const ended = new AbortController();
   const last = line.run(ended.signal, async () => 'prepared').catch((error: unknown) => error);
   ended.abort('told to end');

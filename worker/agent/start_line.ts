@@ -5,7 +5,7 @@ import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 
 /** Three times as many as the runtime creates at a time, so that it never waits for a network. */
-const PLACES = 12;
+const PLACES = 24;
 /** A task that waits for a view or a file server gives its place up after this time, ms. */
 const PLACE_LIMIT_MS = 1_000;
 

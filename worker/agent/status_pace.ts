@@ -5,7 +5,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { isPassingStatus, type TaskStatus, taskStateRank } from '../../shared/model/task.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 
-/** Twice as many as a node starts at a time, so the last ones of a crowd are reported at once. */
+/** As many as a node starts at a time, so the last ones of a crowd are reported at once. */
 const CROWD_TASKS = 8;
 /** About ten starts. */
 const CROWD_WAIT_MS = 200;

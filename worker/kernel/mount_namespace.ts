@@ -1,5 +1,4 @@
-// Mount namespaces: the root of another one, and one of the caller's own. Both change the calling thread only, so only helper
-// processes use them.
+// Enters and copies mount namespaces. All calls change the calling thread only.
 import { closeSync, constants, openSync } from 'node:fs';
 import { check, raw } from './libc.ts';
 import { MS, mount } from './mount.ts';
@@ -9,26 +8,41 @@ import { O_PATH } from './open_file.ts';
 const CLONE_FS = 0x200;
 const CLONE_NEWNS = 0x20000;
 
-/** The root directory of a mount namespace, with everything that is mounted there. @param namespace a descriptor of it */
+/** The caller must close the descriptor. */
+export function openOwnMounts(): number {
+  return openSync('/proc/thread-self/ns/mnt', 'r');
+}
+
+/** The root and the working directory become the root of the namespace. @param namespace a descriptor of it */
+export function enterMounts(namespace: number): void {
+  // The kernel lets a thread enter another namespace only if it shares its root and working directory with none.
+  check(raw.unshare(CLONE_FS), 'unshare', 'root directory');
+  check(raw.setns(namespace, CLONE_NEWNS), 'setns', 'mount namespace');
+}
+
+/** Enters a copy of the current mount namespace. Its shared mounts still forward changes to the original. */
+export function copyOwnMounts(): void {
+  check(raw.unshare(CLONE_NEWNS), 'unshare', 'mount namespace');
+}
+
+/** For helper processes: the root directory of a mount namespace, with everything that is mounted there. */
 export function openRootOf(namespace: number): number {
-  const home = openSync('/proc/thread-self/ns/mnt', 'r');
+  const home = openOwnMounts();
   try {
-    // The kernel lets a thread enter another namespace only if it shares its root and working directory with none.
-    check(raw.unshare(CLONE_FS), 'unshare', 'root directory');
-    check(raw.setns(namespace, CLONE_NEWNS), 'setns', 'mount namespace');
+    enterMounts(namespace);
     try {
       return openSync('/', O_PATH | constants.O_DIRECTORY);
     } finally {
-      check(raw.setns(home, CLONE_NEWNS), 'setns', 'own mount namespace');
+      enterMounts(home);
     }
   } finally {
     closeSync(home);
   }
 }
 
-/** Enters a copy of the current mount namespace. What is mounted there ends with this process, even if it is killed. */
+/** For helper processes: what they mount from now on ends with them, even if they are killed. */
 export function enterOwnMounts(): void {
-  check(raw.unshare(CLONE_NEWNS), 'unshare', 'mount namespace');
+  copyOwnMounts();
   // File systems that this host unmounts go here too. Mounts that are made here stay here.
   mount('none', '/', '', MS.REC | MS.SLAVE);
 }

@@ -1,7 +1,10 @@
-// Reads the mount table of this process (/proc/self/mountinfo).
+// Reads the mount table of this process.
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
 import { hasErrno } from './errors.ts';
+
+/** /proc/self shows the main thread, which is in another namespace for moments (mount_template.ts). */
+export const MOUNT_TABLE = '/proc/thread-self/mountinfo';
 
 /** Returns the paths that are mount points. Does not touch the mounted file systems, which may hang. */
 export async function mountedOf(paths: readonly string[]): Promise<ReadonlySet<string>> {
@@ -21,8 +24,14 @@ export async function mountsBelow(directory: string): Promise<readonly string[]>
   return (await mountPoints()).filter((point) => point.startsWith(prefix));
 }
 
+/** The mount points on the way to any of the paths, from `/` down. Does not resolve symbolic links. */
+export async function mountsAbove(paths: readonly string[]): Promise<readonly string[]> {
+  const leadsToOne = (point: string) => paths.some((path) => `${path}/`.startsWith(join(point, sep)));
+  return [...new Set(await mountPoints())].filter(leadsToOne).sort();
+}
+
 async function mountPoints(): Promise<readonly string[]> {
-  const lines = (await readFile('/proc/self/mountinfo', 'utf8')).split('\n');
+  const lines = (await readFile(MOUNT_TABLE, 'utf8')).trimEnd().split('\n');
   return lines.map((line) => withoutEscapes(line.split(' ', 5)[4] ?? ''));
 }
 

@@ -1,3 +1,4 @@
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
@@ -21,6 +22,17 @@ function pipeOf(child: ReturnType<typeof spawnProcess>, fd: number) {
 describe('a child process', () => {
   it('has an exit code', async () => {
     expect(await shell('exit 7').exited).toEqual({ code: 7 });
+  });
+
+  it("gets its exit code when it ends together with children of Node's own spawn", async () => {
+    const [first, other, last] = [shell('exit 1'), spawn(SHELL, ['-c', 'exit 2']), shell('exit 3')];
+    // The event loop stands still until all three are zombies.
+    const wait = 'for pid; do until grep -q "^State:.Z" /proc/$pid/status; do :; done; done';
+    spawnSync(SHELL, ['-c', wait, SHELL, ...[first, other, last].map(({ pid }) => `${pid}`)], {
+      timeout: 10_000,
+    });
+    const ends = await Promise.all([first.exited, once(other, 'exit'), last.exited]);
+    expect(ends).toEqual([{ code: 1 }, [2, null], { code: 3 }]);
   });
 
   it('reports the signal that ended it', async () => {

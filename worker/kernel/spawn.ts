@@ -15,7 +15,14 @@ const POSIX_SPAWN_SETSIGMASK = 0x08;
 const OPAQUE_BYTES = 512;
 const SIGSET_BYTES = 128;
 const STANDARD_FDS = [0, 1, 2];
+/** From sys/wait.h. */
+const P_ALL = 0;
 const WNOHANG = 1;
+const WEXITED = 4;
+const WNOWAIT = 0x1000000;
+const SIGINFO_BYTES = 128;
+/** Offset of si_pid on 64-bit hosts. */
+const SIGINFO_PID = 16;
 
 export interface SpawnRequest {
   /** A path, or a name looked up in this process's PATH. */
@@ -181,18 +188,32 @@ function listenForEnds(): void {
   }
 }
 
-/** Checks every child, because one SIGCHLD can stand for several. Node only waits for its own children. */
+/** One SIGCHLD can stand for several children. The kernel names them, because a node has a child for each container. */
 function reap(): void {
-  const status = new Int32Array(1);
-  const bytes = new Uint8Array(status.buffer);
-  for (const [pid, resolve] of [...living]) {
-    const result = raw.waitpid(pid, bytes, WNOHANG);
-    if (result !== 0) {
-      living.delete(pid);
-      // Another library waited for the child, so its exit code is lost.
-      resolve(result < 0 ? { code: -1 } : statusOf(status[0] ?? 0));
+  for (let pid = firstEnded(); pid !== 0; pid = firstEnded()) {
+    if (!living.has(pid) || !reapIfEnded(pid)) {
+      // This one is a child of Node's own spawn. It hides the others until Node has waited for it.
+      [...living.keys()].forEach(reapIfEnded);
+      return;
     }
   }
+}
+
+/** The pid of a child that has ended, or 0. Does not take its exit code. */
+function firstEnded(): number {
+  const info = Buffer.alloc(SIGINFO_BYTES);
+  raw.waitid(P_ALL, 0, info, WEXITED | WNOHANG | WNOWAIT);
+  return info.readInt32LE(SIGINFO_PID);
+}
+
+function reapIfEnded(pid: number): boolean {
+  const status = new Int32Array(1);
+  const result = raw.waitpid(pid, new Uint8Array(status.buffer), WNOHANG);
+  if (result !== 0) {
+    living.get(pid)?.(result < 0 ? { code: -1 } : statusOf(status[0] ?? 0));
+    living.delete(pid);
+  }
+  return result !== 0;
 }
 
 /** Decodes the status of wait(2). */

@@ -9,6 +9,7 @@ import { assert, SkeinError } from '../../shared/errors.ts';
 import { killWhenAborted } from './child_result.ts';
 import { type IdMap, USUAL_IDS } from './id_map.ts';
 import { check, raw } from './libc.ts';
+import { attachMount, cloneMount, MS } from './mount.ts';
 import { spawnProcess, textOf } from './spawn.ts';
 
 /** The child needs a few milliseconds. */
@@ -19,14 +20,10 @@ const WAITING = ['sh', '-c', 'echo; read line'];
 const ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
 
 /** The same on all architectures. */
-const SYS = { OPEN_TREE: 428, MOVE_MOUNT: 429, MOUNT_SETATTR: 442 } as const;
+const SYS_MOUNT_SETATTR = 442;
 /** From linux/mount.h, linux/fcntl.h, linux/prctl.h and linux/securebits.h. */
-const AT_FDCWD = -100;
 const AT_EMPTY_PATH = 0x1000;
-const OPEN_TREE_CLONE_CLOEXEC = 0x80001;
-const MOVE_MOUNT_F_EMPTY_PATH = 4;
 const MOUNT_ATTR_IDMAP = 0x100000n;
-const MS_PRIVATE = 0x40000n;
 const PR_SET_SECUREBITS = 28;
 const SECBIT_NO_SETUID_FIXUP = 4;
 
@@ -72,25 +69,17 @@ export async function idMapOf(directory: string): Promise<IdMap | undefined> {
  * @throws SkeinError `EINVAL` if the file system cannot do that
  */
 export function mountMapped(source: string, target: string, namespace: FileHandle): void {
-  const tree = check(
-    raw.openTree(SYS.OPEN_TREE, AT_FDCWD, source, OPEN_TREE_CLONE_CLOEXEC),
-    'open_tree',
-    source,
-  );
+  const tree = cloneMount(source, { isRecursive: false });
   try {
     const attributes = new Uint8Array(
-      BigUint64Array.of(MOUNT_ATTR_IDMAP, 0n, MS_PRIVATE, BigInt(namespace.fd)).buffer,
+      BigUint64Array.of(MOUNT_ATTR_IDMAP, 0n, BigInt(MS.PRIVATE), BigInt(namespace.fd)).buffer,
     );
     check(
-      raw.mountSetattr(SYS.MOUNT_SETATTR, tree, '', AT_EMPTY_PATH, attributes, attributes.length),
+      raw.mountSetattr(SYS_MOUNT_SETATTR, tree, '', AT_EMPTY_PATH, attributes, attributes.length),
       'mount_setattr',
       source,
     );
-    check(
-      raw.moveMount(SYS.MOVE_MOUNT, tree, '', AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH),
-      'move_mount',
-      target,
-    );
+    attachMount(tree, target);
   } finally {
     closeSync(tree);
   }

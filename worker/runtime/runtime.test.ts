@@ -1,6 +1,14 @@
 // Real containers by conmon, runc and crun. Needs root.
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, readlinkSync, rmdirSync } from 'node:fs';
+import {
+  closeSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  rmdirSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
@@ -136,6 +144,27 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('containers by %s', (n
       texts.push(text.trim());
     }
     expect(texts).toEqual(['refused', 'allowed', 'refused', 'allowed']);
+  });
+
+  it('give a filter that was compiled before to their commands too', async () => {
+    const runtime = await host.runtime(name);
+    await host.run(runtime, host.container('first', 'true'));
+    await runtime.create(host.container('second', 'exec sleep 1000'));
+    await runtime.startContainer('second');
+    const [processFile, pidFile] = [join(host.directory, 'process.json'), join(host.directory, 'pid')];
+    const args = ['/bin/sh', '-c', '/bin/busybox unshare -U /bin/sh -c : 2>/dev/null || echo refused'];
+    writeFileSync(processFile, JSON.stringify({ args, cwd: '/', user: { uid: 0, gid: 0 } }));
+    const command = { processFile, pidFile, timeoutMs: 30_000 };
+    expect((await runtime.exec('second', command, new AbortController().signal)).output).toBe('refused\n');
+  });
+
+  it('have a monitor that sees no mounts of other containers', async () => {
+    const runtime = await host.runtime(name);
+    for (const id of ['first', 'second']) {
+      await runtime.create(host.container(id, 'exec sleep 1000'));
+    }
+    const monitor = Number(readFileSync(join(runtime.runDirectory('second'), 'conmon.pid'), 'utf8'));
+    expect(readFileSync(`/proc/${monitor}/mounts`, 'utf8').match(/\w+\/merged/g)).toEqual(['second/merged']);
   });
 
   it('leave nothing behind if their program is missing', async () => {

@@ -15,7 +15,7 @@ import type { EmitContainerEvent } from '../events/api.ts';
 import { removeTree } from '../kernel/remove_tree.ts';
 import type { ContainerExit, ContainerInfo, DesiredContainer, ExecResult, ProbeCommand } from './api.ts';
 import { removeCgroup, wasOomKilled } from './host/cgroups.ts';
-import { type BundlePaths, ContainerBundles } from './bundle/container_bundles.ts';
+import { type BundlePaths, bundlePaths, ContainerBundles } from './bundle/container_bundles.ts';
 import { type ContainerState, infoOf, loadState } from './state/state_file.ts';
 import { ContainerStates } from './state/container_states.ts';
 import { containerExists } from './errors.ts';
@@ -33,8 +33,8 @@ import { isAlive, signalProcess } from './host/process_identity.ts';
 import { signalNumber } from './spec/signals.ts';
 import { EXIT_KILLED, HALF_CREATED, newState } from './state/new_state.ts';
 
-/** Containers created at a time. More would not finish sooner, because this is processor work of the kernel. */
-const DEFAULT_CONCURRENCY = 4;
+/** Containers created at a time. With fewer, two cores are idle at times, because each creation also waits for skeind. */
+const DEFAULT_CONCURRENCY = 8;
 /** How often logs and monitors are rechecked. Events report changes at once, so this only finds missed ones. */
 const SWEEP_PERIOD_MS = 5_000;
 /** After SIGKILL a container ends within milliseconds, unless the kernel is stuck in I/O. */
@@ -73,14 +73,12 @@ export class ContainerRuntime implements Startable {
     this.clock = dependencies.clock;
     this.log = dependencies.log;
     this.host = dependencies.host;
-    this.paths = {
-      bundles: join(options.root, 'containers'),
-      runs: join(options.execRoot, 'containers'),
-      stages: join(options.execRoot, 'remapped'),
-      exits: join(options.execRoot, 'exits'),
-    };
+    this.paths = bundlePaths(options);
     this.cgroupParent = options.cgroupParent ?? 'skein';
-    this.oci = new OciRuntime({ ...dependencies, madeBy: (id) => this.states.get(id)?.runtime }, options);
+    this.oci = new OciRuntime(
+      { ...dependencies, madeBy: (id) => this.states.get(id)?.runtime },
+      { ...options, directories: Object.values(this.paths) },
+    );
     this.bundles = new ContainerBundles({ ...dependencies, oci: this.oci }, this.paths);
     this.execs = new ExecSessions({
       ...{ ...dependencies, oci: this.oci, emit: this.emit },
@@ -112,7 +110,7 @@ export class ContainerRuntime implements Startable {
     for (const directory of [this.paths.bundles, this.paths.runs]) {
       await mkdir(directory, { recursive: true, mode: 0o700 });
     }
-    await Promise.all([this.exits.start(), this.oci.followProgram()]);
+    await Promise.all([this.exits.start(), this.oci.open()]);
     this.logs.start();
     this.running = true;
     for (const id of await entriesOf(this.paths.bundles)) {

@@ -4,6 +4,7 @@ import { access, mkdir, rm, rmdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
+import { allEnded } from '../../../shared/async/all_ended.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import { removeEntries, removeTree } from '../../kernel/remove_tree.ts';
@@ -11,8 +12,9 @@ import { resolveUser } from '../spec/accounts.ts';
 import type { DesiredContainer, HostMount } from '../api.ts';
 import type { AppArmor } from '../host/apparmor.ts';
 import { buildConfig, commandOf, workingDirectory } from '../spec/config_json.ts';
+import type { OciSpec } from '../spec/oci_spec.ts';
 import { beginCgroupWait, removeCgroup } from '../host/cgroups.ts';
-import { createWithMonitor } from '../conmon/conmon.ts';
+import { containerPid, spawnMonitor } from '../conmon/conmon.ts';
 import { findDevices } from '../host/device_nodes.ts';
 import { containerFiles, withSharedNames, writeContainerFiles } from './container_files.ts';
 import { type ContainerState, saveState } from '../state/state_file.ts';
@@ -26,7 +28,7 @@ import { startError } from '../conmon/start_error.ts';
 import { ImageAccounts } from './image_accounts.ts';
 import { ensureDirectory, mountRoot, resolveInRoot, unmountIfMounted } from './rootfs.ts';
 import type { UserRemap } from '../remap/user_remap.ts';
-import { readShortFile, writeSmallFile } from '../../kernel/small_file.ts';
+import { writeSmallFile } from '../../kernel/small_file.ts';
 
 /** Files that nobody needs after a container has ended. Its log and its state file stay. */
 const PARTS_IN_BUNDLE = new Set(['upper', 'work', 'merged', 'l', 'attach', 'ctl', 'winsz', 'config.json']);
@@ -43,6 +45,15 @@ export interface BundlePaths {
   readonly exits: string;
   /** Directory where containers with a user namespace find their mounts. */
   readonly stages: string;
+}
+
+export function bundlePaths({ root, execRoot }: Readonly<Record<'root' | 'execRoot', string>>): BundlePaths {
+  return {
+    bundles: join(root, 'containers'),
+    runs: join(execRoot, 'containers'),
+    stages: join(execRoot, 'remapped'),
+    exits: join(execRoot, 'exits'),
+  };
 }
 
 /** Chooses the AppArmor profile of a container. */
@@ -85,11 +96,11 @@ export class ContainerBundles {
   }
 
   bundle(id: string): string {
-    return join(this.paths.bundles, id);
+    return `${this.paths.bundles}/${id}`;
   }
 
   run(id: string): string {
-    return join(this.paths.runs, id);
+    return `${this.paths.runs}/${id}`;
   }
 
   /** Replaces Docker's own paths among the mounts by the paths of this skeind. */
@@ -112,7 +123,14 @@ export class ContainerBundles {
       mkdir(bundle, { recursive: true, mode: 0o700 }),
       requireSources(desired),
     ]);
-    await saveState(bundle, state);
+    // A bundle without a state counts as half created. The next skeind needs the state only where its defaults are wrong.
+    if (
+      state.renewed === true ||
+      desired.host?.cgroupParent !== undefined ||
+      state.runtime !== this.programs.name
+    ) {
+      await saveState(bundle, state);
+    }
     // A remapped root is mounted again before the container writes to it.
     const isThrowaway = this.remap?.appliesTo(desired) === true || desired.isThrowaway;
     const rootPath = await mountRoot(bundle, desired.lowerDirs, desired.writable, isThrowaway);
@@ -156,23 +174,16 @@ export class ContainerBundles {
       await written;
       config = await this.remap.apply(desired, spec, join(this.paths.stages, desired.id));
     }
-    const { pid, keep } = await this.oci.create(desired.id, config, async (final) => {
+    const processes = await this.oci.create(desired.id, config, async (final) => {
       await Promise.all([
         written,
         // Starts that follow each other share the wait anyway.
         this.oci.isBusy ? undefined : beginCgroupWait(this.host),
-        writeSmallFile(join(bundle, 'config.json'), writeLongJson(final), { mode: 0o600 }),
+        writeSmallFile(`${bundle}/config.json`, writeLongJson(final), { mode: 0o600 }),
       ]);
-      const keep = desired.keep?.() ?? [];
-      const pid = await createWithMonitor(
-        { clock: this.clock, conmon: this.programs.conmon },
-        { ...this.monitorRequest(desired, state, keep), runtime: this.oci.prefix(desired.id, final) },
-      ).catch((error: unknown) => Promise.reject(startError(error, commandOf(desired)[0] ?? '')));
-      return { pid, keep };
+      return await this.createProcesses(desired, state, config);
     });
-    const monitorPid = await readPid(join(this.run(desired.id), 'conmon.pid'));
-    const [init, monitor] = await Promise.all([identifyProcess(pid), identifyProcess(monitorPid)]);
-    return { state: { ...state, phase: 'created', init, monitor, kept: keep.length }, warnings };
+    return { state: { ...state, phase: 'created', ...processes }, warnings };
   }
 
   /** Deletes a container whose init has ended, and removes its traces. */
@@ -222,6 +233,27 @@ export class ContainerBundles {
     }
   }
 
+  private async createProcesses(
+    desired: DesiredContainer,
+    state: ContainerState,
+    config: OciSpec,
+  ): Promise<Pick<ContainerState, 'init' | 'monitor' | 'kept'>> {
+    const { id } = desired;
+    const request = this.monitorRequest(desired, state, desired.keep?.() ?? []);
+    const child = this.oci.spawnCreator(id, config, [this.bundle(id), this.run(id)], (runtime) =>
+      spawnMonitor(this.programs.conmon, { runtime, ...request }),
+    );
+    const [init, monitor] = await allEnded([
+      containerPid(this.clock, child).then(identifyProcess, (error: unknown) =>
+        Promise.reject(startError(error, commandOf(desired)[0] ?? '')),
+      ),
+      identifyProcess(child.pid),
+      // For the holder of the API's socket.
+      writeSmallFile(`${this.run(id)}/conmon.pid`, `${child.pid}\n`),
+    ]);
+    return { init, monitor, kept: request.keep.length };
+  }
+
   private monitorRequest(desired: DesiredContainer, state: ContainerState, keep: readonly number[]) {
     const run = this.run(desired.id);
     const bundle = this.bundle(desired.id);
@@ -229,7 +261,6 @@ export class ContainerBundles {
       id: desired.id,
       bundle,
       pidFile: join(run, 'pid'),
-      monitorPidFile: join(run, 'conmon.pid'),
       logPath: state.log.maxFiles === 0 ? undefined : join(bundle, LOG_FILE),
       logBytesMax: state.log.fileBytes,
       exitDirectory: this.paths.exits,
@@ -263,8 +294,4 @@ async function requireSources(desired: DesiredContainer): Promise<void> {
       }
     }),
   );
-}
-
-async function readPid(path: string): Promise<number> {
-  return Number((await readShortFile(path)).trim());
 }

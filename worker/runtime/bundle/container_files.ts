@@ -1,7 +1,6 @@
 // Writes the files that this host makes for a container: resolv.conf, hosts, hostname, and its secrets and configs, which
 // are on a tmpfs only.
 import { chmod, chown, mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { MS, mount } from '../../kernel/mount.ts';
 import type { DesiredContainer, FilePayload } from '../api.ts';
 import { type ContainerFiles, payloadPath, SHM_BYTES } from '../spec/container_mounts.ts';
@@ -22,11 +21,11 @@ ff02::2\tip6-allrouters
 
 export function containerFiles(runDirectory: string): ContainerFiles {
   return {
-    resolvConf: join(runDirectory, 'resolv.conf'),
-    hosts: join(runDirectory, 'hosts'),
-    hostname: join(runDirectory, 'hostname'),
-    shm: join(runDirectory, 'shm'),
-    payloads: join(runDirectory, 'payloads'),
+    resolvConf: `${runDirectory}/resolv.conf`,
+    hosts: `${runDirectory}/hosts`,
+    hostname: `${runDirectory}/hostname`,
+    shm: `${runDirectory}/shm`,
+    payloads: `${runDirectory}/payloads`,
   };
 }
 

@@ -21,7 +21,6 @@ export interface MonitorRequest {
   readonly bundle: string;
   readonly runtime: CommandLine;
   readonly pidFile: string;
-  readonly monitorPidFile: string;
   /** Undefined: no log is written. */
   readonly logPath: string | undefined;
   /** conmon begins a new log file at this size. So the log is bounded even while no skeind runs. */
@@ -42,19 +41,16 @@ export function keptDescriptors(count: number): readonly number[] {
 }
 
 /**
+ * Waits until conmon has created the container.
  * @returns the pid of the container's init, as skeind's pid namespace sees it
- * @throws SkeinError `runtime-failed` with the OCI runtime's message, `runtime-missing`
+ * @throws SkeinError `runtime-failed` with the OCI runtime's message
  */
-export async function createWithMonitor(
-  dependencies: { readonly clock: Clock; readonly conmon: string },
-  request: MonitorRequest,
-): Promise<number> {
-  const child = begin(dependencies.conmon, request);
+export async function containerPid(clock: Clock, child: SpawnedProcess): Promise<number> {
   const pipe = child.pipes.get(SYNC_FD);
   if (pipe === undefined) {
     throw runtimeFailed('conmon', 'no sync pipe');
   }
-  const answer = await readAnswer(dependencies.clock, child, pipe);
+  const answer = await readAnswer(clock, child, pipe);
   const pid = parseAnswer(answer);
   if (typeof pid === 'string') {
     throw runtimeFailed('cannot create the container', pid);
@@ -69,7 +65,8 @@ function monitorArguments(request: MonitorRequest): readonly string[] {
   }
   flags.push('-c', request.id, '-u', request.id, '-n', request.id);
   flags.push('-r', request.runtime.file, '-b', request.bundle);
-  flags.push('-p', request.pidFile, '-P', request.monitorPidFile);
+  // With --sync, conmon saves a fork and stays skeind's child. It still has a session of its own, and outlives skeind.
+  flags.push('-p', request.pidFile, '--sync');
   if (request.logPath === undefined) {
     flags.push('-l', 'none');
   } else {
@@ -107,7 +104,8 @@ export function parseAnswer(line: string): number | string {
     : `the runtime failed (${String(pid)})`;
 }
 
-function begin(conmon: string, request: MonitorRequest): SpawnedProcess {
+/** @throws SkeinError `runtime-missing`, `runtime-failed` */
+export function spawnMonitor(conmon: string, request: MonitorRequest): SpawnedProcess {
   try {
     return spawnProcess({
       file: conmon,

@@ -10,9 +10,11 @@ import { killWhenAborted } from '../../kernel/child_result.ts';
 import { type SpawnedProcess, spawnProcess } from '../../kernel/spawn.ts';
 import type { ExecResult, ProbeCommand } from '../api.ts';
 import { runtimeFailed } from '../errors.ts';
-import type { RuntimePrograms } from '../host/host_facts.ts';
+import { coverUnified } from '../host/hide_unified.ts';
+import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 import { CrunShortcuts } from './crun_shortcuts.ts';
+import { MonitorMounts } from './monitor_mounts.ts';
 import { SealedCrun } from './sealed_crun.ts';
 
 /** One call takes 5 to 20 ms. A machine under full load may need a thousand times that, but not more. */
@@ -36,19 +38,24 @@ export class OciRuntime {
   private readonly stateRoot: string;
   private readonly crun: CrunShortcuts;
   private readonly sealed: SealedCrun | undefined;
+  private readonly mounts: MonitorMounts;
   private readonly starts = new Semaphore(STARTS_AT_ONCE);
   private creations = 0;
 
-  /** @param options.execRoot skeind's run-time directory, on a tmpfs */
+  /**
+   * @param options.execRoot skeind's run-time directory, on a tmpfs
+   * @param options.directories where the files of containers are
+   */
   constructor(
     dependencies: {
       readonly clock: Clock;
       readonly log: Logger;
+      readonly host: Pick<HostFacts, 'initPath'>;
       readonly programs: RuntimePrograms;
       /** Name of the program that created a container. Undefined: the daemon's own. */
       readonly madeBy: (id: string) => string | undefined;
     },
-    { execRoot }: { readonly execRoot: string },
+    { execRoot, directories }: { readonly execRoot: string; readonly directories: readonly string[] },
   ) {
     this.clock = dependencies.clock;
     this.programs = dependencies.programs;
@@ -63,6 +70,18 @@ export class OciRuntime {
         { log: dependencies.log, trial },
         { installed: crun.path, link: join(execRoot, 'bin', 'crun') },
       );
+    const { conmon, path, other } = this.programs;
+    const programs = [conmon, path, other?.path, dependencies.host.initPath].filter(
+      (one) => one !== undefined,
+    );
+    this.mounts = new MonitorMounts(
+      { log: dependencies.log, trial },
+      { programs, directories: [this.stateRoot, ...directories] },
+    );
+  }
+
+  async open(): Promise<void> {
+    await Promise.all([this.followProgram(), this.mounts.start()]);
   }
 
   /** Takes up a crun that was installed or upgraded since the last call. */
@@ -72,6 +91,7 @@ export class OciRuntime {
 
   close(): void {
     this.sealed?.close();
+    this.mounts.stop();
   }
 
   /** The command line up to the verb. `create` and `update` need `prefix` instead. */
@@ -80,10 +100,29 @@ export class OciRuntime {
   }
 
   /**
+   * Starts the process that will call `create`, among as few mounts as the container allows.
+   * @param own the container's directories
+   */
+  spawnCreator<T>(
+    id: string,
+    config: OciSpec,
+    own: readonly string[],
+    spawn: (runtime: CommandLine) => T,
+  ): T {
+    const apart = this.mounts.spawn(config, own, () => {
+      if (this.programsOf(id).hideUnified !== undefined) {
+        coverUnified();
+      }
+      return spawn(this.program(id));
+    });
+    return apart ?? spawn(this.prefix(id, config));
+  }
+
+  /**
    * The command line up to the verb `create` or `update`.
    * @param config of a container that is being created
    */
-  prefix(id: string, config?: OciSpec): CommandLine {
+  private prefix(id: string, config?: OciSpec): CommandLine {
     const { hideUnified } = this.programsOf(id);
     const propagates = (config?.linux.rootfsPropagation ?? 'rprivate') !== 'rprivate';
     const before = hideUnified?.[propagates ? 'propagating' : 'plain'] ?? [];

@@ -1,6 +1,7 @@
 // crun refuses to create a container on hybrid cgroups. On such a host, it gets a mount namespace in which a new tmpfs
 // covers the unified hierarchy. crun still writes files there, and they end with the namespace.
 import { execFile } from 'node:child_process';
+import { mount } from '../../kernel/mount.ts';
 
 const UNIFIED = '/sys/fs/cgroup/unified';
 /** The trial takes 3 ms. */
@@ -13,6 +14,11 @@ export interface HideUnified {
   readonly plain: Words;
   /** For a container whose mounts follow the host's, or reach the host. */
   readonly propagating: Words;
+}
+
+/** For a thread that is in a private mount namespace already. */
+export function coverUnified(): void {
+  mount('none', UNIFIED, 'tmpfs');
 }
 
 /**

@@ -9,6 +9,7 @@ import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { NodeDescription } from '../../../shared/model/node.ts';
 import type { GenericResource } from '../../../shared/model/resources.ts';
 import { hasErrno } from '../../kernel/errors.ts';
+import { MOUNT_TABLE } from '../../kernel/mount_table.ts';
 import { capabilityNames } from '../spec/capabilities.ts';
 import { badSpec, runtimeMissing } from '../errors.ts';
 import { CDI_FOLDERS } from './cdi.ts';
@@ -172,7 +173,7 @@ async function unifiedControllers() {
 
 async function legacyControllers() {
   const paths = new Map<string, string>();
-  for (const line of (await readFile('/proc/self/mountinfo', 'utf8')).split('\n')) {
+  for (const line of (await readFile(MOUNT_TABLE, 'utf8')).split('\n')) {
     const [before = '', after = ''] = line.split(' - ', 2);
     const [type, , superOptions = ''] = after.split(' ');
     const target = before.split(' ')[4];
