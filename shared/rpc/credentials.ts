@@ -35,9 +35,6 @@ export type Trust =
   /** A joining node that asks for the root, to check it against its token. */
   | { readonly kind: 'unverified' };
 
-/** Without `ca`, Node.js would read its public roots first. That takes 35 ms, and `verify` needs none of them. */
-const CLIENT_SETTINGS = { ...TLS_SETTINGS, ca: [] };
-
 /** Cached, because reading a certificate and its key costs as much as a handshake. */
 const contexts = new WeakMap<Identity, SecureContext>();
 
@@ -51,7 +48,7 @@ function rootsOf(pem: string): readonly X509Certificate[] {
 export function contextOf(identity: Identity): SecureContext {
   const context =
     contexts.get(identity) ??
-    createSecureContext({ ...CLIENT_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
+    createSecureContext({ ...TLS_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
   contexts.set(identity, context);
   return context;
 }
@@ -132,7 +129,7 @@ export class TrustCredentials {
   private secureContext(): SecureContext {
     return this.trust.kind === 'member'
       ? contextOf(this.trust.identity.get())
-      : createSecureContext(CLIENT_SETTINGS);
+      : createSecureContext(TLS_SETTINGS);
   }
 
   private verify(socket: TLSSocket): void {

@@ -61,10 +61,10 @@ export const STRANGER_LIFE_MS = 30_000;
 export const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** When there are too many handshakes, one of this age gives way. */
 export const HANDSHAKE_GRACE_MS = 1_000;
-/** Handshakes that run at a time. With the registration that follows, each costs a turn of the event loop 3 ms. */
-export const MAX_RUNNING_HANDSHAKES = 8;
+/** Handshakes that run at a time. With the registration that follows, each costs a turn of the event loop up to 6 ms. */
+export const MAX_RUNNING_HANDSHAKES = 4;
 /** A slower handshake goes on without its place. So distant or hostile callers still leave 160 places a second. */
-export const HANDSHAKE_PLACE_MS = 50;
+export const HANDSHAKE_PLACE_MS = 25;
 /** A caller that got no place within this time is cut, because it would give up before it is served. */
 export const HANDSHAKE_WAIT_MS = 3_500;
 /** What a caller may send before its handshake begins: one TLS record. */

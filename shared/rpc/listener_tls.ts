@@ -348,7 +348,6 @@ function secureContextOptions(identity: Identity) {
   return {
     cert: identity.certificateChainPem,
     key: identity.keyPem,
-    ca: identity.rootPem,
     ...TLS_SETTINGS,
     // A resumed session would not present its certificate again.
     secureOptions: constants.SSL_OP_NO_TICKET,
