@@ -22,6 +22,7 @@ const FAILED_STOP_TIMEOUT_MS = 2_000;
 const HANDOVERS_MAX = 64;
 /** With more room, new connections reach V8's limit of 64 MiB for buffers first. V8 then marks the heap in a few long turns. */
 const HEAP_ROOM_BYTES = 80 * 1024 * 1024;
+const HURRIED_HEAP_ROOM_BYTES = 48 * 1024 * 1024;
 
 let handovers = 0;
 
@@ -115,7 +116,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
-sizeHeapRoom(HEAP_ROOM_BYTES);
+sizeHeapRoom(HEAP_ROOM_BYTES, HURRIED_HEAP_ROOM_BYTES);
 const input = createInterface({ input: process.stdin });
 input.once('line', (line) => {
   const config: ManagerConfig = JSON.parse(line);

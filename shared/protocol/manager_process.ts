@@ -20,11 +20,15 @@ const V8_11_ARGUMENTS = [
   '--no-incremental-marking-task',
 ];
 
+/** For Node.js 24. Buffers and connections then count as part of the heap. A large leader needs half as many full collections. */
+const V8_13_ARGUMENTS = ['--external-memory-accounted-in-global-limit'];
+
 /** Node's own arguments for the manager process. */
 export const MANAGER_NODE_ARGUMENTS: readonly string[] = [
   `--max-old-space-size=${MAX_OLD_SPACE_MIB}`,
   `--max-semi-space-size=${MAX_SEMI_SPACE_MIB}`,
   ...(process.versions.v8.startsWith('11.') ? V8_11_ARGUMENTS : []),
+  ...(process.versions.v8.startsWith('13.') ? V8_13_ARGUMENTS : []),
 ];
 
 /** How the manager comes up. */
