@@ -1,6 +1,7 @@
 // Seconds from `service create --replicas N` to N running on one node, for skein and for Debian's dockerd
 // in the same run, by the same client over each one's API; and what memory each holds. Build, then as root:
-// node dist/bench/converge.js [--replicas 3,20,100] [--rounds N] [--only skein|dockerd] [--format json]
+// node dist/bench/converge.js [--replicas 3,20,100] [--rounds N] [--only skein|dockerd] [--endpoint-mode dnsrr|vip]
+//   [--beside OTHER/bin/skeind] [--format json]
 import { spawn } from 'node:child_process';
 import { access, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -23,6 +24,9 @@ const IDLE_MS = 10_000;
 /** Daemons that use no more processor time than this have finished their work. */
 const QUIET = { windowMs: 2_000, processorMs: 40 } as const;
 const VERSION_RUNS = 9;
+const OTHER_BUILD = 'other build';
+/** Its hosts must not have the addresses of the first lab. */
+const OTHER_SUBNET = '10.96.1';
 
 type Where = 'overlay' | 'host';
 
@@ -31,6 +35,8 @@ interface Sample {
   readonly where: Where;
   readonly replicas: number;
   readonly milliseconds: number;
+  /** Processor time of the daemons themselves, without monitors and the OCI runtime. */
+  readonly daemonMs: number;
 }
 
 interface MemoryFigures {
@@ -46,6 +52,8 @@ interface Settings {
   readonly replicas: readonly number[];
   readonly rounds: number;
   readonly only: string | undefined;
+  readonly endpointMode: string;
+  readonly beside: string | undefined;
   readonly json: boolean;
 }
 
@@ -55,6 +63,8 @@ function settings(): Settings {
       replicas: { type: 'string', default: '3,20,100' },
       rounds: { type: 'string', default: '3' },
       only: { type: 'string' },
+      'endpoint-mode': { type: 'string', default: 'dnsrr' },
+      beside: { type: 'string' },
       format: { type: 'string', default: 'table' },
     },
   });
@@ -62,18 +72,22 @@ function settings(): Settings {
     replicas: values.replicas.split(',').map(Number),
     rounds: Number(values.rounds),
     only: values.only,
+    endpointMode: values['endpoint-mode'],
+    beside: values.beside,
     json: values.format === 'json',
   };
 }
 
-/** One service from creation to N running, and to the last process gone. Returns milliseconds. */
+/** One service from creation to N running, and to the last process gone. */
 async function converge(
   contender: Contender,
-  where: Where,
-  replicas: number,
+  { where, replicas, endpointMode }: Pick<Sample, 'where' | 'replicas'> & Pick<Settings, 'endpointMode'>,
   atPeak: () => Promise<void>,
-): Promise<number> {
+): Promise<Sample> {
   const { engine } = contender;
+  const daemons = [...(await contender.daemons()).values()];
+  const spentMs = () => processorMs(daemons, { withChildren: false });
+  const spentBefore = await spentMs();
   const started = performance.now();
   const { ID } = await engine.call<{ ID: string }>('POST', '/services/create', {
     Name: `bench-${where}-${replicas}`,
@@ -86,7 +100,7 @@ async function converge(
       RestartPolicy: { Condition: 'none' },
     },
     Mode: { Replicated: { Replicas: replicas } },
-    EndpointSpec: { Mode: 'dnsrr' },
+    EndpointSpec: { Mode: endpointMode },
   });
   await until(
     CONVERGE_LIMIT_MS,
@@ -101,13 +115,14 @@ async function converge(
     },
     POLL_MS,
   );
-  const took = performance.now() - started;
+  const milliseconds = performance.now() - started;
+  const daemonMs = (await spentMs()) - spentBefore;
   await atPeak();
   await engine.call('DELETE', `/services/${ID}`);
   await until(CONVERGE_LIMIT_MS, 'the end of all containers', () => isQuiet(contender, ID));
   await pause(SETTLE_MS);
   await until(CONVERGE_LIMIT_MS, 'idle daemons', () => isIdle(contender));
-  return took;
+  return { contender: contender.name, where, replicas, milliseconds, daemonMs };
 }
 
 /** dockerd removes sandboxes long after their containers. That work must not fall into the time of the next round. */
@@ -167,7 +182,7 @@ async function versionTime(): Promise<number | undefined> {
   return median(samples);
 }
 
-async function measure(contenders: readonly Contender[], { replicas, rounds }: Settings) {
+async function measure(contenders: readonly Contender[], { replicas, rounds, endpointMode }: Settings) {
   const samples: Sample[] = [];
   const memory = new Map<string, MemoryFigures>();
   const largest = Math.max(...replicas);
@@ -181,13 +196,15 @@ async function measure(contenders: readonly Contender[], { replicas, rounds }: S
         for (const contender of contenders) {
           const figures = memory.get(contender.name);
           const peak = where === 'overlay' && count === largest && round === 1;
-          const milliseconds = await converge(contender, where, count, async () => {
+          const sample = await converge(contender, { where, replicas: count, endpointMode }, async () => {
             if (peak && figures !== undefined) {
               await peakMemory(contender, figures, count);
             }
           });
-          samples.push({ contender: contender.name, where, replicas: count, milliseconds });
-          say(`${contender.name} ${where} ${count} replicas, round ${round}: ${seconds(milliseconds)}`);
+          samples.push(sample);
+          say(
+            `${contender.name} ${where} ${count} replicas, round ${round}: ${seconds(sample.milliseconds)}`,
+          );
         }
       }
     }
@@ -195,11 +212,17 @@ async function measure(contenders: readonly Contender[], { replicas, rounds }: S
   return { samples, memory: [...memory.values()] };
 }
 
-function middle(samples: readonly Sample[], contender: string, where: Where, replicas: number): number {
+function middle(
+  samples: readonly Sample[],
+  contender: string,
+  where: Where,
+  replicas: number,
+  gauge: 'milliseconds' | 'daemonMs' = 'milliseconds',
+): number {
   return median(
     samples
       .filter((one) => one.contender === contender && one.where === where && one.replicas === replicas)
-      .map((one) => one.milliseconds),
+      .map((one) => one[gauge]),
   );
 }
 
@@ -245,12 +268,31 @@ function report(samples: readonly Sample[], memory: readonly MemoryFigures[], re
   return { rows, converging };
 }
 
+function startCosts(samples: readonly Sample[], contenders: readonly Contender[], replicas: number): string {
+  return table([
+    [`${replicas} replicas, overlay network`, 'running after', "daemons' processor time for each"],
+    ...contenders.map(({ name }) => [
+      name,
+      seconds(middle(samples, name, 'overlay', replicas)),
+      `${(middle(samples, name, 'overlay', replicas, 'daemonMs') / replicas).toFixed(1)} ms`,
+    ]),
+  ]);
+}
+
+function otherBuild({ options }: Lab, program: string): Contender {
+  return new SkeinHost(
+    new Lab({ ...options, name: `${options.name}2`, subnet: OTHER_SUBNET, program }),
+    OTHER_BUILD,
+  );
+}
+
 async function main(): Promise<void> {
   const wanted = settings();
   const lab = new Lab(labOptions());
   const version = wanted.only === 'skein' ? undefined : await dockerdVersion();
   const contenders: Contender[] = [
     ...(wanted.only === 'dockerd' ? [] : [new SkeinHost(lab)]),
+    ...(wanted.beside === undefined ? [] : [otherBuild(lab, wanted.beside)]),
     ...(version === undefined ? [] : [new Dockerd(lab.options.name)]),
   ];
   const directory = await mkdtemp(`${tmpdir()}/skein-bench-`);
@@ -278,10 +320,11 @@ async function main(): Promise<void> {
     const versionMs = await versionTime();
     const { rows, converging } = report(samples, memory, wanted.replicas);
     rows.push(['skein --version', versionMs === undefined ? '-' : `${versionMs.toFixed(0)} ms`, '', '']);
+    const tables = `${table(rows)}\n\n${startCosts(samples, contenders, Math.max(...wanted.replicas))}`;
     process.stdout.write(
       wanted.json
         ? `${JSON.stringify({ dockerd: version, rounds: wanted.rounds, converging, memory, versionMs, samples })}\n`
-        : `Median of ${wanted.rounds} rounds; dockerd ${version ?? 'not installed'}; ratio: how often skein goes into it.\n\n${table(rows)}\n`,
+        : `Median of ${wanted.rounds} rounds; dockerd ${version ?? 'not installed'}; ratio: how often skein goes into it.\n\n${tables}\n`,
     );
   } finally {
     await clear();

@@ -10,6 +10,8 @@ export interface LabOptions {
   /** First three numbers of the hosts' addresses. */
   readonly subnet: string;
   readonly flags: string;
+  /** The skeind of another build. */
+  readonly program?: string;
 }
 
 export function labOptions(): LabOptions {
@@ -28,9 +30,15 @@ export class Lab {
   }
 
   async command(...args: readonly string[]): Promise<string> {
-    const { name, subnet, flags } = this.options;
+    const { name, subnet, flags, program } = this.options;
     return await run(`${PROJECT}/deploy/lab.sh`, args, {
-      env: { ...process.env, SKEIN_LAB: name, SKEIN_LAB_SUBNET: subnet, SKEIN_LAB_FLAGS: flags },
+      env: {
+        ...process.env,
+        SKEIN_LAB: name,
+        SKEIN_LAB_SUBNET: subnet,
+        SKEIN_LAB_FLAGS: flags,
+        ...(program !== undefined && { SKEIN_LAB_PROGRAM: program }),
+      },
     });
   }
 
@@ -84,11 +92,12 @@ export class Lab {
 
 /** One host of a lab as a contender. */
 export class SkeinHost implements Contender {
-  readonly name = 'skein';
+  readonly name: string;
   readonly engine: Engine;
   private readonly lab: Lab;
 
-  constructor(lab: Lab) {
+  constructor(lab: Lab, name = 'skein') {
+    this.name = name;
     this.lab = lab;
     this.engine = new Engine(lab.socket('h1'));
   }

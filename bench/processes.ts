@@ -80,11 +80,11 @@ function field(text: string, name: string): number {
 }
 
 /** Ticks of 10 ms: user and system, own and of children that have ended (proc(5)). */
-export async function processorMs(pids: readonly number[]): Promise<number> {
+export async function processorMs(pids: readonly number[], { withChildren = true } = {}): Promise<number> {
   const ticks = pids.map(async (pid) => {
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
+    return fields.slice(11, withChildren ? 15 : 13).reduce((sum, field) => sum + Number(field), 0);
   });
   return (await Promise.all(ticks)).reduce((sum, own) => sum + own, 0) * 10;
 }
