@@ -160,8 +160,17 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('containers by %s', (n
 
   it('have a monitor that sees no mounts of other containers', async () => {
     const runtime = await host.runtime(name);
+    const source = join(host.root, 'volumes/data/_data');
+    mkdirSync(source, { recursive: true });
+    const volume = {
+      source,
+      target: '/data',
+      readOnly: false,
+      propagation: 'rprivate',
+      recursive: true,
+    } as const;
     for (const id of ['first', 'second']) {
-      await runtime.create(host.container(id, 'exec sleep 1000'));
+      await runtime.create(host.container(id, 'exec sleep 1000', { mounts: [volume] }));
     }
     const monitor = Number(readFileSync(join(runtime.runDirectory('second'), 'conmon.pid'), 'utf8'));
     expect(readFileSync(`/proc/${monitor}/mounts`, 'utf8').match(/\w+\/merged/g)).toEqual(['second/merged']);

@@ -1,7 +1,7 @@
 // Creates and removes the files, mounts and processes of a container on this host. Keeps no state: `ContainerRuntime` knows
 // which containers there are.
 import { access, mkdir, rm, rmdir, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
 import { allEnded } from '../../../shared/async/all_ended.ts';
@@ -45,6 +45,8 @@ export interface BundlePaths {
   readonly exits: string;
   /** Directory where containers with a user namespace find their mounts. */
   readonly stages: string;
+  /** Directory of this node's volumes. */
+  readonly volumes: string;
 }
 
 export function bundlePaths({ root, execRoot }: Readonly<Record<'root' | 'execRoot', string>>): BundlePaths {
@@ -53,6 +55,7 @@ export function bundlePaths({ root, execRoot }: Readonly<Record<'root' | 'execRo
     runs: join(execRoot, 'containers'),
     stages: join(execRoot, 'remapped'),
     exits: join(execRoot, 'exits'),
+    volumes: join(root, 'volumes'),
   };
 }
 
@@ -239,8 +242,9 @@ export class ContainerBundles {
     config: OciSpec,
   ): Promise<Pick<ContainerState, 'init' | 'monitor' | 'kept'>> {
     const { id } = desired;
+    const own = [this.bundle(id), this.run(id), ...(await plainVolumes(desired.mounts, this.paths.volumes))];
     const request = this.monitorRequest(desired, state, desired.keep?.() ?? []);
-    const child = this.oci.spawnCreator(id, config, [this.bundle(id), this.run(id)], (runtime) =>
+    const child = this.oci.spawnCreator(id, config, own, (runtime) =>
       spawnMonitor(this.programs.conmon, { runtime, ...request }),
     );
     const [init, monitor] = await allEnded([
@@ -277,6 +281,18 @@ export class ContainerBundles {
 async function withoutDepth(mount: HostMount): Promise<HostMount> {
   const found = await stat(mount.source).catch(() => undefined);
   return found === undefined || found.isDirectory() ? mount : { ...mount, recursive: false };
+}
+
+/** The sources of the mounts, if all are whole volumes without a file system of their own. Otherwise none. */
+async function plainVolumes(mounts: readonly HostMount[], directory: string): Promise<readonly string[]> {
+  const isWhole = ({ source, propagation }: HostMount) =>
+    dirname(dirname(source)) === directory && propagation === 'rprivate';
+  if (mounts.length === 0 || !mounts.every(isWhole)) {
+    return [];
+  }
+  const sources = mounts.map(({ source }) => source);
+  const [disk, ...found] = await Promise.all([directory, ...sources].map((path) => stat(path)));
+  return found.every(({ dev }) => dev === disk?.dev) ? sources : [];
 }
 
 /** Checks that all sources exist. Creates those that the spec wants created. */

@@ -62,7 +62,7 @@ export class MonitorMounts {
   }
 
   /**
-   * @param own the container's directories
+   * @param own the container's directories on skeind's own disks
    * @param spawn starts conmon. If it throws, it must have started nothing.
    * @returns undefined if conmon must start among the host's mounts
    */
@@ -87,7 +87,7 @@ export class MonitorMounts {
 }
 
 /**
- * Volumes and binds are not added to the namespace, because a dead file server would stop skeind's thread. Hooks and
+ * Other sources of mounts are not added to the namespace, because a dead file server would stop skeind's thread. Hooks and
  * annotations may name any file, and conmon keeps the socket for a terminal in /tmp.
  */
 function needsHostMounts(config: NeededFiles, known: readonly string[]): boolean {
