@@ -123,7 +123,8 @@ describe.runIf(canTakeDescriptors())('a socket that outlives its daemon', () => 
     const monitor = execFile(at('conmon'), ['600']);
     stops.push(async () => void monitor.kill());
     mkdirSync(at('run/containers/a'), { recursive: true });
-    writeFileSync(at('run/containers/a/conmon.pid'), `${monitor.pid}\n`);
+    // conmon itself writes no line end.
+    writeFileSync(at('run/containers/a/conmon.pid'), `${monitor.pid}`);
     await stop();
     await vi.waitFor(() => expect(existsSync(at('docker.sock'))).toBe(false), WAIT);
     await startDaemon('two');

@@ -40,7 +40,8 @@ pause() { sleep "$1" 3<&- & wait $!; }
 drop() { [ "$(stat -Lc %d:%i "$1" 2>/dev/null)" != "$inode" ] || rm -f "$1"; }
 containers() {
   for file in containers/*/conmon.pid; do
-    read -r pid <"$file" && read -r name <"/proc/$pid/comm" && [ "$name" = conmon ] && return 0
+    read -r pid <"$file"
+    read -r name <"/proc/$pid/comm" && [ "$name" = conmon ] && return 0
   done 2>/dev/null
   return 1
 }
