@@ -82,7 +82,10 @@ export class MonitorMounts {
   }
 
   private noteFailure(error: unknown): void {
-    this.dependencies.log.debug({ error: errorMessage(error) }, "conmon starts among the host's mounts");
+    this.dependencies.log.info(
+      { error: errorMessage(error) },
+      "conmon starts among the host's mounts, which is slower",
+    );
   }
 }
 
