@@ -4,7 +4,7 @@ import { readinessOf } from '../../shared/container/readiness.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { UpdateConfig } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { Healed } from './heal.ts';
+import type { Healed, Succession } from './heal.ts';
 import { type Decision, earlier, type Step } from './plan.ts';
 
 /** Most programs that cannot work end within this time, ms: a wrong argument, a missing file, a port in use. */
@@ -27,6 +27,11 @@ export function proofMs(task: Task, config: UpdateConfig, moreToReplace: boolean
   return Math.min(wanted, FULL_PROOF_MS, config.monitorMs);
 }
 
+/** Epoch ms. The last write of the new task said that it runs. */
+export function provedAtMs({ to }: Succession, config: UpdateConfig, moreToReplace: boolean): number {
+  return to.meta.updatedAt + proofMs(to, config, moreToReplace);
+}
+
 /** Stops the old task of each instance whose new one has proved itself. */
 export function decideHandovers(healed: readonly Healed[], config: UpdateConfig, now: number): Decision {
   const moreToReplace = healed.some(({ dirty }) => dirty);
@@ -36,10 +41,9 @@ export function decideHandovers(healed: readonly Healed[], config: UpdateConfig,
     if (handover === undefined) {
       continue;
     }
-    // The last write of the new task said that it runs.
-    const provedAtMs = handover.to.meta.updatedAt + proofMs(handover.to, config, moreToReplace);
-    if (now < provedAtMs) {
-      wakeAtMs = earlier(wakeAtMs, provedAtMs);
+    const atMs = provedAtMs(handover, config, moreToReplace);
+    if (now < atMs) {
+      wakeAtMs = earlier(wakeAtMs, atMs);
     } else {
       const changes = [{ kind: 'desire', taskId: handover.from.id, state: 'shutdown' }] as const;
       steps.push({ reason: 'the new task has proved itself', changes });

@@ -10,6 +10,7 @@ import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
 import { jobFactsOf, type JobPart, planJob } from './job_plan.ts';
 import { earlier, removalSteps } from './plan.ts';
+import { RevisedRejections } from './revised_rejections.ts';
 import { NO_MEMORY, type ServiceMemory, type ServicePlan, type ServiceSnapshot } from './service_plan.ts';
 import { type Census, readChanged } from './slot_census.ts';
 import { firstSlice } from './slot_choice.ts';
@@ -131,15 +132,18 @@ export class JobCensus implements Census {
       ...this.snapshotOf(this.planned, view, now, memory),
       jobPart: this.partBeside(seen),
     });
-    const keys = new Set(this.planned.map(String));
-    const unseen = [...memory.rejections].filter(([key]) => !keys.has(key));
+    const rejections = new RevisedRejections(
+      memory.rejections,
+      this.planned.map(String),
+      plan.memory.rejections,
+    );
     let { wakeAtMs } = plan;
     for (const [place, atMs] of this.wakeAtMs) {
       wakeAtMs = seen.has(place) ? wakeAtMs : earlier(wakeAtMs, atMs);
     }
     return {
       steps: plan.steps,
-      memory: { run: undefined, rejections: new Map([...unseen, ...plan.memory.rejections]) },
+      memory: { run: undefined, rejections },
       ...(wakeAtMs !== undefined && { wakeAtMs }),
     };
   }

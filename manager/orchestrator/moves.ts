@@ -77,13 +77,20 @@ export function decideMoves(service: Service, healed: readonly Healed[], base: H
   ]);
 }
 
-function begin({ instance, alive: [task, other] }: Healed, { config, nodes, targetOf }: MoveContext): Step[] {
-  const nodeId = task && targetOf(task);
-  if (task === undefined || nodeId === undefined || other !== undefined || !isUp(task)) {
-    return [];
+/** The instance's only task, if it is up and all others have stopped. */
+export function movableTask({ instance, alive: [task, other] }: Healed, nodes: NodeLookup): Task | undefined {
+  if (task === undefined || other !== undefined || !isUp(task) || newTaskOf(instance) !== undefined) {
+    return undefined;
   }
   const others = [...instance.tasks, ...instance.leaving].filter((each) => each !== task);
-  if (newTaskOf(instance) !== undefined || others.some((each) => !isStopped(each, nodes))) {
+  return others.every((each) => isStopped(each, nodes)) ? task : undefined;
+}
+
+function begin(healed: Healed, { config, nodes, targetOf }: MoveContext): Step[] {
+  const { instance, alive } = healed;
+  const nodeId = alive[0] && targetOf(alive[0]);
+  const task = nodeId === undefined ? undefined : movableTask(healed, nodes);
+  if (task === undefined || nodeId === undefined) {
     return [];
   }
   const desiredState = config.order === 'start-first' ? 'running' : 'ready';
@@ -147,21 +154,26 @@ function failureOf(next: Task, { nodes, now }: MoveContext): string | undefined 
 }
 
 /** An instance without a move still holds a place for the delay after one. With stop-first it does so while it is down. */
-function settle({ alive, isResting, steps }: Healed, { config, now }: MoveContext): Followed {
+function settle(healed: Healed, { config, now }: MoveContext): Followed {
+  const { alive } = healed;
   const [task] = alive;
   if (task?.replaces !== undefined && isRefused(task)) {
     // The old task has ended meanwhile. Healing makes one that may go to any node.
     return { steps: removalSteps('move failed', [task]) };
   }
   if (task === undefined || !alive.some(isUp)) {
-    const isComing =
-      task === undefined
-        ? isResting === true || steps.length > 0
-        : !(isUnassigned(task) && task.status.error !== '');
-    return { steps: [], isBusy: config.order === 'stop-first' && isComing };
+    return { steps: [], isBusy: config.order === 'stop-first' && isComing(healed) };
   }
   const untilMs = afterMoveMs(task, config);
   return now < untilMs ? { steps: [], isBusy: true, wakeAtMs: untilMs } : { steps: [] };
+}
+
+/** True when no task of the instance is up, but one will be. */
+export function isComing({ alive, isResting, steps }: Healed): boolean {
+  const task = alive[0];
+  return task === undefined
+    ? isResting === true || steps.length > 0
+    : !alive.some(isUp) && !(isUnassigned(task) && task.status.error !== '');
 }
 
 /** Until when a task that has moved holds a place of `parallelism`, epoch ms. */

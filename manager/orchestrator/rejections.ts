@@ -17,7 +17,8 @@ export interface Rejection {
 }
 
 /** By the key of the instance. */
-export type Rejections = ReadonlyMap<string, Rejection>;
+export type Rejections = Pick<ReadonlyMap<string, Rejection>, 'get' | 'has' | 'size'> &
+  Iterable<[string, Rejection]>;
 
 /** The first tries follow without back-off, because the scheduler avoids a node only after five failures there. */
 const TRIES_WITHOUT_BACK_OFF = 6;

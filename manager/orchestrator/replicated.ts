@@ -52,8 +52,8 @@ export function servingNode({ tasks }: Instance): string | undefined {
 }
 
 /** Best first: running slots before others, then by position among the service's running tasks on the same node. */
-export function rank<T>(ascending: readonly T[], nodeOf: (slot: T) => string | undefined): T[] {
-  const onNode = new Map<string, { count: number }>();
+export function rank<T, Node>(ascending: readonly T[], nodeOf: (slot: T) => Node | undefined): T[] {
+  const onNode = new Map<Node, { count: number }>();
   const byPosition: T[][] = [];
   const idle: T[] = [];
   for (const slot of ascending) {

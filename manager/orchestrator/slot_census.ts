@@ -13,23 +13,21 @@ import { groupInstances, type Instance } from './instance.ts';
 import { withoutMove } from './moves.ts';
 import { NodeSlots } from './node_slots.ts';
 import { earlier, removalSteps } from './plan.ts';
+import { RevisedRejections } from './revised_rejections.ts';
 import { healContext, NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
-import {
-  choosePart,
-  type FactsContext,
-  factsOf,
-  firstSlice,
-  nodeFactsOf,
-  surplusSlots,
-} from './slot_choice.ts';
+import { choosePart, firstSlice, surplusSlots } from './slot_choice.ts';
+import { type FactsContext, factsOf, nodeFactsOf } from './slot_facts.ts';
 import { SlotTable } from './slot_table.ts';
 import { updateConfig } from '../../shared/model/update_config.ts';
-import { isResumed, newRun, observe, type UpdateRun, withStored } from './update_run.ts';
+import { goesOn, isResumed, newRun, observe, type UpdateRun, withStored } from './update_run.ts';
 
 /** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
 const LEAST_SLOTS = 200;
 /** Slots of an earlier leader's update that one survey looks at. They take about 10 ms. */
 const RESUMED_SLOTS = 400;
+
+/** At these times the facts of a slot change by themselves. */
+const EXPIRING = ['wake', 'busy', 'deadline'] as const;
 
 export interface Census {
   /** The task has changed, or its node. */
@@ -70,11 +68,16 @@ export function readChanged<Slot>(
 export class SlotCensus implements Census {
   /** As of the last survey, or the last one before the service was removed. */
   private service: Service;
+  /** The run that went on at the last survey. */
   private run: ServiceMemory['run'];
   private readonly table = new SlotTable();
   /** Set for a global service. */
   private readonly nodes: NodeSlots | undefined;
   private readonly changed = new Set<number>();
+  /** Slots that changed all at once. Putting them into the set would take a long turn. */
+  private unread: number[] = [];
+  /** Keys of free slots whose rejections a plan must still forget. */
+  private readonly freed = new Set<string>();
   private planned: readonly number[] = [];
   private resuming: { readonly left: number[]; readonly run: UpdateRun } | undefined;
 
@@ -105,40 +108,49 @@ export class SlotCensus implements Census {
     memory: ServiceMemory,
     slice: Pick<Slice, 'isOver'>,
   ): ServiceMemory | undefined {
-    const service = view.get('service', this.service.id) ?? this.service;
+    const stored = view.get('service', this.service.id);
+    const service = stored ?? this.service;
     const isAllChanged = !hasSameAim(service, this.service);
     // The facts of a slot belong to one run of an update.
+    const run = goesOn(service, memory.run) ? memory.run : undefined;
     const isOtherRun =
-      memory.run?.startedAtMs !== this.run?.startedAtMs || memory.run?.specVersion !== this.run?.specVersion;
+      run?.startedAtMs !== this.run?.startedAtMs || run?.specVersion !== this.run?.specVersion;
     this.service = service;
-    this.run = memory.run;
-    const stale = [
-      ...(isAllChanged ? this.table.find('occupied') : []),
-      ...(isOtherRun ? [...this.table.find('done'), ...this.table.find('start')] : []),
-      ...this.table
-        .find('expiring')
-        .filter((one) => (earlier(one.wakeAtMs, one.wait?.untilMs) ?? now) <= now),
-    ];
-    for (const { slot } of stale) {
-      this.changed.add(slot);
+    this.run = run;
+    if (isAllChanged) {
+      this.unread = this.nodes === undefined ? this.table.slots('occupied') : [...this.nodes.all];
+    } else if (isOtherRun) {
+      this.unread = this.unread.concat(this.table.slots('inUpdate'));
     }
-    for (const slot of (isAllChanged && this.nodes?.all) || []) {
-      this.changed.add(slot);
+    if (this.unread.length === 0) {
+      this.unread = EXPIRING.flatMap((time) => this.table.reached(time, now));
     }
-    const resumes = isResumed(service, memory.run);
+    // The plans of a removed service forget its update, so each would resume it from all slots.
+    const resumes = stored !== undefined && isResumed(service, memory.run);
     this.resuming = resumes && !isAllChanged ? this.resuming : undefined;
     const context = this.context(view, now, { ...memory, run: this.resuming?.run ?? memory.run });
-    if (!readChanged(this.changed, slice, (slot) => this.read(slot, view, context, true))) {
+    if (!this.readSlots(view, context, slice)) {
       return undefined;
     }
     return resumes ? this.resume(view, now, memory) : memory;
+  }
+
+  /** True when no slot is left to read. */
+  private readSlots(view: ReadView, context: FactsContext, slice: Pick<Slice, 'isOver'>): boolean {
+    do {
+      for (const slot of this.unread.splice(-LEAST_SLOTS)) {
+        this.changed.add(slot);
+      }
+      readChanged(this.changed, slice, (slot) => this.read(slot, view, context, true));
+    } while (this.unread.length > 0 && !slice.isOver);
+    return this.unread.length + this.changed.size === 0;
   }
 
   /** A new leader finds out which slots the update has replaced, some slots in each call. */
   private resume(view: ReadView, now: number, memory: ServiceMemory): ServiceMemory | undefined {
     const { service } = this;
     const { left, run: before } = this.resuming ?? {
-      left: this.table.find('occupied').map(({ slot }) => slot),
+      left: this.table.slots('occupied'),
       run: newRun(service, service.updateStatus?.startedAt ?? now),
     };
     const slots = left.splice(0, RESUMED_SLOTS);
@@ -156,7 +168,7 @@ export class SlotCensus implements Census {
     );
     const withRun = { ...context, run };
     for (const slot of slots) {
-      this.read(slot, view, withRun, this.table.get(slot)?.isDue === true);
+      this.read(slot, view, withRun, this.table.has('due', slot));
     }
     this.resuming = left.length > 0 ? { left, run } : undefined;
     this.run = left.length > 0 ? undefined : run;
@@ -167,7 +179,7 @@ export class SlotCensus implements Census {
   plan(view: ReadView, now: number, memory: ServiceMemory): ServicePlan {
     const service = view.get('service', this.service.id);
     this.planned = [];
-    if (service !== undefined && (!hasSameAim(service, this.service) || isResumed(service, memory.run))) {
+    if (service !== undefined && this.isOvertaken(service, memory)) {
       // The change is on its way to the applied state, where it asks for the next plan.
       return { steps: [], memory, wakeAtMs: now };
     }
@@ -183,7 +195,7 @@ export class SlotCensus implements Census {
       return { steps, memory, wakeAtMs: now };
     }
     const snapshot = { service, node: (id: Id) => view.get('node', id), now, memory };
-    const part = choosePart(service, this.table, memory.run);
+    const part = choosePart(service, this.table, now);
     this.planned = [...part.slots, ...firstSlice(this.nodes?.due)];
     const seen = new Set(this.planned.map((slot) => String(this.keyOf(slot))));
     const allNodes = () => [...seen].sort().flatMap((id) => view.get('node', id) ?? []);
@@ -193,13 +205,15 @@ export class SlotCensus implements Census {
       part,
       tasks: tasksOf([...this.planned, ...part.missing]),
     });
-    const unseen = [...memory.rejections].filter(
-      ([key]) => !seen.has(key) && (this.nodes !== undefined || this.table.get(Number(key)) !== undefined),
+    const rejections = new RevisedRejections(
+      memory.rejections,
+      [...seen, ...firstSlice(this.freed)],
+      plan.memory.rejections,
     );
     const wakeAtMs = earlier(plan.wakeAtMs, part.wakeAtMs);
     return {
       steps: plan.steps,
-      memory: { run: plan.memory.run, rejections: new Map([...unseen, ...plan.memory.rejections]) },
+      memory: { run: plan.memory.run, rejections },
       ...(wakeAtMs !== undefined && { wakeAtMs }),
     };
   }
@@ -209,7 +223,19 @@ export class SlotCensus implements Census {
     for (const slot of this.planned.filter((one) => !this.changed.has(one))) {
       this.read(slot, view, context, false);
     }
-    return this.table.count('due') + (this.nodes?.due.size ?? 0) > 0;
+    for (const key of firstSlice(this.freed).filter((one) => !memory.rejections.has(one))) {
+      this.freed.delete(key);
+    }
+    return this.table.count('due') + this.freed.size + (this.nodes?.due.size ?? 0) > 0;
+  }
+
+  /** A transaction may see a service that the survey did not. The facts do not hold for it. */
+  private isOvertaken(service: Service, { run }: ServiceMemory): boolean {
+    return (
+      !hasSameAim(service, this.service) ||
+      isResumed(service, run) ||
+      goesOn(service, run) !== goesOn(this.service, run)
+    );
   }
 
   private context(view: ReadView, now: number, { run, rejections }: ServiceMemory): FactsContext {
@@ -238,10 +264,12 @@ export class SlotCensus implements Census {
     if (nodes === undefined) {
       const [instance] = instances.values();
       this.table.set(slot, instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined);
+      const isFreed = !instance?.tasks.length && context.rejections.has(String(slot));
+      this.freed[isFreed ? 'add' : 'delete'](instance?.key ?? String(slot));
       return;
     }
     const { facts, isDue, isLeft } = nodeFactsOf(nodes.nodeOf(slot), instances, context, isChanged);
-    this.table.set(slot, facts && { ...facts, slot });
+    this.table.set(slot, facts);
     nodes.due[isDue ? 'add' : 'delete'](slot);
     nodes.left[isLeft ? 'add' : 'delete'](slot);
     if (!isDue && instances.size === 0 && context.nodes(nodes.nodeOf(slot)) === undefined) {

@@ -1,11 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type SlotFacts, SlotTable } from './slot_table.ts';
+import type { SlotFacts } from './slot_facts.ts';
+import { SlotTable } from './slot_table.ts';
 
-const QUIET = {
-  ...{ nodeId: undefined, isOutdated: false, isUpdating: false, isMoving: false, isServing: true },
-  ...{ wakeAtMs: undefined, wait: undefined },
-};
+const QUIET = { nodeId: undefined, isOutdated: false, isComing: false, update: undefined, move: undefined };
 
 it('a table of slots answers as a walk over all slots does', () => {
   const write = fc.tuple(
@@ -17,17 +15,25 @@ it('a table of slots answers as a walk over all slots does', () => {
     fc.property(fc.array(write, { maxLength: 400, size: 'max' }), fc.nat(140), (writes, limit) => {
       const table = new SlotTable();
       const all: (SlotFacts | undefined)[] = [];
-      for (const [slot, isDue, doneAtMs] of writes) {
-        all[slot] = isDue === undefined ? undefined : { ...QUIET, slot, isDue, doneAtMs };
+      for (const [slot, isDue, wakeAtMs] of writes) {
+        all[slot] = isDue === undefined ? undefined : { ...QUIET, isDue, wakeAtMs };
         table.set(slot, all[slot]);
-        const latestMs = all.reduce((latest, one) => Math.max(latest, one?.doneAtMs ?? -1), -1);
-        expect(table.lastDone()?.doneAtMs ?? -1).toBe(latestMs);
       }
-      const due = all.filter((one) => one?.isDue);
+      const where = (test: (one: SlotFacts) => boolean) =>
+        all.flatMap((one, slot) => (one && test(one) ? [slot] : []));
+      const timesOf = (slots: readonly number[]) =>
+        slots.flatMap((slot) => all[slot]?.wakeAtMs ?? []).sort((a, b) => a - b);
+      const [due, occupied] = [where((one) => one.isDue), where(() => true)];
       const free = Array.from({ length: 300 }, (_, at) => at + 1).filter((slot) => all[slot] === undefined);
       expect(table.count('due')).toBe(due.length);
-      expect(table.find('due', limit)).toEqual(due.slice(0, limit));
-      expect(table.find('occupied')).toEqual(all.filter((one) => one !== undefined));
+      expect(table.slots('due', limit)).toEqual(due.slice(0, limit));
+      expect(table.slots('occupied')).toEqual(occupied);
+      expect(table.countBeside('occupied', new Set(due))).toBe(occupied.length - due.length);
+      expect(table.reached('wake', 25, limit)).toEqual(
+        where(({ wakeAtMs = 99 }) => wakeAtMs <= 25).slice(0, limit),
+      );
+      expect(table.earliest('wake', new Set(due))).toBe(timesOf(where((one) => !one.isDue))[0]);
+      expect(timesOf(table.latest('wake'))).toEqual(timesOf(occupied).slice(-1));
       expect(table.free(limit)).toEqual(free.slice(0, limit));
     }),
     { seed: 1 },

@@ -1,70 +1,55 @@
-// Holds the facts of every slot of one service, and finds the slots with a mark without reading the facts of the others.
-// A plan asks for a few slots of many thousands, many times a second. Pure.
+// Holds the facts of every slot of one service as columns of bits and times. A plan asks for a few slots of many thousands,
+// many times a second. Pure.
 import type { Id } from '../../shared/model/meta.ts';
+import type { SlotFacts } from './slot_facts.ts';
 
-export interface UpdateWait {
-  /** For its new task to start, for that task to prove itself beside the old one, or for `--update-delay`. */
-  readonly kind: 'start' | 'proof' | 'delay';
-  /** When it ends even if nothing changes, epoch ms. */
-  readonly untilMs: number | undefined;
-}
-
-export interface SlotFacts {
-  readonly slot: number;
-  /** Undefined when no task of the slot runs and is ready. */
-  readonly nodeId: Id | undefined;
-  /** The slot needs a step, or has news for the leader's memory. */
-  readonly isDue: boolean;
-  readonly isOutdated: boolean;
-  /** The slot takes part in an update now, and every plan must see it. */
-  readonly isUpdating: boolean;
-  /** The slot holds a place of the update and only waits. So a plan counts it and does not read it. */
-  readonly wait: UpdateWait | undefined;
-  /** The slot moves, waits for a move, or has just moved. */
-  readonly isMoving: boolean;
-  /** A slot that does not serve can hold moves back. */
-  readonly isServing: boolean;
-  /** See `UpdateRun`. */
-  readonly doneAtMs: number | undefined;
-  /** When these facts expire even if nothing changes, epoch ms. */
-  readonly wakeAtMs: number | undefined;
-}
-
-const TESTS = {
+const MARKS = {
   occupied: () => true,
   due: (one) => one.isDue,
   outdated: (one) => one.isOutdated,
   /** Only the update has something to do with it. */
   calm: (one) => one.isOutdated && !one.isDue,
   calmAndIdle: (one) => one.isOutdated && !one.isDue && one.nodeId === undefined,
-  moving: (one) => one.isMoving,
-  updatingOrMoving: (one) => one.isUpdating || one.isMoving,
-  notServing: (one) => !one.isServing,
-  done: (one) => one.doneAtMs !== undefined,
-  start: (one) => one.wait?.kind === 'start',
-  proof: (one) => one.wait?.kind === 'proof',
-  delay: (one) => one.wait?.kind === 'delay',
-  expiring: (one) => one.wakeAtMs !== undefined || one.wait?.untilMs !== undefined,
-} satisfies Record<string, (one: SlotFacts) => boolean>;
+  inUpdate: ({ update }) => update !== undefined,
+  busy: ({ update }) => update?.busy.count === 1,
+  unsettled: ({ update }) => update?.busy.unsettled === 1,
+  renewed: ({ update }) => update?.isRenewed,
+  blocked: ({ update }) => update?.isBlocked,
+  unplaced: ({ update }) => update?.isUnplaced,
+  leftOver: ({ update }) => update?.isLeftOver,
+  moving: ({ move }) => move?.isUnderWay,
+  movesNext: ({ move }) => move?.isNext,
+  rebalanced: ({ move }) => move?.isRebalanced,
+  coming: (one) => one.isComing,
+} satisfies Record<string, (one: SlotFacts) => boolean | undefined>;
 
-export type SlotMark = keyof typeof TESTS;
+const TIMES = {
+  wake: (one) => one.wakeAtMs,
+  /** A due slot keeps a passed deadline until a plan sees it. Each survey would read it again. */
+  busy: ({ update, isDue }) => (isDue ? undefined : update?.busy.wakeAtMs),
+  deadline: ({ update }) => update?.deadlineMs,
+  done: ({ update }) => update?.doneAtMs,
+  proved: ({ update }) => update?.provedAtMs,
+  lastProved: ({ update }) => update?.lastProvedAtMs,
+} satisfies Record<string, (one: SlotFacts) => number | undefined>;
 
-const MARKS = Object.keys(TESTS) as SlotMark[];
-
-export function countMarked(mark: SlotMark, slots: Iterable<SlotFacts>): number {
-  return [...slots].filter(TESTS[mark]).length;
-}
+export type SlotMark = keyof typeof MARKS;
+type SlotTime = keyof typeof TIMES;
 
 /** A set of slot numbers, one bit for each. */
 class SlotBits {
   size = 0;
   private readonly words: number[] = [];
 
+  has(slot: number): boolean {
+    return this.size > 0 && ((this.words[slot >>> 5] ?? 0) & (1 << (slot & 31))) !== 0;
+  }
+
   set(slot: number, isMember: boolean): void {
-    const [at, bit] = [slot >>> 5, 1 << (slot & 31)];
-    if (isMember === (((this.words[at] ?? 0) & bit) !== 0)) {
+    if (isMember === this.has(slot)) {
       return;
     }
+    const [at, bit] = [slot >>> 5, 1 << (slot & 31)];
     while (this.words.length <= at) {
       this.words.push(0);
     }
@@ -87,60 +72,116 @@ class SlotBits {
   }
 }
 
+/** Stands for no time. It is neither earlier nor later than any other. */
+const NEVER = Number.NaN;
+
+function columns<Name extends string, Column>(names: Record<Name, unknown>, make: () => Column) {
+  return Object.fromEntries(Object.keys(names).map((name) => [name, make()])) as Record<Name, Column>;
+}
+
 export class SlotTable {
-  /** By slot; undefined for a free one. */
-  private readonly facts: (SlotFacts | undefined)[] = [];
-  private readonly marked = Object.fromEntries(MARKS.map((mark) => [mark, new SlotBits()])) as Readonly<
-    Record<SlotMark, SlotBits>
-  >;
-
-  /** The slot that was done last. Undefined when it must be looked for. */
-  private latest: SlotFacts | undefined;
-
-  get(slot: number): SlotFacts | undefined {
-    return this.facts[slot];
-  }
+  private readonly marked = columns(MARKS, () => new SlotBits());
+  /** By slot. A walk over 100,000 plain numbers is shorter than a plan of 200 slots. */
+  private readonly times = columns(TIMES, (): number[] => []);
+  private readonly markColumns = Object.entries(MARKS).map(([name, of]) => ({
+    of,
+    bits: this.marked[name as SlotMark],
+  }));
+  private readonly timeColumns = Object.entries(TIMES).map(([name, of]) => ({
+    of,
+    times: this.times[name as SlotTime],
+  }));
+  private readonly nodeNumbers: (number | undefined)[] = [];
+  private readonly numberByNode = new Map<Id, number>();
 
   /** @param facts undefined frees the slot */
   set(slot: number, facts: SlotFacts | undefined): void {
-    // An array with gaps would be slow.
-    while (this.facts.length < slot) {
-      this.facts.push(undefined);
+    for (const { of, bits } of this.markColumns) {
+      bits.set(slot, facts !== undefined && of(facts) === true);
     }
-    this.facts[slot] = facts;
-    if (this.latest !== undefined && (facts?.doneAtMs ?? -1) >= (this.latest.doneAtMs ?? 0)) {
-      this.latest = facts;
-    } else if (this.latest?.slot === slot) {
-      this.latest = undefined;
+    for (const { of, times } of this.timeColumns) {
+      const atMs = facts && of(facts);
+      if (atMs !== undefined || slot < times.length) {
+        // An array with gaps would be slow.
+        while (times.length < slot) {
+          times.push(NEVER);
+        }
+        times[slot] = atMs ?? NEVER;
+      }
     }
-    for (const mark of MARKS) {
-      this.marked[mark].set(slot, facts !== undefined && TESTS[mark](facts));
+    while (this.nodeNumbers.length < slot) {
+      this.nodeNumbers.push(undefined);
     }
+    this.nodeNumbers[slot] = facts?.nodeId === undefined ? undefined : this.numberOf(facts.nodeId);
+  }
+
+  has(mark: SlotMark, slot: number): boolean {
+    return this.marked[mark].has(slot);
   }
 
   count(mark: SlotMark): number {
     return this.marked[mark].size;
   }
 
-  /** The slots with this mark, lowest first. */
-  find(mark: SlotMark, limit = Number.POSITIVE_INFINITY): SlotFacts[] {
-    return this.marked[mark]
-      .lowest(limit, true)
-      .map((slot) => this.facts[slot])
-      .filter((one) => one !== undefined);
+  countBeside(mark: SlotMark, slots: ReadonlySet<number>): number {
+    const bits = this.marked[mark];
+    return bits.size - [...slots].filter((slot) => bits.has(slot)).length;
   }
 
-  /** An update ends when this slot has been watched long enough. */
-  lastDone(): SlotFacts | undefined {
-    this.latest ??= this.find('done').reduce<SlotFacts | undefined>(
-      (last, one) => ((one.doneAtMs ?? 0) > (last?.doneAtMs ?? -1) ? one : last),
-      undefined,
-    );
-    return this.latest;
+  /** The slots with this mark, lowest first. */
+  slots(mark: SlotMark, limit = Number.POSITIVE_INFINITY): number[] {
+    return this.marked[mark].lowest(limit, true);
+  }
+
+  /** The slots whose time has come, lowest first. */
+  reached(time: SlotTime, now: number, limit = Number.POSITIVE_INFINITY): number[] {
+    const times = this.times[time];
+    const slots: number[] = [];
+    for (let slot = 1; slot < times.length && slots.length < limit; slot += 1) {
+      if ((times[slot] ?? NEVER) <= now) {
+        slots.push(slot);
+      }
+    }
+    return slots;
+  }
+
+  earliest(time: SlotTime, except: ReadonlySet<number>): number | undefined {
+    const times = this.times[time];
+    let firstMs = Number.POSITIVE_INFINITY;
+    for (let slot = 1; slot < times.length; slot += 1) {
+      const atMs = times[slot] ?? NEVER;
+      firstMs = atMs < firstMs && !except.has(slot) ? atMs : firstMs;
+    }
+    return Number.isFinite(firstMs) ? firstMs : undefined;
+  }
+
+  /** The slot with the latest time, if any has one. */
+  latest(time: SlotTime): number[] {
+    const times = this.times[time];
+    let [last, lastMs] = [0, Number.NEGATIVE_INFINITY];
+    for (let slot = 1; slot < times.length; slot += 1) {
+      const atMs = times[slot] ?? NEVER;
+      if (atMs > lastMs) {
+        last = slot;
+        lastMs = atMs;
+      }
+    }
+    return last === 0 ? [] : [last];
+  }
+
+  /** Stands for the `nodeId` of the slot's facts. A ranking asks for every slot, and numbers are quicker to compare. */
+  nodeNumber(slot: number): number | undefined {
+    return this.nodeNumbers[slot];
   }
 
   /** The numbers of the lowest free slots. */
   free(count: number): number[] {
     return this.marked.occupied.lowest(count, false);
+  }
+
+  private numberOf(nodeId: Id): number {
+    const number = this.numberByNode.get(nodeId) ?? this.numberByNode.size;
+    this.numberByNode.set(nodeId, number);
+    return number;
   }
 }

@@ -24,6 +24,8 @@ export interface UpdateDecision extends Decision {
 export interface Unseen {
   readonly all: number;
   readonly outdated: number;
+  /** Healing gives them the new spec. They are also `due`. */
+  readonly renewed: number;
   /** They have news or need a step. The update replaces nothing until a plan has seen them. */
   readonly due: number;
   readonly busy: Busy;
@@ -37,7 +39,7 @@ export function decideUpdate(
   healed: readonly Healed[],
   context: HealContext,
   before: UpdateRun | undefined,
-  unseen: Unseen = { all: 0, outdated: 0, due: 0, busy: NOT_BUSY },
+  unseen: Unseen = { all: 0, outdated: 0, renewed: 0, due: 0, busy: NOT_BUSY },
 ): UpdateDecision {
   const progress = progressOf(service, before);
   if (progress === 'paused') {
@@ -49,7 +51,14 @@ export function decideUpdate(
   }
   const config = updateConfig(service);
   const changing = healed.filter((one) => mustChange(one) || one.isRenewed === true).length;
-  const started = currentRun(service, healed, changing + unseen.outdated, context.now, progress, before);
+  const started = currentRun(
+    service,
+    healed,
+    changing + unseen.outdated + unseen.renewed,
+    context.now,
+    progress,
+    before,
+  );
   const run = observe(started, service, healed, config, context.now);
   const failure = failureChange(service, run, config, progress, context.now);
   if (failure !== undefined) {
@@ -59,7 +68,7 @@ export function decideUpdate(
 }
 
 /** A paused update left this new task without a place. The update that goes on makes another, by its present settings. */
-function isOfEarlierRun(one: Healed, run: UpdateRun): boolean {
+export function isOfEarlierRun(one: Healed, run: UpdateRun): boolean {
   return waitsBesideOld(one) && (one.unplaced?.meta.createdAt ?? run.startedAtMs) < run.startedAtMs;
 }
 
@@ -104,7 +113,8 @@ function proceed(
     const begun: UpdateStatus = { state: 'updating', startedAt: context.now, message: 'update in progress' };
     steps.push({ reason: 'update begins', changes: [{ kind: 'update-status', status: begun }] });
   }
-  const busy = busyInstances(service, healed, unseen.busy, run, config, context.now);
+  const replaced = healed.filter(({ instance }) => run.touched.has(instance.key));
+  const busy = replaced.map((one) => busyOf(one, service, run, context.now)).reduce(together, unseen.busy);
   const limit = config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism;
   const renewed = healed.filter((one) => one.isRenewed === true);
   const free = unseen.due > 0 ? 0 : Math.max(0, limit - busy.count - renewed.length);
@@ -114,7 +124,6 @@ function proceed(
   const due = [...outdated].sort(servingLast).slice(0, canaryRoom(service, current));
   const chosen = due.slice(0, free);
   const blocked = healed.filter((one) => one.blocked !== undefined);
-  const replaced = healed.filter(({ instance }) => run.touched.has(instance.key));
   const said = statusMessage(service, replaced, run.waitMessage, context.now);
   steps.push(...chosen.map((one) => replaceStep(one, config, context)));
   if (progress !== 'none' && blocked.length === 0 && said.message !== service.updateStatus?.message) {
@@ -148,7 +157,7 @@ function completion(service: Service, now: number): UpdateStatus {
     : status(service, 'completed', 'update completed', now);
 }
 
-interface Busy {
+export interface Busy {
   /** Instances that hold one of the places of `parallelism`. */
   readonly count: number;
   /** Instances whose new task neither runs nor ended yet, or whose old one still serves. */
@@ -157,34 +166,33 @@ interface Busy {
 }
 
 /**
- * An instance keeps its place until its new task is settled and the delay has passed. A new task that keeps failing beside
+ * A replaced instance keeps its place until its new task is settled and the delay has passed. A new task that keeps failing beside
  * the old one gives the place up, so that `--update-failure-action continue` can go on without it.
  */
-function busyInstances(
-  service: Service,
-  healed: readonly Healed[],
-  unseen: Busy,
-  run: UpdateRun,
-  config: UpdateConfig,
-  now: number,
-): Busy {
-  let { count, unsettled, wakeAtMs } = unseen;
-  for (const one of healed.filter(({ instance, dirty }) => run.touched.has(instance.key) && !dirty)) {
-    const done = run.doneAtMs.get(one.instance.key);
-    const isStarting = done === undefined && one.alive.length > 0;
-    const isDelayed = done !== undefined && now < done + config.delayMs;
-    const oldServes = one.alive.length > (one.isResting === true ? 0 : 1);
-    unsettled += isStarting || oldServes ? 1 : 0;
-    count += isStarting || isDelayed || one.handover !== undefined ? 1 : 0;
-    if (isDelayed) {
-      wakeAtMs = earlier(wakeAtMs, done + config.delayMs);
-    }
-    if (isStarting) {
-      wakeAtMs = earlier(wakeAtMs, placeDeadlineMs(one, config));
-      wakeAtMs = earlier(wakeAtMs, startDeadline(one, service)?.atMs);
-    }
+export function busyOf(one: Healed, service: Service, run: UpdateRun, now: number): Busy {
+  if (one.dirty) {
+    return NOT_BUSY;
   }
-  return { count, unsettled, wakeAtMs };
+  const config = updateConfig(service);
+  const done = run.doneAtMs.get(one.instance.key);
+  const isStarting = done === undefined && one.alive.length > 0;
+  const delayEndMs = done !== undefined && now < done + config.delayMs ? done + config.delayMs : undefined;
+  const oldServes = one.alive.length > (one.isResting === true ? 0 : 1);
+  return {
+    count: Number(isStarting || delayEndMs !== undefined || one.handover !== undefined),
+    unsettled: Number(isStarting || oldServes),
+    wakeAtMs: isStarting
+      ? earlier(placeDeadlineMs(one, config), startDeadline(one, service)?.atMs)
+      : delayEndMs,
+  };
+}
+
+function together(a: Busy, b: Busy): Busy {
+  return {
+    count: a.count + b.count,
+    unsettled: a.unsettled + b.unsettled,
+    wakeAtMs: earlier(a.wakeAtMs, b.wakeAtMs),
+  };
 }
 
 /** When the newest of the replaced instances has been watched long enough, epoch ms. */

@@ -9,8 +9,8 @@ import {
   type ServicePlan,
 } from '../../manager/orchestrator/service_plan.ts';
 import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
-import { DEADLINE_LABEL } from '../../shared/model/rollout.ts';
-import type { ServiceMode } from '../../shared/model/service.ts';
+import { CANARY_LABEL, DEADLINE_LABEL } from '../../shared/model/rollout.ts';
+import type { Service, ServiceMode } from '../../shared/model/service.ts';
 import { Loops, policy } from './harness.ts';
 
 const RUNS = process.env['SKEIN_LONG_TESTS'] === '1' ? 150 : 20;
@@ -33,13 +33,16 @@ const event = fc.oneof(
     version: fc.nat(3),
     deadline: fc.constantFrom('0s', '100ms', '1s'),
     zone: fc.constantFrom('a', 'c'),
+    // New tasks then find no place at all, or none beside the old ones.
+    obstacle: fc.constantFrom('', '', 'nowhere', 'full'),
+    canaries: fc.constantFrom('0', '0', '2'),
   }),
   fc.record({ kind: fc.constantFrom('down', 'ready', 'drain'), nodeId }),
   fc.record({ kind: fc.constant('label'), nodeId, zone: fc.constantFrom('a', 'b') }),
   fc.record({ kind: fc.constant('remove'), nodeId }),
   fc.record({ kind: fc.constantFrom('fail', 'sicken'), nth: fc.nat(5) }),
   fc.record({ kind: fc.constant('starts'), state: fc.constantFrom('running', 'failed', 'rejected') }),
-  fc.record({ kind: fc.constant('leader') }),
+  fc.record({ kind: fc.constantFrom('leader', 'resume', 'rebalance') }),
 );
 type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
 
@@ -47,6 +50,10 @@ const ANYWHERE = { constraints: [], preferences: [], maxReplicas: 0, platforms: 
 
 function isGlobal({ store }: Loops): boolean {
   return store.view.get('service', 'web')?.spec.mode.kind === 'global';
+}
+
+function edit({ store }: Loops, change: (service: Service) => Service): Promise<unknown> {
+  return store.update((tx) => [...tx.all('service')].map((service) => tx.update('service', change(service))));
 }
 
 async function perform(loops: Loops, one: Event): Promise<unknown> {
@@ -65,10 +72,16 @@ async function perform(loops: Loops, one: Event): Promise<unknown> {
     case 'update':
       return loops.change('web', {
         task: Loops.version(one.version, {
-          placement: { ...ANYWHERE, constraints: [`node.labels.zone!=${one.zone}`] },
+          placement: {
+            ...ANYWHERE,
+            constraints: [
+              one.obstacle === 'nowhere' ? 'node.labels.zone==z' : `node.labels.zone!=${one.zone}`,
+            ],
+            maxReplicas: one.obstacle === 'full' ? 3 : 0,
+          },
         }),
         update: policy(one.update),
-        labels: { [DEADLINE_LABEL]: one.deadline },
+        labels: { [DEADLINE_LABEL]: one.deadline, [CANARY_LABEL]: one.canaries },
       });
     case 'down':
     case 'ready':
@@ -94,6 +107,24 @@ async function perform(loops: Loops, one: Event): Promise<unknown> {
       return;
     case 'leader':
       return loops.changeLeader();
+    case 'resume':
+      return edit(loops, ({ updateStatus: _cleared, ...service }) => ({
+        ...service,
+        promotedVersion: service.specVersion,
+      }));
+    case 'rebalance': {
+      const tasks = isGlobal(loops) ? [] : loops.running('web').filter((task) => task.nodeId !== 'n3');
+      const moves = tasks.map(({ id, slot, nodeId }) => ({
+        taskId: id,
+        slot,
+        fromNodeId: nodeId,
+        toNodeId: 'n3',
+      }));
+      return edit(loops, (service) => ({
+        ...service,
+        rebalance: { startedAt: loops.clock.now(), moves, error: '' },
+      }));
+    }
   }
 }
 
@@ -103,7 +134,7 @@ function withPlainMaps({ run, rejections }: ServiceMemory): object {
     name,
     value instanceof GrowingMap ? KEYS.map((key) => value.get(key)).concat(value.size) : value,
   ]);
-  return { run: Object.fromEntries(fields), rejections };
+  return { run: Object.fromEntries(fields), rejections: new Map(rejections), count: rejections.size };
 }
 
 /** A census removes tasks before it does anything else. Nodes that lose their task have no order. */
@@ -159,7 +190,7 @@ it.each(MODES)(
   'a plan of the chosen slots decides the same as a plan of all tasks: $kind',
   { timeout: 240_000 },
   async (mode) => {
-    const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000)), {
+    const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000, 125_000)), {
       minLength: 4,
       maxLength: 10,
     });

@@ -64,7 +64,13 @@ export class Loops {
     this.options = options;
     this.scheduler = this.newScheduler();
     this.orchestrator = this.newOrchestrator();
-    this.store.watch(() => this.agents());
+    this.store.watch((event) => {
+      const changes = event.kind === 'restored' ? [] : event.commit.changes;
+      const isOfTasks = changes.length > 0 && changes.every(({ table }) => table === 'task');
+      this.agents(
+        isOfTasks ? changes.flatMap(({ object }) => this.store.view.get('task', object.id) ?? []) : undefined,
+      );
+    });
   }
 
   async start(nodes: number, historyLimit = 5): Promise<void> {
@@ -250,9 +256,9 @@ export class Loops {
     });
   }
 
-  /** All agents and the simulated allocator check all tasks once. */
-  private agents(): void {
-    for (const task of this.store.view.all('task')) {
+  /** All agents and the simulated allocator check these tasks once. */
+  private agents(tasks = this.store.view.all('task')): void {
+    for (const task of tasks) {
       const next = task.work === 'container' ? this.nextState(task) : undefined;
       if (next === undefined || this.busy.has(task.id)) {
         continue;
@@ -266,7 +272,7 @@ export class Loops {
           void this.report(task.id, next);
           this.doom(now, next);
         } else {
-          this.agents();
+          this.agents(now === undefined ? [] : [now]);
         }
       };
       if (delayMs > 0) {

@@ -52,7 +52,11 @@ async function perform(loops: OperatedLoops, one: Event): Promise<unknown> {
 }
 
 function decided({ steps, memory, wakeAtMs }: ServicePlan): object {
-  return { steps: steps.map(printStep).sort(), memory, wakeAtMs };
+  return {
+    steps: steps.map(printStep).sort(),
+    memory: { ...memory, rejections: new Map(memory.rejections) },
+    wakeAtMs,
+  };
 }
 
 async function compare(mode: ServiceMode, history: readonly (readonly [Event, number])[]): Promise<void> {
