@@ -93,8 +93,8 @@ export class Scheduler implements Startable {
   }
 
   private noteChange(change: StoreChange): void {
-    for (const { id } of this.order.freedBy(change, this.dependencies.store.view)) {
-      this.waiting.retry(id);
+    for (const key of this.order.freedBy(change)) {
+      this.waiting.retryGroup(key);
     }
     if (change.table === 'node') {
       if (change.action === 'remove') {

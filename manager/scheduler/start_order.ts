@@ -8,6 +8,7 @@ import type { Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
+import { waitingKey } from './waiting.ts';
 
 /** Stands for the cluster's policy among the names of services. No service has this name. */
 const POLICY = '';
@@ -45,10 +46,10 @@ export function unmetDependency(
 }
 
 export class StartOrder {
-  /** Services whose tasks are held, by the lower-case names of the services whose change may free them. */
-  private readonly held = new Map<string, Set<Id>>();
+  /** The held groups of each service, by the lower-case names of the services whose change may free them. */
+  private readonly held = new Map<string, Map<Id, Set<string>>>();
 
-  /** Why these tasks of one service must wait; undefined when they need not. */
+  /** Why these tasks of one group must wait; undefined when they need not. */
   hold(tasks: readonly Task[], view: ReadView): string | undefined {
     const [first] = tasks;
     const hold = first && holdOf(first, view);
@@ -56,29 +57,33 @@ export class StartOrder {
       return undefined;
     }
     for (const name of hold.names.map((each) => each.toLowerCase())) {
-      this.held.set(name, (this.held.get(name) ?? new Set()).add(first.serviceId));
+      const services = this.held.get(name) ?? new Map<Id, Set<string>>();
+      services.set(
+        first.serviceId,
+        (services.get(first.serviceId) ?? new Set<string>()).add(waitingKey(first)),
+      );
+      this.held.set(name, services);
     }
     return hold.reason;
   }
 
-  /** The tasks to try again after the change. */
-  freedBy(change: StoreChange, view: ReadView): readonly Task[] {
+  /** The keys of the groups to try again after the change. */
+  freedBy(change: StoreChange): readonly string[] {
     const name = this.held.size === 0 ? undefined : nameOf(change)?.toLowerCase();
     if (name === undefined) {
       return [];
     }
-    const freed = new Set(this.held.get(name));
+    const freed = [...(this.held.get(name)?.values() ?? [])];
     this.held.delete(name);
     // A service that changes or goes may not wait any more.
     for (const [key, services] of change.table === 'service' ? this.held : []) {
-      if (services.delete(change.object.id)) {
-        freed.add(change.object.id);
-      }
+      freed.push(services.get(change.object.id) ?? new Set());
+      services.delete(change.object.id);
       if (services.size === 0) {
         this.held.delete(key);
       }
     }
-    return [...freed].flatMap((id) => view.tasksByService(id));
+    return freed.flatMap((groups) => [...groups]);
   }
 }
 

@@ -18,6 +18,11 @@ export function isWaiting(task: Task): boolean {
   return task.status.state === 'pending' && taskStateRank(task.desiredState) <= RUNNING;
 }
 
+/** Names the task's group. Preassigned tasks each form a group of their own. */
+export function waitingKey(task: Task): string {
+  return task.nodeId === '' ? groupKey(task) : `task:${task.id}`;
+}
+
 export class Waiting {
   private readonly groups = new Map<string, WaitingGroup>();
   private readonly groupOf = new Map<Id, string>();
@@ -30,9 +35,9 @@ export class Waiting {
     this.groupOf.clear();
   }
 
-  /** Takes a task as the store has it now. Preassigned tasks each form a group of their own. */
+  /** Takes a task as the store has it now. */
   note(task: Task): void {
-    const key = isWaiting(task) ? (task.nodeId === '' ? groupKey(task) : `task:${task.id}`) : undefined;
+    const key = isWaiting(task) ? waitingKey(task) : undefined;
     const before = this.groupOf.get(task.id);
     if (before !== undefined && before !== key) {
       this.forget(task.id);
@@ -63,7 +68,11 @@ export class Waiting {
 
   /** Tries the group of this task again even if nothing becomes free. */
   retry(taskId: Id): void {
-    const group = this.groups.get(this.groupOf.get(taskId) ?? '');
+    this.retryGroup(this.groupOf.get(taskId) ?? '');
+  }
+
+  retryGroup(key: string): void {
+    const group = this.groups.get(key);
     if (group !== undefined) {
       group.triedAtEpoch = undefined;
     }

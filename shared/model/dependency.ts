@@ -32,15 +32,16 @@ export function dependenciesOf({ labels }: ServiceSpec): readonly Dependency[] |
 
 /** One task is enough to be started or healthy. To be completed, all must be. */
 export function isMet({ condition }: Dependency, service: Service, tasks: readonly Task[]): boolean {
-  const wanted = tasks.filter(({ desiredState }) => desiredState === 'running');
+  const hasWanted = (test: (task: Task) => boolean) =>
+    tasks.some((task) => task.desiredState === 'running' && test(task));
   switch (condition) {
     case 'started':
       return (
-        wanted.some(({ status }) => status.state === 'starting' || status.state === 'running') ||
+        hasWanted(({ status }) => status.state === 'starting' || status.state === 'running') ||
         isCompleted(service, tasks)
       );
     case 'healthy':
-      return wanted.some(isServing);
+      return hasWanted(isServing);
     case 'completed':
       return isCompleted(service, tasks);
   }
