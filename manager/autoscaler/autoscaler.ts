@@ -12,7 +12,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Store } from '../store/api.ts';
 import { decide, type Trend } from './decide.ts';
-import { otherAutoscaler, runningTasks, withReplicas, withStatus } from './scaled_services.ts';
+import { isRunning, otherAutoscaler, withReplicas, withStatus } from './scaled_services.ts';
 
 /** A note about figures is written when it has held for so many rounds. New replicas report nothing for up to two. */
 const NOTE_ROUNDS = 3;
@@ -119,16 +119,16 @@ export class Autoscaler implements Startable {
       if (outcomes.length > 0) {
         yield;
       }
-      outcomes.push([service, this.judge(service, figures.get(service.id) ?? [], other)]);
+      outcomes.push([service, yield* this.judge(service, figures.get(service.id) ?? [], other)]);
     }
     return outcomes;
   }
 
-  private judge(
+  private *judge(
     { id, spec, updateStatus, autoscale }: Service,
     figures: readonly TaskFigures[],
     other: string | undefined,
-  ): Outcome {
+  ): Sliced<Outcome> {
     const { store, clock } = this.dependencies;
     const { policy, problem } = readPolicy(spec);
     if (policy === undefined || spec.mode.kind !== 'replicated') {
@@ -138,13 +138,20 @@ export class Autoscaler implements Startable {
       return { note: `left to the service ${other}, which reads the swarm.autoscaler labels` };
     }
     const before = this.watched.get(id);
-    const running = new Set(runningTasks(store.view, id).map((task) => task.id));
+    const running = new Set<Id>();
+    yield* visited(store.view.tasksByService(id), (task) => isRunning(task) && running.add(task.id));
+    const settled: TaskFigures[] = [];
+    yield* visited(figures, (one) => {
+      if (running.has(one.taskId) && before?.running.has(one.taskId)) {
+        settled.push(one);
+      }
+    });
     const from = spec.mode.replicas;
     const seen = {
       now: clock.monotonic(),
       replicas: from,
       running: running.size,
-      figures: figures.filter(({ taskId }) => running.has(taskId) && before?.running.has(taskId)),
+      figures: settled,
       isUpdating: updateStatus?.state === 'updating' || updateStatus?.state === 'rollback_started',
     };
     const { replicas: to, reason, note, trend } = decide(policy, seen, before?.trend);

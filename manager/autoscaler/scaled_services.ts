@@ -10,11 +10,7 @@ import type { ReadView } from '../store/api.ts';
 /** The last part of the image name of docker-swarm-autoscaler, and of programs that read the same labels. */
 const OTHER_AUTOSCALER = /auto[-_]?scaler|scalebee/;
 
-export function runningTasks(view: ReadView, serviceId: Id): readonly Task[] {
-  return view.tasksByService(serviceId).filter(isRunning);
-}
-
-function isRunning({ desiredState, status }: Task): boolean {
+export function isRunning({ desiredState, status }: Task): boolean {
   return desiredState === 'running' && status.state === 'running';
 }
 
@@ -25,7 +21,7 @@ export function otherAutoscaler(view: ReadView): string | undefined {
     return (
       OTHER_AUTOSCALER.test(program) &&
       policySource(spec.labels) === undefined &&
-      runningTasks(view, id).length > 0
+      view.tasksByService(id).some(isRunning)
     );
   })?.spec.name;
 }
