@@ -63,18 +63,16 @@ export function upgradeProblem(
   return undefined;
 }
 
-/** Each new service asks every node. Descriptions never change, and nodes of this release share one set. */
-const featuresByNode = new WeakMap<NodeDescription, ReadonlySet<string>>();
+/** Each new service asks every node. Lists of plugins never change, and most nodes share one. */
+const featuresByPlugins = new WeakMap<NodeDescription['engine']['plugins'], ReadonlySet<string>>();
 const ALL_FEATURES: ReadonlySet<string> = new Set(FEATURES);
 
-function featuresOf(description: NodeDescription): ReadonlySet<string> {
-  let features = featuresByNode.get(description);
+function featuresOf({ engine: { plugins } }: NodeDescription): ReadonlySet<string> {
+  let features = featuresByPlugins.get(plugins);
   if (features === undefined) {
-    const names = description.engine.plugins
-      .filter(({ type }) => type === PLUGIN_TYPE)
-      .map(({ name }) => name);
+    const names = plugins.filter(({ type }) => type === PLUGIN_TYPE).map(({ name }) => name);
     features = FEATURES.every((feature) => names.includes(feature)) ? ALL_FEATURES : new Set(names);
-    featuresByNode.set(description, features);
+    featuresByPlugins.set(plugins, features);
   }
   return features;
 }
