@@ -9,7 +9,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, TASK_STATES } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
-import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
+import { inSlices, Slice, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Store, StoreChange, StoreEvent } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { presentTasks } from '../store/task_scans.ts';
@@ -289,9 +289,7 @@ export class Distribution {
     yield* this.views.readAhead(networkId);
     const nodeIds = this.views.rebuild(networkId, this.storeVersion);
     this.loop.rest(Math.min(nodeIds.size * REST_PER_NODE_MS, LONGEST_REST_MS));
-    for (const nodeId of nodeIds) {
-      this.mark(nodeId, (marks) => marks.views.add(networkId));
-    }
+    yield* visited(nodeIds, (nodeId) => this.mark(nodeId, (marks) => marks.views.add(networkId)));
     this.drainsTouched = true;
     yield;
   }

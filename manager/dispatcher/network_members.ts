@@ -10,6 +10,9 @@ import type { ReadView } from '../store/api.ts';
 import type { PlainContainer } from './container_endpoints.ts';
 import { endpointOf, isPlaced } from './task_endpoint.ts';
 
+/** Sorting so many into their lists takes about a slice. */
+const EDITS_AT_ONCE = 1_000;
+
 /** New endpoints by task id. Undefined removes one. */
 type Edits = Map<Id, ViewEndpoint | undefined>;
 
@@ -50,8 +53,11 @@ export class NetworkMembers {
 
   /** Does most of the work of the next `refresh`. Commits may come in between. */
   *readAhead(view: ReadView): Sliced<void> {
-    for (const taskId of [...this.stale]) {
+    for (const [at, taskId] of [...this.stale].entries()) {
       this.read(view, taskId);
+      if ((at + 1) % EDITS_AT_ONCE === 0) {
+        this.applyEdits();
+      }
       yield;
     }
   }
@@ -61,6 +67,11 @@ export class NetworkMembers {
     for (const taskId of this.stale) {
       this.read(view, taskId);
     }
+    this.applyEdits();
+    return this;
+  }
+
+  private applyEdits(): void {
     for (const [serviceId, edits] of this.edits) {
       const endpoints = edited(this.byService.get(serviceId) ?? [], edits);
       if (endpoints.length > 0) {
@@ -70,7 +81,6 @@ export class NetworkMembers {
       }
     }
     this.edits.clear();
-    return this;
   }
 
   private read(view: ReadView, taskId: Id): void {
