@@ -1,7 +1,7 @@
 // Decides which objects need something, what each gets, and what the others wait for. It records what is in use, and
 // follows the store commit by commit, so that its work is in proportion to the change. It runs inside the loop's
 // transactions and knows no clock, promise or raft.
-import type { Sliced } from '../../shared/async/slices.ts';
+import type { Slice, Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network } from '../../shared/model/network.ts';
 import type { Commit, ReadView, Store, StoreChange, WriteTransaction } from '../store/api.ts';
@@ -83,7 +83,7 @@ export class Allocation {
   }
 
   /** Serves until the transaction has `limit` written objects, and returns them. */
-  run(tx: WriteTransaction, limit: number): readonly Waiter[] {
+  run(tx: WriteTransaction, limit: number, slice: Pick<Slice, 'isOver'>): readonly Waiter[] {
     const written: Waiter[] = [];
     for (const table of ORDER) {
       for (const id of this.dirty[table]) {
@@ -91,8 +91,13 @@ export class Allocation {
           return written;
         }
         this.dirty[table].delete(id);
-        if (!this.refused.has(id) && this.serve(tx, table, id)) {
+        const isWritten = !this.refused.has(id) && this.serve(tx, table, id);
+        if (isWritten) {
           written.push({ table, id });
+        }
+        // The limit is enough for tasks that are written. Other objects cost more, and those that wait do not count.
+        if (!(isWritten && table === 'task') && slice.isOver) {
+          return written;
         }
       }
     }

@@ -1,6 +1,6 @@
 // The allocator's loop. Commits wake it, and it runs one transaction of bounded size after another. `allocation.ts` makes
 // all decisions. If a transaction fails, the allocator drops its memory and reads the store again.
-import { inSlices } from '../../shared/async/slices.ts';
+import { inSlices, Slice } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -115,7 +115,7 @@ export class Allocator implements Startable {
         await this.store.update((tx) => {
           // After a restore or stop, this allocation is out of date.
           if (allocation === this.allocation) {
-            this.written = allocation.run(tx, this.batchSize);
+            this.written = allocation.run(tx, this.batchSize, new Slice(this.clock));
           }
         });
         this.batchSize = Math.min(this.batchSize * 2, MAX_CHANGES_PER_TRANSACTION);

@@ -35,14 +35,14 @@ export class PortPool {
 
   /**
    * Takes a port of the dynamic range; undefined when all are in use.
-   * @param reserved ports to skip, by `portKey`
+   * @param isReserved true for ports to skip
    */
-  take(protocol: PortProtocol, owner: Id, reserved: ReadonlySet<string>): number | undefined {
+  take(protocol: PortProtocol, owner: Id, isReserved: (port: number) => boolean): number | undefined {
     const start = this.next.get(protocol) ?? 0;
     for (let step = 0; step < DYNAMIC_PORT_COUNT; step += 1) {
       const offset = (start + step) % DYNAMIC_PORT_COUNT;
       const port = DYNAMIC_PORT_LOW + offset;
-      if (!reserved.has(portKey(protocol, port)) && this.holder(protocol, port) === undefined) {
+      if (this.holder(protocol, port) === undefined && !isReserved(port)) {
         this.holders.set(portKey(protocol, port), owner);
         this.next.set(protocol, (offset + 1) % DYNAMIC_PORT_COUNT);
         return port;

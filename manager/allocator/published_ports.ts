@@ -1,6 +1,6 @@
 // Resolves the ports of a service's spec: claims those with a number, and chooses a number for open ones. An open port
 // keeps the number that it had. A service may have thousands of ports, so none is searched in a list.
-import { clusterPorts } from '../../shared/model/cluster_ports.ts';
+import { type ClusterPort, clusterPorts } from '../../shared/model/cluster_ports.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';
@@ -33,7 +33,7 @@ export function publishPorts(
     service,
     new Set(numbered.map(({ protocol, published }) => portKey(protocol, published))),
   );
-  let reserved: ReadonlySet<string> | undefined;
+  const isReserved = reservedPorts(view);
   const ports: PortConfig[] = [];
   for (const port of wanted) {
     // The node chooses open ports in host mode.
@@ -43,8 +43,7 @@ export function publishPorts(
       continue;
     }
     const { protocol } = port;
-    reserved ??= reservedPorts(view);
-    const published = pool.take(protocol, service.id, reserved);
+    const published = pool.take(protocol, service.id, (number) => isReserved({ ...port, published: number }));
     if (published === undefined) {
       const reason = `no free ${protocol} port is left between 30000 and 32767: choose a published port`;
       return { wait: { reason, keys: [`port:${protocol}`] } };
@@ -94,13 +93,17 @@ function likeness({ mode, protocol, target, name }: PortConfig): string {
   return `${mode} ${protocol} ${target} ${name}`;
 }
 
-/** Ports that the cluster or a service uses on nodes, so no open port may get them. */
-function reservedPorts(view: ReadView): ReadonlySet<string> {
-  const hostPorts = [...view.all('service')].flatMap(({ spec }) =>
-    (spec.endpoint?.ports ?? [])
-      .filter(({ mode }) => mode === 'host')
-      .map(({ protocol, published }) => portKey(protocol, published)),
-  );
-  const own = clusterPorts(view.all('cluster'), view.all('node'));
-  return new Set([...own.map(({ protocol, port }) => portKey(protocol, port)), ...hostPorts]);
+/** Finds the ports that the cluster or a service uses on nodes, so no open port may get them. */
+function reservedPorts(view: ReadView): (port: PortConfig) => boolean {
+  let own: readonly ClusterPort[] | undefined;
+  return (port) => {
+    const { protocol, published } = port;
+    const isOnHosts = (other: PortConfig) =>
+      other.mode === 'host' && other.protocol === protocol && other.published === published;
+    own ??= clusterPorts(view.all('cluster'), view.all('node'));
+    return (
+      own.some((one) => one.protocol === protocol && one.port === published) ||
+      view.servicesByPort(port).some(({ spec }) => spec.endpoint?.ports.some(isOnHosts))
+    );
+  };
 }
