@@ -1,5 +1,5 @@
 // The calls on services. Removing a service removes only the object. The orchestrator then ends its tasks.
-import { inSlices } from '../../shared/async/slices.ts';
+import { inSlices, mapped } from '../../shared/async/slices.ts';
 import { newId } from '../../shared/ids.ts';
 import { isOfNewestRun } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
@@ -72,11 +72,9 @@ export class ServiceCalls {
     const { store, clock } = this.calls;
     const services = await this.calls.read(context, () => store.scan('service', request));
     const found = await joined(slicesOf(services, matches, request, clock));
-    return found
-      .map(withoutHistory)
-      .map((service) =>
-        request.status ? { service, status: countTasks(store.view, service) } : { service },
-      );
+    const listed = (service: Service) =>
+      request.status ? { service, status: countTasks(store.view, service) } : { service };
+    return inSlices(clock, mapped(found.map(withoutHistory), listed), context.signal);
   }
 
   get(request: Reference & { readonly insertDefaults: boolean }, context: CallContext): Promise<Service> {

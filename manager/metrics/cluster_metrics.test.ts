@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { inSlices } from '../../shared/async/slices.ts';
+import { systemClock } from '../../shared/clock.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { node, service, serviceSpec } from '../../test/support/objects.ts';
@@ -15,5 +17,7 @@ test.each<[Service['spec']['mode'], number]>([
     tx.create('node', node({ id: 'b', status: { state: 'down', message: '', address: '' } }));
     tx.create('service', service({ id: 's', spec: serviceSpec({ name: 'web', mode }) }));
   });
-  expect(clusterMetrics(store)).toContain(`skein_service_desired_replicas{service="web"} ${wanted}\n`);
+  expect(await inSlices(systemClock, clusterMetrics(store, new Map()))).toContain(
+    `skein_service_desired_replicas{service="web"} ${wanted}\n`,
+  );
 });

@@ -1,21 +1,30 @@
 // The state of the cluster as metrics: nodes, tasks and services. Only the leader serves them, so that sums over all
 // managers are right. Pure.
+import type { Sliced } from '../../shared/async/slices.ts';
 import { labelText, metric, type Series, seriesBy } from '../../shared/metrics/exposition.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import type { ReplicatedStore } from '../store/store.ts';
 
-export function clusterMetrics({ view, wantedTasks }: Pick<ReplicatedStore, 'view' | 'wantedTasks'>): string {
+/** @param failures the failed tasks of each service */
+export function* clusterMetrics(
+  { view, wantedTasks }: Pick<ReplicatedStore, 'view' | 'wantedTasks'>,
+  failures: ReadonlyMap<Id, number>,
+): Sliced<string> {
   const nodes = countStates(['ready', 'down', 'unknown', 'disconnected'], view.all('node'));
   const tasks = Object.fromEntries(TASK_STATES.map((state) => [state, wantedTasks.get(state) ?? 0]));
   const desired: Series[] = [];
   const running: Series[] = [];
-  for (const service of view.all('service')) {
+  const failed: Series[] = [];
+  for (const service of [...view.all('service')]) {
     const labels = labelText({ service: service.spec.name });
     const counts = view.taskCounts(service.id);
     const wanted = wantedReplicas(service, view.all('node'));
     desired.push([labels, service.spec.mode.kind === 'global' ? Math.max(wanted, counts.desired) : wanted]);
     running.push([labels, counts.running]);
+    failed.push([labels, failures.get(service.id) ?? 0]);
+    yield;
   }
   return [
     metric('skein_nodes', 'Nodes of the cluster.', seriesBy('state', nodes)),
@@ -23,6 +32,7 @@ export function clusterMetrics({ view, wantedTasks }: Pick<ReplicatedStore, 'vie
     metric('skein_scheduler_waiting_tasks', 'Tasks that wait for a node.', tasks['pending'] ?? 0),
     metric('skein_service_desired_replicas', 'Replicas that should run. Jobs have none.', desired),
     metric('skein_service_running_replicas', 'Replicas that run.', running),
+    metric('skein_service_task_failures_total', 'Tasks that failed or were rejected.', failed),
   ].join('');
 }
 

@@ -1,7 +1,8 @@
 // The metrics of a manager, which its daemon adds to `/metrics`. It counts the work of the control loops from their
 // commits, so the loops know nothing of metrics.
+import { inSlices } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { labelText, metric, type Series, seriesBy, tallyMetrics } from '../../shared/metrics/exposition.ts';
+import { metric, seriesBy, tallyMetrics } from '../../shared/metrics/exposition.ts';
 import { ProcessMetrics } from '../../shared/metrics/process_metrics.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -49,7 +50,7 @@ export class ManagerMetrics implements ManagerMetricsService {
   }
 
   async read(): Promise<string> {
-    const { store, dispatcher, raftStatus, isLeader } = this.dependencies;
+    const { clock, store, dispatcher, raftStatus, isLeader } = this.dependencies;
     const { placed, waitedMs, lostNodes } = this.counts;
     const objects = Object.fromEntries(TABLES.map((table) => [table, store.view.count(table)]));
     const queued = [...dispatcher.sessions.values()].reduce((sum, { queue }) => sum + queue.size, 0);
@@ -63,15 +64,8 @@ export class ManagerMetrics implements ManagerMetricsService {
       metric('skein_dispatcher_sessions', 'Nodes that are connected.', dispatcher.sessions.size),
       metric('skein_dispatcher_queued_messages', 'Messages that wait to be sent to nodes.', queued),
       metric('skein_dispatcher_lost_nodes_total', 'Times that a node was marked as down.', lostNodes),
-      ...(isLeader() ? [clusterMetrics(store), this.failureMetric()] : []),
+      isLeader() ? await inSlices(clock, clusterMetrics(store, this.failures)) : '',
     ].join('');
-  }
-
-  private failureMetric(): string {
-    const series = [...this.dependencies.store.view.all('service')].map(
-      ({ id, spec }): Series => [labelText({ service: spec.name }), this.failures.get(id) ?? 0],
-    );
-    return metric('skein_service_task_failures_total', 'Tasks that failed or were rejected.', series);
   }
 
   private count({ changes, time }: Commit): void {

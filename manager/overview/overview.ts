@@ -1,5 +1,6 @@
 // Streams the cluster in short from this manager's own copy of the store. It asks no leader, so a page goes on through an
 // election, and it works whichever release leads.
+import { inSlices, mapped, type Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isContainerTask } from '../../shared/model/task.ts';
@@ -69,7 +70,7 @@ export class Overview implements OverviewService {
           await clock.sleep(LEADER_CHECK_MS, idle.signal).catch(() => undefined);
           continue;
         }
-        const line = this.nextLine(unsent, serial);
+        const line = await inSlices(clock, this.nextLine(unsent, serial));
         serial = line.Moments.at(-1)?.Serial ?? serial;
         hadLeader = line.HasLeader;
         yield { json: JSON.stringify(line) };
@@ -81,22 +82,25 @@ export class Overview implements OverviewService {
     }
   }
 
-  private nextLine(unsent: Unsent, serial: number): OverviewLine {
+  private *nextLine(unsent: Unsent, serial: number): Sliced<OverviewLine> {
     const { store, hasLeader } = this.dependencies;
     const { view } = store;
     const ids = unsent.take(MAX_OBJECTS_PER_LINE);
+    const More = !unsent.isEmpty;
     const removed: Id[] = [];
     const present = <T extends ShownTable>(table: T): Tables[T][] => {
       removed.push(...ids[table].filter((id) => view.get(table, id) === undefined));
       return ids[table].map((id) => view.get(table, id)).filter((object) => object !== undefined);
     };
+    // A global service reads all nodes. What changes meanwhile comes again in a later line.
+    const Services = yield* mapped(present('service'), (service) => summarizeService(view, service));
     const now = store.now();
     return {
       Time: now,
       HasLeader: hasLeader(),
-      More: !unsent.isEmpty,
+      More,
       Nodes: present('node').map((node) => summarizeNode(node, this.timeline.downSince(node.id))),
-      Services: present('service').map((service) => summarizeService(view, service)),
+      Services,
       Tasks: present('task')
         .filter(isContainerTask)
         .map((task) => summarizeTask(view, task)),

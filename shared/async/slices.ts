@@ -136,6 +136,16 @@ export function* filtered<T>(items: Iterable<T>, holds: (item: T) => boolean): S
   return found;
 }
 
+/** `Array.map` for items that may be costly. */
+export function* mapped<T, R>(items: Iterable<T>, convert: (item: T) => R): Sliced<R[]> {
+  const results: R[] = [];
+  for (const item of items) {
+    results.push(convert(item));
+    yield;
+  }
+  return results;
+}
+
 /** Visits a long list of cheap items. A short list is never interrupted. */
 export function* visited<T>(items: Iterable<T>, visit: (item: T) => void): Sliced<void> {
   let count = 0;
