@@ -21,6 +21,8 @@ const STARTS_PER_ROUND = 64;
  * and heartbeats would wait for seconds.
  */
 const LARGE_AT_ONCE = 32;
+/** New tasks may bring large secrets and configs. They get more places, so that views cannot keep them waiting. */
+const LARGE_WITH_STARTS = LARGE_AT_ONCE + 16;
 /** More than HTTP/2 sends without an answer of the node. */
 const LARGE_BYTES = 64 * 1024;
 /** A node that reads slowly gives its place up after this time, ms. */
@@ -87,7 +89,7 @@ export class AssignmentSender {
     // Sessions that come between two slices must not make the round endless.
     let looks = this.patient.size;
     for (const session of this.patient) {
-      if (starts >= STARTS_PER_ROUND || looks === 0) {
+      if (starts >= STARTS_PER_ROUND || looks === 0 || this.loaded.size >= LARGE_WITH_STARTS) {
         return true;
       }
       const before = session.sequence;

@@ -331,11 +331,7 @@ export class Distribution {
       return;
     }
     this.drainsTouched = false;
-    const byNode = new Map<Id, Id[]>();
-    for (const { nodeId, taskId } of this.drains.settle()) {
-      byNode.set(nodeId, [...(byNode.get(nodeId) ?? []), taskId]);
-    }
-    for (const [nodeId, taskIds] of byNode) {
+    for (const [nodeId, taskIds] of await inSlices(this.dependencies.clock, this.drains.settle())) {
       this.sessions.get(nodeId)?.push({ kind: 'drained', taskIds }, slice);
       if (slice.isOver) {
         await slice.next();

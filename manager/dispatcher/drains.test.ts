@@ -9,10 +9,10 @@ describe('drains', () => {
     const drains = new Drains({ covers: () => true, versionOf: () => version, lowestApplied: () => applied });
     const leaving = placed('t1', 'n1', { status: status('running'), desiredState: 'shutdown' });
     drains.follow('t1', leaving, 1);
-    expect(drains.settle()).toEqual([]);
+    expect(drains.settle().next().value).toEqual(new Map());
     version = 9;
     applied = 5;
-    expect(drains.settle()).toEqual([{ taskId: 't1', nodeId: 'n1' }]);
+    expect(drains.settle().next().value).toEqual(new Map([['n1', ['t1']]]));
     expect(drains.drainedOn('n1')).toEqual(['t1']);
     drains.follow('t1', { ...leaving, status: status('shutdown') }, 2);
     expect(drains.drainedOn('n1')).toEqual([]);
@@ -26,8 +26,8 @@ describe('drains', () => {
       lowestApplied: () => builtAt,
     });
     drains.follow('t1', placed('t1', 'n1', { status: status('running'), desiredState: 'shutdown' }), 7);
-    expect(drains.settle()).toEqual([]);
+    expect(drains.settle().next().value).toEqual(new Map());
     builtAt = 7;
-    expect(drains.settle()).toEqual([{ taskId: 't1', nodeId: 'n1' }]);
+    expect(drains.settle().next().value).toEqual(new Map([['n1', ['t1']]]));
   });
 });

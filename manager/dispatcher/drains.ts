@@ -1,5 +1,6 @@
 // Tracks tasks that are being stopped. Each waits until every connected node of its networks has applied a view in which
 // the task drains. Then its node may send the stop signal.
+import { type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isPlaced } from './task_endpoint.ts';
@@ -44,31 +45,22 @@ export class Drains {
     }
   }
 
-  /** Returns the tasks that are drained now. */
-  settle(): readonly { readonly taskId: Id; readonly nodeId: Id }[] {
-    const done: { taskId: Id; nodeId: Id }[] = [];
+  /** Returns the tasks that are drained now, by node. Commits may come in between, but no view may be built. */
+  *settle(): Sliced<ReadonlyMap<Id, readonly Id[]>> {
+    const done = new Map<Id, Id[]>();
     const lowest = new Map<Id, number>();
-    for (const [taskId, { nodeId, since, needs }] of this.waiting) {
-      for (const [networkId, noted] of needs) {
-        if (noted === undefined && !this.questions.covers(networkId, since)) {
-          continue;
-        }
-        const version = noted ?? this.questions.versionOf(networkId);
-        const applied = lowest.get(networkId) ?? this.questions.lowestApplied(networkId);
-        lowest.set(networkId, applied);
-        if (version === undefined || applied >= version) {
-          needs.delete(networkId);
-        } else {
-          needs.set(networkId, version);
-        }
-      }
-      if (needs.size === 0) {
+    yield* visited([...this.waiting.keys()], (taskId) => {
+      const drain = this.waiting.get(taskId);
+      if (drain !== undefined && this.isConfirmed(drain, lowest)) {
+        const { nodeId } = drain;
         this.waiting.delete(taskId);
         this.drained.set(taskId, nodeId);
         this.drainedByNode.set(nodeId, (this.drainedByNode.get(nodeId) ?? new Set()).add(taskId));
-        done.push({ taskId, nodeId });
+        const ofNode = done.get(nodeId) ?? [];
+        ofNode.push(taskId);
+        done.set(nodeId, ofNode);
       }
-    }
+    });
     return done;
   }
 
@@ -79,6 +71,24 @@ export class Drains {
   /** The drained tasks that a new session of the node must know. */
   drainedOn(nodeId: Id): readonly Id[] {
     return [...(this.drainedByNode.get(nodeId) ?? [])];
+  }
+
+  /** @param lowest keeps the answers of `lowestApplied` */
+  private isConfirmed({ since, needs }: Drain, lowest: Map<Id, number>): boolean {
+    for (const [networkId, noted] of needs) {
+      if (noted === undefined && !this.questions.covers(networkId, since)) {
+        continue;
+      }
+      const version = noted ?? this.questions.versionOf(networkId);
+      const applied = lowest.get(networkId) ?? this.questions.lowestApplied(networkId);
+      lowest.set(networkId, applied);
+      if (version === undefined || applied >= version) {
+        needs.delete(networkId);
+      } else {
+        needs.set(networkId, version);
+      }
+    }
+    return needs.size === 0;
   }
 
   private forgetDrained(taskId: Id): void {
