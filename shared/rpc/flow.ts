@@ -5,12 +5,14 @@ import type { Inbox } from './inbox.ts';
 /**
  * Writes all messages of `source` to `sink`, waits whenever the sink is full, and then ends it. Rejects with the
  * error of the source or the reason of the signal. The source is closed in both cases.
+ * @param pieceBytes a larger message leaves in pieces, each after the one before has reached the socket
  */
 export async function writeAll(
   source: AsyncIterable<unknown>,
   sink: Writable,
-  encode: (message: unknown) => Buffer | readonly Uint8Array[],
+  encode: (message: unknown) => readonly Uint8Array[],
   signal: AbortSignal,
+  pieceBytes = Number.POSITIVE_INFINITY,
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();
   const waits = new AbortableWaits(signal);
@@ -22,8 +24,9 @@ export async function writeAll(
         exhausted = true;
         break;
       }
-      if (!write(sink, encode(next.value))) {
-        await waits.wait(() => drained(sink));
+      const sending = send(sink, encode(next.value), pieceBytes, waits);
+      if (sending !== undefined) {
+        await sending;
       }
     }
     sink.end();
@@ -37,14 +40,49 @@ export async function writeAll(
 }
 
 /** @returns false when the sink is full */
-function write(sink: Writable, bytes: Buffer | readonly Uint8Array[]): boolean {
-  if (Buffer.isBuffer(bytes)) {
-    return sink.write(bytes);
-  }
+function write(sink: Writable, parts: readonly Uint8Array[], onWritten?: () => void): boolean {
   sink.cork();
-  const hasRoom = bytes.map((part) => sink.write(part)).every(Boolean);
+  const rooms = parts.map((part, at) => sink.write(part, at === parts.length - 1 ? onWritten : undefined));
   sink.uncork();
-  return hasRoom;
+  return rooms.every(Boolean);
+}
+
+/** The same bytes in pieces of at most this size, without a copy. */
+function* piecesOf(parts: readonly Uint8Array[], pieceBytes: number): Generator<readonly Uint8Array[]> {
+  let piece: Uint8Array[] = [];
+  let room = pieceBytes;
+  for (let rest of parts) {
+    while (rest.length > room) {
+      yield [...piece, rest.subarray(0, room)];
+      [rest, piece, room] = [rest.subarray(room), [], pieceBytes];
+    }
+    piece.push(rest);
+    room -= rest.length;
+  }
+  yield piece;
+}
+
+/** Settles when the sink has room for the next message. Undefined if it has room at once. */
+function send(
+  sink: Writable,
+  parts: readonly Uint8Array[],
+  pieceBytes: number,
+  waits: AbortableWaits,
+): Promise<void> | undefined {
+  if (parts.reduce((sum, { length }) => sum + length, 0) > pieceBytes) {
+    return sendPieces(sink, piecesOf(parts, pieceBytes), waits);
+  }
+  return write(sink, parts) ? undefined : waits.wait(() => drained(sink));
+}
+
+async function sendPieces(
+  sink: Writable,
+  pieces: Iterable<readonly Uint8Array[]>,
+  waits: AbortableWaits,
+): Promise<void> {
+  for (const piece of pieces) {
+    await waits.wait(() => new Promise<void>((resolve) => write(sink, piece, resolve)));
+  }
 }
 
 /**

@@ -93,3 +93,8 @@ export const RECHECK_GAP_MS = 50;
 export const STOP_GRACE_MS = 1_000;
 /** Longer error texts are cut, because the HTTP/2 trailers that carry them are limited. */
 export const MAX_ERROR_TEXT_BYTES = 4 * 1024;
+
+/** A connection keeps a buffer of Node's TLS as large as its largest write. This much fits into the usual one of 16 KiB. */
+export const PIECE_BYTES = 16_000;
+/** Larger writes are cheaper, and so many connections keep only 50 MiB for them. */
+export const FEW_CONNECTIONS = 1_000;

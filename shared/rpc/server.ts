@@ -14,8 +14,10 @@ import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts'
 import { IncomingDownload } from './incoming_download.ts';
 import {
   BULK_FIRST_BYTES,
+  FEW_CONNECTIONS,
   MAX_CALLS_PER_STRANGER,
   MAX_STREAMS_PER_CONNECTION,
+  PIECE_BYTES,
   STOP_GRACE_MS,
 } from './limits.ts';
 import type { AcceptedConnection, RpcListener } from './listener.ts';
@@ -248,7 +250,8 @@ export class RpcServer implements Startable {
       const responses = asIterable(run(scope));
       const partsOf = method.kind === 'bidi' ? method.responseParts : undefined;
       const encode = (one: unknown) => framedParts(partsOf?.(one) ?? [method.encodeResponse(one)]);
-      await writeAll(responses, call.open(), encode, scope.signal);
+      const isCrowded = partsOf !== undefined && this.connections.size > FEW_CONNECTIONS;
+      await writeAll(responses, call.open(), encode, scope.signal, isCrowded ? PIECE_BYTES : undefined);
       call.finish();
     } catch (error) {
       if (!call.cancelled) {

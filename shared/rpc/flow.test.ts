@@ -1,0 +1,32 @@
+import { Readable, Writable } from 'node:stream';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { writeAll } from './flow.ts';
+
+const asParts = (message: unknown) => message as readonly Uint8Array[];
+
+it('a large message leaves whole, in writes of at most a piece', async () => {
+  const parts = fc.array(fc.uint8Array({ maxLength: 40, size: 'max' }), { minLength: 1 });
+  await fc.assert(
+    fc.asyncProperty(parts, fc.integer({ min: 1, max: 30 }), async (message, pieceBytes) => {
+      const writes: Buffer[] = [];
+      const sink = new Writable({
+        writev: (chunks, done) => {
+          writes.push(Buffer.concat(chunks.map(({ chunk }) => chunk)));
+          setImmediate(done);
+        },
+      });
+      await writeAll(Readable.from([message]), sink, asParts, new AbortController().signal, pieceBytes);
+      expect(Buffer.concat(writes)).toEqual(Buffer.concat(message));
+      expect(writes.filter(({ length }) => length > pieceBytes)).toEqual([]);
+    }),
+    { seed: 1 },
+  );
+});
+
+it('the wait for a piece that nobody takes ends with the call', async () => {
+  const call = new AbortController();
+  const sink = new Writable({ write: () => call.abort(new Error('gone')) });
+  const writing = writeAll(Readable.from([[Buffer.alloc(10)]]), sink, asParts, call.signal, 4);
+  await expect(writing).rejects.toThrow('gone');
+});
