@@ -19,3 +19,5 @@ export interface Group {
 export const MEMBERS = 3;
 /** A member that is not up by then is broken. */
 export const START_LIMIT_MS = 30_000;
+/** For the client of both groups. Being ready for retries costs it time at each call. */
+export const CLIENT_OPTIONS = { 'grpc.enable_retries': 0 };

@@ -6,7 +6,7 @@ import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@g
 import { PROJECT } from '../contender.ts';
 import { until } from '../engine.ts';
 import { Member } from './child.ts';
-import { type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
+import { CLIENT_OPTIONS, type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
 import { freePorts } from './ports.ts';
 
 interface StatusResponse {
@@ -52,9 +52,11 @@ export class EtcdGroup implements Group {
     );
     const clients = names.map(
       (_, at) =>
-        new Client(`unix:${join(this.directory, `localhost:${ports[at]}`)}`, credentials.createInsecure(), {
-          'grpc.enable_retries': 0,
-        }),
+        new Client(
+          `unix:${join(this.directory, `localhost:${ports[at]}`)}`,
+          credentials.createInsecure(),
+          CLIENT_OPTIONS,
+        ),
     );
     await until(START_LIMIT_MS, 'a leader of etcd', async () => {
       for (const member of this.members) {

@@ -19,7 +19,7 @@ import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
 import { PROJECT } from '../contender.ts';
 import { Member } from './child.ts';
-import { type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
+import { CLIENT_OPTIONS, type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
 import { freePorts } from './ports.ts';
 import { until } from '../engine.ts';
 
@@ -71,7 +71,7 @@ export class SkeinGroup implements Group {
       await this.launch(at, addresses[at] ?? '', { kind: 'join', managers: [first] });
     }
     await this.allReachable();
-    this.grpc = new Client(`unix:${this.connection.address}`, credentials.createInsecure());
+    this.grpc = new Client(`unix:${this.connection.address}`, credentials.createInsecure(), CLIENT_OPTIONS);
     for (let at = 0; at < clients; at += 1) {
       const spec = { name: `key-${at}`, labels: {}, data: Buffer.from('x') };
       const { id, meta } = await control.createConfig({ spec }, ownCall());
