@@ -1,7 +1,7 @@
 // What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
-//   [--change] [--env-bytes 0] [--beside OTHER/bin/skeind] [--format json]
+//   [--change] [--trouble] [--env-bytes 0] [--beside OTHER/bin/skeind] [--format json]
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
 import { table } from './numbers.ts';
@@ -36,6 +36,7 @@ const { values } = readOptions({
     rotate: { type: 'boolean', default: false },
     lose: { type: 'boolean', default: false },
     change: { type: 'boolean', default: false },
+    trouble: { type: 'boolean', default: false },
     beside: { type: 'string' },
     format: { type: 'string', default: 'table' },
   },
@@ -78,6 +79,12 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   if (values.change) {
     yield ['the last services are updated', () => on.update()];
     yield ['they are scaled to half', () => on.halve()];
+  }
+  if (values.trouble) {
+    yield ['an update finds no place for any task', () => on.jam()];
+    yield ['it is taken back', () => on.endJam()];
+    yield ['the services are removed in an update', () => on.removeInUpdate()];
+  } else if (values.change) {
     yield ['they are removed', () => on.remove()];
   }
 }

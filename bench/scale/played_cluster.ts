@@ -23,6 +23,7 @@ const ROTATION_LIMIT_MS = 600_000;
 const FIGURE_ROUNDS = 3;
 const STREAMS_AT_ONCE = 10;
 const VARIABLE_BYTES = 64;
+const HOUR_NS = 3_600e9;
 const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
 const AFTERMATH_MS = 20_000;
@@ -170,9 +171,44 @@ export class PlayedCluster {
       TaskTemplate: { ...(TaskTemplate as object), ForceUpdate: 1 },
       UpdateConfig: { Parallelism: Math.ceil(this.batch.replicas / 10), Monitor: 1e8 },
     }));
-    const areDone = async () =>
-      (await this.listed(this.batch.name)).every(({ UpdateStatus }) => UpdateStatus?.State === 'completed');
-    await until(STEP_LIMIT_MS, 'the updates are complete', areDone, LOOK_MS * 5);
+    await this.untilUpdates('completed');
+  }
+
+  /** Begins an update in which every replica gets a second task, and no node can take it. */
+  async jam(): Promise<void> {
+    await this.changeBatch(({ TaskTemplate }) => ({
+      TaskTemplate: { ...(TaskTemplate as object), Placement: { Constraints: ['node.labels.none==1'] } },
+      UpdateConfig: { Parallelism: 0, Order: 'start-first', Monitor: HOUR_NS },
+    }));
+    await this.untilWaiting(this.batch.count * this.batch.replicas);
+  }
+
+  async endJam(): Promise<void> {
+    await this.changeBatch(({ TaskTemplate }) => ({
+      TaskTemplate: { ...(TaskTemplate as object), Placement: ON_WORKERS.Placement },
+    }));
+    await this.untilWaiting(0);
+  }
+
+  async removeInUpdate(): Promise<void> {
+    const running = this.playedTasks();
+    await this.changeBatch(({ TaskTemplate }) => ({
+      TaskTemplate: { ...(TaskTemplate as object), ForceUpdate: 2 },
+      UpdateConfig: { Parallelism: 1, Delay: HOUR_NS },
+    }));
+    await this.untilUpdates('updating');
+    await this.remove(running);
+  }
+
+  private async untilUpdates(state: string): Promise<void> {
+    const areSo = async () =>
+      (await this.listed(this.batch.name)).every(({ UpdateStatus }) => UpdateStatus?.State === state);
+    await until(STEP_LIMIT_MS, `the updates are ${state}`, areSo, LOOK_MS * 5);
+  }
+
+  private async untilWaiting(count: number): Promise<void> {
+    const isSo = async () => (await this.get('/metrics', '-')).includes(`_waiting_tasks ${count}\n`);
+    await until(STEP_LIMIT_MS, `${count} tasks wait for a node`, isSo, LOOK_MS * 2);
   }
 
   async halve(): Promise<void> {
@@ -183,8 +219,9 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'half the replicas have stopped', async () => this.playedTasks() === left);
   }
 
-  async remove(): Promise<void> {
-    const left = this.playedTasks() - this.batch.count * this.batch.replicas;
+  /** @param running all tasks at a moment when no update was under way */
+  async remove(running = this.playedTasks()): Promise<void> {
+    const left = running - this.batch.count * this.batch.replicas;
     for (const { ID } of await this.listed(this.batch.name)) {
       await this.engine.call('DELETE', `/services/${ID}`);
     }
@@ -238,10 +275,10 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'all replicas run', allRun, LOOK_MS + (count * replicas) / 200);
   }
 
-  get(path: string): Promise<string> {
+  get(path: string, into = '/dev/null'): Promise<string> {
     return runClient('curl', [
       '-fsS',
-      '-o/dev/null',
+      `-o${into}`,
       '--unix-socket',
       this.engine.socket,
       `http://host${path}`,
