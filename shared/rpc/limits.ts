@@ -63,6 +63,8 @@ export const HANDSHAKE_TIMEOUT_MS = 5_000;
 export const HANDSHAKE_GRACE_MS = 1_000;
 /** Handshakes that run at a time. With the registration that follows, each costs a turn of the event loop up to 6 ms. */
 export const MAX_RUNNING_HANDSHAKES = 4;
+/** After so many handshakes have ended in one turn of the event loop, the others wait for the next. */
+export const MAX_HANDSHAKES_PER_TURN = 3;
 /** A slower handshake goes on without its place. So distant or hostile callers still leave 160 places a second. */
 export const HANDSHAKE_PLACE_MS = 25;
 /** A caller that got no place within this time is cut, because it would give up before it is served. */

@@ -22,6 +22,7 @@ import type { Peer } from '../protocol/peer.ts';
 import { Admission, type AdmissionDependencies } from './admission.ts';
 import { Crowd } from './crowd.ts';
 import { DOWNLOAD_PROTOCOL } from './download_frames.ts';
+import { HandshakePace } from './handshake_pace.ts';
 import {
   HANDSHAKE_GRACE_MS,
   HANDSHAKE_TIMEOUT_MS,
@@ -115,10 +116,16 @@ export class TlsListener implements RpcListener {
       ALPNCallback: ({ protocols }) => ['h2', DOWNLOAD_PROTOCOL].find((one) => protocols.includes(one)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
-    const admission = new Admission({ clock, handOver, begin: (socket) => tls.emit('connection', socket) });
+    const pace = new HandshakePace();
+    const begin = (socket: Socket): void => {
+      pace.begin(connectionKey(socket), socket);
+      tls.emit('connection', socket);
+    };
+    const admission = new Admission({ clock, handOver, begin });
     const server = createTcpServer((socket) => this.onArrival(socket, admission));
     server.maxConnections = MAX_CONNECTIONS;
     tls.on('secureConnection', (socket) => {
+      pace.end(connectionKey(socket));
       admission.release(connectionKey(socket));
       this.onConnection(socket, accept);
     });

@@ -1,0 +1,61 @@
+// Lets only a few TLS handshakes end in one turn of the event loop. A slow caller goes on without a place (admission.ts). So
+// hundreds may send their certificates together, and Node.js would read and check them all in one turn.
+import type { Socket } from 'node:net';
+import { MAX_HANDSHAKES_PER_TURN } from './limits.ts';
+
+interface Handle {
+  readStop?(): void;
+  readStart?(): void;
+}
+
+/** `socket.pause()` does not stop the reads of TLS, so this needs Node's own handle. A closed socket has none. */
+function handleOf(socket: Socket): Handle | null | undefined {
+  return Reflect.get(socket, '_handle');
+}
+
+export class HandshakePace {
+  /** The plain sockets below the unfinished handshakes, by connection key. */
+  private readonly unfinished = new Map<string, Socket>();
+  private stopped: ReadonlyMap<string, Socket> = new Map();
+  /** Those that the turn before has stopped. */
+  private resumed: ReadonlyMap<string, Socket> = new Map();
+  private nextTurn: NodeJS.Immediate | undefined;
+  private endedInTurn = 0;
+
+  begin(key: string, socket: Socket): void {
+    this.unfinished.set(key, socket);
+    // By then, the address and port may belong to another connection.
+    socket.once('close', () => this.unfinished.get(key) === socket && this.unfinished.delete(key));
+  }
+
+  /** The handshake has succeeded. */
+  end(key: string): void {
+    this.unfinished.delete(key);
+    this.awaitTurn();
+    // Otherwise a flood of quick callers could keep the others stopped. Their places limit them.
+    if (this.resumed.size > 0 && !this.resumed.has(key)) {
+      return;
+    }
+    this.endedInTurn += 1;
+    if (this.endedInTurn === MAX_HANDSHAKES_PER_TURN) {
+      this.stopped = new Map(this.unfinished);
+      for (const socket of this.stopped.values()) {
+        handleOf(socket)?.readStop?.();
+      }
+    }
+  }
+
+  private awaitTurn(): void {
+    this.nextTurn ??= setImmediate(() => this.beginTurn());
+  }
+
+  private beginTurn(): void {
+    [this.resumed, this.stopped] = [this.stopped, new Map()];
+    this.nextTurn = undefined;
+    this.endedInTurn = 0;
+    for (const socket of this.resumed.values()) {
+      handleOf(socket)?.readStart?.();
+      this.awaitTurn();
+    }
+  }
+}
