@@ -36,7 +36,11 @@ export function withoutMove(instance: Instance, nodes: NodeLookup): Instance {
       };
 }
 
-interface MoveContext extends HealContext {
+export interface MoveContext extends HealContext {
+  /** Why nothing may move. */
+  readonly obstacle: string | undefined;
+  /** The nodes that a rebalance has chosen, by task. */
+  readonly targets: ReadonlyMap<Id, Id>;
   readonly config: UpdateConfig;
   /** The node that a task should move to; empty for any node, undefined when it should stay. */
   readonly targetOf: (task: Task) => Id | undefined;
@@ -49,25 +53,68 @@ interface Followed extends Decision {
   readonly failure?: string;
 }
 
-/** @param healed the instances of the service, each healed `withoutMove` */
-export function decideMoves(service: Service, healed: readonly Healed[], base: HealContext): Decision {
-  const rebalance = runningRebalance(service);
-  const targets = new Map(rebalance?.moves.map(({ taskId, toNodeId }) => [taskId, toNodeId]));
-  const obstacle =
-    immobility(service.spec) ?? (healed.some(({ dirty }) => dirty) ? 'an update has begun' : undefined);
+/** @param isUpdating an instance of the service is outdated */
+export function moveContext(service: Service, base: HealContext, isUpdating: boolean): MoveContext {
+  const targets = new Map(runningRebalance(service)?.moves.map(({ taskId, toNodeId }) => [taskId, toNodeId]));
+  const obstacle = immobility(service.spec) ?? (isUpdating ? 'an update has begun' : undefined);
   const config = { ...(service.spec.update ?? DEFAULT_UPDATE), order: moveOrder(service.spec) };
   const targetOf = (task: Task): Id | undefined => {
     const target = isDraining(base.nodes(task.nodeId)) ? '' : targets.get(task.id);
     return target === undefined || obstacle !== undefined || base.isDirty(task) ? undefined : target;
   };
-  const context = { ...base, config, targetOf };
+  return { obstacle, targets, config, targetOf, ...base };
+}
+
+/** What one instance means for the moves of its service. */
+export interface MoveFacts {
+  readonly followed: Followed;
+  /** An update would cancel its move. */
+  readonly isUnderWay: boolean;
+  /** Its move begins when there is a place for it. */
+  readonly isNext: boolean;
+  readonly holdsRebalance: boolean;
+}
+
+export function moveFactsOf(healed: Healed, context: MoveContext): MoveFacts {
+  const next = newTaskOf(healed.instance);
+  return {
+    followed: follow(healed, context),
+    isUnderWay: next !== undefined && isWanted(next),
+    isNext: begin(healed, context).length > 0,
+    holdsRebalance: holdsRebalance(healed, context),
+  };
+}
+
+function holdsRebalance({ alive }: Healed, { targets }: MoveContext): boolean {
+  return alive.some((task) => targets.has(task.id) || isArriving(task));
+}
+
+/** Counts the instances that a plan does not look at. */
+export interface UnseenMoves {
+  /** They hold places of `parallelism`. */
+  readonly busy: number;
+  /** A rebalance waits for them. */
+  readonly left: number;
+}
+
+/** @param healed the instances of the service except for `unseen`, each healed `withoutMove` */
+export function decideMoves(
+  service: Service,
+  healed: readonly Healed[],
+  base: HealContext,
+  unseen: UnseenMoves = { busy: 0, left: 0 },
+): Decision {
+  const rebalance = runningRebalance(service);
+  const isUpdating = healed.some(({ dirty }) => dirty);
+  const context = moveContext(service, base, isUpdating);
+  const { obstacle, config } = context;
   const followed = healed.map((one) => follow(one, context));
   const failure = obstacle ?? followed.find((one) => one.failure !== undefined)?.failure;
-  const isLeft = healed.some(({ alive }) => alive.some((task) => targets.has(task.id) || isArriving(task)));
+  const isLeft = unseen.left > 0 || healed.some((one) => holdsRebalance(one, context));
   if (rebalance !== undefined && (failure !== undefined || !isLeft)) {
     return merge([...followed, { steps: [endStep(rebalance, failure ?? '', base.now)] }]);
   }
-  const busy = followed.filter(({ isBusy }) => isBusy === true).length;
+  const busy = unseen.busy + followed.filter(({ isBusy }) => isBusy === true).length;
   const free = config.parallelism === 0 ? healed.length : Math.max(0, config.parallelism - busy);
   const due = healed.flatMap((one) => begin(one, context));
   // A replica that finds no node gives up its place without a change that would start a plan.
@@ -77,20 +124,13 @@ export function decideMoves(service: Service, healed: readonly Healed[], base: H
   ]);
 }
 
-/** The instance's only task, if it is up and all others have stopped. */
-export function movableTask({ instance, alive: [task, other] }: Healed, nodes: NodeLookup): Task | undefined {
-  if (task === undefined || other !== undefined || !isUp(task) || newTaskOf(instance) !== undefined) {
-    return undefined;
+function begin({ instance, alive: [task, other] }: Healed, { config, nodes, targetOf }: MoveContext): Step[] {
+  const nodeId = task && targetOf(task);
+  if (task === undefined || nodeId === undefined || other !== undefined || !isUp(task)) {
+    return [];
   }
   const others = [...instance.tasks, ...instance.leaving].filter((each) => each !== task);
-  return others.every((each) => isStopped(each, nodes)) ? task : undefined;
-}
-
-function begin(healed: Healed, { config, nodes, targetOf }: MoveContext): Step[] {
-  const { instance, alive } = healed;
-  const nodeId = alive[0] && targetOf(alive[0]);
-  const task = nodeId === undefined ? undefined : movableTask(healed, nodes);
-  if (task === undefined || nodeId === undefined) {
+  if (newTaskOf(instance) !== undefined || others.some((each) => !isStopped(each, nodes))) {
     return [];
   }
   const desiredState = config.order === 'start-first' ? 'running' : 'ready';
@@ -154,30 +194,25 @@ function failureOf(next: Task, { nodes, now }: MoveContext): string | undefined 
 }
 
 /** An instance without a move still holds a place for the delay after one. With stop-first it does so while it is down. */
-function settle(healed: Healed, { config, now }: MoveContext): Followed {
-  const { alive } = healed;
+function settle({ alive, isResting, steps }: Healed, { config, now }: MoveContext): Followed {
   const [task] = alive;
   if (task?.replaces !== undefined && isRefused(task)) {
     // The old task has ended meanwhile. Healing makes one that may go to any node.
     return { steps: removalSteps('move failed', [task]) };
   }
   if (task === undefined || !alive.some(isUp)) {
-    return { steps: [], isBusy: config.order === 'stop-first' && isComing(healed) };
+    const isComing =
+      task === undefined
+        ? isResting === true || steps.length > 0
+        : !(isUnassigned(task) && task.status.error !== '');
+    return { steps: [], isBusy: config.order === 'stop-first' && isComing };
   }
   const untilMs = afterMoveMs(task, config);
   return now < untilMs ? { steps: [], isBusy: true, wakeAtMs: untilMs } : { steps: [] };
 }
 
-/** True when no task of the instance is up, but one will be. */
-export function isComing({ alive, isResting, steps }: Healed): boolean {
-  const task = alive[0];
-  return task === undefined
-    ? isResting === true || steps.length > 0
-    : !alive.some(isUp) && !(isUnassigned(task) && task.status.error !== '');
-}
-
 /** Until when a task that has moved holds a place of `parallelism`, epoch ms. */
-export function afterMoveMs(task: Task, config: UpdateConfig): number {
+function afterMoveMs(task: Task, config: UpdateConfig): number {
   return task.replaces === undefined
     ? 0
     : task.meta.updatedAt + Math.max(config.delayMs, proofMs(task, config, true));

@@ -9,7 +9,7 @@ import { decideHandovers } from './handover.ts';
 import { type HealContext, healInstance, replacement } from './heal.ts';
 import { emptyInstance, groupInstances, type Instance, type NodeLookup } from './instance.ts';
 import { type JobPart, planJob } from './job_plan.ts';
-import { decideMoves, withoutMove } from './moves.ts';
+import { decideMoves, type UnseenMoves, withoutMove } from './moves.ts';
 import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
@@ -22,6 +22,7 @@ export interface Part {
   /** The free slots to fill. */
   readonly missing: readonly number[];
   readonly unseen: Unseen;
+  readonly unseenMoves: UnseenMoves;
 }
 
 export interface ServiceSnapshot {
@@ -76,7 +77,7 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const healed = places.keep.map(({ instance, context }) =>
     healInstance(withoutMove(instance, snapshot.node), context),
   );
-  const moves = decideMoves(service, healed, contextOf(true));
+  const moves = decideMoves(service, healed, contextOf(true), snapshot.part?.unseenMoves);
   const handovers = decideHandovers(healed, updateConfig(service), snapshot.now);
   const update = decideUpdate(service, healed, contextOf(true), snapshot.memory.run, snapshot.part?.unseen);
   const isRollBack = update.steps.some(({ changes }) => changes.some(({ kind }) => kind === 'roll-back'));

@@ -10,7 +10,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
 import { healInstance } from './heal.ts';
 import { groupInstances, type Instance } from './instance.ts';
-import { withoutMove } from './moves.ts';
+import { moveContext, withoutMove } from './moves.ts';
 import { NodeSlots } from './node_slots.ts';
 import { earlier, removalSteps } from './plan.ts';
 import { RevisedRejections } from './revised_rejections.ts';
@@ -110,7 +110,8 @@ export class SlotCensus implements Census {
   ): ServiceMemory | undefined {
     const stored = view.get('service', this.service.id);
     const service = stored ?? this.service;
-    const isAllChanged = !hasSameAim(service, this.service);
+    const isAllChanged = !hasSameSpec(service, this.service);
+    this.noteRebalance(service);
     // The facts of a slot belong to one run of an update.
     const run = goesOn(service, memory.run) ? memory.run : undefined;
     const isOtherRun =
@@ -133,6 +134,13 @@ export class SlotCensus implements Census {
       return undefined;
     }
     return resumes ? this.resume(view, now, memory) : memory;
+  }
+
+  private noteRebalance(service: Service): void {
+    const versions = same(service.rebalance, this.service.rebalance) ? [] : [service, this.service];
+    for (const { slot } of versions.flatMap((one) => runningRebalance(one)?.moves ?? [])) {
+      this.changed.add(slot);
+    }
   }
 
   /** True when no slot is left to read. */
@@ -232,7 +240,8 @@ export class SlotCensus implements Census {
   /** A transaction may see a service that the survey did not. The facts do not hold for it. */
   private isOvertaken(service: Service, { run }: ServiceMemory): boolean {
     return (
-      !hasSameAim(service, this.service) ||
+      !hasSameSpec(service, this.service) ||
+      !same(service.rebalance, this.service.rebalance) ||
       isResumed(service, run) ||
       goesOn(service, run) !== goesOn(this.service, run)
     );
@@ -240,13 +249,8 @@ export class SlotCensus implements Census {
 
   private context(view: ReadView, now: number, { run, rejections }: ServiceMemory): FactsContext {
     const { service } = this;
-    const rebalanced = new Set(runningRebalance(service)?.moves.map(({ taskId }) => taskId));
-    return {
-      ...healContext(service, (id) => view.get('node', id), now, rejections),
-      service,
-      run,
-      rebalanced,
-    };
+    const base = healContext(service, (id) => view.get('node', id), now, rejections);
+    return { service, run, moves: moveContext(service, base, false), ...base };
   }
 
   private keyOf(slot: number): number | Id {
@@ -278,8 +282,6 @@ export class SlotCensus implements Census {
   }
 }
 
-function hasSameAim(a: Service, b: Service): boolean {
-  return (
-    a === b || (a.specVersion === b.specVersion && same(a.spec, b.spec) && same(a.rebalance, b.rebalance))
-  );
+function hasSameSpec(a: Service, b: Service): boolean {
+  return a === b || (a.specVersion === b.specVersion && same(a.spec, b.spec));
 }

@@ -53,6 +53,7 @@ export function choosePart(service: Service, table: SlotTable, now: number): Cho
         wakeAtMs: table.earliest('busy', chosen),
       },
     },
+    unseenMoves: { busy: unseen('holdsMove'), left: unseen('holdsRebalance') },
     wakeAtMs: earlier(table.earliest('wake', chosen), table.earliest(proof, chosen)),
   };
 }
@@ -73,14 +74,11 @@ function forUpdate(table: SlotTable, { parallelism }: UpdateConfig): readonly nu
 }
 
 function forMoves(table: SlotTable, { parallelism }: UpdateConfig): readonly number[] {
-  // One more shows the plan that others wait.
-  const next = table.slots('movesNext', Math.min(parallelism || SLICE, SLICE) + 1);
   return [
-    ...table.slots('moving'),
-    ...next,
-    ...table.slots('coming', next.length > 0 ? parallelism : 0),
-    // A rebalance ends when none of these is left.
-    ...table.slots('rebalanced', 1),
+    // An update cancels these.
+    ...table.slots('moving', table.count('outdated') > 0 ? SLICE : 0),
+    // One more shows the plan that others wait.
+    ...table.slots('movesNext', Math.min(parallelism || SLICE, SLICE) + 1),
   ];
 }
 

@@ -1,14 +1,12 @@
 // Sums up one slot of a service in a few facts: whether a plan must read it, and what it counts for when a plan does not. Pure.
 import type { Id } from '../../shared/model/meta.ts';
-import { isDraining } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
-import { isServing } from '../../shared/model/task.ts';
-import { DEFAULT_UPDATE, updateConfig } from '../../shared/model/update_config.ts';
+import { updateConfig } from '../../shared/model/update_config.ts';
 import { chooseNodes, leaveSteps } from './global.ts';
 import { provedAtMs } from './handover.ts';
 import { type HealContext, type Healed, healInstance } from './heal.ts';
 import type { Instance } from './instance.ts';
-import { afterMoveMs, isComing, movableTask, withoutMove } from './moves.ts';
+import { type MoveContext, type MoveFacts, moveFactsOf, withoutMove } from './moves.ts';
 import { placeDeadlineMs, waitsBesideOld } from './place_wait.ts';
 import { earlier } from './plan.ts';
 import { noteRejections } from './rejections.ts';
@@ -26,9 +24,8 @@ export interface SlotFacts {
   readonly wakeAtMs: number | undefined;
   /** Undefined for most slots. */
   readonly update: UpdateFacts | undefined;
-  readonly move: MoveFacts | undefined;
-  /** Its next task is on its way. That holds back moves which stop first. */
-  readonly isComing: boolean;
+  /** As if no slot were outdated. */
+  readonly move: MoveFacts;
 }
 
 /** Of a slot that an update has replaced, or that has two tasks. Times are epoch ms. */
@@ -50,25 +47,16 @@ export interface UpdateFacts {
   readonly deadlineMs: number | undefined;
 }
 
-export interface MoveFacts {
-  /** The slot moves or has just moved. Every plan reads it. */
-  readonly isUnderWay: boolean;
-  /** Its move begins when there is a place for it. */
-  readonly isNext: boolean;
-  readonly isRebalanced: boolean;
-}
-
 export interface FactsContext extends HealContext {
   readonly service: Service;
   readonly run: UpdateRun | undefined;
-  /** The tasks that a rebalance moves. */
-  readonly rebalanced: ReadonlySet<Id>;
+  readonly moves: MoveContext;
 }
 
 /** @param isChanged no plan has seen the instance as it is now */
 export function factsOf(instance: Instance, context: FactsContext, isChanged: boolean): SlotFacts {
-  const staying = withoutMove(instance, context.nodes);
-  const healed = healInstance(staying, context);
+  const healed = healInstance(withoutMove(instance, context.nodes), context);
+  const move = moveFactsOf(healed, context.moves);
   const isTouched = context.run?.touched.has(instance.key) === true;
   const hasNews =
     isChanged &&
@@ -78,12 +66,11 @@ export function factsOf(instance: Instance, context: FactsContext, isChanged: bo
   const isInUpdate = isTouched || healed.alive.length > 1 || healed.isRenewed === true;
   return {
     nodeId: servingNode(instance),
-    isDue: healed.steps.length > 0 || hasNews,
+    isDue: healed.steps.length + move.followed.steps.length > 0 || hasNews,
     isOutdated: healed.dirty,
-    wakeAtMs: healed.wakeAtMs,
+    wakeAtMs: earlier(healed.wakeAtMs, move.followed.wakeAtMs),
     update: isInUpdate ? updateFactsOf(healed, context, isTouched) : undefined,
-    move: moveFactsOf(healed, context, staying !== instance),
-    isComing: isComing(healed),
+    move,
   };
 }
 
@@ -120,25 +107,6 @@ function updateFactsOf(healed: Healed, context: FactsContext, isTouched: boolean
     lastProvedAtMs: handover && provedAtMs(handover, config, false),
     deadlineMs: deadlines.reduce<number | undefined>(earlier, undefined),
   };
-}
-
-function moveFactsOf(healed: Healed, context: FactsContext, hasNewTask: boolean): MoveFacts | undefined {
-  const { service, nodes, now, rebalanced } = context;
-  const { alive } = healed;
-  const isUnderWay =
-    hasNewTask ||
-    alive.some(
-      (task) =>
-        task.replaces !== undefined &&
-        (!isServing(task) || now < afterMoveMs(task, service.spec.update ?? DEFAULT_UPDATE)),
-    );
-  const isRebalanced = alive.some(({ id }) => rebalanced.has(id));
-  if (!isUnderWay && !isRebalanced && !alive.some(({ nodeId }) => isDraining(nodes(nodeId)))) {
-    return undefined;
-  }
-  const task = movableTask(healed, nodes);
-  const mustGo = task !== undefined && (isRebalanced || isDraining(nodes(task.nodeId)));
-  return { isUnderWay, isRebalanced, isNext: mustGo && !context.isDirty(task) };
 }
 
 /** A node of a global service has facts only while it keeps a task. */

@@ -3,7 +3,12 @@ import { expect, it } from 'vitest';
 import type { SlotFacts } from './slot_facts.ts';
 import { SlotTable } from './slot_table.ts';
 
-const QUIET = { nodeId: undefined, isOutdated: false, isComing: false, update: undefined, move: undefined };
+const QUIET = {
+  nodeId: undefined,
+  isOutdated: false,
+  update: undefined,
+  move: { followed: { steps: [] }, isUnderWay: false, isNext: false, holdsRebalance: false },
+};
 
 it('a table of slots answers as a walk over all slots does', () => {
   const write = fc.tuple(

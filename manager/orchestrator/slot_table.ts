@@ -17,10 +17,10 @@ const MARKS = {
   blocked: ({ update }) => update?.isBlocked,
   unplaced: ({ update }) => update?.isUnplaced,
   leftOver: ({ update }) => update?.isLeftOver,
-  moving: ({ move }) => move?.isUnderWay,
-  movesNext: ({ move }) => move?.isNext,
-  rebalanced: ({ move }) => move?.isRebalanced,
-  coming: (one) => one.isComing,
+  moving: ({ move }) => move.isUnderWay,
+  movesNext: ({ move }) => move.isNext,
+  holdsMove: ({ move }) => move.followed.isBusy,
+  holdsRebalance: ({ move }) => move.holdsRebalance,
 } satisfies Record<string, (one: SlotFacts) => boolean | undefined>;
 
 const TIMES = {

@@ -97,7 +97,11 @@ it('an update mends one whose tasks all crash', async () => {
   expect(reads.plan).toBeLessThan(REPLICAS * 0.7);
 });
 
-it('a drain does not read the replicas that wait for their move', async () => {
+it.each([
+  [1, 2, 10],
+  [0, REPLICAS, REPLICAS * 0.7],
+])('a drain with parallelism %i reads no replica that only waits', async (parallelism, moved, most) => {
+  await loops.change('web', { update: policy({ parallelism }) });
   await loops.setNode('n2', {});
   await loops.store.update((tx) => {
     const node = tx.get('node', 'n1');
@@ -111,8 +115,8 @@ it('a drain does not read the replicas that wait for their move', async () => {
     );
   });
   await loops.clock.advance(10_000);
-  expect(loops.running('web').filter(({ nodeId }) => nodeId === 'n2').length).toBeGreaterThan(1);
-  expect(reads.plan).toBeLessThan(10);
+  expect(loops.running('web').filter(({ nodeId }) => nodeId === 'n2').length).toBeGreaterThanOrEqual(moved);
+  expect(reads.plan).toBeLessThan(most);
 });
 
 it('the removal of a service during its update reads each slot about once', async () => {
