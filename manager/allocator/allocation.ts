@@ -82,7 +82,7 @@ export class Allocation {
     }
   }
 
-  /** Serves until the transaction has `limit` written objects, and returns them. */
+  /** Serves until the transaction has `limit` written objects or the slice is over. Returns the written objects. */
   run(tx: WriteTransaction, limit: number, slice: Pick<Slice, 'isOver'>): readonly Waiter[] {
     const written: Waiter[] = [];
     for (const table of ORDER) {
@@ -95,7 +95,7 @@ export class Allocation {
         if (isWritten) {
           written.push({ table, id });
         }
-        // The limit is enough for tasks that are written. Other objects cost more, and those that wait do not count.
+        // Written tasks are cheap, so `limit` bounds their time. All other work ends with the slice.
         if (!(isWritten && table === 'task') && slice.isOver) {
           return written;
         }

@@ -1,6 +1,6 @@
 // The shell of the autoscaler. Once a period it reads the figures, decides for each service that scales itself, and
 // writes the number of replicas. The orchestrator does the rest. Without such a service it does nothing at all.
-import { inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
+import { filtered, inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
 import { policySource, readPolicy } from '../../shared/autoscale/policy.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -140,12 +140,10 @@ export class Autoscaler implements Startable {
     const before = this.watched.get(id);
     const running = new Set<Id>();
     yield* visited(store.view.tasksByService(id), (task) => isRunning(task) && running.add(task.id));
-    const settled: TaskFigures[] = [];
-    yield* visited(figures, (one) => {
-      if (running.has(one.taskId) && before?.running.has(one.taskId)) {
-        settled.push(one);
-      }
-    });
+    const settled = yield* filtered(
+      figures,
+      ({ taskId }) => running.has(taskId) && before?.running.has(taskId) === true,
+    );
     const from = spec.mode.replicas;
     const seen = {
       now: clock.monotonic(),

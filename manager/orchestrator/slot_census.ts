@@ -126,7 +126,7 @@ export class SlotCensus implements Census {
     if (this.unread.length === 0) {
       this.unread = EXPIRING.flatMap((time) => this.table.reached(time, now));
     }
-    // The plans of a removed service forget its update, so each would resume it from all slots.
+    // A removed service does not resume its update, because that would read all slots again for each plan.
     const resumes = stored !== undefined && isResumed(service, memory.run);
     this.resuming = resumes && !isAllChanged ? this.resuming : undefined;
     const context = this.context(view, now, { ...memory, run: this.resuming?.run ?? memory.run });
@@ -269,7 +269,7 @@ export class SlotCensus implements Census {
       const [instance] = instances.values();
       this.table.set(slot, instance?.tasks.length ? factsOf(instance, context, isChanged) : undefined);
       const isFreed = !instance?.tasks.length && context.rejections.has(String(slot));
-      this.freed[isFreed ? 'add' : 'delete'](instance?.key ?? String(slot));
+      this.freed[isFreed ? 'add' : 'delete'](String(slot));
       return;
     }
     const { facts, isDue, isLeft } = nodeFactsOf(nodes.nodeOf(slot), instances, context, isChanged);

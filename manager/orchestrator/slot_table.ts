@@ -25,7 +25,7 @@ const MARKS = {
 
 const TIMES = {
   wake: (one) => one.wakeAtMs,
-  /** A due slot keeps a passed deadline until a plan sees it. Each survey would read it again. */
+  /** Left out for a due slot, because its passed deadline would make each survey read it again. */
   busy: ({ update, isDue }) => (isDue ? undefined : update?.busy.wakeAtMs),
   deadline: ({ update }) => update?.deadlineMs,
   done: ({ update }) => update?.doneAtMs,

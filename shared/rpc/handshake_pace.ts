@@ -24,7 +24,7 @@ export class HandshakePace {
 
   begin(key: string, socket: Socket): void {
     this.unfinished.set(key, socket);
-    // By then, the address and port may belong to another connection.
+    // When a socket closes, its key may already belong to another connection.
     socket.once('close', () => this.unfinished.get(key) === socket && this.unfinished.delete(key));
   }
 
@@ -32,7 +32,7 @@ export class HandshakePace {
   end(key: string): void {
     this.unfinished.delete(key);
     this.awaitTurn();
-    // Otherwise a flood of quick callers could keep the others stopped. Their places limit them.
+    // After a stop, only resumed handshakes count. Otherwise a flood of new callers could keep them stopped.
     if (this.resumed.size > 0 && !this.resumed.has(key)) {
       return;
     }
