@@ -34,7 +34,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes twice in a term',
     rules: ['one-vote', 'election-safety'],
-    seed: 126,
+    seed: 131,
     breakIt: () =>
       beforeStep((state, message) => {
         if (message.kind === 'vote' && state.role !== 'leader') {
@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 164,
+    seed: 216,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {
