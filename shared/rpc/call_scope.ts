@@ -9,7 +9,7 @@ import type { IncomingCall } from './incoming_call.ts';
 import type { AnyMethod } from './method_entries.ts';
 import { type StatusWithTrailer, toStatus } from './status.ts';
 
-/** A call of gRPC, or a download. */
+/** A call of gRPC, or a bare one. */
 export type Cancellable = Pick<IncomingCall, 'cancelled' | 'onCancelled'>;
 
 export class CallScope {

@@ -11,7 +11,7 @@ import { CurrentIdentity, type Identity } from '../identity/identity.ts';
 import { testCluster } from '../identity/test/test_cluster.ts';
 import type { Trust } from './credentials.ts';
 import { download } from './download.ts';
-import { FRAME, FrameReader, framePrefix } from './download_frames.ts';
+import { FRAME, FrameReader, framePrefix } from './bare_frames.ts';
 import { DOWNLOAD_IDLE_MS, MAX_DOWNLOADS_PER_WORKER } from './limits.ts';
 import { callContext, type Echo, echoMethods, echoService, PAGE_BYTES } from './test/echo.ts';
 import { Harness } from './test/harness.ts';

@@ -1,10 +1,10 @@
-// The client side of a download (see download_frames.ts). All bytes pass through two blocks of memory, because a buffer for
+// The client side of a download (see bare_frames.ts). All bytes pass through two blocks of memory, because a buffer for
 // each TLS record would cost as much as decrypting it.
 import type { TLSSocket } from 'node:tls';
 import type { Clock } from '../clock.ts';
 import { errorMessage, SkeinError } from '../errors.ts';
 import { type Trust, TrustCredentials } from './credentials.ts';
-import { DOWNLOAD_PROTOCOL, FrameReader } from './download_frames.ts';
+import { BARE_PROTOCOL, FrameReader } from './bare_frames.ts';
 import { connectionLost } from './errors.ts';
 import { framed } from './incoming_call.ts';
 import { KEEPALIVE_PERIOD_MS } from './limits.ts';
@@ -42,7 +42,7 @@ export async function* download<Request, Response>(
   signal.throwIfAborted();
   const receiver = new Receiver(address);
   const { socket, verified } = new TrustCredentials(dependencies, { trust }).dial(address, {
-    ALPNProtocols: [DOWNLOAD_PROTOCOL],
+    ALPNProtocols: [BARE_PROTOCOL],
     onread: { buffer: Buffer.allocUnsafeSlow(RECORD_BYTES), callback: receiver.take },
   });
   const onAbort = (): void => receiver.fail(signal.reason);

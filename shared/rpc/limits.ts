@@ -55,6 +55,10 @@ export const MAX_DOWNLOADS_PER_WORKER = 12;
 export const MAX_DOWNLOAD_REQUEST_BYTES = 32 * 1024;
 /** A caller that sends no request or takes no bytes for this long is cut. */
 export const DOWNLOAD_IDLE_MS = 60_000;
+/** The server of an upload shows this often that it lives. */
+export const UPLOAD_BEAT_MS = 1_000;
+/** The caller ends an upload after so many missed beats. That is as long as a ping and its time-out. */
+export const UPLOAD_MISSED_BEATS = 4;
 /** Time for the two calls of a join. Then the connection is cut. */
 export const STRANGER_LIFE_MS = 30_000;
 /** A TLS handshake takes tens of milliseconds on a busy machine. This limit is for silent peers. */

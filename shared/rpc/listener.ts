@@ -23,8 +23,8 @@ export interface AcceptedConnection {
   readonly key: string;
   /** True when the other end has no certificate, or a refused one. */
   readonly isStranger: boolean;
-  /** It carries one download, and no HTTP/2. */
-  readonly isDownload?: boolean;
+  /** It carries one bare call, and no HTTP/2. */
+  readonly isBare?: boolean;
 }
 
 export interface RpcListener {

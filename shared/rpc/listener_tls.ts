@@ -21,7 +21,7 @@ import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
 import { Admission, type AdmissionDependencies } from './admission.ts';
 import { Crowd } from './crowd.ts';
-import { DOWNLOAD_PROTOCOL } from './download_frames.ts';
+import { BARE_PROTOCOL } from './bare_frames.ts';
 import { HandshakePace } from './handshake_pace.ts';
 import {
   HANDSHAKE_GRACE_MS,
@@ -78,8 +78,8 @@ export class TlsListener implements RpcListener {
   private readonly strangers: Crowd;
   /** The connections of each worker, oldest first. */
   private readonly ofWorkers = new Map<Id, Set<TLSSocket>>();
-  /** The number of each node's downloads. */
-  private readonly downloads = new Map<Id, number>();
+  /** The number of each node's bare calls. */
+  private readonly bareCalls = new Map<Id, number>();
   private readonly rechecks: PassLoop;
   private server: Server | undefined;
   private boundAddress = '';
@@ -113,7 +113,7 @@ export class TlsListener implements RpcListener {
       requestCert: true,
       rejectUnauthorized: false,
       // Node.js would copy `ALPNProtocols` for each connection, and each copy keeps a pool of buffers alive.
-      ALPNCallback: ({ protocols }) => ['h2', DOWNLOAD_PROTOCOL].find((one) => protocols.includes(one)),
+      ALPNCallback: ({ protocols }) => [BARE_PROTOCOL, 'h2'].find((one) => protocols.includes(one)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
     const pace = new HandshakePace();
@@ -122,7 +122,7 @@ export class TlsListener implements RpcListener {
       tls.emit('connection', socket);
     };
     const admission = new Admission({ clock, handOver, begin });
-    const server = createTcpServer((socket) => this.onArrival(socket, admission));
+    const server = createTcpServer({ noDelay: true }, (socket) => this.onArrival(socket, admission));
     server.maxConnections = MAX_CONNECTIONS;
     tls.on('secureConnection', (socket) => {
       pace.end(connectionKey(socket));
@@ -246,8 +246,8 @@ export class TlsListener implements RpcListener {
     const key = connectionKey(socket);
     this.handshakes.dismiss(key);
     socket.on('error', () => socket.destroy());
-    const isDownload = socket.alpnProtocol === DOWNLOAD_PROTOCOL;
-    if ((socket.alpnProtocol !== 'h2' && !isDownload) || socket.remoteAddress === undefined) {
+    const isBare = socket.alpnProtocol === BARE_PROTOCOL;
+    if ((socket.alpnProtocol !== 'h2' && !isBare) || socket.remoteAddress === undefined) {
       socket.destroy();
       return;
     }
@@ -258,19 +258,19 @@ export class TlsListener implements RpcListener {
       verified: undefined,
     };
     const peer = this.acceptedPeer(connection);
-    if (isDownload && !this.admitDownload(peer, socket)) {
+    if (isBare && !this.admitBareCall(peer, socket)) {
       socket.destroy();
       return;
     }
     if (peer === undefined && !this.limit(key, connection)) {
       return;
     }
-    if (peer?.kind === 'node' && peer.role === 'worker' && !isDownload) {
+    if (peer?.kind === 'node' && peer.role === 'worker' && !isBare) {
       this.countWorker(peer.nodeId, socket);
     }
     this.connections.set(key, connection);
     socket.once('close', () => this.connections.delete(key));
-    accept({ socket, key, isStranger: peer === undefined, isDownload });
+    accept({ socket, key, isStranger: peer === undefined, isBare });
   }
 
   /** Undefined for peers without an accepted certificate. Their calls get the reason as an answer. */
@@ -300,22 +300,22 @@ export class TlsListener implements RpcListener {
     return true;
   }
 
-  /** Only members may download. Their downloads count apart, so that none displaces the connection of a session. */
-  private admitDownload(peer: Peer | undefined, socket: TLSSocket): boolean {
+  /** Only members may make bare calls. These count apart, so that none displaces the connection of a session. */
+  private admitBareCall(peer: Peer | undefined, socket: TLSSocket): boolean {
     if (peer?.kind !== 'node') {
       return false;
     }
     const { nodeId, role } = peer;
-    const count = this.downloads.get(nodeId) ?? 0;
+    const count = this.bareCalls.get(nodeId) ?? 0;
     if (role === 'worker' && count >= MAX_DOWNLOADS_PER_WORKER) {
       return false;
     }
-    this.downloads.set(nodeId, count + 1);
+    this.bareCalls.set(nodeId, count + 1);
     socket.once('close', () => {
-      const left = (this.downloads.get(nodeId) ?? 1) - 1;
-      this.downloads.set(nodeId, left);
+      const left = (this.bareCalls.get(nodeId) ?? 1) - 1;
+      this.bareCalls.set(nodeId, left);
       if (left === 0) {
-        this.downloads.delete(nodeId);
+        this.bareCalls.delete(nodeId);
       }
     });
     return true;

@@ -31,6 +31,8 @@ export interface ServerStreamMethod<Request, Response> extends MethodBase<Reques
 
 export interface ClientStreamMethod<Request, Response> extends MethodBase<Request, Response> {
   readonly kind: 'client-stream';
+  /** The method may also be called as an upload, which has no answer. */
+  readonly takesUpload?: true;
 }
 
 export interface BidiMethod<Request, Response> extends MethodBase<Request, Response> {

@@ -11,7 +11,7 @@ import { CallScope, type Cancellable } from './call_scope.ts';
 import { readAll, unlessAborted, writeAll } from './flow.ts';
 import { type AdmittedCaller, Gate } from './gate.ts';
 import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
-import { IncomingDownload } from './incoming_download.ts';
+import { BareCall } from './bare_call.ts';
 import {
   BULK_FIRST_BYTES,
   FEW_CONNECTIONS,
@@ -109,15 +109,15 @@ export class RpcServer implements Startable {
     }
   }
 
-  private connect({ socket, key, isStranger, isDownload }: AcceptedConnection): void {
+  private connect({ socket, key, isStranger, isBare }: AcceptedConnection): void {
     const { clock, listener, patienceMs } = this.dependencies;
     if (this.isStopping) {
       socket.destroy();
       return;
     }
-    if (isDownload === true) {
-      const call = new IncomingDownload({ clock }, socket);
-      this.takeDownload(key, call).catch((error: unknown) => call.end(toStatus(asRefusal(error))));
+    if (isBare === true) {
+      const call = new BareCall({ clock }, socket);
+      this.takeBare(key, call).catch((error: unknown) => call.end(toStatus(asRefusal(error))));
       return;
     }
     const connection: ServerConnection = new ServerConnection(
@@ -166,21 +166,17 @@ export class RpcServer implements Startable {
   }
 
   /** Rejects when the call is refused. */
-  private async takeDownload(key: string, call: IncomingDownload): Promise<void> {
+  private async takeBare(key: string, call: BareCall): Promise<void> {
     const { path, bytes } = await call.request();
     const served = this.served.get(path);
-    const bytesOf = served?.method.kind === 'server-stream' ? served.method.bytesOf : undefined;
-    if (served === undefined || bytesOf === undefined) {
+    const run = served && bareRunner(served, call, bytes);
+    if (served === undefined || run === undefined) {
       throw new SkeinError('not-implemented', 'download-refused', 'this server has no such download');
     }
     const caller = this.gate.admit(key, {}, served.method);
     const scope = this.open(served.method, call);
     try {
-      for await (const response of asIterable(
-        served.invoke(scope.decodeRequest(bytes), scope.contextFor(caller)),
-      )) {
-        await unlessAborted(scope.signal, () => call.send(bytesOf(response)));
-      }
+      await run(scope, caller);
       call.end();
     } catch (error) {
       call.end(scope.statusOf(error));
@@ -280,7 +276,31 @@ export class RpcServer implements Startable {
   }
 }
 
-function messagesOf(scope: CallScope, call: IncomingCall): AsyncIterable<unknown> {
+/** Runs a download or an upload. Undefined for a method that allows neither. */
+function bareRunner(
+  { method, invoke }: Served,
+  call: BareCall,
+  request: Buffer,
+): ((scope: CallScope, caller: AdmittedCaller) => Promise<unknown>) | undefined {
+  if (method.kind === 'client-stream' && method.takesUpload === true) {
+    return async (scope, caller) =>
+      invoke(
+        messagesOf(scope, { messages: () => call.messages(caller.admission) }),
+        scope.contextFor(caller),
+      );
+  }
+  const bytesOf = method.kind === 'server-stream' ? method.bytesOf : undefined;
+  if (bytesOf === undefined) {
+    return undefined;
+  }
+  return async (scope, caller) => {
+    for await (const response of asIterable(invoke(scope.decodeRequest(request), scope.contextFor(caller)))) {
+      await unlessAborted(scope.signal, () => call.send(bytesOf(response)));
+    }
+  };
+}
+
+function messagesOf(scope: CallScope, call: Pick<IncomingCall, 'messages'>): AsyncIterable<unknown> {
   let iterator: AsyncIterator<unknown> | undefined;
   return {
     [Symbol.asyncIterator]: () => {

@@ -41,7 +41,7 @@ export const echoMethods: MethodTable<Echo> = {
     ...json,
     bytesOf: (number) => Buffer.alloc(PAGE_BYTES, number),
   },
-  sum: { kind: 'client-stream', path: '/test.Echo/Sum', allow: EVERYBODY, ...json },
+  sum: { kind: 'client-stream', path: '/test.Echo/Sum', allow: EVERYBODY, ...json, takesUpload: true },
   chat: { kind: 'bidi', path: '/test.Echo/Chat', allow: EVERYBODY, ...json },
 };
 

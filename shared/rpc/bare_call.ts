@@ -1,24 +1,30 @@
-// One download as its connection brings it: the request in, the bytes and the status out. It knows frames, not who calls and
-// not what the bytes mean.
+// One bare call as its connection brings it (see bare_frames.ts): requests in, bytes and the status out. It knows frames, not
+// who calls and not what the bytes mean.
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../clock.ts';
-import { FRAME, framePrefix } from './download_frames.ts';
+import { FRAME, framePrefix } from './bare_frames.ts';
 import { cancelled, requestIncomplete } from './errors.ts';
-import { DOWNLOAD_IDLE_MS, MAX_DOWNLOAD_REQUEST_BYTES } from './limits.ts';
+import { Inbox } from './inbox.ts';
+import { DOWNLOAD_IDLE_MS, MAX_DOWNLOAD_REQUEST_BYTES, UPLOAD_BEAT_MS } from './limits.ts';
 import { MessageReader, UNCOUNTED } from './message_reader.ts';
+import type { Admission } from './quota.ts';
 import { errorBytes, type StatusWithTrailer } from './status.ts';
 
 const REQUEST_LIMITS = { maxMessageBytes: MAX_DOWNLOAD_REQUEST_BYTES, firstBytes: 1024 };
 
-export class IncomingDownload {
+export class BareCall {
   private readonly clock: Clock;
   private readonly socket: Duplex;
   private idle: Timer | undefined;
+  private beat: Timer | undefined;
 
   constructor(dependencies: { readonly clock: Clock }, socket: Duplex) {
     this.clock = dependencies.clock;
     this.socket = socket;
-    socket.once('close', () => this.idle?.cancel());
+    socket.once('close', () => {
+      this.idle?.cancel();
+      this.beat?.cancel();
+    });
   }
 
   get cancelled(): boolean {
@@ -29,7 +35,7 @@ export class IncomingDownload {
     this.socket.once('close', listener);
   }
 
-  /** Whatever the caller sends after the request is dropped. @throws SkeinError `request-incomplete`, `message-too-large` */
+  /** Later bytes are dropped until `messages` is called. @throws SkeinError `request-incomplete`, `message-too-large` */
   request(): Promise<{ readonly path: string; readonly bytes: Buffer }> {
     const reader = new MessageReader({ budget: UNCOUNTED }, REQUEST_LIMITS);
     const messages: Buffer[] = [];
@@ -52,6 +58,32 @@ export class IncomingDownload {
       this.socket.on('data', onData);
       this.socket.once('close', () => reject(requestIncomplete('ends before its message is whole')));
     });
+  }
+
+  /** Accepts an upload. It is read no faster than its messages are taken. Call it once. */
+  messages(admission: Admission): Inbox {
+    const { socket } = this;
+    const reader = new MessageReader(admission, admission);
+    const inbox = new Inbox(socket, reader);
+    // The caller ends its side after its last message, and then waits for the status.
+    socket.allowHalfOpen = true;
+    socket.once('end', () =>
+      inbox.end(reader.isWithin ? requestIncomplete('ends within a message') : undefined),
+    );
+    socket.once('close', () => {
+      reader.release();
+      inbox.end(cancelled());
+    });
+    this.showLife();
+    return inbox;
+  }
+
+  /** These writes also make the kernel find a caller whose host is gone. */
+  private showLife(): void {
+    if (this.socket.writable) {
+      this.socket.write(framePrefix(FRAME.data, 0));
+      this.beat = this.clock.after(UPLOAD_BEAT_MS, () => this.showLife());
+    }
   }
 
   /** Resolves when the kernel has the bytes. Their memory may be used again then. */

@@ -1,13 +1,16 @@
-// The wire format of downloads. A download is a call with a stream of bytes as its answer, on a TLS connection of its own.
-// That saves both ends the processor time of HTTP/2 and of gRPC's messages.
+// The wire format of bare calls. A bare call has a TLS connection of its own, which saves both ends the processor time of
+// HTTP/2. A download is a bare call with a stream of bytes as its answer. An upload is one with a stream of requests.
 //
 // A frame is one byte for its kind, four for its length, and that many bytes. The caller sends two frames of kind 0, as gRPC
 // would: the method's path and the request. The server sends `data` frames and then one `end`.
+//
+// The request of an upload is empty. The server's `data` frames are empty too, and only show that it lives. After the first of
+// them, the caller sends its messages as frames of kind 0.
 import { SkeinError } from '../errors.ts';
 import { PREFIX_BYTES } from './message_reader.ts';
 
-/** Its name in the TLS handshake (ALPN). */
-export const DOWNLOAD_PROTOCOL = 'skein-download/1';
+/** Its name in the TLS handshake (ALPN). Earlier releases know it by this name. */
+export const BARE_PROTOCOL = 'skein-download/1';
 
 /** `end` is empty, or has the error. */
 export const FRAME = { data: 0, end: 1 } as const;
