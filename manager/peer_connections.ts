@@ -3,7 +3,12 @@
 import type { Clock } from '../shared/clock.ts';
 import type { CurrentIdentity } from '../shared/identity/identity.ts';
 import type { Id } from '../shared/model/meta.ts';
+import type { RaftTransportService } from '../shared/protocol/raft.ts';
+import { client } from '../shared/rpc/client.ts';
 import { RpcConnection } from '../shared/rpc/connection.ts';
+import type { Trust } from '../shared/rpc/credentials.ts';
+import { upload } from '../shared/rpc/upload.ts';
+import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 
 export interface PeerConnectionsDependencies {
   readonly clock: Clock;
@@ -36,9 +41,24 @@ export class PeerConnections {
 
   /** Opens a new connection, which the caller closes. */
   open(address: string, nodeId: Id): RpcConnection {
-    const { clock, identity } = this.dependencies;
-    const trust = { kind: 'member', identity, ...(nodeId !== '' && { nodeId }) } as const;
-    return new RpcConnection({ clock }, { target: { kind: 'tcp', address, trust } });
+    const { clock } = this.dependencies;
+    return new RpcConnection({ clock }, { target: { kind: 'tcp', address, trust: this.trustIn(nodeId) } });
+  }
+
+  /** Raft's messages travel as an upload, because every commit waits for two of them. Earlier releases get an ordinary call. */
+  raftTransport(address: string, nodeId: Id): RaftTransportService {
+    const ordinary = () => client(raftTransportMethods, this.get(address, nodeId));
+    return {
+      messages: async (batches, context) => {
+        const options = { address, trust: this.trustIn(nodeId), signal: context.signal };
+        if (
+          (await upload(this.dependencies, raftTransportMethods.messages, batches, options)) === 'unknown'
+        ) {
+          await ordinary().messages(batches, context);
+        }
+      },
+      snapshot: (parts, context) => ordinary().snapshot(parts, context),
+    };
   }
 
   close(): void {
@@ -46,6 +66,10 @@ export class PeerConnections {
       connection.close();
     }
     this.connections.clear();
+  }
+
+  private trustIn(nodeId: Id): Trust {
+    return { kind: 'member', identity: this.dependencies.identity, ...(nodeId !== '' && { nodeId }) };
   }
 
   private dropOldest(): void {

@@ -224,8 +224,7 @@ export class RunningManager {
     await requireFreeDisk(directory);
     const dataKey = await openDataKey(realDisk, random, directory, this.keeper.lock);
     const storage = new RaftStorage({ disk: realDisk, random }, { directory, dataKey });
-    const connect = (address: string, peerId: string): RaftTransportService =>
-      client(raftTransportMethods, this.peers.get(address, peerId));
+    const connect = (address: string, peerId: string) => this.peers.raftTransport(address, peerId);
     const log = this.dependencies.log.child({ part: 'raft' });
     this.transport = new StreamTransport(
       { clock, random, log, connect },

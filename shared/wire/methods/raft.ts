@@ -8,6 +8,6 @@ import { streamMethods } from './build.ts';
 const transport = streamMethods('RaftTransport', ['manager']);
 
 export const raftTransportMethods: MethodTable<RaftTransportService> = {
-  messages: transport.clientStream('Messages', raftBatch, emptyResponse),
+  messages: { ...transport.clientStream('Messages', raftBatch, emptyResponse), takesUpload: true },
   snapshot: transport.clientStream('Snapshot', raftSnapshotPart, emptyResponse),
 };
