@@ -18,7 +18,7 @@ export class Announcer {
   /**
    * The members last reported as reachable. Only the leader hears from everyone, so only the leader reports them.
    */
-  private reportedActive = '';
+  private reportedActive: readonly number[] | undefined;
 
   onLeadership(listener: LeadershipListener): () => void {
     this.leadershipListeners.add(listener);
@@ -41,7 +41,10 @@ export class Announcer {
     }
   }
 
-  /** Reports what differs from the last report: leader, role, members and, on the leader, who is reachable. */
+  /**
+   * Reports what differs from the last report: leader, role, members and, on the leader, who is reachable.
+   * Both lists must stay the same arrays until they change.
+   */
   observe(
     core: CoreStatus,
     members: readonly Member[],
@@ -52,7 +55,7 @@ export class Announcer {
       this.reportedTerm = 0;
       this.report({ leader: false, term: core.term });
     }
-    const reachable = core.role === 'leader' ? active.join() : '';
+    const reachable = core.role === 'leader' ? active : undefined;
     if (
       core.leader !== this.reportedLeader ||
       members !== this.reportedMembers ||

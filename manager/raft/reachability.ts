@@ -1,10 +1,16 @@
 // Remembers when each member was last heard from, and so which members are reachable.
 import type { Clock } from '../../shared/clock.ts';
+import { same } from '../../shared/model/same.ts';
 import type { Member, RaftId } from './core/types.ts';
 
 export class Reachability {
   private readonly heardAt = new Map<RaftId, number>();
-
+  /** The last answer of `active`, and how long it holds at least, monotonic ms. Each commit asks eight times. */
+  private known: { readonly members: readonly Member[]; readonly ids: readonly RaftId[] } = {
+    members: [],
+    ids: [],
+  };
+  private knownUntil = Number.NEGATIVE_INFINITY;
   private readonly clock: Clock;
   private readonly windowMs: number;
 
@@ -16,6 +22,9 @@ export class Reachability {
 
   heard(raftId: RaftId): void {
     this.heardAt.set(raftId, this.clock.monotonic());
+    if (!this.known.ids.includes(raftId)) {
+      this.knownUntil = Number.NEGATIVE_INFINITY;
+    }
   }
 
   /** Monotonic ms; minus infinity for never. */
@@ -23,12 +32,18 @@ export class Reachability {
     return this.heardAt.get(raftId) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** The reachable members, always including `self`. */
+  /** The reachable members, always including `self`. Returns the same array until they change. */
   active(members: readonly Member[], self: RaftId): readonly RaftId[] {
-    const since = this.clock.monotonic() - this.windowMs;
-    return members
-      .map((member) => member.raftId)
-      .filter((raftId) => raftId === self || this.lastHeard(raftId) >= since);
+    const now = this.clock.monotonic();
+    if (now >= this.knownUntil || members !== this.known.members) {
+      const ids = members
+        .map((member) => member.raftId)
+        .filter((raftId) => raftId === self || this.lastHeard(raftId) >= now - this.windowMs);
+      const others = ids.filter((raftId) => raftId !== self);
+      this.known = { members, ids: same(ids, this.known.ids) ? this.known.ids : ids };
+      this.knownUntil = Math.min(...others.map((raftId) => this.lastHeard(raftId))) + this.windowMs;
+    }
+    return this.known.ids;
   }
 
   /** Forgets former members. */

@@ -1,7 +1,7 @@
 // Seals the records of one file with AES-256-GCM. Each file has its own key, derived (HKDF-SHA256) from the data
 // key and the file's random salt. The record number is the nonce. No nonce is used twice, because a file is never
 // written again after it was cut: the log continues in a new file.
-import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 
 export const SALT_BYTES = 32;
 const KEY_BYTES = 32;
@@ -9,12 +9,14 @@ const NONCE_BYTES = 12;
 export const TAG_BYTES = 16;
 
 export class Sealer {
-  private readonly key: Uint8Array;
+  private readonly key: KeyObject;
   private readonly purpose: Buffer;
 
   /** @param purpose ties the records to their kind of file and its place, for example `wal 17` */
   constructor(dataKey: Uint8Array, salt: Uint8Array, purpose: string) {
-    this.key = new Uint8Array(hkdfSync('sha256', dataKey, salt, `skein raft 1 ${purpose}`, KEY_BYTES));
+    this.key = createSecretKey(
+      new Uint8Array(hkdfSync('sha256', dataKey, salt, `skein raft 1 ${purpose}`, KEY_BYTES)),
+    );
     this.purpose = Buffer.from(purpose);
   }
 
