@@ -2,6 +2,7 @@
 // lines to standard output. It ends when its input closes.
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../shared/clock.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
 import { sizeHeapRoom } from '../shared/heap_room.ts';
@@ -10,6 +11,7 @@ import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { Id } from '../shared/model/meta.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
+import { CompilePace, pacesOf } from './compile_pace.ts';
 import { emptyCoreDumps } from './core_dump.ts';
 import { returnFreeMemory } from './free_memory.ts';
 import { Manager } from './manager.ts';
@@ -24,6 +26,8 @@ const HANDOVERS_MAX = 64;
 const HEAP_ROOM_BYTES = 80 * 1024 * 1024;
 const HURRIED_HEAP_ROOM_BYTES = 48 * 1024 * 1024;
 
+const paces = pacesOf(process.versions.v8);
+const compilePace = paces && new CompilePace({ clock: systemClock, setFlags: setFlagsFromString }, paces);
 let handovers = 0;
 
 /** Gives the connection of a direct channel to the daemon. */
@@ -74,6 +78,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
       random: systemRandom,
       log,
       onLock: (lockKey) => report({ event: 'lock', lockKey: Buffer.from(lockKey).toString('base64') }),
+      onCommit: () => compilePace?.countCommit(),
       handOver,
       onFatal: (error) => {
         log.error(
@@ -116,6 +121,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
+compilePace?.start();
 sizeHeapRoom(HEAP_ROOM_BYTES, HURRIED_HEAP_ROOM_BYTES);
 const input = createInterface({ input: process.stdin });
 input.once('line', (line) => {

@@ -76,6 +76,8 @@ export interface ManagerDependencies extends Pick<TlsListenerDependencies, 'hand
   readonly onFatal: (error: unknown) => void;
   /** Called when autolock is turned on. The daemon seals the certificate's key with this lock key. */
   readonly onLock: (lockKey: Uint8Array) => void;
+  /** Called after each commit and each restore of the store. */
+  readonly onCommit?: () => void;
 }
 
 export class RunningManager {
@@ -207,6 +209,7 @@ export class RunningManager {
     this.cluster.serve(figureReportMethods, figures);
     this.cluster.serve(raftTransportMethods, this.lateTransport());
     store.watch((event) => {
+      dependencies.onCommit?.();
       if (event.kind === 'restored' || event.commit.changes.some((change) => change.table === 'cluster')) {
         this.listener.recheck();
       }
