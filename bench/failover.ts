@@ -29,6 +29,8 @@ interface Loss {
   readonly victim: Victim;
   /** To the beginning of the last connection that failed, anywhere; 0 when none did. */
   readonly failedMs: number;
+  /** The same for connections that failed or needed a second SYN. */
+  readonly disturbedMs: number;
   /** Until each of the others knew a leader among them. */
   readonly leaderMs: number;
   /** Until all replicas ran on the others. */
@@ -39,6 +41,7 @@ interface Loss {
 
 const GAUGES = [
   ['last connection that failed', 'failedMs'],
+  ['last that failed or waited', 'disturbedMs'],
   ['a leader known to the others', 'leaderMs'],
   [`all ${REPLICAS} replicas on the others`, 'wholeMs'],
 ] as const;
@@ -70,6 +73,7 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
   const loss = {
     victim,
     failedMs: Math.max(0, failedAt - lostAt),
+    disturbedMs: Math.max(0, worst([failedAt, ...watches.map((watch) => watch.late)]) - lostAt),
     leaderMs: leaderMs - lostAt,
     wholeMs: wholeMs - lostAt,
     wait: wait.read(),

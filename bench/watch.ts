@@ -21,6 +21,8 @@ export class Watch {
   up = 0;
   /** When the last attempt that failed was begun, milliseconds since 1970; 0 before the first. */
   failed = 0;
+  /** The same for attempts that succeeded, but only with a second SYN. */
+  late = 0;
   readonly ready: Promise<void>;
 
   /** @param namespace path of the network namespace to ask from */
@@ -43,8 +45,8 @@ export class Watch {
       this.up = Number(when);
     } else if (word === 'down') {
       this.up = 0;
-    } else if (word === 'failed') {
-      this.failed = Math.max(this.failed, Number(when));
+    } else if (word === 'failed' || word === 'late') {
+      this[word] = Math.max(this[word], Number(when));
     }
   }
 }

@@ -30,12 +30,14 @@ test(`new connections to a dead host's replicas fail for no longer than ${LIMIT_
   const losses = JSON.parse(stdout) as readonly {
     readonly victim: string;
     readonly failedMs: number;
+    readonly disturbedMs: number;
     readonly wait: number;
   }[];
   expect(losses).toHaveLength(LOSSES);
-  for (const { victim, failedMs, wait } of losses) {
+  for (const { victim, failedMs, disturbedMs, wait } of losses) {
     measured(`${victim} lost, last connection that failed (waited ${wait.toFixed(1)} times)`, failedMs);
-    expect(failedMs).toBeGreaterThan(0);
+    // The clients must have met the dead host. None need fail, because a second SYN may reach another replica.
+    expect(disturbedMs).toBeGreaterThan(0);
     expect(failedMs).toBeLessThan(LIMIT_MS + WORK_MS * Math.max(0, wait - OWN_WAIT));
   }
 });
