@@ -62,7 +62,7 @@ export const DEFAULT_NODE_OPTIONS = {
   /** A lost leader is noticed after 10 to 20 ticks. */
   tickMs: 100,
   /** A write loses this much when a needed follower fails. */
-  holdMs: 20,
+  holdMs: 50,
   /** Longer than an election and a slow disk together. Callers have time-outs of their own. */
   proposalTimeoutMs: 30_000,
   readTimeoutMs: 10_000,
