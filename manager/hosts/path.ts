@@ -7,7 +7,10 @@ export const STEP_MS = 40;
 const PROOF_ANSWERS = 15;
 /** Missed probes in a row that make a host silent. */
 const SILENT_MISSES = 6;
-/** The last of these probes leaves more than a second after the first. So an outage of a second replaces no task. */
+/**
+ * The last of these probes leaves more than a second after the first. So an outage of a second replaces no task. Even a short
+ * loss of the link can last that long, because the host forgets its neighbours and repeats a lost ARP request after a second.
+ */
 const GONE_MISSES = 27;
 /** Probes that a host must miss after others have answered. Hosts do not return from an outage at the same instant. */
 const WITNESSED_MISSES = 8;

@@ -6,6 +6,9 @@
 // Both checks continue the checksum of the record before, so a lost, doubled or moved record is noticed. The check
 // of the length shows a wrong length at once. So a record that seems to go beyond the end of the file really does.
 // The last byte is never zero, so zeros at the end of the file never belong to a complete record.
+//
+// A segment of the log is padded with zeros to the end of a block. Most small writes then leave the size of the file as it
+// is, so their sync need not write the inode or the file system's journal.
 import { crc32c } from './crc32c.ts';
 import { corrupt } from './errors.ts';
 
@@ -14,11 +17,19 @@ const END_MARK = 0xa5;
 const END = Buffer.from([END_MARK]);
 /** A disk writes a sector completely or not at all. */
 const SECTOR_BYTES = 512;
+/** The usual block of file systems. More padding would widen the range in which damage can look like an interrupted write. */
+const BLOCK_BYTES = 4096;
+const ZEROS = Buffer.alloc(BLOCK_BYTES);
 /** Longest sealed record. An entry of 1.5 MiB still fits after the first MiB of a batch. */
 export const MAX_SEALED_BYTES = 8 * 1024 * 1024;
 
 export function frameBytes(sealedLength: number): number {
   return FRAME_HEAD_BYTES + sealedLength + END.length;
+}
+
+/** The zeros from this offset to the end of its block. */
+export function paddingAfter(offset: number): Buffer {
+  return ZEROS.subarray(0, (BLOCK_BYTES - (offset % BLOCK_BYTES)) % BLOCK_BYTES);
 }
 
 /** Returns the frame as parts to write, and the checksum that the next record continues. */
@@ -40,7 +51,7 @@ export type FrameResult =
   | { readonly kind: 'record'; readonly sealed: Buffer }
   /** The file ends here. */
   | { readonly kind: 'end' }
-  /** A write that a crash interrupted. The file is too short, or zero from here or from a sector boundary on. */
+  /** A write that a crash interrupted. The file is too short, or a part of the record is still zero. */
   | { readonly kind: 'torn'; readonly reason: string };
 
 /** Reads the frames in the content of one file. */
@@ -49,13 +60,16 @@ export class FrameReader {
   private readonly content: Buffer;
   /** The offset after the last byte that is not zero. */
   private readonly written: number;
+  private readonly isPadded: boolean;
   private at: number;
   private chain: number;
 
-  constructor(file: string, content: Buffer, at: number, chain: number) {
+  /** @param mayBePadded true for a segment of the log. Those of earlier releases have no padding. */
+  constructor(file: string, content: Buffer, at: number, chain: number, mayBePadded = false) {
     this.file = file;
     this.content = content;
     this.written = writtenEnd(content);
+    this.isPadded = mayBePadded && content.length % BLOCK_BYTES === 0;
     this.at = at;
     this.chain = chain;
   }
@@ -74,9 +88,8 @@ export class FrameReader {
   next(): FrameResult {
     const { content, at } = this;
     if (at >= this.written) {
-      // Space is never allocated in advance. Zeros mean that the new file size reached the disk, but the data did
-      // not.
-      return at >= content.length
+      // Zeros beyond the padding mean that the new file size reached the disk, but the data did not.
+      return at + (this.isPadded ? paddingAfter(at).length : 0) >= content.length
         ? { kind: 'end' }
         : { kind: 'torn', reason: `the file is zero from ${at} on` };
     }
@@ -102,13 +115,33 @@ export class FrameReader {
     return { kind: 'record', sealed };
   }
 
-  /** An interrupted write leaves zeros from a sector boundary inside the record on. Anything else is damage. */
+  /**
+   * An interrupted write leaves zeros from a sector boundary inside the record on. Where it replaced padding, any of its
+   * sectors may be missing. Anything else is damage.
+   */
   private tornOrCorrupt(end: number, problem: string): FrameResult {
     const zeroFrom = Math.ceil(this.written / SECTOR_BYTES) * SECTOR_BYTES;
     if (zeroFrom < end && zeroFrom < this.content.length) {
       return { kind: 'torn', reason: `the file is zero from ${zeroFrom} on` };
     }
+    if (this.isPadded && this.lacksSector(end)) {
+      return { kind: 'torn', reason: 'a sector of the last record is still zero' };
+    }
     throw corrupt(this.file, this.at, problem);
+  }
+
+  /** True if a record in the last block has a sector that is zero from the record's beginning on. */
+  private lacksSector(end: number): boolean {
+    const { content, at } = this;
+    if (at < content.length - BLOCK_BYTES) {
+      return false;
+    }
+    for (let sector = at - (at % SECTOR_BYTES); sector < end; sector += SECTOR_BYTES) {
+      if (writtenEnd(content.subarray(Math.max(at, sector), sector + SECTOR_BYTES)) === 0) {
+        return true;
+      }
+    }
+    return false;
   }
 }
 

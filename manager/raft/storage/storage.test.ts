@@ -10,6 +10,7 @@ import { crc32c } from './crc32c.ts';
 import { realDisk } from './disk.ts';
 import { openDataKey } from './key.ts';
 import { RaftStorage, type StoredState } from './storage.ts';
+import { withoutPadding } from './test/segment.ts';
 
 const MEMBERS = [{ raftId: 1, nodeId: 'n1', address: '10.0.0.1:2377', learner: false }];
 
@@ -216,7 +217,7 @@ describe('the log', () => {
 describe('the end of the log after a crash', () => {
   let segment: string;
   let whole: Buffer;
-  /** Sizes of the segment after each write. */
+  /** Where the records end after each write. */
   let sizes: number[];
 
   beforeEach(async () => {
@@ -226,10 +227,10 @@ describe('the end of the log after a crash', () => {
     sizes = [];
     for (let index = 1; index <= 4; index += 1) {
       await write(storage, [entry(index, 1, `${index}`.repeat(index === 4 ? 700 : 40))]);
-      sizes.push((await stat(segment)).size);
+      sizes.push((await withoutPadding(segment)).length);
     }
     await storage.close();
-    whole = await readFile(segment);
+    whole = await withoutPadding(segment);
   });
 
   /** Replaces the whole log with this damaged segment and loads it. */

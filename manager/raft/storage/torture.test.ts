@@ -11,6 +11,7 @@ import { type Disk, type DiskFile, realDisk } from './disk.ts';
 import { FRAME_HEAD_BYTES, frameBytes } from './frame.ts';
 import { FORMAT_VERSION, HEADER_BYTES } from './header.ts';
 import { RaftStorage, type StoredState } from './storage.ts';
+import { withoutPadding } from './test/segment.ts';
 
 const MEMBERS = [{ raftId: 1, nodeId: 'n1', address: '10.0.0.1:2377', learner: false }];
 const KEY = Buffer.alloc(32, 7);
@@ -88,6 +89,61 @@ function boundaries(content: Buffer): readonly number[] {
   return found;
 }
 
+describe('a padded segment', () => {
+  const [SECTOR, BLOCK] = [512, 4096];
+  let before: Buffer;
+  let after: Buffer;
+  let acknowledged: number;
+
+  /** The last write replaces padding in four or five sectors of the second block. */
+  beforeEach(async () => {
+    const storage = open();
+    await storage.load();
+    await storage.create(1, MEMBERS);
+    await write(storage, [entry(1, BLOCK)]);
+    [before, acknowledged] = [await readFile(segment), (await withoutPadding(segment)).length];
+    await write(storage, [entry(2, 700), entry(3, 1_000)]);
+    await storage.close();
+    after = await readFile(segment);
+  });
+
+  it('keeps its size in a small write, and its padding is no interrupted write', async () => {
+    expect([before.length, after.length]).toEqual([2 * BLOCK, 2 * BLOCK]);
+    const { initial, torn } = await load();
+    expect([initial.entries.length, torn]).toEqual([3, undefined]);
+  });
+
+  it('keeps the earlier entries, whichever sectors of its last write are missing', async () => {
+    const first = acknowledged - (acknowledged % SECTOR);
+    const count = Math.ceil(((await withoutPadding(segment)).length - first) / SECTOR);
+    expect(count).toBeGreaterThanOrEqual(4);
+    for (let missing = 1; missing < 2 ** count; missing += 1) {
+      const content = Buffer.from(after);
+      for (let at = 0; at < count; at += 1) {
+        const from = first + at * SECTOR;
+        (missing & (1 << at) ? before : after).copy(content, from, from, from + SECTOR);
+      }
+      const { initial } = await loadSpoilt(content);
+      expect(initial.entries[0], `sectors ${missing.toString(2)}`).toEqual(entry(1, BLOCK));
+      expect(initial.hardState.commit).toBe(0);
+      expect((await load()).torn).toBeUndefined();
+    }
+  });
+
+  it('is refused when a sector before its last block is zero', async () => {
+    await expect(loadSpoilt(after.fill(0, BLOCK - SECTOR, BLOCK))).rejects.toThrow(REFUSAL);
+  });
+
+  it('is refused when a bit of a record in its last block is flipped', async () => {
+    const end = (await withoutPadding(segment)).length;
+    for (let place = BLOCK; place < end; place += 13) {
+      const content = Buffer.from(after);
+      content[place] = (content[place] ?? 0) ^ 1;
+      await expect(loadSpoilt(content), `offset ${place}`).rejects.toThrow(REFUSAL);
+    }
+  });
+});
+
 describe('a batch of several records', () => {
   let whole: Buffer;
   let acknowledged: number;
@@ -98,10 +154,10 @@ describe('a batch of several records', () => {
     await storage.create(1, MEMBERS);
     await write(storage, [entry(1, 40)]);
     await write(storage, [entry(2, 300), entry(3, 40)]);
-    acknowledged = (await stat(segment)).size;
+    acknowledged = (await withoutPadding(segment)).length;
     await write(storage, [entry(4, 300), entry(5, 20), entry(6, 300), entry(7, 300), entry(8, 10)]);
     await storage.close();
-    whole = await readFile(segment);
+    whole = await withoutPadding(segment);
   });
 
   it(

@@ -6,7 +6,7 @@ import { assert } from '../../../shared/errors.ts';
 import type { Random } from '../../../shared/random.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { corrupt, wrongKey } from './errors.ts';
-import { FrameReader, frameRecord } from './frame.ts';
+import { FrameReader, frameRecord, paddingAfter } from './frame.ts';
 import { decodeHeader, encodeHeader, type FileHeader, HEADER_BYTES } from './header.ts';
 import { decodeItems, encodeItems, type LogItem } from './log_items.ts';
 import { SALT_BYTES, Sealer } from './sealing.ts';
@@ -99,7 +99,7 @@ export class Wal {
       const segment = { path, lastIndex: 0 };
       this.segments.push(segment);
       this.sequence = header.sequence;
-      const reader = new FrameReader(path, content, HEADER_BYTES, header.chain);
+      const reader = new FrameReader(path, content, HEADER_BYTES, header.chain, true);
       const sealer = new Sealer(this.options.dataKey, header.salt, `wal ${header.sequence}`);
       const torn = this.readRecords(reader, sealer, segment, visit);
       this.chain = reader.checksum;
@@ -179,7 +179,7 @@ export class Wal {
     const frame = this.frame(opening);
     const file = await this.disk.open(`${path}.tmp`, 'log');
     try {
-      await file.writeDurably([header, ...frame], 0);
+      await file.writeDurably([header, ...frame, paddingAfter(this.position)], 0);
       await this.disk.rename(`${path}.tmp`, path);
       await this.disk.syncDirectory(directory);
     } catch (error) {
@@ -225,6 +225,9 @@ export class Wal {
     }
     if (gathered.length > 0) {
       parts.push(...this.frame(gathered));
+    }
+    if (this.position > from + paddingAfter(from).length) {
+      parts.push(paddingAfter(this.position));
     }
     await this.file.writeDurably(parts, from);
   }

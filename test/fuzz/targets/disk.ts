@@ -178,9 +178,10 @@ export function diskTargets(): readonly FuzzTarget[] {
       seeds: () => [
         Buffer.concat(frameRecord(0, [Buffer.from('some sealed bytes')]).parts),
         Buffer.concat([...frameRecord(0, [Buffer.alloc(600, 1)]).parts, Buffer.alloc(700)]),
+        Buffer.concat(frameRecord(0, [Buffer.alloc(600, 1)]).parts, 4096),
       ],
       run: (input) => {
-        const reader = new FrameReader('x.wal', input, 0, 0);
+        const reader = new FrameReader('x.wal', input, 0, 0, true);
         for (let records = 0; reader.next().kind === 'record'; records += 1) {
           check(records <= input.length, 'more records than bytes');
         }

@@ -147,10 +147,24 @@ export class SimDisk {
     inode.cached.copyFrom(inode.durable);
   }
 
-  /** Leaves a write that is too short, or one that is zero from a sector boundary on. */
+  /**
+   * Where the file had content before, any sectors of the write may be missing. Beyond that, the write is too short, or
+   * zero from a sector boundary on.
+   */
   private tearWrite(inode: Inode, at: number, bytes: Uint8Array): void {
     this.torn += 1;
     const cut = randomInt(this.random, 0, bytes.length - 1);
+    const { size } = inode.durable;
+    if (at + cut < size) {
+      const end = Math.min(size, at + bytes.length);
+      for (let sector = at - (at % SECTOR_BYTES); sector < end; sector += SECTOR_BYTES) {
+        const [from, to] = [Math.max(at, sector), Math.min(end, sector + SECTOR_BYTES)];
+        if (this.random.next() < 0.5) {
+          inode.durable.write(from, bytes.subarray(from - at, to - at));
+        }
+      }
+      return;
+    }
     if (this.random.next() < 0.5) {
       inode.durable.write(at, bytes.subarray(0, cut));
       return;
@@ -188,7 +202,9 @@ export class SimDisk {
     this.world.noteWritten(at, bytes);
     if (this.faults.full) {
       this.faultsMet += 1;
-      const taken = randomInt(this.random, 0, bytes.length - 1);
+      const cut = randomInt(this.random, 0, bytes.length - 1);
+      // The kernel does not stop within a block that the file already has.
+      const taken = at + cut < inode.cached.size ? 0 : cut;
       inode.change({ kind: 'write', at, bytes: bytes.slice(0, taken) });
       throw diskError('ENOSPC', 'no space left on device');
     }
