@@ -19,7 +19,7 @@ import { choosePart, firstSlice, surplusSlots } from './slot_choice.ts';
 import { type FactsContext, factsOf, nodeFactsOf } from './slot_facts.ts';
 import { SlotTable } from './slot_table.ts';
 import { updateConfig } from '../../shared/model/update_config.ts';
-import { goesOn, isResumed, newRun, observe, type UpdateRun, withStored } from './update_run.ts';
+import { goesOn, isResumed, newRun, observe, progressOf, type UpdateRun, withStored } from './update_run.ts';
 
 /** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
 const LEAST_SLOTS = 200;
@@ -110,7 +110,7 @@ export class SlotCensus implements Census {
   ): ServiceMemory | undefined {
     const stored = view.get('service', this.service.id);
     const service = stored ?? this.service;
-    const isAllChanged = !hasSameSpec(service, this.service);
+    const isAllChanged = !hasSameSpec(service, this.service) && !this.isOnlyScaled(service);
     this.noteRebalance(service);
     // The facts of a slot belong to one run of an update.
     const run = goesOn(service, memory.run) ? memory.run : undefined;
@@ -134,6 +134,16 @@ export class SlotCensus implements Census {
       return undefined;
     }
     return resumes ? this.resume(view, now, memory) : memory;
+  }
+
+  /** Outside an update, the facts of a slot depend neither on the number of replicas nor on the version of the spec. */
+  private isOnlyScaled(service: Service): boolean {
+    const versions = [service, this.service];
+    return (
+      versions.every((one) => one.spec.mode.kind === 'replicated' && progressOf(one, undefined) === 'none') &&
+      this.table.count('outdated') + this.table.count('inUpdate') === 0 &&
+      same({ ...service.spec, mode: this.service.spec.mode }, this.service.spec)
+    );
   }
 
   private noteRebalance(service: Service): void {

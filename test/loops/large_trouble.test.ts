@@ -119,6 +119,16 @@ it.each([
   expect(reads.plan).toBeLessThan(most);
 });
 
+it.each([REPLICAS + 1, REPLICAS - 1])(
+  'scaling to %i replicas reads only the slot that changes',
+  async (replicas) => {
+    await loops.change('web', { mode: { kind: 'replicated', replicas } });
+    await loops.clock.advance(2_000);
+    expect(loops.running('web')).toHaveLength(replicas);
+    expect(reads.plan + reads.surveys).toBeLessThan(10);
+  },
+);
+
 it('the removal of a service during its update reads each slot about once', async () => {
   await update(Loops.version(1), { parallelism: 1, delayMs: 60_000 }, 1_000);
   loops.behaviour = { ...loops.behaviour, stopMs: 1_000 };
