@@ -5,14 +5,14 @@ import type { Inbox } from './inbox.ts';
 /**
  * Writes all messages of `source` to `sink`, waits whenever the sink is full, and then ends it. Rejects with the
  * error of the source or the reason of the signal. The source is closed in both cases.
- * @param pieceBytes a larger message leaves in pieces, each after the one before has reached the socket
+ * @param pieceBytes asked for each message. A larger one leaves in pieces, each after the one before has reached the socket.
  */
 export async function writeAll(
   source: AsyncIterable<unknown>,
   sink: Writable,
   encode: (message: unknown) => readonly Uint8Array[],
   signal: AbortSignal,
-  pieceBytes = Number.POSITIVE_INFINITY,
+  pieceBytes: () => number | undefined = () => undefined,
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();
   const waits = new AbortableWaits(signal);
@@ -24,7 +24,7 @@ export async function writeAll(
         exhausted = true;
         break;
       }
-      const sending = send(sink, encode(next.value), pieceBytes, waits);
+      const sending = send(sink, encode(next.value), pieceBytes() ?? Number.POSITIVE_INFINITY, waits);
       if (sending !== undefined) {
         await sending;
       }

@@ -102,5 +102,5 @@ export const MAX_ERROR_TEXT_BYTES = 4 * 1024;
 
 /** A connection keeps a buffer of Node's TLS as large as its largest write. This much fits into the usual one of 16 KiB. */
 export const PIECE_BYTES = 16_000;
-/** Sessions that begin with at most this many connections write whole messages. That is faster, and costs about 50 MiB. */
+/** With at most this many connections, sessions write whole messages. That is faster, and costs about 50 MiB. */
 export const FEW_CONNECTIONS = 1_000;

@@ -246,8 +246,9 @@ export class RpcServer implements Startable {
       const responses = asIterable(run(scope));
       const partsOf = method.kind === 'bidi' ? method.responseParts : undefined;
       const encode = (one: unknown) => framedParts(partsOf?.(one) ?? [method.encodeResponse(one)]);
-      const isCrowded = partsOf !== undefined && this.connections.size > FEW_CONNECTIONS;
-      await writeAll(responses, call.open(), encode, scope.signal, isCrowded ? PIECE_BYTES : undefined);
+      const pieceBytes = () =>
+        partsOf !== undefined && this.connections.size > FEW_CONNECTIONS ? PIECE_BYTES : undefined;
+      await writeAll(responses, call.open(), encode, scope.signal, pieceBytes);
       call.finish();
     } catch (error) {
       if (!call.cancelled) {
