@@ -96,14 +96,23 @@ function likeness({ mode, protocol, target, name }: PortConfig): string {
 /** Finds the ports that the cluster or a service uses on nodes, so no open port may get them. */
 function reservedPorts(view: ReadView): (port: PortConfig) => boolean {
   let own: readonly ClusterPort[] | undefined;
+  const hostPorts = new Map<Service, ReadonlySet<string>>();
   return (port) => {
     const { protocol, published } = port;
-    const isOnHosts = (other: PortConfig) =>
-      other.mode === 'host' && other.protocol === protocol && other.published === published;
+    const hasItOnHosts = (service: Service) => {
+      const keys = hostPorts.get(service) ?? hostPortsOf(service);
+      hostPorts.set(service, keys);
+      return keys.has(portKey(protocol, published));
+    };
     own ??= clusterPorts(view.all('cluster'), view.all('node'));
     return (
       own.some((one) => one.protocol === protocol && one.port === published) ||
-      view.servicesByPort(port).some(({ spec }) => spec.endpoint?.ports.some(isOnHosts))
+      view.servicesByPort(port).some(hasItOnHosts)
     );
   };
+}
+
+function hostPortsOf({ spec }: Service): ReadonlySet<string> {
+  const onHosts = (spec.endpoint?.ports ?? []).filter(({ mode }) => mode === 'host');
+  return new Set(onHosts.map(({ protocol, published }) => portKey(protocol, published)));
 }

@@ -52,6 +52,16 @@ describe('services', () => {
     ]);
   });
 
+  it('get an open port beyond a large range of host ports', async () => {
+    const { view, write } = await setUp();
+    const range = Array.from({ length: 2_000 }, (_, at) =>
+      port(30_000 + at, { mode: 'host', target: 1 + at }),
+    );
+    await write((tx) => tx.create('service', serviceOn('media', ['host'], range)));
+    await write((tx) => tx.create('service', serviceOn('web', [], [port(0)])));
+    expect(view.get('service', 'web')?.endpoint?.ports.map(({ published }) => published)).toEqual([32_000]);
+  });
+
   it('have a virtual address on each overlay and on the ingress, unless dnsrr', async () => {
     const { view, write } = await setUp();
     await write((tx) => {
