@@ -45,6 +45,8 @@ export class ServiceLoop implements Startable {
   private readonly loop: WatchLoop;
   private readonly dirty = new Set<Id>();
   private readonly changedNodes = new Set<Id>();
+  /** The services that have a task on each node. */
+  private readonly perNode = new Set<Id>();
   private readonly memories = new Map<Id, ServiceMemory>();
   private readonly timers = new Map<Id, Timer>();
   private readonly censuses = new Map<Id, Census>();
@@ -84,12 +86,18 @@ export class ServiceLoop implements Startable {
     const { view } = this.dependencies.store;
     this.censuses.clear();
     this.begun.clear();
+    this.perNode.clear();
     for (const service of view.all('service')) {
-      this.dirty.add(service.id);
+      this.noteService(service, true);
       if (this.isLarge(service)) {
         this.begun.set(service.id, newCensus(service, [], view));
       }
     }
+  }
+
+  private noteService({ id, spec }: Service, exists: boolean): void {
+    this.dirty.add(id);
+    this.perNode[exists && isPerNode(spec.mode) ? 'add' : 'delete'](id);
   }
 
   private noteTask(task: Task): void {
@@ -103,7 +111,7 @@ export class ServiceLoop implements Startable {
 
   private noteChange(change: StoreChange): void {
     if (change.table === 'service') {
-      this.dirty.add(change.object.id);
+      this.noteService(change.object, change.action !== 'remove');
     } else if (change.table === 'task') {
       const { object: task } = change;
       this.noted(task.serviceId)?.note(task);
@@ -137,12 +145,10 @@ export class ServiceLoop implements Startable {
       }
       yield;
     }
-    for (const service of view.all('service')) {
-      if (isPerNode(service.spec.mode)) {
-        this.dirty.add(service.id);
-        for (const nodeId of nodeIds) {
-          this.noted(service.id)?.noteNode(nodeId);
-        }
+    for (const id of this.perNode) {
+      this.dirty.add(id);
+      for (const nodeId of nodeIds) {
+        this.noted(id)?.noteNode(nodeId);
       }
     }
   }
