@@ -20,6 +20,7 @@ const ALONE = [
   'daemon/api/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'manager/free_memory.test.ts',
+  'manager/store/freeze.test.ts',
   'shared/identity/unwatched.test.ts',
   'test/loops/*census.test.ts',
 ];

@@ -5,12 +5,17 @@ import type { ContainerTask, TaskStatus } from '../../shared/model/task.ts';
 import type { Mutable } from '../../shared/wire/fields.ts';
 import type { TableName, Tables } from './api.ts';
 
+/** Byte arrays cannot be frozen, and nobody may write to them. */
+function isSettled(value: unknown): boolean {
+  return typeof value !== 'object' || value === null || Object.isFrozen(value) || ArrayBuffer.isView(value);
+}
+
 /**
  * Freezes a plain value with all its parts, and returns it. Skips parts that are frozen already, so a changed copy
- * costs only its new parts. Byte arrays cannot be frozen, and nobody may write to them.
+ * costs only its new parts.
  */
-export function deepFreeze<V>(value: V): V {
-  if (typeof value !== 'object' || value === null || Object.isFrozen(value) || ArrayBuffer.isView(value)) {
+function deepFreeze<V>(value: V): V {
+  if (isSettled(value)) {
     return value;
   }
   // Plain objects and arrays have only their own keys. Making a list of them would cost as much as the freezing.
@@ -21,11 +26,25 @@ export function deepFreeze<V>(value: V): V {
 }
 
 /**
- * V8 gives each frozen result of a spread a hidden class of its own. That costs memory, and every read of a field is
- * many times slower. Results of `Object.assign` share their class.
+ * As `deepFreeze`, but copies the new parts. V8 gives each frozen result of a spread a hidden class of its own. That costs
+ * memory, and every read of a field is many times slower. Results of `Object.assign` share their class.
  */
 function frozenCopy<V>(value: V): V {
-  return Object.isFrozen(value) ? value : deepFreeze(Object.assign({}, value));
+  if (isSettled(value)) {
+    return value;
+  }
+  if (Array.isArray(value)) {
+    return Object.freeze(value.map(frozenCopy)) as V;
+  }
+  // A user may name a label `__proto__`, which an assignment would drop.
+  if (Object.getPrototypeOf(value) !== Object.prototype || Object.hasOwn(value as object, '__proto__')) {
+    return deepFreeze(value);
+  }
+  const copy: V = Object.assign({}, value);
+  for (const key in copy) {
+    copy[key] = frozenCopy(copy[key]);
+  }
+  return Object.freeze(copy);
 }
 
 /** Most tasks have no ports, and many no networks. They share one empty list, which saves the garbage collector work. */
@@ -48,8 +67,12 @@ const freezeSharedPart = oncePerSiblings(deepFreeze);
 
 /** Returns the object with other metadata, frozen with all its parts. */
 export function withMeta<V extends Tables[TableName]>(object: V, meta: Meta): V {
-  if (!('work' in object && isPlain(object))) {
-    return frozenCopy({ ...object, meta, ...('status' in object && { status: frozenCopy(object.status) }) });
+  if (!('work' in object)) {
+    return frozenCopy({ ...object, meta });
+  }
+  if (!isPlain(object)) {
+    // Siblings must go on sharing their parts.
+    return deepFreeze(Object.assign({}, object, { meta, status: frozenCopy(object.status) }));
   }
   const task: Mutable<ContainerTask> = joinParts(
     object,
@@ -57,7 +80,7 @@ export function withMeta<V extends Tables[TableName]>(object: V, meta: Meta): V 
     Object.freeze(meta),
     frozenStatus(object.status),
   );
-  task.networks = task.networks.length === 0 ? NONE : deepFreeze(task.networks);
+  task.networks = task.networks.length === 0 ? NONE : frozenCopy(task.networks);
   freezeSharedPart(task);
   return Object.freeze(task) as V;
 }

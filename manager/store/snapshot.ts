@@ -5,7 +5,7 @@ import { assert, errorMessage, type SkeinError } from '../../shared/errors.ts';
 import type { TableName, Tables } from './api.ts';
 import type { ObjectRecord, StoreCodec } from './codec.ts';
 import { badSnapshot, newerSnapshot } from './errors.ts';
-import { deepFreeze } from './freeze.ts';
+import { withMeta } from './freeze.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';
 import { hasCompactLog, Siblings, wholeTask } from './siblings.ts';
 import { State } from './state.ts';
@@ -140,7 +140,7 @@ function insert<T extends TableName>(
   state: State,
   record: { readonly table: T; readonly object: Tables[T] },
 ): void {
-  if (state.put(record.table, record.object.id, deepFreeze(record.object)) !== undefined) {
+  if (state.put(record.table, record.object.id, withMeta(record.object, record.object.meta)) !== undefined) {
     throw badSnapshot(`it has ${record.table} ${record.object.id} twice`);
   }
 }
