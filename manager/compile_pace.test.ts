@@ -12,9 +12,9 @@ function paced() {
     { usual: 'usual', quick: 'quick' },
   );
   pace.start();
-  const commit = async (count: number, gapMs: number) => {
+  const commit = async (count: number, gapMs: number, changes = 1) => {
     for (let at = 0; at < count; at += 1) {
-      pace.countCommit();
+      pace.countCommit(changes);
       await clock.advance(gapMs);
     }
   };
@@ -24,6 +24,15 @@ function paced() {
 it('the pace stays as usual with 40 commits a second', async () => {
   const { flags, commit } = paced();
   await commit(200, 25);
+  expect(flags).toEqual(['usual']);
+});
+
+it('the pace stays as usual when commits of many changes come in between', async () => {
+  const { flags, commit } = paced();
+  for (let round = 0; round < 5; round += 1) {
+    await commit(40, 1);
+    await commit(1, 1, 100);
+  }
   expect(flags).toEqual(['usual']);
 });
 

@@ -1,9 +1,9 @@
-// Makes V8 optimise code sooner while commits follow each other closely. A commit runs hundreds of small functions once each,
-// so V8 by itself optimises them only after some ten thousand commits. Until then a commit takes half as long again.
-// The pace is not quick all the time, because the compiler would take a processor from starting containers.
+// Makes V8 optimise code sooner while a client writes one change after the other. A commit runs hundreds of small functions once
+// each, so V8 by itself optimises them only after some ten thousand commits. Until then a commit takes half as long again.
+// The pace is not quick all the time, because the compiler would take a processor from containers and from the collector.
 import type { Clock, Timer } from '../shared/clock.ts';
 
-/** So many commits within BURST_MS are a burst. A hundred starting containers make fewer. */
+/** So many commits of one change each, in a row and within BURST_MS, are a burst. */
 const BURST_COMMITS = 64;
 const BURST_MS = 1_000;
 
@@ -49,13 +49,13 @@ export class CompilePace {
     this.dependencies.setFlags(this.paces.usual);
   }
 
-  countCommit(): void {
+  countCommit(changes: number): void {
     const { clock, setFlags } = this.dependencies;
     const now = clock.monotonic();
     if (now - this.countedSince > BURST_MS || this.commits === BURST_COMMITS) {
       [this.commits, this.countedSince] = [0, now];
     }
-    this.commits += 1;
+    this.commits = changes === 1 ? this.commits + 1 : 0;
     if (this.commits === BURST_COMMITS) {
       if (this.timer === undefined) {
         setFlags(this.paces.quick);

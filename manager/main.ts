@@ -78,7 +78,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
       random: systemRandom,
       log,
       onLock: (lockKey) => report({ event: 'lock', lockKey: Buffer.from(lockKey).toString('base64') }),
-      onCommit: () => compilePace?.countCommit(),
+      onCommit: ({ changes }) => compilePace?.countCommit(changes.length),
       handOver,
       onFatal: (error) => {
         log.error(

@@ -64,7 +64,7 @@ import { openDataKey } from './raft/storage/key.ts';
 import { RaftStorage } from './raft/storage/storage.ts';
 import { StreamTransport } from './raft/transport/transport.ts';
 import { requireFreeDisk } from './free_disk.ts';
-import type { StoreChange } from './store/api.ts';
+import type { Commit, StoreChange } from './store/api.ts';
 import { clusterOf } from './store/the_cluster.ts';
 import type { ReplicatedStore } from './store/store.ts';
 
@@ -76,8 +76,7 @@ export interface ManagerDependencies extends Pick<TlsListenerDependencies, 'hand
   readonly onFatal: (error: unknown) => void;
   /** Called when autolock is turned on. The daemon seals the certificate's key with this lock key. */
   readonly onLock: (lockKey: Uint8Array) => void;
-  /** Called after each commit and each restore of the store. */
-  readonly onCommit?: () => void;
+  readonly onCommit?: (commit: Commit) => void;
 }
 
 export class RunningManager {
@@ -209,7 +208,9 @@ export class RunningManager {
     this.cluster.serve(figureReportMethods, figures);
     this.cluster.serve(raftTransportMethods, this.lateTransport());
     store.watch((event) => {
-      dependencies.onCommit?.();
+      if (event.kind === 'commit') {
+        dependencies.onCommit?.(event.commit);
+      }
       if (event.kind === 'restored' || event.commit.changes.some((change) => change.table === 'cluster')) {
         this.listener.recheck();
       }
