@@ -113,6 +113,7 @@ export class TlsListener implements RpcListener {
       requestCert: true,
       rejectUnauthorized: false,
       // Node.js would copy `ALPNProtocols` for each connection, and each copy keeps a pool of buffers alive.
+      // The caller of an upload also offers HTTP/2, for earlier releases. So that comes last.
       ALPNCallback: ({ protocols }) => [BARE_PROTOCOL, 'h2'].find((one) => protocols.includes(one)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
