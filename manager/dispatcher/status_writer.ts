@@ -13,6 +13,8 @@ import { PASSING_MS, PassingStates, type TaskReport } from './passing_states.ts'
 
 /** Reports are collected for this long after a write, ms. Users do not notice it, and disks need about as long. */
 const GAP_MS = 25;
+/** The states of two tasks that start together. */
+const BURST = 4;
 const RETRY_MS = 200;
 /** Waiting reports of all nodes. A rollout of 10,000 tasks with all their states fits. */
 const MAX_WAITING = 100_000;
@@ -51,7 +53,7 @@ export class StatusWriter {
     this.repeats = new WriteBudget(dependencies.clock, REPEATS);
     this.loop = new PassLoop(
       { clock: dependencies.clock, log: dependencies.log, pass: () => this.writeAll() },
-      { gapMs: GAP_MS, retryMs: RETRY_MS },
+      { gapMs: GAP_MS, burst: BURST, retryMs: RETRY_MS },
     );
   }
 

@@ -4,7 +4,7 @@ import { SkeinError } from '../errors.ts';
 import { type Logger, silentLogger } from '../log.ts';
 import { PassLoop } from './pass_loop.ts';
 
-function setUp(work: (pass: number) => Promise<void> = async () => undefined) {
+function setUp(work: (pass: number) => Promise<void> = async () => undefined, burst = 0) {
   const clock = new VirtualClock(0);
   const at: number[] = [];
   const errors: string[] = [];
@@ -13,7 +13,7 @@ function setUp(work: (pass: number) => Promise<void> = async () => undefined) {
     at.push(clock.now());
     return work(at.length);
   };
-  const loop = new PassLoop({ clock, log, pass }, { gapMs: 10, retryMs: 1_000 });
+  const loop = new PassLoop({ clock, log, pass }, { gapMs: 10, burst, retryMs: 1_000 });
   return { clock, loop, at, errors };
 }
 
@@ -83,4 +83,14 @@ it('waits for the running pass when stopped, and runs no other', async () => {
   await stopping;
   expect(at).toEqual([0]);
   expect(clock.timers).toBe(0);
+});
+
+it('skips a few gaps after it was idle, and then keeps them', async () => {
+  const { clock, loop, at } = setUp(async (pass) => (pass % 5 === 0 ? undefined : loop.wake()), 2);
+  loop.wake();
+  await clock.advance(40);
+  expect(at.splice(0)).toEqual([0, 0, 0, 10, 20]);
+  loop.wake();
+  await clock.advance(100);
+  expect(at).toEqual([40, 40, 50, 60, 70]);
 });

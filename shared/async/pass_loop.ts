@@ -16,6 +16,8 @@ export interface PassLoopDependencies {
 export interface PassLoopOptions {
   /** Shortest time between the end of a pass and the start of the next one, ms. */
   readonly gapMs: number;
+  /** A loop that was idle may skip this many gaps, so that a short chain of events waits for none. Absent: 0. */
+  readonly burst?: number;
   /** Wait after a pass that failed, ms. */
   readonly retryMs: number;
 }
@@ -33,6 +35,8 @@ export class PassLoop {
   private state: 'idle' | 'scheduled' | 'running' | 'stopped' = 'idle';
   private again = false;
   private gapMs = 0;
+  /** Idle time that may be taken off the next gaps. */
+  private savedMs = 0;
   private timer: Timer | undefined;
   private current: Promise<void> = Promise.resolve();
   private earliestMs = Number.NEGATIVE_INFINITY;
@@ -88,7 +92,7 @@ export class PassLoop {
   }
 
   private async run(): Promise<void> {
-    this.gapMs = this.options.gapMs;
+    this.gapMs = this.nextGapMs();
     try {
       await namedWork(this.name, this.dependencies.pass);
     } catch (error) {
@@ -104,6 +108,15 @@ export class PassLoop {
     if (this.again) {
       this.schedule(this.gapMs);
     }
+  }
+
+  private nextGapMs(): number {
+    const { gapMs, burst = 0 } = this.options;
+    const idleMs = Math.max(0, this.dependencies.clock.monotonic() - this.earliestMs);
+    this.savedMs = Math.min(this.savedMs + idleMs, burst * gapMs);
+    const skippedMs = Math.min(this.savedMs, gapMs);
+    this.savedMs -= skippedMs;
+    return gapMs - skippedMs;
   }
 
   /**

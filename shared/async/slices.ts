@@ -98,6 +98,19 @@ export class Slice {
     this.begin();
   }
 
+  /** Begins the work in this slice. Rejects with the signal's reason when that is aborted between two slices. */
+  async run<Result>(work: Sliced<Result>, signal?: AbortSignal): Promise<Result> {
+    for (let step = work.next(); ; step = work.next()) {
+      if (step.done === true) {
+        return step.value;
+      }
+      if (this.isOver) {
+        await this.next();
+        signal?.throwIfAborted();
+      }
+    }
+  }
+
   private begin(): void {
     this.endMs = this.clock.monotonic() + (this.clock.sliceMs ?? SLICE_MS);
   }
@@ -106,22 +119,9 @@ export class Slice {
 /** Work that knows no clock. It may be interrupted at each `yield`. */
 export type Sliced<Result> = Generator<void, Result, void>;
 
-/** Runs the first slice at once. Rejects with the signal's reason when that is aborted between two slices. */
-export async function inSlices<Result>(
-  clock: Clock,
-  work: Sliced<Result>,
-  signal?: AbortSignal,
-): Promise<Result> {
-  const slice = new Slice(clock);
-  for (let step = work.next(); ; step = work.next()) {
-    if (step.done === true) {
-      return step.value;
-    }
-    if (slice.isOver) {
-      await slice.next();
-      signal?.throwIfAborted();
-    }
-  }
+/** As `Slice.run`, with a new slice that begins at once. */
+export function inSlices<Result>(clock: Clock, work: Sliced<Result>, signal?: AbortSignal): Promise<Result> {
+  return new Slice(clock).run(work, signal);
 }
 
 /** `Array.filter` for long lists. */
