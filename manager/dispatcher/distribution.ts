@@ -22,9 +22,11 @@ import type { Session } from './session.ts';
 import { managersOf, sessionInfo, tellsTheSame } from './session_info.ts';
 import { Views } from './views.ts';
 
-/** Changes are collected for this long after a flush, ms. So there are at most 25 updates of a view in a second. */
+/** Changes are collected for this long after a flush, ms. So a busy view gets 25 updates in a second. */
 const FLUSH_GAP_MS = 40;
-/** After a view went to many nodes, changes are collected for longer. Each message and its answer cost about 0.25 ms. */
+/** The end of a node leads to new tasks in about five commits, and each asks for a flush. */
+const FLUSH_BURST = 8;
+/** After a view went to many nodes, no view is built for a while. Each message and its answer cost about 0.25 ms. */
 const REST_PER_NODE_MS = 0.5;
 /** A stopping replica waits for its view, so the rest stays well below that wait's limit. */
 const LONGEST_REST_MS = 500;
@@ -65,6 +67,10 @@ export class Distribution {
   private managers: readonly ManagerPeer[] | undefined;
   private drainsTouched = true;
   private backlogTimer: Timer | undefined;
+  /** Runs while no view is built. Sending goes on, because a large view takes many rounds. */
+  private restTimer: Timer | undefined;
+  /** Sessions that were ready before the views were last built. */
+  private newcomers: ReadonlySet<Session> = new Set();
 
   /** Follows the store from now on, until `stop`. */
   constructor(dependencies: DistributionDependencies) {
@@ -82,7 +88,7 @@ export class Distribution {
     this.roots = new RootPace(clock);
     this.loop = new PassLoop(
       { clock, log, pass: () => this.flush() },
-      { gapMs: FLUSH_GAP_MS, retryMs: FLUSH_RETRY_MS },
+      { gapMs: FLUSH_GAP_MS, burst: FLUSH_BURST, retryMs: FLUSH_RETRY_MS },
     );
     this.unwatch = store.watch((event) => this.follow(event));
     void inSlices(clock, this.findDrains());
@@ -91,6 +97,7 @@ export class Distribution {
   async stop(): Promise<void> {
     this.unwatch();
     this.backlogTimer?.cancel();
+    this.restTimer?.cancel();
     await this.loop.stop();
   }
 
@@ -260,18 +267,17 @@ export class Distribution {
       return;
     }
     const slice = new Slice(this.dependencies.clock);
-    const { newcomers } = this.sender;
-    await this.inform(slice);
-    for (const networkId of this.views.marked) {
-      for (const _step of this.rebuild(networkId)) {
-        if (slice.isOver) {
-          await slice.next();
-        }
-      }
+    const mayBuild = this.restTimer === undefined;
+    if (mayBuild) {
+      this.newcomers = this.sender.newcomers;
     }
-    if (await this.sender.sendAll(newcomers, slice)) {
+    await this.inform(slice);
+    const mostNodes = mayBuild ? await slice.run(this.buildViews()) : 0;
+    if (await this.sender.sendAll(this.newcomers, slice)) {
+      this.loop.rest(FLUSH_GAP_MS);
       this.loop.wake();
     }
+    this.restViews(Math.min(mostNodes * REST_PER_NODE_MS, LONGEST_REST_MS));
     await this.tellDrained(slice);
     if (
       (this.sender.hasWork || this.roots.isWaiting) &&
@@ -285,13 +291,27 @@ export class Distribution {
     }
   }
 
-  private *rebuild(networkId: Id): Sliced<void> {
-    yield* this.views.readAhead(networkId);
-    const nodeIds = this.views.rebuild(networkId, this.storeVersion);
-    this.loop.rest(Math.min(nodeIds.size * REST_PER_NODE_MS, LONGEST_REST_MS));
-    yield* visited(nodeIds, (nodeId) => this.mark(nodeId, (marks) => marks.views.add(networkId)));
-    this.drainsTouched = true;
-    yield;
+  /** Returns the most nodes that one of the new views concerns. */
+  private *buildViews(): Sliced<number> {
+    let mostNodes = 0;
+    for (const networkId of this.views.marked) {
+      yield* this.views.readAhead(networkId);
+      const nodeIds = this.views.rebuild(networkId, this.storeVersion);
+      mostNodes = Math.max(mostNodes, nodeIds.size);
+      yield* visited(nodeIds, (nodeId) => this.mark(nodeId, (marks) => marks.views.add(networkId)));
+      this.drainsTouched = true;
+      yield;
+    }
+    return mostNodes;
+  }
+
+  private restViews(restMs: number): void {
+    if (restMs > FLUSH_GAP_MS && !this.loop.stopped) {
+      this.restTimer = this.dependencies.clock.after(restMs, () => {
+        this.restTimer = undefined;
+        this.loop.wake();
+      });
+    }
   }
 
   /** Finds the tasks that an earlier leader has begun to stop. */

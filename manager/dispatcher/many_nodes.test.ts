@@ -31,6 +31,9 @@ it('new tasks reach many nodes in turn, and a stop does not wait for them', asyn
 it('a large view goes to a few nodes at a time, and nodes that do not read give their places up', async () => {
   const { dispatcher, write, clock } = await setUpCluster(33);
   await write((tx) => {
+    for (const node of tx.all('node')) {
+      tx.update('node', { ...node, vtepAddress: `10.99.0.${node.overlayIndex}` });
+    }
     for (let number = 0; number < 500; number += 1) {
       tx.create('task', placed(`t${number}`, `n${(number % 33) + 1}`));
     }
@@ -53,4 +56,28 @@ it('a large view goes to a few nodes at a time, and nodes that do not read give 
   expect(last.heard.some(isAssignments)).toBe(false);
   await clock.advance(700);
   expect(last.heard.some(isAssignments)).toBe(true);
+});
+
+it('while the views rest, other changes leave at once, and a new session waits for the next view', async () => {
+  const { dispatcher, write, change, clock } = await setUpCluster(NODES + 1);
+  const [first] = Array.from({ length: NODES }, (_, at) =>
+    new TestAgent(dispatcher, `n${at + 1}`).register(),
+  );
+  await clock.advance(1_000);
+  await write((tx) => {
+    for (let number = 1; number <= NODES + 1; number += 1) {
+      tx.create('task', placed(`t${number}`, `n${number}`));
+    }
+  });
+  await clock.advance(10);
+  expect(first?.transcript().at(-1)).toBe('increment: +view net, +task t1');
+
+  await change('t1', { desiredState: 'shutdown' });
+  const late = new TestAgent(dispatcher, `n${NODES + 1}`).register();
+  await clock.advance(50);
+  expect(first?.transcript()).toEqual(['increment: +task t1']);
+  expect(late.has()).toEqual([]);
+  await clock.advance(150);
+  expect(first?.transcript()).toEqual(['increment: ~view net']);
+  expect(late.views()[0]?.nodes).toHaveLength(NODES + 1);
 });
