@@ -29,6 +29,12 @@ interface Write<T extends TableName> {
 
 type Writes = { [T in TableName]?: Map<Id, Write<T>> };
 
+/** The written ids of one table by key. It covers the first `size` writes of the overlay. */
+interface Index {
+  readonly byKey: Map<string | number, Id[]>;
+  readonly size: number;
+}
+
 export class Overlay implements Source {
   private parent: Source;
   /**
@@ -38,8 +44,8 @@ export class Overlay implements Source {
   private readonly writes: Writes = {};
   /** The changed objects, in the order of the first write. */
   private readonly order: Write<TableName>[] = [];
-  /** The written ids by table and index, then by key. Built by the first lookup after a write. */
-  private indexes: Map<string, Map<string | number, Id[]>> | undefined;
+  /** By table and name. A lookup adds the new writes. A second write to an object drops all, because its keys may change. */
+  private indexes: Map<string, Index> | undefined;
 
   constructor(parent: Source) {
     this.parent = parent;
@@ -75,8 +81,8 @@ export class Overlay implements Source {
     } else {
       known.object = object;
       known.version = version;
+      this.indexes = undefined;
     }
-    this.indexes = undefined;
   }
 
   /**
@@ -135,12 +141,10 @@ export class Overlay implements Source {
     keys: (object: Tables[T]) => readonly (string | number)[],
   ): ReadonlyMap<string | number, readonly Id[]> {
     this.indexes ??= new Map();
-    const known = this.indexes.get(`${table} ${index}`);
-    if (known !== undefined) {
-      return known;
-    }
-    const byKey = new Map<string | number, Id[]>();
-    for (const { id, object } of this.written(table)?.values() ?? []) {
+    const name = `${table} ${index}`;
+    const { byKey, size }: Index = this.indexes.get(name) ?? { byKey: new Map(), size: 0 };
+    for (const { id, table: written } of this.order.slice(size)) {
+      const object = written === table ? this.written(table)?.get(id)?.object : undefined;
       for (const key of object === undefined ? [] : keys(object)) {
         const ids = byKey.get(key) ?? [];
         byKey.set(key, ids);
@@ -149,7 +153,7 @@ export class Overlay implements Source {
         }
       }
     }
-    this.indexes.set(`${table} ${index}`, byKey);
+    this.indexes.set(name, { byKey, size: this.order.length });
     return byKey;
   }
 
