@@ -32,10 +32,10 @@ export interface Choice extends Part {
 
 export function choosePart(service: Service, table: SlotTable, now: number): Choice {
   const proof = table.count('outdated') > 0 ? 'proved' : 'lastProved';
+  const news = new Set([...table.slots('due', SLICE), ...table.reached(proof, now, SLICE)]);
   const chosen = new Set([
-    ...table.slots('due', SLICE),
-    ...table.reached(proof, now, SLICE),
-    ...forUpdate(table, updateConfig(service)),
+    ...news,
+    ...forUpdate(table, updateConfig(service), news),
     ...forMoves(table, service.spec.update ?? DEFAULT_UPDATE),
   ]);
   const unseen = (mark: SlotMark): number => table.countBeside(mark, chosen);
@@ -58,8 +58,14 @@ export function choosePart(service: Service, table: SlotTable, now: number): Cho
   };
 }
 
-function forUpdate(table: SlotTable, { parallelism }: UpdateConfig): readonly number[] {
-  const next = Math.min(parallelism || SLICE, SLICE);
+/** @param news only these slots may give up their place in the update */
+function forUpdate(
+  table: SlotTable,
+  { parallelism }: UpdateConfig,
+  news: ReadonlySet<number>,
+): readonly number[] {
+  const places = parallelism === 0 ? SLICE : parallelism - table.countBeside('busy', news);
+  const next = Math.max(1, Math.min(places, SLICE));
   return [
     ...table.slots('outdated', 1),
     ...table.slots('calmAndIdle', next),
