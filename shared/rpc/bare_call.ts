@@ -5,12 +5,12 @@ import type { Clock, Timer } from '../clock.ts';
 import { FRAME, framePrefix } from './bare_frames.ts';
 import { cancelled, requestIncomplete } from './errors.ts';
 import { Inbox } from './inbox.ts';
-import { DOWNLOAD_IDLE_MS, MAX_DOWNLOAD_REQUEST_BYTES, UPLOAD_BEAT_MS } from './limits.ts';
+import { BARE_IDLE_MS, MAX_BARE_REQUEST_BYTES, UPLOAD_BEAT_MS } from './limits.ts';
 import { MessageReader, UNCOUNTED } from './message_reader.ts';
 import type { Admission } from './quota.ts';
 import { errorBytes, type StatusWithTrailer } from './status.ts';
 
-const REQUEST_LIMITS = { maxMessageBytes: MAX_DOWNLOAD_REQUEST_BYTES, firstBytes: 1024 };
+const REQUEST_LIMITS = { maxMessageBytes: MAX_BARE_REQUEST_BYTES, firstBytes: 1024 };
 
 export class BareCall {
   private readonly clock: Clock;
@@ -114,6 +114,6 @@ export class BareCall {
 
   private awaitCaller(): void {
     this.idle?.cancel();
-    this.idle = this.cancelled ? undefined : this.clock.after(DOWNLOAD_IDLE_MS, () => this.socket.destroy());
+    this.idle = this.cancelled ? undefined : this.clock.after(BARE_IDLE_MS, () => this.socket.destroy());
   }
 }

@@ -12,7 +12,7 @@ import { testCluster } from '../identity/test/test_cluster.ts';
 import type { Trust } from './credentials.ts';
 import { download } from './download.ts';
 import { FRAME, FrameReader, framePrefix } from './bare_frames.ts';
-import { DOWNLOAD_IDLE_MS, MAX_DOWNLOADS_PER_WORKER } from './limits.ts';
+import { BARE_IDLE_MS, MAX_DOWNLOADS_PER_WORKER } from './limits.ts';
 import { callContext, type Echo, echoMethods, echoService, PAGE_BYTES } from './test/echo.ts';
 import { Harness } from './test/harness.ts';
 
@@ -98,7 +98,7 @@ describe('a download', () => {
     await chunks.next();
     await stalled(seen);
     expect(seen.produced * PAGE_BYTES).toBeLessThan(64 * 1024 * 1024);
-    await virtual.advance(DOWNLOAD_IDLE_MS);
+    await virtual.advance(BARE_IDLE_MS);
     await expect.poll(() => seen.open).toBe(0);
     await expect(digest(chunks)).rejects.toMatchObject({ code: 'connection-lost' });
   });

@@ -51,10 +51,10 @@ export const BULK_WINDOW_BYTES = 512 * 1024;
 export const BULK_FIRST_BYTES = 96 * 1024;
 /** Downloads of one worker, each on a connection of its own. A further one is refused, and travels as an ordinary call. */
 export const MAX_DOWNLOADS_PER_WORKER = 12;
-/** The request of a download names an image and a part of it. */
-export const MAX_DOWNLOAD_REQUEST_BYTES = 32 * 1024;
+/** The request of a download names an image and a part of it. That of an upload is empty. */
+export const MAX_BARE_REQUEST_BYTES = 32 * 1024;
 /** A caller that sends no request or takes no bytes for this long is cut. */
-export const DOWNLOAD_IDLE_MS = 60_000;
+export const BARE_IDLE_MS = 60_000;
 /** The server of an upload shows this often that it lives. */
 export const UPLOAD_BEAT_MS = 1_000;
 /** The caller ends an upload after so many missed beats. That is as long as a ping and its time-out. */
