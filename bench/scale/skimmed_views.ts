@@ -11,6 +11,7 @@ const VIEW = { networkId: 1, version: 2 };
 const LARGE_BYTES = 4_096;
 
 const toAgent = messages.message('DispatcherMessage');
+const revisions = messages.message('ViewRevision');
 const { session } = dispatcherMethods;
 
 export const skimmingMethods: typeof dispatcherMethods = {
@@ -22,11 +23,14 @@ export const skimmingMethods: typeof dispatcherMethods = {
 
 function skimmed(bytes: Buffer): Buffer {
   const message = toAgent.decode(bytes);
-  const holders = (message.assignments?.changes ?? []).map(({ update, revise }) => update ?? revise);
   let hasViews = false;
-  for (const holder of holders) {
-    if (holder?.view !== undefined) {
-      holder.view = headOf(holder.view);
+  for (const change of message.assignments?.changes ?? []) {
+    if (change.revise !== undefined) {
+      const revision = revisions.decode(change.revise);
+      change.revise = revisions.encode({ ...revision, view: headOf(revision.view) });
+      hasViews = true;
+    } else if (change.update?.view !== undefined) {
+      change.update.view = headOf(change.update.view);
       hasViews = true;
     }
   }

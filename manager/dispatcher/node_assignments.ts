@@ -9,6 +9,7 @@ import type { ViewRevision } from '../../shared/model/view_revision.ts';
 import type { AssignmentChange, AssignmentItem } from '../../shared/protocol/dispatcher.ts';
 import type { ReadView } from '../store/api.ts';
 import { dataIdsOf } from '../../shared/model/secret.ts';
+import { isUrgent } from './urgent_task.ts';
 
 type FileKind = 'secret' | 'config';
 
@@ -96,7 +97,7 @@ export class NodeAssignments {
     const touched = { secret: new Set(marks.secrets), config: new Set(marks.configs) };
     const taskUpdates: AssignmentChange[] = [];
     for (const id of marks.tasks) {
-      this.changeTask(id, sources.view.get('task', id), touched, taskUpdates, removals);
+      this.changeTask(id, sources.view, touched, taskUpdates, removals);
     }
     this.changeFiles('secret', touched.secret, sources.view, updates, removals);
     this.changeFiles('config', touched.config, sources.view, updates, removals);
@@ -108,11 +109,12 @@ export class NodeAssignments {
 
   private changeTask(
     id: Id,
-    stored: Task | undefined,
+    view: ReadView,
     touched: Readonly<Record<FileKind, Set<Id>>>,
     updates: AssignmentChange[],
     removals: AssignmentChange[],
   ): void {
+    const stored = view.get('task', id);
     const task = stored !== undefined && belongsTo(stored, this.nodeId) ? stored : undefined;
     const known = this.tasks.get(id);
     if (task === undefined && known === undefined) {
@@ -128,7 +130,10 @@ export class NodeAssignments {
     }
     this.tasks.set(id, task);
     if (known === undefined || !sameOrder(known, task)) {
-      updates.push({ action: 'update', item: { kind: 'task', task } });
+      updates.push({
+        action: 'update',
+        item: { kind: 'task', task, ...(isUrgent(view, task) && { isUrgent: true }) },
+      });
     }
   }
 

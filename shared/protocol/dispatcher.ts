@@ -72,7 +72,12 @@ export type AgentMessage =
   | { readonly kind: 'farewell' };
 
 export type AssignmentItem =
-  | { readonly kind: 'task'; readonly task: Task }
+  | {
+      readonly kind: 'task';
+      readonly task: Task;
+      /** It replaces a running task of the same spec that was lost with its node. So its checks begin at once. */
+      readonly isUrgent?: true;
+    }
   | { readonly kind: 'secret'; readonly secret: Secret }
   | { readonly kind: 'config'; readonly config: Config }
   | { readonly kind: 'view'; readonly view: NetworkView };

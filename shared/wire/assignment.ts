@@ -7,7 +7,7 @@ import type { AssignmentItem__Output } from './generated/skein/v1/AssignmentItem
 import type { AssignmentKind__Output } from './generated/skein/v1/AssignmentKind.ts';
 import type { AssignmentMode__Output } from './generated/skein/v1/AssignmentMode.ts';
 import type { Assignments__Output } from './generated/skein/v1/Assignments.ts';
-import type { ViewRevision__Output } from './generated/skein/v1/ViewRevision.ts';
+import { messages } from './messages.ts';
 import type { Encoded } from './schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from './secret.ts';
 import { taskBytes } from './task_bytes.ts';
@@ -34,12 +34,13 @@ const NONE: Encoded<AssignmentItem__Output> = {
   secret: undefined,
   config: undefined,
   view: undefined,
+  isUrgent: undefined,
 };
 
 function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
   switch (item.kind) {
     case 'task':
-      return { ...NONE, task: taskBytes.encode(item.task) };
+      return { ...NONE, task: taskBytes.encode(item.task), isUrgent: item.isUrgent };
     case 'secret':
       return { ...NONE, secret: encodeSecret(item.secret) };
     case 'config':
@@ -51,7 +52,7 @@ function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
 
 function decodeItem(wire: AssignmentItem__Output): AssignmentItem {
   if (wire.task) {
-    return { kind: 'task', task: taskBytes.decode(wire.task) };
+    return { kind: 'task', task: taskBytes.decode(wire.task), ...(wire.isUrgent && { isUrgent: true }) };
   }
   if (wire.secret) {
     return { kind: 'secret', secret: decodeSecret(wire.secret) };
@@ -65,11 +66,20 @@ function decodeItem(wire: AssignmentItem__Output): AssignmentItem {
   throw malformed('AssignmentItem.variant', 'is missing');
 }
 
-function encodeRevision(revision: ViewRevision): Encoded<ViewRevision__Output> {
-  return { ...revision, view: networkViewToBytes(revision.view) };
+const revisionCodec = messages.message('ViewRevision');
+const revisionBytes = new WeakMap<ViewRevision, Buffer>();
+
+/** Once, although many nodes get it. */
+function encodeRevision(revision: ViewRevision): Buffer {
+  const bytes =
+    revisionBytes.get(revision) ??
+    revisionCodec.encode({ ...revision, view: networkViewToBytes(revision.view) });
+  revisionBytes.set(revision, bytes);
+  return bytes;
 }
 
-function decodeRevision(wire: ViewRevision__Output): ViewRevision {
+function decodeRevision(bytes: Uint8Array): ViewRevision {
+  const wire = revisionCodec.decode(bytes);
   const { goneNodes, goneServices, goneEndpoints } = wire;
   return {
     base: integer(wire.base, 'ViewRevision.base'),

@@ -84,7 +84,10 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
 );
 
 const item: fc.Arbitrary<AssignmentItem> = fc.oneof(
-  fc.record({ kind: kind('task'), task }, plain),
+  fc.record(
+    { kind: kind('task'), task, isUrgent: fc.constant(true) },
+    { ...plain, requiredKeys: ['kind', 'task'] },
+  ),
   fc.record({ kind: kind('secret'), secret }, plain),
   fc.record({ kind: kind('config'), config }, plain),
   fc.record({ kind: kind('view'), view: networkView }, plain),

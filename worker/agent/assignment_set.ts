@@ -28,6 +28,8 @@ export const EMPTY_SET: AssignmentSet = {
 export interface AssignmentDelta {
   readonly set: AssignmentSet;
   readonly updatedTasks: readonly Task[];
+  /** Those of the updated tasks whose checks begin at once. */
+  readonly urgentTasks: ReadonlySet<Id>;
   readonly removedTasks: readonly Id[];
   readonly updatedViews: readonly NetworkView[];
   readonly removedViews: readonly Id[];
@@ -48,6 +50,7 @@ export function applyAssignments(
   const configs = new Map(from.configs);
   const views = new Map(from.views);
   const updatedTasks = new Map<Id, Task>();
+  const urgentTasks = new Set<Id>();
   const updatedViews = new Map<Id, NetworkView>();
   for (const change of message.changes) {
     if (change.action === 'remove') {
@@ -70,6 +73,9 @@ export function applyAssignments(
       case 'task':
         tasks.set(item.task.id, item.task);
         updatedTasks.set(item.task.id, item.task);
+        if (item.isUrgent) {
+          urgentTasks.add(item.task.id);
+        }
         break;
       case 'secret':
         secrets.set(item.secret.id, item.secret);
@@ -88,6 +94,7 @@ export function applyAssignments(
   return {
     set: { sequence: message.sequence, tasks, secrets, configs, views },
     updatedTasks: [...updatedTasks.values()].filter((task) => tasks.has(task.id)),
+    urgentTasks,
     removedTasks: missing(current.tasks, tasks),
     updatedViews: [...updatedViews.values()].filter((view) => views.has(view.networkId)),
     removedViews: missing(current.views, views),

@@ -193,6 +193,25 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     await node.shutDown();
   });
 
+  it('gets early probes if it is urgent, and only their success counts', async () => {
+    const node = await TestNode.boot(host);
+    const checked = (number: number, line: string, intervalMs = 600_000, startPeriodMs = 0) => {
+      const task = shellTask(taskId(number), 'sleep 1000');
+      const times = { intervalMs, timeoutMs: 5_000, startPeriodMs, startIntervalMs: intervalMs };
+      const healthcheck = { test: ['CMD-SHELL', line], retries: 1, ...times };
+      return { ...task, spec: { ...task.spec, container: { ...task.spec.container, healthcheck } } };
+    };
+    const secondPasses = checked(1, '[ -e /probed ] || { : > /probed; exit 1; }');
+    const neverPasses = checked(2, 'exit 1', 300);
+    const hasStartPeriod = checked(3, 'exit 0', 600_000, 600_000);
+    node.urgentIds.add(secondPasses.id).add(neverPasses.id).add(hasStartPeriod.id);
+    node.assign(checked(4, 'exit 0'), hasStartPeriod, secondPasses, neverPasses);
+    await node.until('task1 running');
+    await node.until('task2 failed: unhealthy container');
+    expect(node.states.filter((state) => state.includes('running'))).toEqual(['task1 running']);
+    await node.shutDown();
+  });
+
   it('fails when its health probes cannot run', async () => {
     const node = await TestNode.boot(host);
     const task = shellTask(taskId(1), 'sleep 1000', { desiredState: 'ready' });

@@ -117,7 +117,7 @@ export class TaskManager implements Startable {
       listener();
     }
     for (const task of delta.updatedTasks.filter(isContainerTask)) {
-      this.assign(task);
+      this.assign(task, delta.urgentTasks.has(task.id));
     }
     const gone = full
       ? [...this.runners.keys()].filter((id) => !delta.set.tasks.has(id))
@@ -177,11 +177,11 @@ export class TaskManager implements Startable {
     await untilNoneRuns({ clock: this.dependencies.clock, tasks: this }, END_LIMIT_MS);
   }
 
-  private assign(task: ContainerTask): void {
+  private assign(task: ContainerTask, isUrgent: boolean): void {
     const existing = this.runners.get(task.id);
     const runner =
       existing ?? this.addRunner(task, newMachine(task.status.state, task.desiredState, endTermsOf(task)));
-    runner.assign(task);
+    runner.assign(task, isUrgent);
     this.persist(runner.task);
   }
 

@@ -35,6 +35,7 @@ export class TaskRunner {
   /** For clients that read `docker events`. */
   private readonly shown: TaskEvents;
   private stepping = false;
+  private isUrgent = false;
   private ports: readonly PortConfig[];
   private health: HealthSettings | undefined;
   private readonly preparing = new AbortController();
@@ -56,7 +57,8 @@ export class TaskRunner {
   }
 
   /** Takes the newest assignment of this task. */
-  assign(task: ContainerTask): void {
+  assign(task: ContainerTask, isUrgent = false): void {
+    this.isUrgent = isUrgent;
     this.current = { ...task, status: this.current.status };
     this.dispatch({ kind: 'assigned', desired: task.desiredState, terms: endTermsOf(task) });
   }
@@ -230,7 +232,8 @@ export class TaskRunner {
       }
       this.dispatch(eventOf(status !== 'unhealthy'));
     };
-    this.background(monitorHealth(this.dependencies, id, settings, startedAt, onChange, this.probing.signal));
+    const paced = { ...settings, isUrgent: this.isUrgent };
+    this.background(monitorHealth(this.dependencies, id, paced, startedAt, onChange, this.probing.signal));
   }
 
   private stopContainer(): void {

@@ -29,13 +29,14 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
   AssignmentChange: [
     [1,"update","AssignmentItem","optional","variant"],
     [2,"remove","RemovedAssignment","optional","variant"],
-    [3,"revise","ViewRevision","optional","variant"],
+    [3,"revise","bytes","optional","variant"],
   ],
   AssignmentItem: [
     [1,"task","bytes","optional","variant"],
     [2,"secret","Secret","optional","variant"],
     [3,"config","Config","optional","variant"],
     [4,"view","bytes","optional","variant"],
+    [5,"isUrgent","bool","optional"],
   ],
   Assignments: [
     [1,"mode","AssignmentMode","plain"],

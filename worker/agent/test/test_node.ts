@@ -32,6 +32,8 @@ export interface TestNodeOptions {
 export class TestNode {
   readonly states: string[] = [];
   readonly log: string[] = [];
+  /** The tasks that `assign` marks as urgent. */
+  readonly urgentIds = new Set<string>();
   readonly runtime: ContainerRuntime;
   readonly tasks: TaskManager;
   readonly database: TaskDatabase;
@@ -80,7 +82,10 @@ export class TestNode {
       mode: 'full',
       base: 0,
       sequence: this.set.sequence + 1,
-      changes: tasks.map((task) => ({ action: 'update', item: { kind: 'task', task } })),
+      changes: tasks.map((task) => ({
+        action: 'update',
+        item: { kind: 'task', task, ...(this.urgentIds.has(task.id) && { isUrgent: true }) },
+      })),
       more: false,
     });
     if (delta !== 'gap') {

@@ -8,6 +8,8 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 const DEFAULT_START_INTERVAL_MS = 5_000;
 const DEFAULT_RETRIES = 3;
 const DEFAULT_SHELL = ['/bin/sh', '-c'];
+/** Later early probes wait for half of the container's age, so there are about 20 in 30 s. */
+const FIRST_EARLY_MS = 5;
 
 /** What a container's health check does, with the defaults filled in. */
 export interface HealthSettings {
@@ -20,6 +22,8 @@ export interface HealthSettings {
   readonly retries: number;
   /** A second check beside the health check. Clients do not see its results as the container's health. */
   readonly isReadiness?: true;
+  /** The container may get early probes, before its first interval is over. Only their success counts. */
+  readonly isUrgent?: boolean;
 }
 
 export type HealthStatus = 'starting' | 'healthy' | 'unhealthy';
@@ -95,6 +99,16 @@ export function afterProbe(
 export function probeDelay(settings: HealthSettings, state: HealthState, sinceStartMs: number): number {
   const starting = !state.proven && sinceStartMs < settings.startPeriodMs;
   return starting ? Math.min(settings.startIntervalMs, settings.intervalMs) : settings.intervalMs;
+}
+
+/** A start period is the user's own rule for the first probes. */
+export function hasEarlyProbes({ isUrgent = false, startPeriodMs }: HealthSettings): boolean {
+  return isUrgent && startPeriodMs === 0;
+}
+
+/** Pause before the next early probe, or before the first usual one. */
+export function earlyDelay({ intervalMs }: HealthSettings, sinceStartMs: number): number {
+  return Math.max(FIRST_EARLY_MS, Math.min(sinceStartMs / 2, intervalMs - sinceStartMs));
 }
 
 function probeCommand(test: readonly string[], shell: readonly string[]): readonly string[] | undefined {

@@ -11,6 +11,8 @@ import {
   INITIAL_HEALTH,
   type ProbeResult,
   afterProbe,
+  earlyDelay,
+  hasEarlyProbes,
   probeDelay,
 } from './health_check.ts';
 import type { ContainerRuntime } from '../runtime.ts';
@@ -26,7 +28,7 @@ export interface HealthDependencies {
 
 /**
  * Probes until `signal` is aborted, which also kills a running probe. The first probe comes one interval after the start, as
- * in Docker. A probe that cannot run counts as failed.
+ * in Docker, unless the container is urgent. A probe that cannot run counts as failed.
  * @param onChange gets each new status, with the output of the last probe
  */
 export async function monitorHealth(
@@ -43,6 +45,8 @@ export async function monitorHealth(
   const [processFile, pidFile] = [join(run, `${name}.json`), join(run, `${name}.pid`)];
   const shown = settings.isReadiness ? undefined : runtime;
   let state = INITIAL_HEALTH;
+  let isEarly = hasEarlyProbes(settings);
+  const ageMs = (): number => clock.now() - startedAt;
   // On a full disk the next probe tries again.
   let isWritten = false;
   let probes: readonly ProbeResult[] = [];
@@ -50,7 +54,9 @@ export async function monitorHealth(
     shown?.noteHealth(id, { status: state.status, failingStreak: state.failingStreak, probes });
   note();
   while (!signal.aborted) {
-    await clock.sleep(probeDelay(settings, state, clock.now() - startedAt), signal).catch(() => undefined);
+    const delayMs = isEarly ? earlyDelay(settings, ageMs()) : probeDelay(settings, state, ageMs());
+    await clock.sleep(delayMs, signal).catch(() => undefined);
+    isEarly &&= ageMs() < settings.intervalMs;
     if (signal.aborted) {
       return;
     }
@@ -82,8 +88,12 @@ export async function monitorHealth(
       // It was paused while the probe ran.
       continue;
     }
+    if (isEarly && exitCode !== 0) {
+      continue;
+    }
+    isEarly = false;
     const before = state.status;
-    state = afterProbe(settings, state, exitCode === 0, clock.now() - startedAt);
+    state = afterProbe(settings, state, exitCode === 0, ageMs());
     const probe = { startedAt: began, endedAt: clock.now(), exitCode, output };
     probes = [...probes, probe].slice(-PROBES_KEPT);
     note();

@@ -8,7 +8,9 @@ export interface AssignmentItem {
   'secret'?: (_skein_v1_Secret | null);
   'config'?: (_skein_v1_Config | null);
   'view'?: (Buffer | Uint8Array | string);
+  'isUrgent'?: (boolean);
   'variant'?: "task"|"secret"|"config"|"view";
+  '_isUrgent'?: "isUrgent";
 }
 
 export interface AssignmentItem__Output {
@@ -16,5 +18,7 @@ export interface AssignmentItem__Output {
   'secret'?: (_skein_v1_Secret__Output | null);
   'config'?: (_skein_v1_Config__Output | null);
   'view'?: (Buffer);
+  'isUrgent'?: (boolean);
   'variant'?: "task"|"secret"|"config"|"view";
+  '_isUrgent'?: "isUrgent";
 }
