@@ -130,7 +130,10 @@ export function decodeNodeDescription(wire: NodeDescription__Output): NodeDescri
     engine: {
       version: engine.version,
       labels: engine.labels,
-      plugins: sharedPlugins(engine.plugins.map(({ type, name }) => ({ type, name }))),
+      // The store would copy a list that is not frozen.
+      plugins: sharedPlugins(
+        Object.freeze(engine.plugins.map(({ type, name }) => Object.freeze({ type, name }))),
+      ),
     },
     trustRootPem: sharedRoots(wire.trustRootPem),
     networks: wire.networks,
