@@ -55,7 +55,7 @@ export class PlayedNode {
     // Reading the key belongs to the start of a node, and takes this one process as long as the handshake.
     contextOf(identity);
     this.identity = new CurrentIdentity(identity);
-    this.book = new ManagerBook([{ nodeId: '', address }]);
+    this.book = new ManagerBook({ random }, [{ nodeId: '', address }]);
   }
 
   /** Looks for the leader as an agent does. @param turns each try holds one until the node is ready */

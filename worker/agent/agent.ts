@@ -118,7 +118,7 @@ export class Agent implements Startable {
     this.dependencies = dependencies;
     this.options = options;
     this.description = options.description;
-    this.book = new ManagerBook(options.managers);
+    this.book = new ManagerBook(dependencies, options.managers);
     this.volumes = new VolumeTeller(dependencies);
     this.pace = new StatusPace({
       ...{ clock: dependencies.clock, present: () => dependencies.tasks.statuses() },

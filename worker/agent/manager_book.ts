@@ -4,6 +4,7 @@
 // the leader.
 import { SkeinError } from '../../shared/errors.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
+import type { Random } from '../../shared/random.ts';
 
 /** Named addresses to keep, newest first. No cluster has so many managers. */
 const NAMED_MAX = 16;
@@ -23,6 +24,7 @@ const REDIRECTS: ReadonlySet<string> = new Set(['not-leader', 'leader-replaced']
 const ADDRESS = /^[0-9A-Za-z.:[\]%-]{1,255}:\d{1,5}$/;
 
 export class ManagerBook {
+  private readonly random: Pick<Random, 'next'>;
   private told: readonly ManagerPeer[];
   private named: readonly string[] = [];
   private hint: string | undefined;
@@ -31,7 +33,8 @@ export class ManagerBook {
   private readonly silent = new Map<string, number>();
 
   /** @param managers those that the last session listed, or the address used to join */
-  constructor(managers: readonly ManagerPeer[]) {
+  constructor(dependencies: { readonly random: Pick<Random, 'next'> }, managers: readonly ManagerPeer[]) {
+    this.random = dependencies.random;
     this.told = managers;
   }
 
@@ -39,10 +42,16 @@ export class ManagerBook {
     return this.told;
   }
 
-  /** Takes the leader's list, which is complete. */
+  /**
+   * Takes the leader's list, which is complete, and shuffles it. Otherwise all nodes would queue at one follower when the leader
+   * dies, and the new leader would hear none of them.
+   */
   tell(managers: readonly ManagerPeer[]): void {
     if (managers.length > 0) {
-      this.told = managers;
+      this.told = managers
+        .map((manager) => ({ manager, place: this.random.next() }))
+        .sort((a, b) => a.place - b.place)
+        .map(({ manager }) => manager);
       this.named = [];
       this.silent.clear();
     }
