@@ -81,3 +81,16 @@ it('while the views rest, other changes leave at once, and a new session waits f
   expect(first?.transcript()).toEqual(['increment: ~view net']);
   expect(late.views()[0]?.nodes).toHaveLength(NODES + 1);
 });
+
+it('a new leader marks nodes as unknown although their descriptions exceed one entry', async () => {
+  const { dispatcher, newDispatcher, write, view } = await setUpCluster(40);
+  await dispatcher.stop();
+  const large = { ...description, engine: { ...description.engine, labels: { a: 'x'.repeat(60_000) } } };
+  for (const node of [...view.all('node')]) {
+    await write((tx) =>
+      tx.update('node', { ...node, description: large, status: { ...node.status, state: 'ready' } }),
+    );
+  }
+  await newDispatcher().start();
+  expect(new Set(Array.from(view.all('node'), ({ status }) => status.state))).toEqual(new Set(['unknown']));
+});

@@ -7,7 +7,7 @@ import { parseCidr } from '../../shared/model/cidr.ts';
 import { isRevoked } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isIncarnation, type NodeEncryption } from '../../shared/model/network_keys.ts';
-import type { NodeDescription } from '../../shared/model/node.ts';
+import { MAX_DESCRIPTION_BYTES, type NodeDescription } from '../../shared/model/node.ts';
 import { MAX_TOLD_VOLUMES, MAX_VOLUME_NAME, type NodeVolume } from '../../shared/model/node_volumes.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
@@ -20,8 +20,6 @@ import type { AgentAbilities } from './session.ts';
 /** Registrations of one node within the window, as in Swarm. More come only from a loop of failing sessions. */
 const MAX_REGISTRATIONS = 3;
 const WINDOW_MS = 8_000;
-/** A node's description as JSON. The labels and plugins of real engines need far less. */
-const MAX_DESCRIPTION_BYTES = 64 * 1024;
 const MAX_HOSTNAME_LENGTH = 255;
 const MAX_ADDRESS_LENGTH = 255;
 

@@ -1,6 +1,6 @@
 // Estimates how many bytes objects take in a raft entry, so that control loops split their batches below the limit. A
 // batch above it would be refused at every try.
-import type { Node } from '../../shared/model/node.ts';
+import { MAX_DESCRIPTION_BYTES, type Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { MAX_CHANGES_PER_TRANSACTION } from './api.ts';
@@ -49,8 +49,9 @@ export function serviceWeight({ spec, previousSpec, endpoint, history }: Service
   return OVERHEAD_BYTES + weightOf(spec) + weightOf(previousSpec) + weightOf(endpoint) + weightOf(history);
 }
 
+/** Assumes the largest description, because measuring thousands would take a long turn. */
 export function nodeWeight({ spec }: Node): number {
-  return OVERHEAD_BYTES + weightOf(spec.labels);
+  return OVERHEAD_BYTES + MAX_DESCRIPTION_BYTES + weightOf(spec.labels);
 }
 
 /** Splits by number and weight, so that each batch fits into a transaction. No batch is empty. */

@@ -101,3 +101,6 @@ export interface NodeCertificate {
   readonly expiresAt: number;
   readonly serial: string;
 }
+
+/** A node's description as JSON. The labels and plugins of real engines need far less. */
+export const MAX_DESCRIPTION_BYTES = 64 * 1024;
