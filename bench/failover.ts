@@ -1,13 +1,14 @@
 // What the loss of a host costs a lab of three managers, the leader's host and another's: until new connections to the
 // service's replicas fail no more on any of the others, until the others name a new leader, and until all replicas run
-// on them. Build, then as root: node dist/bench/failover.js [--rounds N] [--leader-only] [--format json]
+// on them. Build, then as root: node dist/bench/failover.js [--rounds N] [--leader-only]
+//   [--health-interval SECONDS] [--format json]
 import { say } from './contender.ts';
 import { until } from './engine.ts';
 import { median, seconds, table, worst } from './numbers.ts';
 import { ProcessorWait } from './processes.ts';
 import { HOSTS, type Host, ThreeManagers } from './three_managers.ts';
 import { endWatches } from './watch.ts';
-import { WebService } from './web_service.ts';
+import { HEALTH_SECONDS, WebService } from './web_service.ts';
 import { readOptions } from './options.ts';
 
 /** Two on each host. */
@@ -138,11 +139,12 @@ async function main(): Promise<void> {
     options: {
       rounds: { type: 'string', default: '5' },
       'leader-only': { type: 'boolean', default: false },
+      'health-interval': { type: 'string', default: String(HEALTH_SECONDS) },
       format: { type: 'string', default: 'table' },
     },
   });
   const victims = VICTIMS.slice(0, values['leader-only'] ? 1 : undefined);
-  const web = await WebService.create(cluster);
+  const web = await WebService.create(cluster, Number(values['health-interval']));
   const losses: Loss[] = [];
   for (let round = 1; round <= Number(values.rounds); round += 1) {
     for (const victim of victims) {

@@ -8,6 +8,8 @@ import { Watch, type WatchPace } from './watch.ts';
 const PORT = 18_080;
 const LIMIT_MS = 90_000;
 const SECOND_NS = 1_000_000_000;
+/** From one health check to the next. */
+export const HEALTH_SECONDS = 0.25;
 
 export interface StampedTask extends TaskJson {
   readonly Status: TaskJson['Status'] & {
@@ -31,11 +33,11 @@ export class WebService {
   }
 
   /** Without replicas yet. */
-  static async create(cluster: ThreeManagers): Promise<WebService> {
+  static async create(cluster: ThreeManagers, healthSeconds = HEALTH_SECONDS): Promise<WebService> {
     const engine = cluster.engine();
     const create = async (spec: unknown) =>
       (await engine.call<{ readonly ID: string }>('POST', '/services/create', spec)).ID;
-    const id = await create(web(0));
+    const id = await create(web(healthSeconds));
     const clients = await create({
       Name: 'bench-client',
       TaskTemplate: { ContainerSpec: { Image: IMAGE }, Networks: [{ Target: NETWORK }] },
@@ -49,8 +51,11 @@ export class WebService {
 
   async scale(replicas: number): Promise<void> {
     const engine = this.cluster.engine();
-    const { Version } = await engine.service(this.id);
-    await engine.call('POST', `/services/${this.id}/update?version=${Version.Index}`, web(replicas));
+    const { Version, Spec } = await engine.service(this.id);
+    await engine.call('POST', `/services/${this.id}/update?version=${Version.Index}`, {
+      ...Spec,
+      Mode: { Replicated: { Replicas: replicas } },
+    });
   }
 
   /** Those that are and should be running, in the eyes of a host; none while there is no leader to ask. */
@@ -90,7 +95,7 @@ export class WebService {
   }
 }
 
-const web = (replicas: number) => ({
+const web = (healthSeconds: number) => ({
   Name: 'bench-web',
   TaskTemplate: {
     ContainerSpec: {
@@ -98,7 +103,7 @@ const web = (replicas: number) => ({
       StopGracePeriod: SECOND_NS / 5,
       Healthcheck: {
         Test: ['CMD', '/bin/busybox', 'wget', '-q', '-O', '/dev/null', 'http://127.0.0.1/'],
-        Interval: SECOND_NS / 4,
+        Interval: Math.round(healthSeconds * SECOND_NS),
         Timeout: 5 * SECOND_NS,
         Retries: 5,
       },
@@ -106,6 +111,6 @@ const web = (replicas: number) => ({
     Networks: [{ Target: NETWORK }],
     RestartPolicy: { Condition: 'any', Delay: 3 * SECOND_NS },
   },
-  Mode: { Replicated: { Replicas: replicas } },
+  Mode: { Replicated: { Replicas: 0 } },
   EndpointSpec: { Ports: [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: PORT, PublishMode: 'ingress' }] },
 });
