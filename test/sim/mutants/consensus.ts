@@ -34,7 +34,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes twice in a term',
     rules: ['one-vote', 'election-safety'],
-    seed: 131,
+    seed: 141,
     breakIt: () =>
       beforeStep((state, message) => {
         if (message.kind === 'vote' && state.role !== 'leader') {
@@ -46,7 +46,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'commits an entry of an older term by counting',
     rules: ['commit-own-term'],
-    seed: 16,
+    seed: 27,
     breakIt: () =>
       afterStep((state) => {
         if (state.role === 'leader') {
@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 216,
+    seed: 385,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {

@@ -20,7 +20,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     name: 'skips the sync of the log',
     rules: ['no-fatal', 'leader-completeness'],
-    seed: 2,
+    seed: 4,
     breakIt: () =>
       patch(Wal.prototype, 'append', (original) => {
         return async function append(this: Wal, items: readonly unknown[]) {
