@@ -141,7 +141,8 @@ describe('the certificate keeper', () => {
     keeper.noteDesiredRole('worker', true);
     await advance(10);
     keeper.noteDesiredRole('manager', false);
-    expect(await advance(500)).toEqual(['renewed as manager', 'takes up manager']);
+    expect(await advance(500)).toEqual(['renewed as manager']);
+    expect(await advance(2_600)).toEqual(['renewed as manager', 'takes up manager']);
     // A list from before it was let in again says nothing new.
     keeper.noteDesiredRole('manager', false);
     keeper.noteDesiredRole('manager', true);
@@ -172,13 +173,31 @@ describe('the certificate keeper', () => {
     keeper.noteDesiredRole('manager', true);
     expect(await advance(1_000)).toEqual([]);
     keeper.noteDesiredRole('manager', false);
-    expect(await advance(10)).toEqual(['renewed as manager', 'takes up manager']);
+    expect(await advance(3_010)).toEqual(['renewed as manager', 'takes up manager']);
+  });
+
+  it.each([100, 3_050])('a manager that is listed again after %i ms keeps its log', async (ms) => {
+    const { keeper, advance } = keep('manager', ['manager'], { answerMs: 80 });
+    keeper.noteDesiredRole('manager', false);
+    expect(await advance(ms)).toEqual([]);
+    keeper.noteDesiredRole('manager', true);
+    expect(await advance(60_000)).not.toContain('takes up manager');
+  });
+
+  it('a demoted manager renews as soon as the list lacks it', async () => {
+    const { keeper, advance } = keep('manager', [undefined, 'worker']);
+    keeper.noteDesiredRole('worker', true);
+    await advance(10);
+    keeper.noteDesiredRole('worker', false);
+    expect(await advance(10)).toEqual(['renewed as worker', 'takes up worker']);
   });
 
   it('a manager that has just joined stays before it is in the list', async () => {
     const { keeper, advance } = keep('manager', ['manager'], { listed: false });
+    keeper.noteDesiredRole('manager', undefined);
     keeper.noteDesiredRole('manager', false);
-    keeper.noteDesiredRole('manager', true);
     expect(await advance(5_000)).toEqual([]);
+    keeper.noteDesiredRole('manager', true);
+    expect(await advance(60_000)).toEqual([]);
   });
 });

@@ -40,6 +40,11 @@ const RETRY_URGENT_LAST_MS = 5_000;
  * after this time, raft removed it before this process began.
  */
 const UNLISTED_LIMIT_MS = 20_000;
+/**
+ * A manager that joins twice drops out of the list for a moment, and may hear of that when it already votes. Joining again
+ * would then delete a voter's log, which can cost the quorum. So it waits this long for a newer list.
+ */
+const DROPPED_LIMIT_MS = 3_000;
 
 export class CertificateKeeper {
   private readonly dependencies: CertificateKeeperDependencies;
@@ -59,7 +64,7 @@ export class CertificateKeeper {
   private outside = false;
   /** The last list of managers had this node. False after a change of the role, until the next list. */
   private listed: boolean;
-  /** Runs while no list of managers has had this manager. */
+  /** Runs while the list of managers lacks this manager. */
   private unlisted: Timer | undefined;
   private stopped = false;
 
@@ -83,17 +88,18 @@ export class CertificateKeeper {
 
   /**
    * Takes the role that the managers want for this node.
-   * @param listed whether their list of managers has this node
+   * @param listed whether their list of managers has this node; undefined until the leader has stored the first managers
    */
-  noteDesiredRole(role: NodeRole, listed: boolean): void {
-    this.noteListed(listed);
+  noteDesiredRole(role: NodeRole, listed: boolean | undefined): void {
+    if (listed !== undefined) {
+      this.noteListed(listed);
+    }
     if (role === this.desiredRole) {
       return;
     }
     this.desiredRole = role;
     if (role !== this.dependencies.identity.get().role) {
-      this.retryMs = RETRY_FIRST_MS;
-      this.plan(0);
+      this.renewNow();
     }
   }
 
@@ -102,8 +108,7 @@ export class CertificateKeeper {
     const isNews = rootPem !== this.desiredRoots;
     this.desiredRoots = rootPem;
     if (isNews && this.awaitsRoots) {
-      this.retryMs = RETRY_FIRST_MS;
-      this.plan(0);
+      this.renewNow();
     }
   }
 
@@ -116,10 +121,13 @@ export class CertificateKeeper {
     this.listed = listed;
     if (listed) {
       this.endWait();
-    } else if (this.isManager && dropped) {
-      this.noteOutside();
+      this.outside = false;
     } else if (this.isManager) {
-      this.unlisted ??= this.dependencies.clock.after(UNLISTED_LIMIT_MS, () => this.noteOutside());
+      const limitMs = dropped ? DROPPED_LIMIT_MS : UNLISTED_LIMIT_MS;
+      this.unlisted ??= this.dependencies.clock.after(limitMs, () => this.noteOutside());
+    }
+    if (dropped && this.awaitsRole) {
+      this.renewNow();
     }
   }
 
@@ -137,9 +145,13 @@ export class CertificateKeeper {
     this.endWait();
     if (!this.stopped && this.isManager) {
       this.outside = true;
-      this.retryMs = RETRY_FIRST_MS;
-      this.plan(0);
+      this.renewNow();
     }
+  }
+
+  private renewNow(): void {
+    this.retryMs = RETRY_FIRST_MS;
+    this.plan(0);
   }
 
   private planNext(identity: Identity): void {

@@ -167,9 +167,7 @@ export class Membership implements Startable {
         this.dependencies.log.warn({ error: errorMessage(error) }, 'cannot save the list of managers');
       });
     }
-    // An empty list means nothing, because the leader has not stored the first managers yet.
-    const listed = managers.length === 0 || this.lists(managers);
-    this.keeper.noteDesiredRole(desiredRole, listed);
+    this.keeper.noteDesiredRole(desiredRole, managers.length === 0 ? undefined : this.lists(managers));
     this.keeper.noteDesiredRoots(rootCertPem);
   }
 }

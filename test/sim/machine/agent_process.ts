@@ -99,8 +99,8 @@ export class AgentProcess {
       if (managers.length > 0) {
         dependencies.managers.list = managers;
       }
-      const listed = managers.length === 0 || managers.some(({ nodeId }) => nodeId === options.nodeId);
-      this.keeper.noteDesiredRole(desiredRole, listed);
+      const listed = managers.some(({ nodeId }) => nodeId === options.nodeId);
+      this.keeper.noteDesiredRole(desiredRole, managers.length === 0 ? undefined : listed);
     });
   }
 
