@@ -16,13 +16,22 @@ test('reports each entry that was changed by hand, and its repair', async () => 
   const Config = [{ Subnet: '10.66.0.0/24' }, { Subnet: 'fd00:66::/64' }];
   const id = await cluster.on('h1').createNetwork('net', { EnableIPv6: true, IPAM: { Config } });
   await cluster.on('h1').createService(service('web', { global: true, networks: ['net'], publish: PORT }));
+  // Networks without a virtual IP hold less. The chaos tests end with such a network only now and then.
+  const networks = ['first', 'second'];
+  await Promise.all(networks.map((name) => cluster.on('h1').createNetwork(name)));
+  await cluster
+    .on('h1')
+    .createService(service('named', { replicas: 1, networks, endpoint: { Mode: 'dnsrr' } }));
   await cluster.whole('web', 2);
+  await cluster.whole('named', 1);
   await proveNetworks(cluster.hosts, 'h1');
 
   const world = await readWorld(cluster.hosts, 'h1');
   const network = `net-${id.slice(0, 12)}`;
   const addressOn = (host: string): string =>
-    world.endpoints.find((endpoint) => endpoint.host === host)?.addresses.get(id)?.[0] ?? '';
+    world.endpoints
+      .find((endpoint) => endpoint.host === host && endpoint.addresses.has(id))
+      ?.addresses.get(id)?.[0] ?? '';
   const [here, there] = [addressOn('h2'), addressOn('h1')];
   const damage: readonly (readonly [command: string, told: string])[] = [
     [`ip route del ${there}`, `lacks way to ${there}: ${world.hosts.get('h1')}`],

@@ -57,8 +57,22 @@ function networkFacts(world: World, network: NetworkJson, host: Host): string[] 
     ...members.flatMap((member) =>
       member.host === host ? localFacts(member, network) : remoteFacts(member, network, hosts),
     ),
+    ...addressesOn(
+      members.filter((member) => member.host === host && needsHairpin(world, network, member)),
+      network,
+    ).map((address) => `hairpin ${address}`),
     ...services.flatMap((service) => balanceFacts(service, network, members)),
   ];
+}
+
+/** An endpoint can call itself through a virtual IP. By its default route, callers can come from its other subnets. */
+function needsHairpin({ networks, services }: World, network: NetworkJson, { addresses }: Endpoint): boolean {
+  const own = [...addresses.keys()].flatMap((id) => networks.filter(({ Id }) => Id === id));
+  const wayOut = own.find(({ Ingress }) => Ingress) ?? own.find(({ Internal }) => !Internal);
+  return (
+    services.some((service) => virtualOn(service, network).length > 0) ||
+    (own.length > 1 && wayOut === network)
+  );
 }
 
 function localFacts({ id, addresses }: Endpoint, { Id }: NetworkJson): string[] {
@@ -68,7 +82,6 @@ function localFacts({ id, addresses }: Endpoint, { Id }: NetworkJson): string[] 
     ...(addresses.get(Id) ?? []).flatMap((address) => [
       `way to ${address}: ${link}`,
       `neighbour ${address} at ${link}`,
-      `hairpin ${address}`,
     ]),
   ];
 }
