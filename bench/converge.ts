@@ -5,18 +5,21 @@
 import { spawn } from 'node:child_process';
 import { access, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { errorMessage } from '../shared/errors.ts';
 import { type Contender, IMAGE, importWebImage, PROJECT, say, webArchive } from './contender.ts';
 import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { until } from './engine.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { mebibytes, median, seconds, table } from './numbers.ts';
-import { memoryOf, processorMs, sumMemory } from './processes.ts';
 import { readOptions } from './options.ts';
+import { memoryOf, processorMs, sumMemory } from './processes.ts';
 
 const NETWORK = 'skein-bench';
 /** Each poll costs either daemon some milliseconds for 100 tasks; finer would measure the polling. */
 const POLL_MS = 100;
 const CONVERGE_LIMIT_MS = 180_000;
+/** The bench's services restart no task, so it need not wait after one of these. */
+const ENDED_STATES = ['complete', 'shutdown', 'failed', 'rejected'];
 /** After the last process is gone: garbage is collected, address releases are committed. */
 const SETTLE_MS = 3_000;
 /** A daemon is idle when it has been left alone for as long. */
@@ -102,19 +105,7 @@ async function converge(
     Mode: { Replicated: { Replicas: replicas } },
     EndpointSpec: { Mode: endpointMode },
   });
-  await until(
-    CONVERGE_LIMIT_MS,
-    `${replicas} replicas running`,
-    async () => {
-      const tasks = await engine.tasks(ID);
-      const failed = tasks.find((task) => ['failed', 'rejected'].includes(task.Status.State));
-      if (failed !== undefined) {
-        throw new Error(`a task failed: ${failed.Status.Err ?? failed.Status.Message}`);
-      }
-      return tasks.filter((task) => task.Status.State === 'running').length >= replicas;
-    },
-    POLL_MS,
-  );
+  await untilRunning(contender, ID, replicas);
   const milliseconds = performance.now() - started;
   const daemonMs = (await spentMs()) - spentBefore;
   await atPeak();
@@ -123,6 +114,26 @@ async function converge(
   await pause(SETTLE_MS);
   await until(CONVERGE_LIMIT_MS, 'idle daemons', () => isIdle(contender));
   return { contender: contender.name, where, replicas, milliseconds, daemonMs };
+}
+
+/** An error names the tasks that do not run, because the bench removes the daemon's state when it ends. */
+async function untilRunning({ name, engine }: Contender, serviceId: string, replicas: number): Promise<void> {
+  const allRun = async (): Promise<boolean> => {
+    const states = (await engine.tasks(serviceId)).map((task) => task.Status.State);
+    if (states.some((state) => ENDED_STATES.includes(state))) {
+      throw new Error('a task ended');
+    }
+    return states.filter((state) => state === 'running').length >= replicas;
+  };
+  try {
+    await until(CONVERGE_LIMIT_MS, `${replicas} replicas running`, allRun, POLL_MS);
+  } catch (error) {
+    const tasks = await engine.tasks(serviceId);
+    const others = tasks.map((task) => task.Status).filter(({ State }) => State !== 'running');
+    const lines = new Set(others.map(({ State, Err, Message }) => `${State}: ${Err ?? Message}`));
+    const count = `${others.length} of ${tasks.length} tasks do not run`;
+    throw new Error([`${name}: ${errorMessage(error)}; ${count}`, ...lines].join('\n'));
+  }
 }
 
 /** dockerd removes sandboxes long after their containers. That work must not fall into the time of the next round. */
