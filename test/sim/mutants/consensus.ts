@@ -34,7 +34,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes twice in a term',
     rules: ['one-vote', 'election-safety'],
-    seed: 141,
+    seed: 144,
     breakIt: () =>
       beforeStep((state, message) => {
         if (message.kind === 'vote' && state.role !== 'leader') {
@@ -46,7 +46,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'commits an entry of an older term by counting',
     rules: ['commit-own-term'],
-    seed: 27,
+    seed: 35,
     breakIt: () =>
       afterStep((state) => {
         if (state.role === 'leader') {
@@ -92,7 +92,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'forgets the pre-vote',
     rules: ['pre-vote'],
-    seed: 1,
+    seed: 6,
     breakIt: () =>
       patch(RaftCore.prototype, 'tickFollower', () => {
         return function tickFollower(this: RaftCore) {
@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 385,
+    seed: 428,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {

@@ -37,7 +37,7 @@ export const STORE_MUTANTS: readonly Mutant[] = [
   {
     name: 'lets a replaced leader refuse a call by its old state',
     rules: ['linearizable'],
-    seed: 101,
+    seed: 158,
     histories: { faultKinds: ['leader-cut', 'leader-pauses'] },
     breakIt: () =>
       patch(CallRunner.prototype, 'write', () => {
