@@ -24,7 +24,8 @@ export class Coalescer {
   /** Settles like the first run that begins after this call. */
   request(): Promise<void> {
     if (this.running === undefined) {
-      return this.begin();
+      // A run has just ended if `next` is set, and its successor is about to begin.
+      return this.next ?? this.begin();
     }
     this.next ??= this.running.then(
       () => this.follow(),
