@@ -44,3 +44,17 @@ it('a table of slots answers as a walk over all slots does', () => {
     { seed: 1 },
   );
 });
+
+it('a node keeps its number until its last slot leaves it', () => {
+  const table = new SlotTable();
+  const place = (slot: number, nodeId: string) => {
+    table.set(slot, { ...QUIET, isDue: false, wakeAtMs: undefined, nodeId });
+    return table.nodeNumber(slot);
+  };
+  const first = place(1, 'a');
+  expect([place(1, 'a'), place(2, 'a')]).toEqual([first, first]);
+  const second = place(1, 'b');
+  expect(place(2, 'a')).toBe(first);
+  table.set(2, undefined);
+  expect(new Set([first, second, place(3, 'a')]).size).toBe(3);
+});

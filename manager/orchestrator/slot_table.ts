@@ -79,6 +79,12 @@ function columns<Name extends string, Column>(names: Record<Name, unknown>, make
   return Object.fromEntries(Object.keys(names).map((name) => [name, make()])) as Record<Name, Column>;
 }
 
+interface NodeUse {
+  readonly nodeId: Id;
+  readonly number: number;
+  slots: number;
+}
+
 export class SlotTable {
   private readonly marked = columns(MARKS, () => new SlotBits());
   /** By slot. A walk over 100,000 plain numbers is shorter than a plan of 200 slots. */
@@ -91,8 +97,9 @@ export class SlotTable {
     of,
     times: this.times[name as SlotTime],
   }));
-  private readonly nodeNumbers: (number | undefined)[] = [];
-  private readonly numberByNode = new Map<Id, number>();
+  private readonly nodes: (NodeUse | undefined)[] = [];
+  private readonly useByNode = new Map<Id, NodeUse>();
+  private nextNodeNumber = 0;
 
   /** @param facts undefined frees the slot */
   set(slot: number, facts: SlotFacts | undefined): void {
@@ -109,10 +116,7 @@ export class SlotTable {
         times[slot] = atMs ?? NEVER;
       }
     }
-    while (this.nodeNumbers.length < slot) {
-      this.nodeNumbers.push(undefined);
-    }
-    this.nodeNumbers[slot] = facts?.nodeId === undefined ? undefined : this.numberOf(facts.nodeId);
+    this.setNode(slot, facts?.nodeId);
   }
 
   has(mark: SlotMark, slot: number): boolean {
@@ -171,7 +175,7 @@ export class SlotTable {
 
   /** Stands for the `nodeId` of the slot's facts. A ranking asks for every slot, and numbers are quicker to compare. */
   nodeNumber(slot: number): number | undefined {
-    return this.nodeNumbers[slot];
+    return this.nodes[slot]?.number;
   }
 
   /** The numbers of the lowest free slots. */
@@ -179,9 +183,21 @@ export class SlotTable {
     return this.marked.occupied.lowest(count, false);
   }
 
-  private numberOf(nodeId: Id): number {
-    const number = this.numberByNode.get(nodeId) ?? this.numberByNode.size;
-    this.numberByNode.set(nodeId, number);
-    return number;
+  private setNode(slot: number, nodeId: Id | undefined): void {
+    while (this.nodes.length < slot) {
+      this.nodes.push(undefined);
+    }
+    const left = this.nodes[slot];
+    this.nodes[slot] = nodeId === undefined ? undefined : this.use(nodeId);
+    if (left !== undefined && --left.slots === 0) {
+      this.useByNode.delete(left.nodeId);
+    }
+  }
+
+  private use(nodeId: Id): NodeUse {
+    const use = this.useByNode.get(nodeId) ?? { nodeId, number: this.nextNodeNumber++, slots: 0 };
+    use.slots += 1;
+    this.useByNode.set(nodeId, use);
+    return use;
   }
 }
