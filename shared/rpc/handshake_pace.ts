@@ -2,16 +2,7 @@
 // hundreds may send their certificates together, and Node.js would read and check them all in one turn.
 import type { Socket } from 'node:net';
 import { MAX_HANDSHAKES_PER_TURN } from './limits.ts';
-
-interface Handle {
-  readStop?(): void;
-  readStart?(): void;
-}
-
-/** `socket.pause()` does not stop the reads of TLS, so this needs Node's own handle. A closed socket has none. */
-function handleOf(socket: Socket): Handle | null | undefined {
-  return Reflect.get(socket, '_handle');
-}
+import { handleOf } from './socket_handle.ts';
 
 export class HandshakePace {
   /** The plain sockets below the unfinished handshakes, by connection key. */
@@ -28,7 +19,7 @@ export class HandshakePace {
     socket.once('close', () => this.unfinished.get(key) === socket && this.unfinished.delete(key));
   }
 
-  /** The handshake has succeeded. */
+  /** The handshake has succeeded. Failures do not count, because a stranger's cheap junk would then slow the members. */
   end(key: string): void {
     this.unfinished.delete(key);
     this.awaitTurn();

@@ -23,6 +23,7 @@ export interface AcceptedConnection {
   readonly key: string;
   /** True when the other end has no certificate, or a refused one. */
   readonly isStranger: boolean;
+  readonly isWorker?: boolean;
   /** It carries one bare call, and no HTTP/2. */
   readonly isBare?: boolean;
 }

@@ -1,7 +1,6 @@
 // Listens on TCP with mutual TLS. Client certificates are optional. Each one is checked against the present roots
 // when it connects, and again at every call.
-import type { X509Certificate } from 'node:crypto';
-import { constants } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { type TLSSocket, createServer } from 'node:tls';
 import { PassLoop } from '../async/pass_loop.ts';
@@ -61,8 +60,11 @@ type Accept = (connection: AcceptedConnection) => void;
 interface Connection {
   readonly socket: TLSSocket;
   readonly address: string;
-  /** Presented certificates, leaf first; empty for a stranger. */
-  readonly chain: readonly X509Certificate[];
+  /**
+   * Presented certificates, leaf first; empty for a stranger. Accepted ones are kept in DER, because a full collection
+   * takes long to free thousands of parsed ones.
+   */
+  chain: readonly (X509Certificate | Buffer)[];
   /** Result of the last verification, valid for the roots it was made with. */
   verified: { readonly rootPem: string; readonly facts: CertificateFacts } | undefined;
 }
@@ -204,13 +206,16 @@ export class TlsListener implements RpcListener {
     const { identity, clock, isRevoked } = this.dependencies;
     const { rootPem, clusterId } = identity.get();
     if (connection.verified?.rootPem !== rootPem) {
+      const chain = connection.chain.map((one) => (Buffer.isBuffer(one) ? new X509Certificate(one) : one));
+      connection.chain = chain;
       const facts = verifyCertificate({
-        chain: connection.chain,
+        chain,
         roots: this.currentRoots(rootPem),
         now: clock.now(),
         clusterId,
       });
       connection.verified = { rootPem, facts };
+      connection.chain = chain.map((one) => one.raw);
     }
     const { facts } = connection.verified;
     checkValidity(facts, clock.now());
@@ -266,12 +271,13 @@ export class TlsListener implements RpcListener {
     if (peer === undefined && !this.limit(key, connection)) {
       return;
     }
-    if (peer?.kind === 'node' && peer.role === 'worker' && !isBare) {
+    const isWorker = peer?.kind === 'node' && peer.role === 'worker';
+    if (isWorker && !isBare) {
       this.countWorker(peer.nodeId, socket);
     }
     this.connections.set(key, connection);
     socket.once('close', () => this.connections.delete(key));
-    accept({ socket, key, isStranger: peer === undefined, isBare });
+    accept({ socket, key, isStranger: peer === undefined, isWorker, isBare });
   }
 
   /** Undefined for peers without an accepted certificate. Their calls get the reason as an answer. */

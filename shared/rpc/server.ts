@@ -23,6 +23,7 @@ import {
 import type { AcceptedConnection, RpcListener } from './listener.ts';
 import type { MethodTable } from './method.ts';
 import { type AnyMethod, type MethodEntry, methodEntries } from './method_entries.ts';
+import { ReadPace } from './read_pace.ts';
 import { ServerConnection } from './server_connection.ts';
 import { METHOD_NOT_SERVED, toStatus } from './status.ts';
 
@@ -46,6 +47,7 @@ interface Served {
 export class RpcServer implements Startable {
   private readonly dependencies: RpcServerDependencies;
   private readonly gate: Gate;
+  private readonly workerReads: ReadPace;
   private readonly served = new Map<string, Served>();
   private readonly connections = new Set<ServerConnection>();
   private readonly scopes = new Set<CallScope>();
@@ -55,6 +57,7 @@ export class RpcServer implements Startable {
   constructor(dependencies: RpcServerDependencies, _options: Readonly<Record<string, never>> = {}) {
     this.dependencies = dependencies;
     this.gate = new Gate(dependencies);
+    this.workerReads = new ReadPace(dependencies);
   }
 
   /** Where it listens, once started. */
@@ -109,7 +112,7 @@ export class RpcServer implements Startable {
     }
   }
 
-  private connect({ socket, key, isStranger, isBare }: AcceptedConnection): void {
+  private connect({ socket, key, isStranger, isWorker, isBare }: AcceptedConnection): void {
     const { clock, listener, patienceMs } = this.dependencies;
     if (this.isStopping) {
       socket.destroy();
@@ -129,6 +132,7 @@ export class RpcServer implements Startable {
       },
       {
         onCall: (stream, headers) => this.take(connection, key, stream, headers),
+        onHeard: isWorker === true ? this.workerReads.add(socket) : undefined,
         onClosed: () => this.connections.delete(connection),
       },
     );

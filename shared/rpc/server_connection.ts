@@ -19,6 +19,8 @@ import {
 export interface ServerConnectionHooks {
   /** Called with the headers of a call. Its messages are not read yet. */
   onCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void;
+  /** Called when the peer begins, feeds or cancels a call, or announces its end. */
+  readonly onHeard?: (() => void) | undefined;
   onClosed(): void;
 }
 
@@ -59,6 +61,14 @@ export class ServerConnection {
       stream.on('error', () => undefined);
       hooks.onCall(stream, headers);
     });
+    const { onHeard } = hooks;
+    if (onHeard !== undefined) {
+      this.session.on('goaway', onHeard).on('stream', (stream) => {
+        // Unlike `on`, `prependListener` does not make the stream flow.
+        stream.prependListener('data', onHeard).on('aborted', onHeard);
+        onHeard();
+      });
+    }
     this.session.once('close', () => hooks.onClosed());
     if (options.keepalive) {
       keepAlive(dependencies.clock, this.session, () => ({

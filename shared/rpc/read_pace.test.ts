@@ -1,0 +1,123 @@
+// With real TLS and HTTP/2, because the pace relies on a handle that Node.js does not document.
+import { once } from 'node:events';
+import { connect as connectHttp2 } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { connect, createServer, type TLSSocket } from 'node:tls';
+import { assert, expect, it, onTestFinished } from 'vitest';
+import { type Clock, systemClock } from '../clock.ts';
+import { testCluster } from '../identity/test/test_cluster.ts';
+import { ReadPace } from './read_pace.ts';
+import { ServerConnection } from './server_connection.ts';
+
+const PEERS = 12;
+const LIMITS = { turnMs: 0, leastInTurn: 2, group: 5, waitMsPerConnection: Number.POSITIVE_INFINITY };
+/** More than the kernel's buffers take. */
+const FLOOD_BYTES = 32 * 1024 * 1024;
+
+async function socketPairs(count: number) {
+  const { certificateChainPem: cert, keyPem: key } = await (await testCluster()).identity('manager');
+  const server = createServer({ cert, key }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const pairs: { near: TLSSocket; far: TLSSocket }[] = [];
+  while (pairs.length < count) {
+    const far = connect((server.address() as AddressInfo).port, '127.0.0.1', { rejectUnauthorized: false });
+    const [near] = await once(server, 'secureConnection');
+    for (const socket of [near, far]) {
+      socket.setNoDelay().on('error', () => undefined);
+      onTestFinished(() => void socket.destroy());
+    }
+    pairs.push({ near, far });
+  }
+  return pairs;
+}
+
+/** Peers with one open call each. `seen` has those whose message or cancellation has arrived. */
+async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMITS) {
+  const clock = systemClock;
+  // The pace begins when all calls are open.
+  const inForce = { ...limits, turnMs: Number.POSITIVE_INFINITY };
+  const pace = new ReadPace({ clock, patienceMs: () => patienceMs }, inForce);
+  const seen = { calls: 0, all: new Set<number>(), inTurn: new Set<number>(), most: 0 };
+  const peers = (await socketPairs(PEERS)).map(({ near, far }, index) => {
+    const note = (): void => {
+      seen.all.add(index);
+      seen.most = Math.max(seen.most, seen.inTurn.add(index).size);
+      setImmediate(() => seen.inTurn.clear());
+    };
+    const connection = new ServerConnection(
+      { clock, connectionCount: () => PEERS },
+      { socket: near, keepalive: false, maxCalls: 1 },
+      {
+        onHeard: pace.add(near),
+        onClosed: () => undefined,
+        onCall: (stream) => {
+          seen.calls += 1;
+          stream.on('data', note).on('aborted', note);
+        },
+      },
+    );
+    onTestFinished(() => connection.destroy());
+    const session = connectHttp2('https://manager', { createConnection: () => far });
+    session.on('error', () => undefined);
+    return { far, session, call: session.request({ ':method': 'POST' }).on('error', () => undefined) };
+  });
+  await expect.poll(() => seen.calls).toBe(PEERS);
+  await Promise.all(peers.map(({ session }) => new Promise((resolve) => session.ping(resolve))));
+  await new Promise(setImmediate);
+  inForce.turnMs = limits.turnMs;
+  return { peers, seen };
+}
+
+type Peer = Awaited<ReturnType<typeof callingPeers>>['peers'][number];
+
+const send = ({ call }: Peer) => call.write('beat');
+const flood = (peer: Peer): unknown => peer.call.write('x', (error) => error ?? setImmediate(flood, peer));
+
+async function mostInOneTurn(act: (peer: Peer) => unknown, ...settings: Parameters<typeof callingPeers>) {
+  const { peers, seen } = await callingPeers(...settings);
+  for (const peer of peers) {
+    act(peer);
+  }
+  await expect.poll(() => seen.all.size).toBe(PEERS);
+  return seen.most;
+}
+
+it.each([
+  ['send a message', send],
+  ['send without end', flood],
+  ['cancel their calls', ({ call }: Peer) => call.destroy()],
+  ['close their sockets', ({ far }: Peer) => far.destroy()],
+])('peers that %s together are all heard, a few in each turn', async (_what, act) => {
+  // The end of a socket may reach its calls a turn later.
+  expect(await mostInOneTurn(act)).toBeLessThanOrEqual(2 * LIMITS.leastInTurn);
+});
+
+it('a turn that has time reads all peers', async () => {
+  expect(await mostInOneTurn(send, undefined, { ...LIMITS, turnMs: 60_000 })).toBe(PEERS);
+});
+
+it('peers that have waited too long are read in one turn', async () => {
+  expect(await mostInOneTurn(send, 0)).toBe(PEERS - LIMITS.leastInTurn);
+});
+
+it('a stopped peer is read again only when it takes its answers', async () => {
+  const seen = { retries: 0, text: '' };
+  const clock: Clock = Object.create(systemClock);
+  clock.after = (_delayMs, retry) => {
+    seen.retries += 1;
+    return systemClock.after(0, retry);
+  };
+  const pace = new ReadPace({ clock }, { ...LIMITS, leastInTurn: 1 });
+  const [pair] = await socketPairs(1);
+  assert(pair !== undefined);
+  pair.near.on('data', (chunk) => Object.assign(seen, { text: String(chunk) }));
+  pair.near.write(Buffer.alloc(FLOOD_BYTES));
+  await new Promise(setImmediate);
+  pace.add(pair.near)();
+  pair.far.write('more');
+  await expect.poll(() => seen.retries).toBeGreaterThan(3);
+  expect(seen.text).toBe('');
+  pair.far.resume();
+  await expect.poll(() => seen.text, { timeout: 10_000 }).toBe('more');
+});
