@@ -11,6 +11,8 @@ import { moveOrder } from '../../../shared/model/move.ts';
 import { isJob } from '../../../shared/model/job.ts';
 import type { Service } from '../../../shared/model/service.ts';
 
+type CommitEvent = StoreEvent & { readonly kind: 'commit' };
+
 export class SlotChecks {
   private readonly world: World;
   private view: ReadView | undefined;
@@ -27,7 +29,7 @@ export class SlotChecks {
   }
 
   /** Call this once for each commit, with the first store that has it. */
-  follow(view: ReadView, { commit }: StoreEvent & { readonly kind: 'commit' }): void {
+  follow(view: ReadView, { commit }: CommitEvent): void {
     this.view = view;
     this.time = commit.time;
     // Transactions share an entry. A successor may lose its node in a later one than the handover.
@@ -36,7 +38,7 @@ export class SlotChecks {
         ? [change.previous]
         : [],
     );
-    for (const change of commit.changes) {
+    for (const [index, change] of commit.changes.entries()) {
       if (change.table === 'node' && isNodeGone(view.get('node', change.object.id))) {
         for (const { id } of view.tasksByNode(change.object.id)) {
           this.givenUp.add(id);
@@ -45,7 +47,8 @@ export class SlotChecks {
       if (
         change.table === 'task' &&
         change.action === 'update' &&
-        isStopped(change.previous, change.object)
+        isStopped(change.previous, change.object) &&
+        !hadToLeave(change.object, commit.changes.slice(index))
       ) {
         this.checkSuccessor(view, change.object, commit.time, orphaned);
       }
@@ -102,6 +105,12 @@ export class SlotChecks {
 /** The services without an update config are only moved here, never updated. */
 export function startsFirst({ spec }: Service): boolean {
   return !isJob(spec.mode) && moveOrder(spec) === 'start-first';
+}
+
+/** A node may come back later in the entry that stops its task. Its next change shows how it was until then. */
+function hadToLeave({ nodeId }: Task, later: CommitEvent['commit']['changes']): boolean {
+  const next = later.find(({ table, object }) => table === 'node' && object.id === nodeId);
+  return next?.table === 'node' && next.action === 'update' && mustLeave(next.previous);
 }
 
 /** True for a serving task that is now told to end. */
