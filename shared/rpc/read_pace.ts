@@ -24,20 +24,21 @@ export interface ReadPaceDependencies {
   readonly patienceMs?: () => number;
 }
 
-interface Stopped {
+interface Peer {
   readonly socket: Duplex;
-  readonly sinceMs: number;
+  /** When its last wait began. */
+  sinceMs: number;
 }
 
 export class ReadPace {
   private readonly clock: Clock;
   private readonly patienceMs: () => number;
   private readonly limits: typeof READ_PACE;
-  private readonly reading = new Set<Duplex>();
+  private readonly reading = new Set<Peer>();
   /** The longest wait first. */
-  private stopped: Stopped[] = [];
-  private startedInTurn: readonly Stopped[] = [];
-  private readonly heardInTurn = new Set<Duplex>();
+  private readonly stopped: Peer[] = [];
+  private startedInTurn: readonly Peer[] = [];
+  private readonly heardInTurn = new Set<Peer>();
   private firstHeardMs = 0;
   private mayStop = true;
   private nextTurn: NodeJS.Immediate | undefined;
@@ -50,21 +51,22 @@ export class ReadPace {
 
   /** @returns a function to call whenever something was read from the socket */
   add(socket: Duplex): () => void {
-    const onHeard = (): void => this.hear(socket);
-    this.reading.add(socket);
+    const peer = { socket, sinceMs: this.clock.monotonic() };
+    const onHeard = (): void => this.hear(peer);
+    this.reading.add(peer);
     socket.on('end', onHeard).on('error', onHeard);
-    socket.on('close', () => this.reading.delete(socket));
+    socket.on('close', () => this.reading.delete(peer));
     return onHeard;
   }
 
-  private hear(socket: Duplex): void {
+  private hear(peer: Peer): void {
     const { heardInTurn, limits } = this;
     const nowMs = this.clock.monotonic();
     if (heardInTurn.size === 0) {
       this.firstHeardMs = nowMs;
       this.awaitTurn();
     }
-    heardInTurn.add(socket);
+    heardInTurn.add(peer);
     if (
       this.mayStop &&
       heardInTurn.size >= limits.leastInTurn &&
@@ -74,21 +76,19 @@ export class ReadPace {
     }
   }
 
+  /** Allocates nothing for each peer, because allocation is very slow while V8 marks the heap. */
   private stopAll(nowMs: number): void {
-    const { reading, heardInTurn } = this;
+    const { reading, heardInTurn, stopped } = this;
     this.mayStop = false;
-    for (const socket of reading) {
-      handleOf(socket)?.readStop?.();
-    }
     // This turn may not have reached them, so they keep their places.
-    const unheard = this.startedInTurn.filter(
-      ({ socket }) => reading.has(socket) && !heardInTurn.has(socket),
-    );
-    for (const { socket } of unheard) {
-      reading.delete(socket);
-    }
-    const others = Array.from(reading, (socket) => ({ socket, sinceMs: nowMs }));
-    this.stopped = unheard.concat(this.stopped, others);
+    const unheard = this.startedInTurn.filter((peer) => !heardInTurn.has(peer) && reading.delete(peer));
+    unheard.forEach(stop);
+    stopped.unshift(...unheard);
+    reading.forEach((peer) => {
+      stop(peer);
+      peer.sinceMs = nowMs;
+      stopped.push(peer);
+    });
     reading.clear();
   }
 
@@ -102,28 +102,33 @@ export class ReadPace {
     this.heardInTurn.clear();
     this.mayStop = stopped[0] === undefined || !this.isOverdue(stopped[0]);
     this.startedInTurn = stopped.splice(0, this.mayStop ? limits.group : stopped.length);
-    for (const { socket } of this.startedInTurn) {
-      this.start(socket);
+    for (const peer of this.startedInTurn) {
+      this.start(peer);
       this.awaitTurn();
     }
   }
 
-  private isOverdue({ sinceMs }: Stopped): boolean {
+  private isOverdue({ sinceMs }: Peer): boolean {
     const bySizeMs = (this.stopped.length + this.reading.size) * this.limits.waitMsPerConnection;
     return this.clock.monotonic() - sinceMs > Math.min(bySizeMs, this.patienceMs() * PATIENCE_SHARE);
   }
 
-  private start(socket: Duplex): void {
+  private start(peer: Peer): void {
+    const { socket } = peer;
     if (socket.destroyed) {
       return;
     }
     const handle = handleOf(socket);
     // HTTP/2 reads nothing from a peer that takes no answers, which limits the memory. A start would undo that.
     if ((handle?.writeQueueSize ?? 0) > 0) {
-      this.clock.after(BLOCKED_RETRY_MS, () => this.start(socket));
+      this.clock.after(BLOCKED_RETRY_MS, () => this.start(peer));
       return;
     }
-    this.reading.add(socket);
+    this.reading.add(peer);
     handle?.readStart?.();
   }
+}
+
+function stop({ socket }: Peer): void {
+  handleOf(socket)?.readStop?.();
 }
