@@ -77,3 +77,21 @@ it.each([
   await arrive(perSecond, seconds);
   expect(lost).toEqual(['a']);
 });
+
+it('ends the excuse of thousands of nodes little by little, within a second', async () => {
+  const clock = new VirtualClock();
+  const lostAt: number[] = [];
+  const startMs = clock.monotonic();
+  const liveness = new Liveness({
+    clock,
+    onLate: () => undefined,
+    onLost: () => lostAt.push(clock.monotonic() - startMs),
+  });
+  for (let node = 0; node < 2_000; node += 1) {
+    liveness.expect(`n${node}`, 3_000);
+    liveness.noteArrival();
+  }
+  await clock.advance(16_000);
+  expect([lostAt.length, lostAt[0]]).toEqual([2_000, 15_000]);
+  expect(new Set(lostAt).size).toBeGreaterThan(200);
+});

@@ -15,8 +15,12 @@ const CROWD_SIZE = 100;
 const CROWD_WINDOW_MS = 10_000;
 /** Stalls and crowds that never end delay a verdict by no more than this, besides the time of the stalls. */
 const LONGEST_DELAY_MS = 120_000;
+/** An excuse ends for so many nodes in each millisecond. Thousands of timers at one moment would make a long turn. */
+const EXCUSES_PER_MS = 8;
 
 interface Watch {
+  /** Its excuses last so much longer. */
+  readonly lagMs: number;
   deadline: number;
   /** The node has no time at all, because its host did not answer. A crowd does not explain that. */
   isProven: boolean;
@@ -67,7 +71,8 @@ export class Liveness {
     }
     watch?.timer.cancel();
     const timer = this.clock.after(withinMs - warningMs, () => this.look(nodeId));
-    this.watches.set(nodeId, { deadline, isProven, warningMs, timer });
+    const lagMs = isProven ? 0 : (watch?.lagMs ?? Math.floor(this.watches.size / EXCUSES_PER_MS));
+    this.watches.set(nodeId, { lagMs, deadline, isProven, warningMs, timer });
     this.tick ??= this.nextTick();
   }
 
@@ -129,11 +134,11 @@ export class Liveness {
       return;
     }
     const now = this.awakeMs();
-    const { deadline, isProven } = watch;
+    const { deadline, isProven, lagMs } = watch;
     const excusedUntil = Math.max(
       deadline,
-      this.stallExcusesUntil,
-      isProven ? deadline : this.crowdExcusesUntil,
+      this.stallExcusesUntil + lagMs,
+      isProven ? deadline : this.crowdExcusesUntil + lagMs,
     );
     const leftMs = Math.min(excusedUntil, deadline + LONGEST_DELAY_MS) - now;
     if (leftMs > 0) {
