@@ -1,5 +1,6 @@
 // The certificate authority, which runs on the leader. Nodes join with a token and renew with their certificate.
 // The store must have committed a node before that node gets its certificate.
+import { Semaphore } from '../../shared/async/semaphore.ts';
 import { newId } from '../../shared/ids.ts';
 import { roleOfToken } from '../../shared/identity/token.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -31,6 +32,8 @@ import { decideRole } from './role.ts';
 
 /** Signing takes about a millisecond of one core, so more requests at a time would only wait. */
 const MAX_CONCURRENT_REQUESTS = 64;
+/** The steps of so many certificates may share a turn of the event loop. */
+const SIGNED_AT_ONCE = 8;
 /**
  * Certificates for one node: a burst, then a number per second. All managers write each one to disk. A normal node
  * that cannot change its role yet renews every 5 s, after some quicker tries, and is never refused.
@@ -55,7 +58,7 @@ export class CaServer implements CaService {
   private readonly renewals: WriteBudget;
 
   constructor(dependencies: CaServerDependencies) {
-    this.dependencies = dependencies;
+    this.dependencies = { signing: new Semaphore(SIGNED_AT_ONCE), ...dependencies };
     this.renewals = new WriteBudget(dependencies.clock, RENEWALS);
   }
 
