@@ -257,7 +257,7 @@ export class RunningManager {
         patience: () => patience(this.store.view),
       },
     );
-    const leadership = new LeaderLoops({ log, createLoops: this.createLoops });
+    const leadership = new LeaderLoops({ clock, log, createLoops: this.createLoops });
     this.leadership = leadership;
     this.raft.onLeadership(({ leader }) => {
       this.leads = leader;

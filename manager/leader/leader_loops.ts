@@ -1,11 +1,14 @@
 // Starts the control loops when this manager becomes leader, and stops them when it no longer leads. If leadership
 // changes again meanwhile, only the newest change counts.
+import { Slice } from '../../shared/async/slices.ts';
+import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Logger } from '../../shared/log.ts';
 
 export interface LeaderLoopsDependencies {
+  readonly clock: Clock;
   readonly log: Logger;
   /** Called each time this manager becomes leader. The loops start in this order and stop in reverse. */
   readonly createLoops: () => readonly Startable[];
@@ -33,11 +36,16 @@ export class LeaderLoops {
       return;
     }
     this.leading = this.wanted;
-    const { log, createLoops } = this.dependencies;
+    const { clock, log, createLoops } = this.dependencies;
     log.info({}, this.leading ? 'this manager is the leader now' : 'this manager is no longer the leader');
     if (this.leading) {
       this.loops = createLoops();
+      const slice = new Slice(clock);
       for (const loop of this.loops) {
+        // Several loops read all nodes when they start.
+        if (slice.isOver) {
+          await slice.next();
+        }
         await this.attempt(() => loop.start(), 'start');
       }
     } else {

@@ -202,7 +202,7 @@ export class ManagerProcess {
       },
     );
     this.raft = raft;
-    const leadership = new LeaderLoops({ log, createLoops: this.parts.createLoops });
+    const leadership = new LeaderLoops({ clock, log, createLoops: this.parts.createLoops });
     raft.onLeadership(({ leader }) => {
       this.leads = leader;
       leadership.set(leader).catch(onFatal);
