@@ -7,6 +7,7 @@ import { systemClock } from '../shared/clock.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
 import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
+import { pauseLongWork } from '../shared/async/slices.ts';
 import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { Id } from '../shared/model/meta.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
@@ -15,6 +16,7 @@ import { CompilePace, pacesOf } from './compile_pace.ts';
 import { emptyCoreDumps } from './core_dump.ts';
 import { returnFreeMemory } from './free_memory.ts';
 import { Manager } from './manager.ts';
+import { markingPauses } from './marking_pauses.ts';
 
 /** A longer stop is cut short. That is safe because the log on disk is complete at any moment. */
 const STOP_TIMEOUT_MS = 8_000;
@@ -121,6 +123,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
+pauseLongWork(systemClock, markingPauses(systemClock));
 compilePace?.start();
 sizeHeapRoom(HEAP_ROOM_BYTES, HURRIED_HEAP_ROOM_BYTES);
 const input = createInterface({ input: process.stdin });

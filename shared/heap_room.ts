@@ -54,10 +54,12 @@ export function nextRoom(
   return wasHurried ? hurriedBytes : Math.min(recovered, usualBytes);
 }
 
+export function collections(entries: readonly PerformanceEntry[]): readonly NodeGCPerformanceDetail[] {
+  return entries.flatMap((entry) => ('detail' in entry ? [entry.detail as NodeGCPerformanceDetail] : []));
+}
+
 export function fullCollections(entries: readonly PerformanceEntry[]): readonly NodeGCPerformanceDetail[] {
-  return entries
-    .flatMap((entry) => ('detail' in entry ? [entry.detail as NodeGCPerformanceDetail] : []))
-    .filter(({ kind }) => kind === constants.NODE_PERFORMANCE_GC_MAJOR);
+  return collections(entries).filter(({ kind }) => kind === constants.NODE_PERFORMANCE_GC_MAJOR);
 }
 
 function growthPercent(heapBytes: number, roomBytes: number): number {

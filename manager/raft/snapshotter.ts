@@ -1,6 +1,7 @@
 // Takes snapshots of the state. The state is frozen at once and written in slices, so that the event loop keeps
 // turning. Then the log before the snapshot is cut.
 import { BackOff } from '../../shared/async/back_off.ts';
+import { pauseOf } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -135,6 +136,7 @@ export class Snapshotter {
         await writer.write(chunk);
         if (clock.monotonic() >= sliceEnd) {
           await breathe();
+          await pauseOf(clock);
           sliceEnd = clock.monotonic() + SLICE_MS;
         }
       }

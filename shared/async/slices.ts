@@ -6,19 +6,36 @@ import type { Clock } from '../clock.ts';
 const SLICE_MS = 4;
 /** Cheap items between two looks at the clock. */
 const ITEMS_AT_ONCE = 256;
+/** A process counts as busy for so long after a slice. */
+const BUSY_MS = 100;
+
+/** Returns the end of the pause that is due now, if any. The promise never rejects. */
+export type Pauses = () => Promise<void> | undefined;
 
 /** The long work of one process, which takes turns in the order of its arrival. */
 class Turns {
+  pauses: Pauses | undefined;
   private readonly clock: Clock;
   private readonly waiting: (() => void)[] = [];
   private isTaken = false;
+  private releasedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
+  /** Begins a pause that is due, unless the process has no long work. */
+  pause(): Promise<void> | undefined {
+    const isBusy = this.isTaken || this.clock.monotonic() - this.releasedMs < BUSY_MS;
+    const end = isBusy ? this.pauses?.() : undefined;
+    if (end !== undefined) {
+      this.take();
+    }
+    return end;
+  }
+
   run(work: () => void): void {
-    if (this.isTaken) {
+    if (this.isTaken || this.pause() !== undefined) {
       this.waiting.push(work);
     } else {
       work();
@@ -33,6 +50,12 @@ class Turns {
   }
 
   private release(): void {
+    const pause = this.pause();
+    if (pause !== undefined) {
+      void pause.then(() => this.clock.after(0, () => this.release()));
+      return;
+    }
+    this.releasedMs = this.clock.monotonic();
     this.isTaken = false;
     while (!this.isTaken && this.waiting.length > 0) {
       this.waiting.shift()?.();
@@ -46,6 +69,16 @@ function turnsOf(clock: Clock): Turns {
   const turns = turnsByClock.get(clock) ?? new Turns(clock);
   turnsByClock.set(clock, turns);
   return turns;
+}
+
+/** In these pauses, a busy process begins no slice. */
+export function pauseLongWork(clock: Clock, pauses: Pauses): void {
+  turnsOf(clock).pauses = pauses;
+}
+
+/** For work that does not take turns, but waits in a pause. Resolves at its end; undefined outside a pause. */
+export function pauseOf(clock: Clock): Promise<void> | undefined {
+  return turnsOf(clock).pause();
 }
 
 /** Runs work that may be long: at once, unless this turn has had its slice. */

@@ -15,9 +15,6 @@ const MAX_SEMI_SPACE_MIB = 16;
 const V8_11_ARGUMENTS = [
   // Stored tasks and their short-lived copies come from the same code. V8 would put them all into the old heap at once.
   '--no-allocation-site-pretenuring',
-  // V8's marking task tries to mark the whole heap in half a second. The main thread then marks for up to 120 ms of a turn.
-  // Without it, marking follows the allocations, and other threads do most of it.
-  '--no-incremental-marking-task',
 ];
 
 /** For Node.js 24. Buffers and connections then count as part of the heap. A large leader needs half as many full collections. */

@@ -86,6 +86,8 @@ export class World {
   hasFeatures = false;
   /** Whether managers probe hosts and agents follow elections. Otherwise only heartbeats show a dead host. */
   hasProbes = false;
+  /** Whether some managers pause long work now and then. */
+  hasPauses = false;
   events = 0;
   /** Called after each event, when all promises have settled. */
   afterEvent: (scope: Scope) => void = () => undefined;

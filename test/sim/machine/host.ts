@@ -17,6 +17,7 @@ import { PlainContainers } from './plain_containers.ts';
 import { DatagramTransport } from '../network/datagram_transport.ts';
 import { SimDisk } from './disk.ts';
 import { Machine } from './executor.ts';
+import { managerClock } from './manager_clock.ts';
 import { addressOf, ManagerProcess, type MemberRecord } from './manager_process.ts';
 import type { Place } from '../network/network.ts';
 import { probesFrom } from '../network/probes.ts';
@@ -194,9 +195,7 @@ export class Host {
     this.lives += 1;
     const scope = new Scope(`${this.name}.m${this.lives}`);
     this.managerScope = scope;
-    // Every other manager interrupts long work after each step, as those of a large cluster do now and then.
-    const sliceMs = world.random(`${scope.name}.slices`).next() < 0.5 ? 0 : undefined;
-    const clock = new SimClock(world, scope, this.time, sliceMs);
+    const clock = managerClock(world, scope, this.time);
     const random = world.random(scope.name);
     const { rpc, hostAt } = this.dependencies;
     const sendProbe = probesFrom(this.place, rpc.network, clock, (place) => hostAt(place)?.down === false);

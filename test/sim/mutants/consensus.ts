@@ -34,7 +34,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes twice in a term',
     rules: ['one-vote', 'election-safety'],
-    seed: 144,
+    seed: 283,
     breakIt: () =>
       beforeStep((state, message) => {
         if (message.kind === 'vote' && state.role !== 'leader') {
