@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 name=${1:?usage: bench/run.sh any_node|build|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]}
 shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
-./deploy/prepare.sh >&2
+./deploy/prepare.sh --dev >&2
 case $name in build | containers | converge | net | pull) ./deploy/dockerd.sh ;; esac
 tools=
 case $name in

@@ -2,6 +2,7 @@
 # Installs what skein needs on a Debian machine (apt and npm packages), and builds skein. Safe to run again: it does only
 # what is missing or out of date.
 #   deploy/prepare.sh            for a node
+#   deploy/prepare.sh --dev      also keeps the npm packages for development, which the benches use
 #   deploy/prepare.sh --test     also installs what the tests use: a docker client, a registry, a compiler, …
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -79,9 +80,9 @@ fi
 
 # Some of these only hold tests and their tools, which the build compiles too.
 sources=(package-lock.json bin shared manager worker daemon cli ui bench deploy/build deploy/lab-vm proto test/support)
-# The compiler and the tests' packages stay only for those who test, and where they were before.
+# The compiler and the tests' packages stay only for tests and benches, and where they were before.
 has_tools() { [ -e node_modules/typescript ]; }
-if [ "${1:-}" = --test ] || has_tools; then keeps_tools=1; else keeps_tools=; fi
+if [ "${1:-}" = --test ] || [ "${1:-}" = --dev ] || has_tools; then keeps_tools=1; else keeps_tools=; fi
 parts=(dist)
 if [ ! node_modules/.package-lock.json -nt package-lock.json ] || { [ -n "$keeps_tools" ] && ! has_tools; }; then
   parts+=(node_modules)

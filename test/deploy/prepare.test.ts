@@ -68,11 +68,11 @@ it('a change of the sources alone is built with the packages that are there', as
   expect(await installed()).toEqual(['two', 'one']);
 });
 
-it('only those who test keep the compiler', async () => {
+it.each(['--test', '--dev'])('the compiler stays only after a run with %s', async (option) => {
   const hasCompiler = () => existsSync(join(tree, 'node_modules/typescript'));
   await prepare('one');
   expect(hasCompiler()).toBe(false);
-  await prepare('two', '--test');
+  await prepare('two', option);
   expect(hasCompiler()).toBe(true);
   await writeFile(join(tree, 'package-lock.json'), '{ }');
   await prepare('three');
