@@ -1,5 +1,4 @@
 // Issues a node certificate from the cluster's root and settings. The caller decides whether the node may have one.
-import type { Semaphore } from '../../shared/async/semaphore.ts';
 import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { NodeCertificate } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
@@ -13,8 +12,6 @@ export const MIN_CERTIFICATE_LIFE_MS = 60 * 60_000;
 
 export interface IssueDependencies extends CfsslDependencies {
   readonly random: Random;
-  /** Limits the certificates that this process signs at a time. */
-  readonly signing?: Semaphore;
 }
 
 export interface CertificateRequest extends Omit<NodeCertificateParameters, 'clusterId' | 'lifeMs'> {
@@ -42,11 +39,10 @@ export async function issueNodeCertificate(
   const { rootCa } = cluster;
   const issuer = rootCa.rotation ?? rootCa;
   const urls = urlsOf(cluster.spec.ca.externalCas, issuer.certPem);
-  const sign = () => signNodeCertificate(issuer, csrPem, parameters, dependencies.random);
   const signed =
     urls.length > 0
       ? await signNodeExternally(dependencies, { urls, rootPem: issuer.certPem }, csrPem, parameters)
-      : await (dependencies.signing?.run(sign) ?? sign());
+      : await signNodeCertificate(issuer, csrPem, parameters, dependencies.random);
   return {
     chainPem: signed.certificatePem + (rootCa.rotation?.crossSignedPem ?? ''),
     rootPem: trustedRoots(rootCa),

@@ -1,17 +1,20 @@
-// Each certificate is written to the disks of all managers, so one node must not get too many.
+// Each certificate costs the leader processor time and all managers a write, so the CA limits their pace.
 import { beforeEach, expect, it } from 'vitest';
+import { ownTurn } from '../../shared/async/slices.ts';
 import { createKey, createRequest } from '../../shared/identity/keys.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { systemRandom } from '../../shared/random.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { node } from '../../test/support/objects.ts';
-import { VirtualClock } from '../../test/support/virtual_clock.ts';
+import { settle, VirtualClock } from '../../test/support/virtual_clock.ts';
 import { createCluster } from './bootstrap.ts';
 import { CaServer } from './server.ts';
 
+const NODES = ['busy', 'other', 'third', 'fourth'];
+
 let clock: VirtualClock;
 /** Throws when the node is refused. */
-let renew: (nodeId: string) => Promise<unknown>;
+let renew: (nodeId: string, csrPem?: string) => Promise<unknown>;
 
 beforeEach(async () => {
   clock = new VirtualClock();
@@ -20,7 +23,7 @@ beforeEach(async () => {
   const store = memoryStore({ clock });
   await store.update((tx) => {
     tx.create('cluster', cluster);
-    for (const id of ['busy', 'other']) {
+    for (const id of NODES) {
       tx.create('node', node({ id }));
     }
   });
@@ -30,7 +33,7 @@ beforeEach(async () => {
     token: '',
     availability: 'active',
   } as const;
-  renew = (nodeId) => {
+  renew = (nodeId, csrPem = request.csrPem) => {
     const peer = {
       kind: 'node',
       nodeId,
@@ -38,7 +41,7 @@ beforeEach(async () => {
       clusterId: cluster.id,
       address: '10.0.0.2',
     } as const;
-    return ca.issueCertificate(request, { peer, signal: new AbortController().signal });
+    return ca.issueCertificate({ ...request, csrPem }, { peer, signal: new AbortController().signal });
   };
 });
 
@@ -63,4 +66,17 @@ it('a node that retries at the normal pace always gets a certificate', async () 
     await clock.advance(pauseMs);
     await renew('busy');
   }
+});
+
+it('one certificate begins in each turn, and other long work does not wait for all of them', async () => {
+  const order: string[] = [];
+  for (const nodeId of NODES) {
+    // A malformed request fails in the turn in which it begins.
+    renew(nodeId, 'malformed').catch(() => order.push(nodeId));
+  }
+  await settle();
+  expect(order).toEqual(['busy']);
+  void ownTurn(clock).then(() => order.push('a slice'));
+  await clock.advance(0);
+  expect(order).toEqual(['busy', 'other', 'a slice', 'third', 'fourth']);
 });

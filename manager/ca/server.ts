@@ -1,6 +1,7 @@
 // The certificate authority, which runs on the leader. Nodes join with a token and renew with their certificate.
 // The store must have committed a node before that node gets its certificate.
 import { Semaphore } from '../../shared/async/semaphore.ts';
+import { ownTurn } from '../../shared/async/slices.ts';
 import { newId } from '../../shared/ids.ts';
 import { roleOfToken } from '../../shared/identity/token.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -26,14 +27,17 @@ import {
   tokenRefused,
   tooManyRequests,
 } from './errors.ts';
-import { type IssueDependencies, type IssuedCertificate, issueNodeCertificate } from './issue.ts';
+import {
+  type CertificateRequest,
+  type IssueDependencies,
+  type IssuedCertificate,
+  issueNodeCertificate,
+} from './issue.ts';
 import { joinedNode } from './joined_node.ts';
 import { decideRole } from './role.ts';
 
-/** Signing takes about a millisecond of one core, so more requests at a time would only wait. */
+/** Signing takes some milliseconds of one core, so more requests at a time would only wait. */
 const MAX_CONCURRENT_REQUESTS = 64;
-/** The steps of so many certificates may share a turn of the event loop. */
-const SIGNED_AT_ONCE = 8;
 /**
  * Certificates for one node: a burst, then a number per second. All managers write each one to disk. A normal node
  * that cannot change its role yet renews every 5 s, after some quicker tries, and is never refused.
@@ -56,9 +60,11 @@ export class CaServer implements CaService {
    */
   private readonly renewing = new Set<Id>();
   private readonly renewals: WriteBudget;
+  /** Only one request waits for a turn, so that other long work does not queue behind all of them. */
+  private readonly line = new Semaphore(1);
 
   constructor(dependencies: CaServerDependencies) {
-    this.dependencies = { signing: new Semaphore(SIGNED_AT_ONCE), ...dependencies };
+    this.dependencies = dependencies;
     this.renewals = new WriteBudget(dependencies.clock, RENEWALS);
   }
 
@@ -94,11 +100,7 @@ export class CaServer implements CaService {
     const role = roleFor(request.token, cluster);
     const nodeId = newId(random);
     const { csrPem } = request;
-    const issued = await issueNodeCertificate(
-      cluster,
-      { csrPem, nodeId, role, now: clock.now() },
-      this.dependencies,
-    );
+    const issued = await this.issue(cluster, { csrPem, nodeId, role, now: clock.now() });
     const address = peer.kind === 'local' ? '' : peer.address;
     const node = joinedNode(nodeId, role, request.availability, address, issued);
     await store.update((tx) => {
@@ -108,6 +110,12 @@ export class CaServer implements CaService {
     });
     log.info({ nodeId, role, address }, 'node joined');
     return response(nodeId, role, issued);
+  }
+
+  /** One certificate begins in each turn of the event loop, so the costly steps of several do not fall together. */
+  private async issue(cluster: Cluster, request: CertificateRequest): Promise<IssuedCertificate> {
+    await this.line.run(() => ownTurn(this.dependencies.clock));
+    return issueNodeCertificate(cluster, request, this.dependencies);
   }
 
   private async renewAlone(csrPem: string, nodeId: Id): Promise<IssueCertificateResponse> {
@@ -138,7 +146,7 @@ export class CaServer implements CaService {
       const cluster = theCluster(store.view);
       const now = clock.now();
       role = roleOfRenewal(store.view, nodeId, now);
-      const issued = await issueNodeCertificate(cluster, { csrPem, nodeId, role, now }, this.dependencies);
+      const issued = await this.issue(cluster, { csrPem, nodeId, role, now });
       const signedRole = role;
       const committed = await store.update((tx) => {
         if (
