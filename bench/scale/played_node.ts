@@ -66,14 +66,17 @@ export class PlayedNode {
       const endTurn = await new Promise<() => void>((begin) => turns.run(() => new Promise<void>(begin)));
       const address = this.book.next(clock.monotonic()) ?? '';
       this.managerAddress = address;
-      await this.session(endTurn, signal).catch((error: unknown) =>
+      const onReady = (): void => {
+        endTurn();
+        pause.reset();
+      };
+      await this.session(onReady, signal).catch((error: unknown) =>
         this.book.failed(address, error, clock.monotonic()),
       );
       endTurn();
       if (this.isReady) {
         this.isReady = false;
         this.lostSessions += 1;
-        pause.reset();
       }
       await clock.sleep(pause.next(), signal).catch(() => undefined);
     }
