@@ -91,6 +91,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
 
 function rowOf({ what, seconds, processorSeconds, ...cost }: Cost & { readonly what: string }): string[] {
   const counts = [cost.longestTurnMs, cost.mebibytes, cost.peakMebibytes, cost.lostSessions, cost.downMarks];
+  if (cost.followerTurnMs !== undefined) {
+    counts.push(cost.followerTurnMs);
+  }
   return [what, seconds.toFixed(2), processorSeconds.toFixed(1), ...counts.map((count) => count.toFixed(0))];
 }
 
@@ -114,7 +117,8 @@ for (const program of [undefined, ...(values.beside === undefined ? [] : [values
     process.off('SIGINT', end).off('SIGTERM', end);
   }
 }
+const head = Number(values.managers) > 1 ? [...HEAD, 'followers: turn, ms'] : HEAD;
 process.stdout.write(
-  `${values.format === 'json' ? JSON.stringify(costs) : table([HEAD, ...costs.map(rowOf)])}\n`,
+  `${values.format === 'json' ? JSON.stringify(costs) : table([head, ...costs.map(rowOf)])}\n`,
 );
 process.exit();

@@ -51,6 +51,8 @@ export interface Cost {
   readonly seconds: number;
   readonly processorSeconds: number;
   readonly longestTurnMs: number;
+  /** The longest turn of all other managers; undefined without any. */
+  readonly followerTurnMs: number | undefined;
   readonly mebibytes: number;
   /** Since the leader's start. */
   readonly peakMebibytes: number;
@@ -109,7 +111,7 @@ export class PlayedCluster {
     const { nodes } = this;
     const lost = () => nodes.reduce((sum, node) => sum + node.lostSessions, 0);
     const [marks, lostBefore] = [this.downMarks, lost()];
-    const managers = await Promise.all(this.hosts.map((host) => this.managerOf(host)));
+    const managers = await this.managers();
     await Promise.all(managers.map(longestTurnMs));
     const spentMs = await Promise.all(managers.map((pid) => processorMs([pid])));
     const started = performance.now();
@@ -118,11 +120,14 @@ export class PlayedCluster {
     const address = this.nodes[0]?.managerAddress;
     const host = this.hosts.find((one) => address === `${this.lab.address(one)}:2377`);
     this.leader = await this.managerOf(host ?? '');
+    const followers = (await this.managers()).filter((pid) => pid !== this.leader);
+    const followerTurnsMs = await Promise.all(followers.map(longestTurnMs));
     return {
       seconds,
       processorSeconds:
         ((await processorMs([this.leader])) - (spentMs[managers.indexOf(this.leader)] ?? 0)) / 1_000,
       longestTurnMs: await longestTurnMs(this.leader),
+      followerTurnMs: followers.length > 0 ? Math.max(...followerTurnsMs) : undefined,
       mebibytes: (await memoryOf(this.leader)).rssKib / 1024,
       peakMebibytes: (await peakKib(this.leader)) / 1024,
       lostSessions: lost() - lostBefore,
@@ -358,6 +363,10 @@ export class PlayedCluster {
       await this.lab.joinManager(first, 'h1', engine, host).finally(() => engine.close());
     }
     first.close();
+  }
+
+  private managers(): Promise<number[]> {
+    return Promise.all(this.hosts.map((host) => this.managerOf(host)));
   }
 
   private async managerOf(host: string): Promise<number> {
