@@ -1,11 +1,13 @@
 // The dispatcher holds the sessions of all agents at the leader. It opens and ends them, and passes each message to one of
 // its parts. `distribution` tells sessions what changed, `liveness` knows which nodes are silent, and the writers commit.
 // It decides nothing about tasks.
+import { inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Node } from '../../shared/model/node.ts';
 import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../shared/protocol/dispatcher.ts';
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -115,17 +117,25 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       }),
     };
     const nodes = [...store.view.all('node')];
-    const graceMs = (MISSED_PERIODS + unansweredBeats(nodes.length)) * this.periodMs();
-    for (const node of nodes) {
-      if (node.status.state === 'down') {
-        orphans.watch(node.id, node.meta.updatedAt);
-      } else if (node.status.state !== 'disconnected' && node.description !== undefined) {
-        awaited.expect(node, graceMs);
-      }
-    }
+    const watched = inSlices(clock, this.watchAbsent(nodes, this.leaderState));
     const ready = nodes.filter(({ status }) => status.state === 'ready').map(({ id }) => id);
     await writeUnknown(store, ready).catch((error: unknown) => {
       log.warn({ error: errorMessage(error) }, 'nodes could not be marked as unknown');
+    });
+    await watched;
+  }
+
+  /** Between two slices, a node may register or be removed, and the leadership may end. */
+  private watchAbsent(nodes: readonly Node[], leaderState: LeaderState): Sliced<void> {
+    const graceMs = (MISSED_PERIODS + unansweredBeats(nodes.length)) * this.periodMs();
+    return visited(nodes, ({ id }) => {
+      const isAbsent = this.leaderState === leaderState && !this.liveness.isExpected(id);
+      const node = isAbsent ? this.store.view.get('node', id) : undefined;
+      if (node?.status.state === 'down') {
+        leaderState.orphans.watch(id, node.meta.updatedAt);
+      } else if (node?.description !== undefined && node.status.state !== 'disconnected') {
+        leaderState.awaited.expect(node, graceMs);
+      }
     });
   }
 

@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 import { description, placed, setUpCluster, TestAgent } from '../../test/support/dispatcher_agent.ts';
+import { node } from '../../test/support/objects.ts';
+import { settle } from '../../test/support/virtual_clock.ts';
 
 const NODES = 200;
 const isAssignments = ({ kind }: { readonly kind: string }) => kind === 'assignments';
@@ -93,4 +95,45 @@ it('a new leader marks nodes as unknown although their descriptions exceed one e
   }
   await newDispatcher().start();
   expect(new Set(Array.from(view.all('node'), ({ status }) => status.state))).toEqual(new Set(['unknown']));
+});
+
+/** A new leader that has given deadlines only to the first nodes. */
+async function halfStarted() {
+  const { dispatcher, newDispatcher, write, clock } = await setUpCluster(0);
+  await dispatcher.stop();
+  for (let number = 100; number < 400; number += 1) {
+    const status = { state: 'unknown', message: '', address: `host ${number}` } as const;
+    await write((tx) => tx.create('node', node({ id: `n${number}`, description, status })));
+  }
+  const probed = new Set<string>();
+  const next = newDispatcher(async (address) => {
+    probed.add(address);
+    return false;
+  });
+  clock.sliceMs = 0;
+  const started = next.start().then(() => 'started');
+  expect(await Promise.race([started, settle()])).toBeUndefined();
+  return { next, clock, probed };
+}
+
+it('a new leader sets deadlines in slices, and a node that registers meanwhile keeps its own', async () => {
+  const { next, clock, probed } = await halfStarted();
+  const restarting = new TestAgent(next, 'n399');
+  restarting.say({
+    kind: 'register',
+    description,
+    vtepAddress: '10.99.0.1',
+    address: '',
+    takesRevisions: true,
+  });
+  await settle();
+  restarting.cut();
+  await clock.advance(10_000);
+  expect([...probed].sort()).toEqual(Array.from({ length: 299 }, (_, at) => `host ${100 + at}`));
+});
+
+it('a leader that stops while it sets deadlines leaves no timer', async () => {
+  const { next, clock } = await halfStarted();
+  await Promise.all([next.stop(), clock.advance(100)]);
+  expect(clock.timers).toBe(0);
 });
