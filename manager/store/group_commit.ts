@@ -124,7 +124,8 @@ export class GroupCommit {
   }
 
   private runAfterPause(): void {
-    const pause = pauseOf(this.clock);
+    // Carried transactions have run already. In a pause, another leader could change what they read.
+    const pause = this.carried.length > 0 ? undefined : pauseOf(this.clock);
     if (pause === undefined) {
       this.asked = false;
       this.run();
