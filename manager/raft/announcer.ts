@@ -20,6 +20,10 @@ export class Announcer {
    */
   private reportedActive: readonly number[] | undefined;
 
+  hasReported(term: number): boolean {
+    return this.reportedTerm === term;
+  }
+
   onLeadership(listener: LeadershipListener): () => void {
     this.leadershipListeners.add(listener);
     return () => this.leadershipListeners.delete(listener);

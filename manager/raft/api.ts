@@ -39,7 +39,7 @@ export interface RaftNode extends Startable {
   /**
    * Resolves with the index when the entry is committed and applied here. Rejects with `not-leader` or
    * `proposal-dropped`. Proposals enter the log in the order of the calls, in one term. If one is lost, those
-   * behind it that are not in the log yet are lost too.
+   * behind it that are not in the log yet are lost too. A leader takes none before it reports `leader: true`.
    * @param basis what `basis()` returned when the first proposal was made on which this one builds. If a proposal
    * failed since, this one rejects with `earlier-unconfirmed` and nothing is done.
    */

@@ -31,6 +31,7 @@ describe('a group of consensus nodes', () => {
     expect(told).toEqual(['true 1', 'false 1']);
     const again = await cluster.bootstrap();
     await until('replay', () => again.machine.items.length === 2);
+    await again.node.readBarrier();
     await again.node.propose(text('c'));
     expect(again.machine.items).toEqual(['a', 'b', 'c']);
   });
@@ -51,6 +52,23 @@ describe('a group of consensus nodes', () => {
     const back = await cluster.start(1, { kind: 'bootstrap', member: cluster.member(1) });
     await until('the old leader', () => back.machine.items.length === 4);
     expect(back.machine.items).toEqual(three.machine.items);
+  });
+
+  it('takes no proposal on a new leader that has not applied the earlier terms yet', async () => {
+    const [one, two] = await cluster.three();
+    const early = new Promise((resolve) => {
+      const stop = two.node.onStatus(({ role }) => {
+        if (role === 'leader') {
+          stop();
+          resolve(two.node.propose(text('early')).catch((error: unknown) => error));
+        }
+      });
+    });
+    await one.node.transferLeadership(2);
+    expect(await early).toMatchObject({ code: 'not-leader' });
+    await two.node.readBarrier();
+    await two.node.propose(text('in time'));
+    expect(two.machine.items).toEqual(['in time']);
   });
 
   it('sends a snapshot to a member that was away for long', async () => {
@@ -78,6 +96,7 @@ describe('a group of consensus nodes', () => {
     expect(one.node.status().members.map((member) => member.raftId)).toEqual([1, 2]);
     await expect(one.node.removeMember(1)).rejects.toMatchObject({ code: 'not-leader' });
     await until('2 leads', () => two.node.status().role === 'leader');
+    await two.node.readBarrier();
     await two.node.propose(text('y'));
     await two.node.updateMemberAddress(1, '10.9.9.9:2377');
     expect(two.node.status().members[0]?.address).toBe('10.9.9.9:2377');
@@ -101,6 +120,7 @@ describe('a group of consensus nodes', () => {
     await lost;
     await expect(one.node.readBarrier(AbortSignal.timeout(100))).rejects.toThrow();
     const next = [two, three].find(({ node }) => node.status().role === 'leader');
+    await next?.node.readBarrier();
     await next?.node.propose(text('next'));
     cluster.net.heal();
     await until('one history', () => one.machine.items.includes('next'));
@@ -119,6 +139,7 @@ describe('a group of consensus nodes', () => {
       { forceNewCluster: true },
     );
     await until('leading alone', () => alone.node.status().role === 'leader');
+    await alone.node.readBarrier();
     await alone.node.propose(text('b'));
     expect(alone.machine.items).toEqual(['a', 'b']);
     const { raftId, members } = alone.node.status();
@@ -137,6 +158,7 @@ describe('a group of consensus nodes', () => {
     const first = { kind: 'bootstrap', member: cluster.member(1) } as const;
     const alone = await cluster.start(1, first, { forceNewCluster: true });
     await until('leading alone', () => alone.node.status().role === 'leader');
+    await alone.node.readBarrier();
     await alone.node.propose(text('alone'));
     const leads = ({ node }: TestNode): boolean => node.status().role === 'leader';
     const leader = async () => {
@@ -149,6 +171,7 @@ describe('a group of consensus nodes', () => {
     for (let term = 0; term <= alone.node.status().term; term = (await leader())?.status().term ?? 0) {
       await (await leader())?.transferLeadership();
     }
+    await (await leader())?.readBarrier();
     await (await leader())?.propose(text('together'));
     await alone.node.propose(text('b'));
     expect(alone.machine.items).toEqual(['a', 'alone', 'b']);

@@ -216,7 +216,11 @@ export class ConsensusNode implements RaftNode {
     if (data.length > MAX_PROPOSAL_BYTES) {
       return entryTooLarge(data.length, MAX_PROPOSAL_BYTES);
     }
-    return this.core.isLeader() ? undefined : notLeader(this.leaderMember());
+    if (!this.core.isLeader()) {
+      return notLeader(this.leaderMember());
+    }
+    // A new leader first applies the entries of earlier terms. A change that was computed without them could undo them.
+    return this.announcer.hasReported(this.core.status().term) ? undefined : notLeader(undefined);
   }
 
   readBarrier(signal?: AbortSignal): Promise<void> {

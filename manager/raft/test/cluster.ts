@@ -124,6 +124,7 @@ export class TestCluster {
     if (found === undefined) {
       throw new Error('no leader');
     }
+    await found.node.readBarrier();
     return found;
   }
 
