@@ -1,17 +1,17 @@
 // Seconds from `service create --replicas N` to N running on one node, for skein and for Debian's dockerd
 // in the same run, by the same client over each one's API; and what memory each holds. Build, then as root:
 // node dist/bench/converge.js [--replicas 3,20,100] [--rounds N] [--only skein|dockerd] [--endpoint-mode dnsrr|vip]
-//   [--beside OTHER/bin/skeind] [--format json]
-import { spawn } from 'node:child_process';
-import { access, mkdtemp, rm } from 'node:fs/promises';
+//   [--beside COMMIT|SKEIND] [--format json]
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { errorMessage } from '../shared/errors.ts';
-import { type Contender, IMAGE, importWebImage, PROJECT, say, webArchive } from './contender.ts';
+import { type Contender, IMAGE, importWebImage, say, webArchive } from './contender.ts';
 import { Dockerd, dockerdVersion } from './dockerd.ts';
 import { until } from './engine.ts';
 import { Lab, labOptions, SkeinHost } from './lab.ts';
 import { mebibytes, median, seconds, table } from './numbers.ts';
 import { readOptions } from './options.ts';
+import { OTHER_BUILD, otherSkeind } from './other_build.ts';
 import { memoryOf, processorMs, sumMemory } from './processes.ts';
 
 const NETWORK = 'skein-bench';
@@ -26,8 +26,6 @@ const SETTLE_MS = 3_000;
 const IDLE_MS = 10_000;
 /** Daemons that use no more processor time than this have finished their work. */
 const QUIET = { windowMs: 2_000, processorMs: 40 } as const;
-const VERSION_RUNS = 9;
-const OTHER_BUILD = 'other build';
 /** Its hosts must not have the addresses of the first lab. */
 const OTHER_SUBNET = '10.96.1';
 
@@ -172,27 +170,6 @@ function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
-/** Milliseconds of one `skein --version`, or undefined where the command is not built. */
-async function versionTime(): Promise<number | undefined> {
-  const skein = `${PROJECT}/bin/skein`;
-  try {
-    await access(skein);
-  } catch {
-    return undefined;
-  }
-  const samples: number[] = [];
-  for (let turn = 0; turn < VERSION_RUNS; turn += 1) {
-    const started = performance.now();
-    const child = spawn(skein, ['--version'], { stdio: 'ignore' });
-    const code = await new Promise((resolve) => child.once('exit', resolve));
-    if (code !== 0) {
-      return undefined;
-    }
-    samples.push(performance.now() - started);
-  }
-  return median(samples);
-}
-
 async function measure(contenders: readonly Contender[], { replicas, rounds, endpointMode }: Settings) {
   const samples: Sample[] = [];
   const memory = new Map<string, MemoryFigures>();
@@ -303,7 +280,7 @@ async function main(): Promise<void> {
   const version = wanted.only === 'skein' ? undefined : await dockerdVersion();
   const contenders: Contender[] = [
     ...(wanted.only === 'dockerd' ? [] : [new SkeinHost(lab)]),
-    ...(wanted.beside === undefined ? [] : [otherBuild(lab, wanted.beside)]),
+    ...(wanted.beside === undefined ? [] : [otherBuild(lab, await otherSkeind(wanted.beside))]),
     ...(version === undefined ? [] : [new Dockerd(lab.options.name)]),
   ];
   const directory = await mkdtemp(`${tmpdir()}/skein-bench-`);
@@ -328,13 +305,11 @@ async function main(): Promise<void> {
       });
     }
     const { samples, memory } = await measure(contenders, wanted);
-    const versionMs = await versionTime();
     const { rows, converging } = report(samples, memory, wanted.replicas);
-    rows.push(['skein --version', versionMs === undefined ? '-' : `${versionMs.toFixed(0)} ms`, '', '']);
     const tables = `${table(rows)}\n\n${startCosts(samples, contenders, Math.max(...wanted.replicas))}`;
     process.stdout.write(
       wanted.json
-        ? `${JSON.stringify({ dockerd: version, rounds: wanted.rounds, converging, memory, versionMs, samples })}\n`
+        ? `${JSON.stringify({ dockerd: version, rounds: wanted.rounds, converging, memory, samples })}\n`
         : `Median of ${wanted.rounds} rounds; dockerd ${version ?? 'not installed'}; ratio: how often skein goes into it.\n\n${tables}\n`,
     );
   } finally {

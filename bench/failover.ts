@@ -1,15 +1,17 @@
 // What the loss of a host costs a lab of three managers, the leader's host and another's: until new connections to the
 // service's replicas fail no more on any of the others, until the others name a new leader, and until all replicas run
 // on them. Build, then as root: node dist/bench/failover.js [--rounds N] [--leader-only]
-//   [--health-interval SECONDS] [--format json]
+//   [--health-interval SECONDS] [--beside COMMIT|SKEIND] [--format json]
 import { say } from './contender.ts';
 import { until } from './engine.ts';
+import { type LabOptions, labOptions } from './lab.ts';
 import { median, seconds, table, worst } from './numbers.ts';
 import { ProcessorWait } from './processes.ts';
 import { HOSTS, type Host, ThreeManagers } from './three_managers.ts';
 import { endWatches } from './watch.ts';
 import { HEALTH_SECONDS, WebService } from './web_service.ts';
 import { readOptions } from './options.ts';
+import { OTHER_BUILD, otherSkeind } from './other_build.ts';
 
 /** Two on each host. */
 const REPLICAS = 6;
@@ -47,10 +49,19 @@ const GAUGES = [
   [`all ${REPLICAS} replicas on the others`, 'wholeMs'],
 ] as const;
 
-const cluster = new ThreeManagers();
+const { values } = readOptions({
+  options: {
+    rounds: { type: 'string', default: '5' },
+    'leader-only': { type: 'boolean', default: false },
+    'health-interval': { type: 'string', default: String(HEALTH_SECONDS) },
+    beside: { type: 'string' },
+    format: { type: 'string', default: 'table' },
+  },
+});
+const victims = VICTIMS.slice(0, values['leader-only'] ? 1 : undefined);
 
 /** The host dies, is watched from the others, and comes back. */
-async function lose(victim: Victim, web: WebService): Promise<Loss> {
+async function lose(cluster: ThreeManagers, victim: Victim, web: WebService): Promise<Loss> {
   await spread(web);
   const nodes = await cluster.nodes();
   const lost = nodes.find(
@@ -67,7 +78,7 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
   await cluster.lab.unplug(lost.Description.Hostname);
   // A dead host checks the health of no replica.
   const stopping = cluster.lab.command('stop', lost.Description.Hostname, '--hard');
-  const leaderMs = await whenLed([one, other], lost.ID);
+  const leaderMs = await whenLed(cluster, [one, other], lost.ID);
   const wholeMs = await whenWhole(web, one, lost.ID);
   await pause(Math.max(0, lostAt + WATCHED_MS - Date.now()));
   const failedAt = worst(watches.map((watch) => watch.failed));
@@ -88,7 +99,7 @@ async function lose(victim: Victim, web: WebService): Promise<Loss> {
   return loss;
 }
 
-async function whenLed(hosts: readonly Host[], lost: string): Promise<number> {
+async function whenLed(cluster: ThreeManagers, hosts: readonly Host[], lost: string): Promise<number> {
   const isLed = async (host: Host) =>
     (await cluster.nodes(host)).some(
       ({ ID, ManagerStatus }) => ID !== lost && ManagerStatus?.Leader === true,
@@ -119,44 +130,44 @@ function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
-function report(losses: readonly Loss[]): string {
-  const rows = [...new Set(losses.map(({ victim }) => victim))].flatMap((victim) =>
-    GAUGES.map(([what, gauge]) => {
-      const values = losses.filter((loss) => loss.victim === victim).map((loss) => loss[gauge]);
-      return [
-        `${victim} lost, ${what}`,
-        seconds(median(values)),
-        seconds(worst(values)),
-        String(values.length),
-      ];
-    }),
-  );
-  return table([['', 'median', 'worst', 'samples'], ...rows]);
-}
-
-async function main(): Promise<void> {
-  const { values } = readOptions({
-    options: {
-      rounds: { type: 'string', default: '5' },
-      'leader-only': { type: 'boolean', default: false },
-      'health-interval': { type: 'string', default: String(HEALTH_SECONDS) },
-      format: { type: 'string', default: 'table' },
-    },
+function report(own: readonly Loss[], other: readonly Loss[]): string {
+  const builds = other.length === 0 ? [own] : [own, other];
+  const head = ['median', 'worst', ...(other.length === 0 ? [] : [OTHER_BUILD, 'worst'])];
+  const tables = victims.map((victim) => {
+    const rows = GAUGES.map(([what, gauge]) => [
+      what,
+      ...builds.flatMap((losses) => {
+        const times = losses.filter((loss) => loss.victim === victim).map((loss) => loss[gauge]);
+        return [seconds(median(times)), seconds(worst(times))];
+      }),
+    ]);
+    return table([[`${victim} lost, rounds: ${values.rounds}`, ...head], ...rows]);
   });
-  const victims = VICTIMS.slice(0, values['leader-only'] ? 1 : undefined);
-  const web = await WebService.create(cluster, Number(values['health-interval']));
-  const losses: Loss[] = [];
-  for (let round = 1; round <= Number(values.rounds); round += 1) {
-    for (const victim of victims) {
-      const loss = await lose(victim, web);
-      losses.push(loss);
-      const times = GAUGES.map(([what, gauge]) => `${what} ${seconds(loss[gauge])}`);
-      say(
-        `${victim} lost: ${times.join(', ')}; waited ${loss.wait.toFixed(1)} times as long for a processor as it had one`,
-      );
-    }
-  }
-  process.stdout.write(`${values.format === 'json' ? JSON.stringify(losses) : report(losses)}\n`);
+  return tables.join('\n\n');
 }
 
-cluster.run('failover', main);
+function measure(options: LabOptions): Promise<readonly Loss[]> {
+  const cluster = new ThreeManagers(options);
+  return cluster.run(async () => {
+    const web = await WebService.create(cluster, Number(values['health-interval']));
+    const losses: Loss[] = [];
+    for (let round = 1; round <= Number(values.rounds); round += 1) {
+      for (const victim of victims) {
+        const loss = await lose(cluster, victim, web);
+        losses.push(loss);
+        const times = GAUGES.map(([what, gauge]) => `${what} ${seconds(loss[gauge])}`);
+        say(
+          `${victim} lost: ${times.join(', ')}; waited ${loss.wait.toFixed(1)} times as long for a processor as it had one`,
+        );
+      }
+    }
+    return losses;
+  });
+}
+
+const program = values.beside === undefined ? undefined : await otherSkeind(values.beside);
+const own = await measure(labOptions());
+const other = program === undefined ? [] : await measure({ ...labOptions(), program });
+const all = [...own, ...other.map((loss) => ({ ...loss, build: values.beside }))];
+process.stdout.write(`${values.format === 'json' ? JSON.stringify(all) : report(own, other)}\n`);
+process.exit();

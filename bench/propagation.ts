@@ -75,13 +75,14 @@ function report(healthyMs: readonly number[], deadMs: readonly number[], json: b
   process.stdout.write(`${table(rows)}\n`);
 }
 
+const { values } = readOptions({
+  options: {
+    samples: { type: 'string', default: '20' },
+    format: { type: 'string', default: 'table' },
+  },
+});
+
 async function main(): Promise<void> {
-  const { values } = readOptions({
-    options: {
-      samples: { type: 'string', default: '20' },
-      format: { type: 'string', default: 'table' },
-    },
-  });
   const web = await WebService.create(cluster);
   const watches = await web.watch();
   const healthy: number[] = [];
@@ -94,4 +95,5 @@ async function main(): Promise<void> {
   report(healthy, dead, values.format === 'json');
 }
 
-cluster.run('propagation', main);
+await cluster.run(main);
+process.exit();

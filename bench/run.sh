@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds if need be and runs one bench: ./bench/run.sh any_node|build|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]
+# Builds if need be and runs one bench: ./bench/run.sh any_node|build|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]
 # The machine should be idle; figures of a busy one say little, ratios of the same run a little more.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-name=${1:?usage: bench/run.sh any_node|build|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]}
+name=${1:?usage: bench/run.sh any_node|build|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]}
 shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh --dev >&2
@@ -11,11 +11,13 @@ case $name in build | containers | converge | net | pull) ./deploy/dockerd.sh ;;
 tools=
 case $name in
   build) tools=mmdebstrap ;;
+  command) tools=docker ;;
   raft) tools=etcd ;;
   net) tools='iperf3 wrk sockperf' ;;
   pull | image_travel) tools=docker-registry ;;
 esac
+package_of() { case $1 in etcd) echo etcd-server ;; docker) echo docker.io ;; *) echo "$1" ;; esac; }
 for tool in $tools; do
-  command -v "$tool" >/dev/null || { echo "bench: $tool is missing: apt-get install ${tool/etcd/etcd-server}" >&2; exit 1; }
+  command -v "$tool" >/dev/null || { echo "bench: $tool is missing: apt-get install $(package_of "$tool")" >&2; exit 1; }
 done
 exec node "dist/bench/$name.js" "$@"

@@ -1,12 +1,13 @@
 // What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
-//   [--change] [--trouble] [--env-bytes 0] [--beside OTHER/bin/skeind] [--format json]
+//   [--change] [--trouble] [--env-bytes 0] [--beside COMMIT|SKEIND] [--format json]
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
 import { table } from './numbers.ts';
 import { type Cost, PlayedCluster } from './scale/played_cluster.ts';
 import { readOptions } from './options.ts';
+import { OTHER_BUILD, otherSkeind } from './other_build.ts';
 
 const HEAD = [
   '',
@@ -98,14 +99,17 @@ function rowOf({ what, seconds, processorSeconds, ...cost }: Cost & { readonly w
 }
 
 const costs: (Cost & { readonly what: string })[] = [];
-for (const program of [undefined, ...(values.beside === undefined ? [] : [values.beside])]) {
+for (const program of [
+  undefined,
+  ...(values.beside === undefined ? [] : [await otherSkeind(values.beside)]),
+]) {
   const cluster = new PlayedCluster(Number(values.managers));
   const end = () => void cluster.stop().finally(() => process.exit(1));
   process.once('SIGINT', end).once('SIGTERM', end);
   try {
     await cluster.start(Number(values.nodes), program);
     for (const [name, step] of steps(cluster)) {
-      const what = program === undefined ? name : `other build: ${name}`;
+      const what = program === undefined ? name : `${OTHER_BUILD}: ${name}`;
       say(what);
       costs.push({ what, ...(await cluster.cost(step)) });
     }

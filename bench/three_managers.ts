@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { importWebImage, say, webArchive } from './contender.ts';
 import { Engine, type NodeJson, until } from './engine.ts';
-import { Lab, labOptions } from './lab.ts';
+import { Lab, type LabOptions, labOptions } from './lab.ts';
 import { endWatches } from './watch.ts';
 
 export const HOSTS = ['h1', 'h2', 'h3'] as const;
@@ -13,10 +13,13 @@ export const NETWORK = 'skein-bench';
 const READY_LIMIT_MS = 90_000;
 
 export class ThreeManagers {
-  readonly lab = new Lab(labOptions());
-  private readonly engines = new Map<Host, Engine>(
-    HOSTS.map((host) => [host, new Engine(this.lab.socket(host))]),
-  );
+  readonly lab: Lab;
+  private readonly engines: ReadonlyMap<Host, Engine>;
+
+  constructor(options: LabOptions = labOptions()) {
+    this.lab = new Lab(options);
+    this.engines = new Map(HOSTS.map((host) => [host, new Engine(this.lab.socket(host))]));
+  }
 
   engine(host: Host = 'h1'): Engine {
     const engine = this.engines.get(host);
@@ -40,27 +43,17 @@ export class ThreeManagers {
     });
   }
 
-  /** Raises the lab, measures, and ends the lab whatever happens; then the process ends. */
-  run(name: string, measure: () => Promise<void>): void {
-    this.raisedFor(measure).then(
-      () => process.exit(0),
-      (error: unknown) => {
-        say(`${name}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
-        process.exit(1);
-      },
-    );
-  }
-
-  private async raisedFor(measure: () => Promise<void>): Promise<void> {
+  /** Raises the lab, measures, and ends the lab whatever happens. */
+  async run<T>(measure: () => Promise<T>): Promise<T> {
     const directory = await mkdtemp(`${tmpdir()}/skein-bench-`);
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-      process.once(signal, () => void this.clear(directory).finally(() => process.exit(1)));
-    }
+    const end = () => void this.clear(directory).finally(() => process.exit(1));
+    process.once('SIGINT', end).once('SIGTERM', end);
     try {
       await this.raise(directory);
-      await measure();
+      return await measure();
     } finally {
       await this.clear(directory);
+      process.off('SIGINT', end).off('SIGTERM', end);
     }
   }
 
