@@ -42,6 +42,8 @@ export class NetworkStateCache {
   private contested = true;
   private frame = '';
   private peers = new PeerCache();
+  /** How often the pieces balance each address. Another service may take an address over. */
+  private readonly uses = new Map<string, number>();
 
   /** The work must be run to its end before the next call. */
   *next(input: NetworkInput): Sliced<DesiredStep> {
@@ -56,13 +58,9 @@ export class NetworkStateCache {
     const peers = yield* this.peers.next(input);
     this.pieces = this.collect(input, isFramed ? before : new Map(), peers.nodeIds);
     const pieces = Array.from(this.pieces.values(), ({ piece }) => piece);
+    const [old, fresh] = [missingPieces(before, this.pieces), missingPieces(this.pieces, before)];
+    const { gone, balanced } = this.recount(old, fresh);
     const balance = desiredBalance(input, pieces, this.peers.origins);
-    const [old, fresh] = changedPieces(before, this.pieces);
-    const balanced = new Set(fresh.flatMap(balancedAddresses));
-    const left = new Set(old.flatMap(balancedAddresses).filter((address) => !balanced.has(address)));
-    // Another service may have taken over the address. This costs time, so it is checked only if an endpoint went.
-    const held = new Set(left.size === 0 ? [] : pieces.flatMap(balancedAddresses));
-    const gone = [...left].filter((address) => !held.has(address));
     const touched = this.contested
       ? undefined
       : yield* this.advance([...peers.old, ...old.map(objectsOf)], [...peers.fresh, ...fresh.map(objectsOf)]);
@@ -71,6 +69,27 @@ export class NetworkStateCache {
       yield* this.rebuild([own, ...this.peers.all(), ...others]);
     }
     return { desired: { state: this.state, balance }, touched, gone, balanced };
+  }
+
+  private recount(
+    old: readonly DesiredPiece[],
+    fresh: readonly DesiredPiece[],
+  ): Pick<DesiredStep, 'gone' | 'balanced'> {
+    const balanced = fresh.flatMap(balancedAddresses);
+    for (const address of balanced) {
+      this.uses.set(address, (this.uses.get(address) ?? 0) + 1);
+    }
+    const gone: string[] = [];
+    for (const address of old.flatMap(balancedAddresses)) {
+      const left = (this.uses.get(address) ?? 0) - 1;
+      if (left > 0) {
+        this.uses.set(address, left);
+      } else {
+        this.uses.delete(address);
+        gone.push(address);
+      }
+    }
+    return { gone, balanced: new Set(balanced) };
   }
 
   /** The present pieces, in order of precedence. Pieces whose source and peers did not change are reused. */
@@ -146,13 +165,18 @@ function frameOf({ view, identity, transfer, mtu, uplinkMtu }: NetworkInput): st
   return JSON.stringify([vni, subnets, ingress, identity, transfer, mtu, uplinkMtu]);
 }
 
-function changedPieces(
-  before: ReadonlyMap<string, Remembered>,
-  now: ReadonlyMap<string, Remembered>,
-): readonly [old: readonly DesiredPiece[], fresh: readonly DesiredPiece[]] {
-  const old = [...before].filter(([key, held]) => now.get(key) !== held).map(([, { piece }]) => piece);
-  const fresh = [...now].filter(([key, held]) => before.get(key) !== held).map(([, { piece }]) => piece);
-  return [old, fresh];
+/** The pieces of `these` that `others` lacks. */
+function missingPieces(
+  these: ReadonlyMap<string, Remembered>,
+  others: ReadonlyMap<string, Remembered>,
+): DesiredPiece[] {
+  const missing: DesiredPiece[] = [];
+  for (const [key, held] of these) {
+    if (others.get(key) !== held) {
+      missing.push(held.piece);
+    }
+  }
+  return missing;
 }
 
 /** Of both families. */
