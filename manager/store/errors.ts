@@ -50,6 +50,16 @@ export function droppedWithGroup(): SkeinError {
   );
 }
 
+/** `stale-state`: the transaction found nothing to change, but this manager lacked newer entries. Retry. */
+export function staleState(): SkeinError {
+  return new SkeinError(
+    'unavailable',
+    'stale-state',
+    'the change was not made, because this manager was behind the others: try again',
+    { retryable: true },
+  );
+}
+
 /** `store-busy`: too many transactions wait for the quorum. Retry later. */
 export function storeBusy(waiting: number): SkeinError {
   return new SkeinError(

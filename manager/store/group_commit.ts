@@ -6,7 +6,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { assert, SkeinError } from '../../shared/errors.ts';
 import { MAX_ENTRY_BYTES, type WriteTransaction } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
-import { droppedWithGroup, notEncodable, storeBusy, transactionTooLarge } from './errors.ts';
+import { droppedWithGroup, notEncodable, staleState, storeBusy, transactionTooLarge } from './errors.ts';
 import { estimateChange } from './estimate.ts';
 import { type Executed, type Group, hasRoom, type Settled, toChanges, type Waiting } from './group.ts';
 import { Overlay } from './overlay.ts';
@@ -33,8 +33,8 @@ export interface Proposer {
    */
   basis(): number;
   /**
-   * Resolves when a majority has confirmed that this member led all the time. A transaction that changed nothing
-   * has no entry to prove that, so it is answered after this. Absent when no other member could lead.
+   * Resolves when this member has applied everything that was committed before the call, even if it no longer leads.
+   * A transaction that changed nothing has no entry, so it is answered after this. Absent when no other member could lead.
    */
   readBarrier?(): Promise<void>;
 }
@@ -67,6 +67,8 @@ export class GroupCommit {
   private asked = false;
   /** Gives versions to objects that are written but not committed. Each is unique and never equals a raft index. */
   private provisionalVersion = 0;
+  /** Counts the changes of the state that came from no group on its way, such as the entries of another leader. */
+  private outsideChanges = 0;
 
   constructor(dependencies: {
     readonly proposer: Proposer;
@@ -109,7 +111,15 @@ export class GroupCommit {
 
   /** Call this when the state has this entry, before anything else runs. */
   applied(data: Uint8Array): void {
+    if (this.pipeline.find(data) === undefined) {
+      this.outsideChanges += 1;
+    }
     this.pipeline.applied(data);
+  }
+
+  /** Call this when a snapshot has replaced the state. */
+  restored(): void {
+    this.outsideChanges += 1;
   }
 
   /**
@@ -148,10 +158,12 @@ export class GroupCommit {
       if (group.executed.length > 0) {
         void this.commit(group, overlay);
       } else if (below !== undefined) {
-        below.group.settled.push(...group.settled);
-      } else if (group.settled.length > 0) {
-        // These ran on the applied state, and no other group depends on them.
-        void this.confirm(group);
+        // The group below proves nothing, because a majority may have taken it before these calls began.
+        below.group.settled.push(...this.confirmed(group.settled));
+      } else {
+        for (const { settle } of this.confirmed(group.settled)) {
+          settle();
+        }
       }
       if (slice.isOver) {
         break;
@@ -183,20 +195,25 @@ export class GroupCommit {
     this.ask();
   }
 
-  /**
-   * Answers transactions that changed nothing, when it is certain that they saw the newest state. Never rejects.
-   */
-  private async confirm(group: Group): Promise<void> {
-    try {
-      await this.proposer.readBarrier?.();
-    } catch (error) {
-      for (const { caller } of group.settled) {
-        caller.reject(error);
-      }
-      return;
+  /** Delays the answers of transactions that changed nothing, until it is certain that they saw the newest state. */
+  private confirmed(settled: readonly Settled[]): readonly Settled[] {
+    if (settled.length === 0) {
+      return settled;
     }
-    for (const { settle } of group.settled) {
-      settle();
+    const proof = this.proveNewest();
+    // Nobody awaits the proof if the group below is lost.
+    proof.catch(() => undefined);
+    return settled.map(({ caller, settle }) => ({
+      caller,
+      settle: () => void proof.then(settle, caller.reject),
+    }));
+  }
+
+  private async proveNewest(): Promise<void> {
+    const seen = this.outsideChanges;
+    await this.proposer.readBarrier?.();
+    if (this.outsideChanges !== seen) {
+      throw staleState();
     }
   }
 

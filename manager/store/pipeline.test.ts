@@ -13,7 +13,7 @@ function never(): never {
 }
 
 /** A store whose entries are applied or lost as the test says, and a log of events. */
-function station(defer?: (callback: () => void) => void) {
+function station(defer?: (callback: () => void) => void, readBarrier = () => Promise.resolve()) {
   const log: string[] = [];
   const proposals: { readonly data: Uint8Array; settle: (fate: 'applied' | SkeinError) => void }[] = [];
   let index = 0;
@@ -24,6 +24,7 @@ function station(defer?: (callback: () => void) => void) {
     codec: jsonCodec,
     proposer: {
       basis: () => lost,
+      readBarrier,
       propose: (data, basis) =>
         new Promise((resolve, reject) => {
           log.push(`proposed on ${basis}`);
@@ -106,6 +107,14 @@ describe('groups on their way', () => {
       'commit 2',
       'b: 2 services',
     ]);
+  });
+
+  test('a later transaction without changes needs its own proof that this member leads', async () => {
+    const { log, write, create, settle } = station(undefined, () => Promise.reject(dropped()));
+    await create('a');
+    await write('count', (tx) => `${tx.count('service')} services`);
+    await settle(0);
+    expect(log.slice(-2)).toEqual(['a: done', 'count: proposal-dropped']);
   });
 
   test('a fifth group waits until one is applied', async () => {

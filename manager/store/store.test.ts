@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { jsonCodec } from '../../test/support/json_codec.ts';
@@ -102,6 +103,15 @@ describe('a transaction that changes nothing', () => {
     barriers[0]?.confirm();
     await answer;
     expect(told).toEqual([0]);
+  });
+
+  test('fails when a snapshot replaces the state on which it ran', async () => {
+    const { store, barriers } = watchedStore();
+    const answer = store.update((tx) => tx.count('service'));
+    await settled();
+    await store.restore(5, Readable.from(store.snapshot()));
+    barriers[0]?.confirm();
+    await expect(answer).rejects.toMatchObject({ code: 'stale-state' });
   });
 
   test('fails when this member no longer leads', async () => {

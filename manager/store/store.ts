@@ -103,6 +103,7 @@ export class ReplicatedStore implements Store, StateMachine {
     assert(index >= this.appliedIndex, `snapshot ${index} restored over entry ${this.appliedIndex}`);
     this.state.adopt(restored);
     this.appliedIndex = index;
+    this.commits.restored();
     this.inform({ kind: 'restored' });
   }
 

@@ -49,6 +49,7 @@ const CERTAIN: ReadonlySet<string> = new Set([
   'unreachable',
   'raft-starting',
   'store-busy',
+  'stale-state',
   'dropped-with-group',
 ]);
 const CERTAIN_KINDS: ReadonlySet<string> = new Set([
