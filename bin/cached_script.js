@@ -1,4 +1,4 @@
-// Runs a bundle with the code that V8 compiled at the build (deploy/build/warm_command.ts). Another version of Node.js
+// Runs a bundle with the code that V8 compiled at the build (deploy/build/warm_programs.ts). Another version of Node.js
 // ignores that code, and compiles the file as usual.
 'use strict';
 

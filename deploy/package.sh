@@ -34,7 +34,7 @@ find "$home/node_modules" -type f \( -name '*.map' -o -name '*.ts' -o -name '*.m
 sed -i '1s|.*|#!/usr/lib/skein/node --|' "$home/bin/skein"
 sed -i '1s|.*|#!/usr/lib/skein/node|' "$home/bin/skeind"
 chmod 755 "$home/bin/skein" "$home/bin/skeind"
-"$home/node" dist/deploy/build/warm_command.js "$home"
+"$home/node" dist/deploy/build/warm_programs.js "$home"
 version=$("$home/node" -p 'require(process.argv[1]).version' "$home/package.json")
 
 say "units, manual, completion"

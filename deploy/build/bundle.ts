@@ -1,12 +1,11 @@
-// The last step of the build: replaces the entry file of each process in dist by one file with all that it imports. Node
-// then loads skeind in a third of the time, because it does not look for a thousand modules.
+// A step of the build: makes one file of each process in dist, with all that it imports.
+// Node then loads skeind in a third of the time, because it does not look for a thousand modules.
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 
 const DIST = join(import.meta.dirname, '..', '..');
 const ENTRIES = [
-  'daemon/main.js',
   'manager/main.js',
   'worker/build/files/file_process.js',
   'worker/container_files/file_process.js',
@@ -33,6 +32,28 @@ function ownFolders(entry: string): Plugin {
   };
 }
 
+/** Makes one function of a program, for bin/cached_script.js. It then needs neither Node's loader of ES modules nor a parse. */
+async function buildScript(folder: string, options: BuildOptions = {}): Promise<void> {
+  const main = join(DIST, folder, 'main.js');
+  const outfile = join(DIST, folder, 'bundle.js');
+  await build({
+    ...{ entryPoints: [main], outfile, bundle: true },
+    ...{ platform: 'node', format: 'cjs', external: UNBUNDLED, logLevel: 'error' },
+    banner: { js: "(function (require, __dirname) { 'use strict';" },
+    footer: { js: '})' },
+    define: { 'import.meta.dirname': '__dirname' },
+    // A script cannot use `import()`.
+    supported: { 'dynamic-import': false },
+    plugins: [ownFolders(main)],
+    ...options,
+  });
+  // bin/cached_script.js needs pure ASCII. esbuild leaves other letters in regular expressions and in comments.
+  const escaped = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  await writeFile(outfile, (await readFile(outfile, 'utf8')).replace(/[\u0080-\uffff]/g, escaped));
+}
+
+await buildScript('cli', { minifyWhitespace: true, lineLimit: 200 });
+await buildScript('daemon');
 for (const entry of ENTRIES.map((name) => join(DIST, name))) {
   await build({
     ...{ entryPoints: [entry], outfile: entry, allowOverwrite: true, bundle: true },
@@ -41,22 +62,3 @@ for (const entry of ENTRIES.map((name) => join(DIST, name))) {
     plugins: [ownFolders(entry)],
   });
 }
-
-// The command becomes one function, for bin/cached_script.js. It then needs neither Node's loader of ES modules nor a parse.
-const main = join(DIST, 'cli/main.js');
-const command = join(DIST, 'cli/bundle.js');
-await build({
-  ...{ entryPoints: [main], outfile: command, bundle: true },
-  ...{ platform: 'node', format: 'cjs', external: UNBUNDLED, logLevel: 'error' },
-  banner: { js: "(function (require, __dirname) { 'use strict';" },
-  footer: { js: '})' },
-  define: { 'import.meta.dirname': '__dirname' },
-  // A script cannot use `import()`.
-  supported: { 'dynamic-import': false },
-  minifyWhitespace: true,
-  lineLimit: 200,
-  plugins: [ownFolders(main)],
-});
-// bin/cached_script.js needs pure ASCII. esbuild leaves other letters in regular expressions and in comments.
-const escaped = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
-await writeFile(command, (await readFile(command, 'utf8')).replace(/[\u0080-\uffff]/g, escaped));

@@ -20,7 +20,7 @@ const MAY_HOLD = [
   /^(LICENSE|README\.md|package\.json)$/,
   /^bin\/(skein|skeind|node_version\.js|cached_script\.js|package\.json)$/,
   /^dist\/(cli|daemon|manager|shared|worker)\/[\w/.-]+\.js$/,
-  /^dist\/cli\/bundle\.js\.\w+$/,
+  /^dist\/(cli|daemon)\/bundle\.js\.\w+$/,
   /^dist\/ui\/[\w-]+\.(js|css|html|svg|txt)$/,
   /^proto\/\w+\.proto$/,
   /^deploy\/(end-node\.sh|systemd\/skeind\.(service|socket))$/,
@@ -65,7 +65,7 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
       .map((entry) => join(entry.parentPath, entry.name).slice(installed.length + 1))
       .filter((file) => !file.startsWith('node_modules/'));
     expect(files.filter((file) => !MAY_HOLD.some((pattern) => pattern.test(file)))).toEqual([]);
-    expect(files).toContain('dist/daemon/main.js');
+    expect(files).toContain('dist/daemon/bundle.js');
     expect(files).toContain('dist/ui/index.html');
   });
 
