@@ -310,7 +310,7 @@ async function main(): Promise<void> {
     process.stdout.write(
       wanted.json
         ? `${JSON.stringify({ dockerd: version, rounds: wanted.rounds, converging, memory, samples })}\n`
-        : `Median of ${wanted.rounds} rounds; dockerd ${version ?? 'not installed'}; ratio: how often skein goes into it.\n\n${tables}\n`,
+        : `Median of ${wanted.rounds} rounds; dockerd ${version ?? (wanted.only === 'skein' ? 'left out' : 'not installed')}; ratio: how often skein goes into it.\n\n${tables}\n`,
     );
   } finally {
     await clear();
