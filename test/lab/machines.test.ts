@@ -15,9 +15,10 @@ import { hexOf, inNetwork, ipvsOf, rulesOf, shell, shellInNetworkOf } from './su
 import { storageCases } from './support/storage_cases.ts';
 
 const PORT = 8080;
-/** SKEIN_LAB_MACHINES=1 adds about four minutes of tests, for which the usual run has no time. */
+/** SKEIN_LAB_MACHINES=1 adds two managers and more tests, for which the usual run has no time. */
 const isWhole = process.env['SKEIN_LAB_MACHINES'] === '1';
-const cluster = useCluster({ managers: 3 });
+/** Raft needs nothing of this kernel, and each manager keeps half an emulated processor busy. */
+const cluster = useCluster(isWhole ? { managers: 3 } : { managers: 1, workers: 2 });
 
 interface InfoJson {
   readonly DriverStatus: readonly (readonly [string, string])[];
@@ -66,13 +67,14 @@ async function counted(host: Host, id: string, connections: number): Promise<voi
 async function ready(host: Host, from: Host): Promise<void> {
   await eventually(`${host} is ready`, 30_000, async () => {
     const node = await cluster.node(host, from);
-    return node?.Status.State === 'ready' && node.ManagerStatus?.Reachability === 'reachable';
+    const reachability = cluster.managers.includes(host) ? 'reachable' : undefined;
+    return node?.Status.State === 'ready' && node.ManagerStatus?.Reachability === reachability;
   });
 }
 
 describe('a swarm of machines', () => {
-  test('three managers, one of which leads; info names the balancer, the runtime and cgroup v2', async () => {
-    const nodes = await cluster.on('h2').nodes();
+  test('three nodes, one of which leads; info names the balancer, the runtime and cgroup v2', async () => {
+    const nodes = await cluster.on(cluster.managers.at(-1) ?? 'h1').nodes();
     expect(nodes.map((node) => node.Status.State)).toEqual(['ready', 'ready', 'ready']);
     expect(nodes.filter((node) => node.ManagerStatus?.Leader === true)).toHaveLength(1);
     const info = await infoOf('h1');
