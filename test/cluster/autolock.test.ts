@@ -1,6 +1,6 @@
 // Autolock on real daemons. A restarted manager is locked and says so, and its containers keep running. Only the present
 // key unlocks it. No file below a root contains a secret in clear text.
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join as joinPath } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { join, useCluster } from './support/cluster.ts';
@@ -46,8 +46,16 @@ async function found(host: Host, texts: readonly string[]): Promise<readonly str
     Buffer.from(Buffer.from(text).toString('base64')),
   ]);
   const holding: string[] = [];
+  const seen = new Set<string>();
+  // An image has hundreds of hard links to busybox.
+  const readOnce = async (file: string): Promise<Buffer> => {
+    const { dev, ino, nlink } = await stat(file, { bigint: true });
+    const isKnown = nlink > 1 && seen.has(`${dev} ${ino}`);
+    seen.add(`${dev} ${ino}`);
+    return isKnown ? Buffer.alloc(0) : readFile(file);
+  };
   for (const file of await filesBelow(stateOf(host))) {
-    const content = await readFile(file).catch((error: NodeJS.ErrnoException) => {
+    const content = await readOnce(file).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') {
         throw error;
       }
@@ -170,7 +178,7 @@ describe('autolock', () => {
       'curl',
       '-sI',
       '--unix-socket',
-      `/run/${process.env['SKEIN_LAB'] ?? 'skein'}-lab/h2/skein.sock`,
+      socketOf('h2'),
       'http://x/_ping',
     ]);
     expect(stdout).toMatch(/^swarm: locked\r?$/im);

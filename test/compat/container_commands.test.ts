@@ -258,6 +258,7 @@ describe.each(dockerClients())('docker $version', (client) => {
         'create',
         '-d',
         '--no-resolve-image',
+        '--stop-grace-period=1s',
         '--name',
         'tasks',
         '--constraint',

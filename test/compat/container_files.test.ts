@@ -137,6 +137,7 @@ describe.each(dockerClients())('docker $version', (client) => {
       'create',
       '-d',
       '--no-resolve-image',
+      '--stop-grace-period=1s',
       '--name',
       'web',
       'box:1',

@@ -26,6 +26,7 @@ let sent = 0;
 socket.on('message', (data) => {
   const id = data.readUInt16BE(0), good = (data[3] & 15) === 0 && data.readUInt16BE(6) > 0;
   if (good && began.has(id)) { took.push(performance.now() - began.get(id)); began.delete(id); }
+  if (took.length >= rate * seconds) end();
 });
 socket.connect(53, SERVER, () => {
   const start = performance.now();

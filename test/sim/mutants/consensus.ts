@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 428,
+    seed: 431,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {
