@@ -191,6 +191,8 @@ describe('init and join', () => {
 describe('services and updates', () => {
   test('a stale version is refused, and the present one accepted', async () => {
     await cluster.on('h1').createService(service('edited', { replicas: 1 }));
+    // The allocator writes a new service once more, before its task can run.
+    await cluster.whole('edited', 1);
     const first = await cluster.on('h1').service('edited');
     const spec = { ...first.Spec, Labels: { a: '1' } };
     await cluster.on('h1').call('POST', `/services/${first.ID}/update?version=${first.Version.Index}`, spec);
