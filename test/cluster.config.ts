@@ -20,14 +20,53 @@ const LONGER = files([
   'test/compat/compose.test.ts',
   'test/compat/build_judge.test.ts',
 );
+/** These mostly wait and measure no speed. So two run at a time, each on a lab of its own. */
+const PAIRED = files([
+  'attachable',
+  'autolock',
+  'backup',
+  'backup_locked',
+  'client_address',
+  'container',
+  'container_chaos',
+  'diagnosis',
+  'encrypted',
+  'full_disk',
+  'host_networks',
+  'images',
+  'ipv6_only',
+  'local_services',
+  'network_features',
+  'network_truth',
+  'nodes',
+  'refusals',
+  'root_rotation',
+  'secrets',
+  'update',
+  'upgrade',
+  'volumes',
+]).concat('test/compat/**/*.test.ts');
+const ALL = ['cluster', 'compat', 'install'].map((folder) => `test/${folder}/**/*.test.ts`);
 const long = process.env['SKEIN_LONG_TESTS'] === '1';
 
-// Tests on real daemons share one lab: one file at a time, in the order of their names.
+const alone = { name: 'alone', maxWorkers: 1, sequence: { groupOrder: 1 } };
+const paired = {
+  name: 'paired',
+  maxWorkers: 2,
+  sequence: { groupOrder: 2 },
+  setupFiles: ['test/cluster/support/second_lab.ts'],
+};
+const groups = long
+  ? [{ ...alone, include: LONGER }]
+  : [
+      { ...alone, include: ALL, exclude: PAIRED },
+      { ...paired, include: PAIRED },
+    ];
+
 export default defineConfig({
   test: {
     root: new URL('..', import.meta.url).pathname,
-    include: long ? LONGER : ['cluster', 'compat', 'install'].map((folder) => `test/${folder}/**/*.test.ts`),
-    fileParallelism: false,
+    projects: groups.map((test) => ({ extends: true, test })),
     pool: 'forks',
     testTimeout: 120_000,
     hookTimeout: 180_000,

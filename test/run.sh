@@ -29,6 +29,7 @@ finish() {
   [ -z "$simulator" ] || kill -- "-$simulator" 2>/dev/null
   [ -z "$vm_lab_used" ] || deploy/lab-vm.sh down >/dev/null 2>&1 || true
   [ -z "$lab_used" ] || deploy/lab.sh down >/dev/null 2>&1 || true
+  [ -z "$lab_used" ] || SKEIN_LAB=b-${SKEIN_LAB:-skein} deploy/lab.sh down >/dev/null 2>&1 || true
   rm -rf "$reports"
 }
 trap finish EXIT
