@@ -4,7 +4,7 @@
 
 const { existsSync, readFileSync } = require('node:fs');
 const { createRequire } = require('node:module');
-const { dirname } = require('node:path');
+const { dirname, join } = require('node:path');
 const { Script } = require('node:vm');
 
 /** V8 checks the version of compiled code, but not its architecture. */
@@ -18,4 +18,15 @@ exports.load = (file) => {
     cachedData: existsSync(compiled) ? readFileSync(compiled) : undefined,
   });
   return { script, run: () => script.runInThisContext()(createRequire(file), dirname(file)) };
+};
+
+/** Runs the program in a folder of dist. */
+exports.start = (folder) => {
+  const bundle = join(__dirname, '../dist', folder, 'bundle.js');
+  if (existsSync(bundle)) {
+    exports.load(bundle).run();
+  } else {
+    // Between `git pull` and the next good build, dist is of an earlier release.
+    void import(`../dist/${folder}/main.js`);
+  }
 };

@@ -78,3 +78,15 @@ it.each(['--test', '--dev'])('the compiler stays only after a run with %s', asyn
   await prepare('three');
   expect(hasCompiler()).toBe(true);
 });
+
+it.each([
+  ['skein', 'cli'],
+  ['skeind', 'daemon'],
+])('%s still starts the build of the first release after a pull', async (program, folder) => {
+  await cp(new URL('../../bin', import.meta.url), join(tree, 'bin'), { recursive: true });
+  await writeFile(join(tree, 'package.json'), '{"type": "module"}');
+  await mkdir(join(tree, 'dist', folder), { recursive: true });
+  await writeFile(join(tree, 'dist', folder, 'main.js'), 'process.stdout.write(await process.argv[2]);');
+  const { stdout } = await promisify(execFile)(join(tree, 'bin', program), ['started']);
+  expect(stdout).toBe('started');
+});
