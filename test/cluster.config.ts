@@ -54,7 +54,7 @@ const paired = {
   name: 'paired',
   maxWorkers: 2,
   sequence: { groupOrder: 2 },
-  setupFiles: ['test/cluster/support/second_lab.ts'],
+  setupFiles: ['test/cluster/support/claim_lab.ts'],
 };
 const groups = long
   ? [{ ...alone, include: LONGER }]
