@@ -3,11 +3,10 @@
 // SKEIN_TEST_BALANCER=ipvs only the rows of IPVS run, because the others are the same there.
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Clock } from '../../../shared/clock.ts';
-import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { vipMark } from '../balance/ipvs_table.ts';
 import { LinuxNetworkPlane } from '../plane.ts';
+import { CheckClock } from './check_clock.ts';
 import { Fabric, identityOf, sh, wantedBalancer, checkNetworks } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 
@@ -108,27 +107,6 @@ const HOST_DAMAGE: readonly (readonly [what: string, command: string, told: stri
   ['link with our prefix added', 'ip link add sk-stray type bridge', 'remove link sk-stray'],
   ['forwarding switched off', 'echo 0 > /proc/sys/net/ipv4/ip_forward', 'sysctl net/ipv4/ip_forward'],
 ];
-
-/** The real clock, except that timers of 30 s fire when the test says so. */
-class CheckClock implements Clock {
-  private check: (() => void) | undefined;
-
-  now = () => systemClock.now();
-  monotonic = () => systemClock.monotonic();
-  sleep = (delayMs: number, signal?: AbortSignal) => systemClock.sleep(delayMs, signal);
-
-  after(delayMs: number, callback: () => void): ReturnType<Clock['after']> {
-    if (delayMs !== 30_000) {
-      return systemClock.after(delayMs, callback);
-    }
-    this.check = callback;
-    return { cancel: () => undefined };
-  }
-
-  fire(): void {
-    this.check?.();
-  }
-}
 
 describe.runIf(root)('drift', () => {
   const clock = new CheckClock();

@@ -13,6 +13,7 @@ import type { NetworkView } from '../../../shared/model/view.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { connectSocket, openSocket } from '../../kernel/socket.ts';
 import { LinuxNetworkPlane, type LinuxNetworkPlaneOptions } from '../plane.ts';
+import { CheckClock } from './check_clock.ts';
 
 const run = promisify(execFile);
 
@@ -67,7 +68,7 @@ export class Fabric {
     own: Partial<LinuxNetworkPlaneOptions> = {},
   ): LinuxNetworkPlane {
     return new LinuxNetworkPlane(
-      { clock: systemClock, log: silentLogger },
+      { clock: new CheckClock(), log: silentLogger },
       { execRoot, hostNamespace: namespace, balancer: this.balancer, ...this.more, ...own },
     );
   }

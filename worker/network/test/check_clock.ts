@@ -1,0 +1,23 @@
+// Keeps a plane's regular comparison from repairing a test's damage before the test has seen it.
+import { type Clock, systemClock } from '../../../shared/clock.ts';
+
+/** The real clock, except that timers of 30 s fire when the test says so. */
+export class CheckClock implements Clock {
+  private check: (() => void) | undefined;
+
+  now = () => systemClock.now();
+  monotonic = () => systemClock.monotonic();
+  sleep = (delayMs: number, signal?: AbortSignal) => systemClock.sleep(delayMs, signal);
+
+  after(delayMs: number, callback: () => void): ReturnType<Clock['after']> {
+    if (delayMs !== 30_000) {
+      return systemClock.after(delayMs, callback);
+    }
+    this.check = callback;
+    return { cancel: () => undefined };
+  }
+
+  fire(): void {
+    this.check?.();
+  }
+}
