@@ -13,7 +13,8 @@ const HTTP_OK = 200;
 const HTTP_UNSUPPORTED_MEDIA_TYPE = 415;
 const CONTENT_TYPE = 'application/grpc';
 const RESPONSE_HEADERS = { ':status': HTTP_OK, 'content-type': CONTENT_TYPE } as const;
-const WITH_TRAILERS = { waitForTrailers: true } as const;
+/** gRPC has no use for the date, and both ends would spend time on it. */
+const WITH_TRAILERS = { waitForTrailers: true, sendDate: false } as const;
 const LAST = { endStream: true } as const;
 const OK_TRAILERS: OutgoingHttpHeaders = { 'grpc-status': '0' };
 
