@@ -16,10 +16,7 @@ export function statusOf(core: RaftCore, active: () => readonly RaftId[]): RaftS
     committed,
     applied,
     members,
-    // Computed when it is read. Most callers only want to know the leader, and some ask at every call.
-    get active() {
-      return role === 'leader' ? active() : [];
-    },
+    active: role === 'leader' ? active() : [],
   };
 }
 
