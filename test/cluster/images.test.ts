@@ -1,6 +1,7 @@
 // Images without a registry on real daemons: they travel from managers and workers, follow a rebuilt tag, and stay while a
 // service needs them. A registry of the lab takes Docker Hub's place, and has only names that begin with `public`.
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +10,7 @@ import { AnyImageRegistry, anyImageMirror } from './support/any_image.ts';
 import { useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
+import { type Host, lab, logOf, projectRoot, socketOf, stateOf, taskNamespaceOf } from './support/lab.ts';
 
 const REGISTRY = new URL(anyImageMirror).host;
 const FLAGS = `--default-registry ${REGISTRY} --insecure-registry ${REGISTRY}`;
@@ -121,7 +122,7 @@ describe('an image that a manager built', () => {
 });
 
 describe('an image that a worker built', () => {
-  test('reaches another worker while service ps shows how far it is', async () => {
+  test('reaches another worker, which shows how far it is and makes the sandbox meanwhile', async () => {
     const id = await build('h3', 'tool:1', 3_000_000);
     await lab.exec('h3', 'tc qdisc replace dev eth0 root tbf rate 4mbit burst 64k latency 100ms'.split(' '));
     try {
@@ -132,6 +133,9 @@ describe('an image that a worker built', () => {
           (await skein('h1', 'service ps tool')).stdout,
         ),
       );
+      const task = (await skein('h1', 'service ps -q --no-trunc tool')).stdout.trim();
+      await eventually('a sandbox', WAIT_MS, async () => existsSync(taskNamespaceOf('h4', task)));
+      expect(await has('h4', id)).toBe(false);
     } finally {
       await lab.exec('h3', 'tc qdisc del dev eth0 root'.split(' '));
     }

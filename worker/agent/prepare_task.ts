@@ -15,6 +15,7 @@ import { type HealthSettings, healthSettings } from '../runtime/health/health_ch
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
+import { EarlySandbox } from './early_sandbox.ts';
 import type { StartLine } from './start_line.ts';
 import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './task_container.ts';
 
@@ -54,18 +55,27 @@ export async function prepareTask(
   await payloads.arrival(spec, signal);
   const files = payloadsOf(spec, payloads, templateData(task, dependencies.node()));
   const auth = spec.registryAuth === undefined ? undefined : parseRegistryAuth(spec.registryAuth);
-  const image = await images.ensure(spec.image, {
-    signal,
-    onProgress,
-    ...(spec.imagePin !== undefined && { pin: spec.imagePin }),
-    ...(auth !== undefined && { auth }),
-  });
+  const request = attachRequest(task, spec);
+  const early = new EarlySandbox({ network }, request);
+  const image = await images
+    .ensure(spec.image, {
+      signal,
+      onProgress,
+      onTransfer: () => early.begin(),
+      ...(spec.imagePin !== undefined && { pin: spec.imagePin }),
+      ...(auth !== undefined && { auth }),
+    })
+    .catch(async (error: unknown) => {
+      await early.finish();
+      throw error;
+    });
+  const made = early.finish();
   // Before the wait, so that the image stays, and so that tasks that come together share one write of the image index.
   const held = images.hold(image.id, task.id);
   const create = async (): Promise<Sandbox> => {
     const [{ lowerDirs }, sandbox] = await allEnded([
       held,
-      network.attach(attachRequest(task, spec), signal),
+      made.then((sandbox) => sandbox ?? network.attach(request, signal)),
     ]);
     const mounts = await resolveMounts(volumes, task.id, spec, image.config.volumes, signal);
     signal.throwIfAborted();
@@ -76,6 +86,6 @@ export async function prepareTask(
     }
     return sandbox;
   };
-  const [, { ports }] = await allEnded([held, line.run(signal, create)]);
+  const [{ ports }] = await allEnded([line.run(signal, create), held, made]);
   return { ports, health: healthSettings(spec.healthcheck, image.config) };
 }

@@ -226,6 +226,8 @@ export interface EnsureOptions {
   readonly signal: AbortSignal;
   /** Says now and then how far an image from another node has come. */
   readonly onProgress?: (text: string) => void;
+  /** Called again and again while the image's layers arrive. Never called for an image that nobody has. */
+  readonly onTransfer?: () => void;
 }
 
 /** The images of tasks. */

@@ -24,6 +24,7 @@ export class TaskImages {
   private readonly dependencies: TaskImagesDependencies;
   /** Tasks that need the same image share one fetch, and all show its progress. */
   private readonly fetches = new SharedWork<LocalImage | undefined>();
+  /** The key of the pull or the fetch that each task waits for. */
   private readonly waiting = new Map<EnsureOptions, string>();
 
   constructor(dependencies: TaskImagesDependencies) {
@@ -71,7 +72,10 @@ export class TaskImages {
     }
     const { signal, auth } = options;
     try {
-      return await store.pull(name, { signal, ...(auth !== undefined && { auth }) });
+      const onProgress = () => this.tellTransfer(name);
+      return await this.waitFor(name, options, () =>
+        store.pull(name, { signal, onProgress, ...(auth !== undefined && { auth }) }),
+      );
     } catch (error) {
       signal.throwIfAborted();
       const image = await this.fetch({ name, pinnedId: '' }, options);
@@ -82,11 +86,17 @@ export class TaskImages {
     }
   }
 
-  private async fetch(wanted: WantedImage, options: EnsureOptions): Promise<LocalImage | undefined> {
+  private fetch(wanted: WantedImage, options: EnsureOptions): Promise<LocalImage | undefined> {
     const key = `${wanted.name} ${wanted.pinnedId}`;
+    return this.waitFor(key, options, () =>
+      this.fetches.run(key, (signal) => this.fetchNow(wanted, key, signal), options.signal),
+    );
+  }
+
+  private async waitFor<T>(key: string, options: EnsureOptions, transfer: () => Promise<T>): Promise<T> {
     this.waiting.set(options, key);
     try {
-      return await this.fetches.run(key, (signal) => this.fetchNow(wanted, key, signal), options.signal);
+      return await transfer();
     } finally {
       this.waiting.delete(options);
     }
@@ -105,6 +115,7 @@ export class TaskImages {
       if (clock.monotonic() >= dueAt) {
         dueAt = clock.monotonic() + PROGRESS_GAP_MS;
         this.tell(key, progress);
+        this.tellTransfer(key);
       }
     };
     const image = await new Fetcher({ ...this.dependencies, copier: store.copier }, wanted, {
@@ -122,6 +133,14 @@ export class TaskImages {
       await store.copier.tag(image.id, tag);
     }
     return image;
+  }
+
+  private tellTransfer(key: string): void {
+    for (const [{ onTransfer }, awaited] of this.waiting) {
+      if (awaited === key) {
+        onTransfer?.();
+      }
+    }
   }
 
   private tell(key: string, { hostname, currentBytes, totalBytes }: FetchProgress): void {
