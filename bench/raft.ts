@@ -1,17 +1,18 @@
 // Committed writes of three skein managers beside three members of etcd, on the same disk in the same run: writes
 // per second and latency for 1, 16 and 256 clients. Build, then: node dist/bench/raft.js [--clients 1,16,256]
 // [--seconds N] [--rounds N] [--value BYTES] [--only skein|etcd] [--directory DIR] [--profile DIR] [--format json]
-// [--warm-up SECONDS]
+// [--warm-up SECONDS] [--in-turns] [--beside COMMIT|SKEIND]
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run, say } from './contender.ts';
+import { PROJECT, run, say } from './contender.ts';
 import { median, table } from './numbers.ts';
 import type { Group } from './raft/contender.ts';
 import { EtcdGroup } from './raft/etcd_group.ts';
 import { load, type LoadResult } from './raft/load.ts';
 import { SkeinGroup } from './raft/skein_group.ts';
 import { readOptions } from './options.ts';
+import { OTHER_BUILD, otherSkeind } from './other_build.ts';
 
 interface Options {
   readonly clients: readonly number[];
@@ -22,10 +23,14 @@ interface Options {
   readonly names: readonly string[];
   readonly directory: string;
   readonly profiles: string | undefined;
+  /** All groups are up together and take short turns. */
+  readonly inTurns: boolean;
+  /** The folder of another build. */
+  readonly beside: string | undefined;
 }
 
-/** The group that is up, to be ended when the bench is. */
-let current: Group | undefined;
+/** The groups that are up, to be ended when the bench is. */
+const current = new Set<Group>();
 
 type Results = ReadonlyMap<string, readonly LoadResult[]>;
 
@@ -38,35 +43,53 @@ async function hasEtcd(): Promise<boolean> {
   }
 }
 
-function makeGroup(name: string, directory: string, profiles: string | undefined): Group {
-  return name === 'etcd' ? new EtcdGroup(directory) : new SkeinGroup({ directory, profiles });
+function makeGroup(name: string, directory: string, { profiles, beside }: Options): Group {
+  if (name === 'etcd') {
+    return new EtcdGroup(directory);
+  }
+  return name === OTHER_BUILD && beside !== undefined
+    ? new SkeinGroup({ directory, project: beside, profiles: undefined })
+    : new SkeinGroup({ directory, project: PROJECT, profiles });
 }
 
-async function measure(name: string, round: number, options: Options): Promise<readonly LoadResult[]> {
-  const directory = join(options.directory, `${name}-${round}`);
-  await mkdir(directory, { mode: 0o700 });
-  const group = makeGroup(name, directory, options.profiles);
-  const results: LoadResult[] = [];
-  current = group;
+async function stopGroups(): Promise<void> {
+  const groups = [...current];
+  current.clear();
+  await Promise.all(groups.map((group) => group.stop()));
+}
+
+/** Raises these groups together, and adds what they did to the results. */
+async function measure(names: readonly string[], options: Options, results: Map<string, LoadResult[]>) {
+  const directory = await mkdtemp(join(options.directory, 'round-'));
   try {
-    await group.start(Math.max(...options.clients));
+    for (const [at, name] of names.entries()) {
+      const own = join(directory, String(at));
+      await mkdir(own, { mode: 0o700 });
+      const group = makeGroup(name, own, options);
+      current.add(group);
+      await group.start(Math.max(...options.clients));
+    }
     for (const clients of options.clients) {
-      const result = await load(group, { ...options, clients });
-      results.push(result);
-      const { writesPerSecond, p50Ms, p99Ms, memberCpuUs, clientCpuUs, machineBusy, ownBusy } = result;
-      const cpu = [...memberCpuUs, clientCpuUs].map((us) => us.toFixed(0)).join(' ');
-      say(
-        `${name}, ${clients} clients: ${writesPerSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(2)} ms, ` +
-          `p99 ${p99Ms.toFixed(2)} ms; CPU us a write (leader, others, client): ${cpu}; ` +
-          `machine ${percent(machineBusy)} busy, ${percent(ownBusy)} by this`,
-      );
+      for (const [at, result] of (await load([...current], { ...options, clients })).entries()) {
+        const name = names[at] ?? '';
+        results.get(name)?.push(result);
+        tell(name, result);
+      }
     }
   } finally {
-    current = undefined;
-    await group.stop();
+    await stopGroups();
     await rm(directory, { recursive: true, force: true });
   }
-  return results;
+}
+
+function tell(name: string, result: LoadResult): void {
+  const { clients, writesPerSecond, p50Ms, p99Ms, memberCpuUs, clientCpuUs, machineBusy, ownBusy } = result;
+  const cpu = [...memberCpuUs, clientCpuUs].map((us) => us.toFixed(0)).join(' ');
+  say(
+    `${name}, ${clients} clients: ${writesPerSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(2)} ms, ` +
+      `p99 ${p99Ms.toFixed(2)} ms; CPU us a write (leader, others, client): ${cpu}; ` +
+      `machine ${percent(machineBusy)} busy, ${percent(ownBusy)} by this`,
+  );
 }
 
 function percent(share: number): string {
@@ -76,8 +99,8 @@ function percent(share: number): string {
 async function measureAll(options: Options): Promise<Results> {
   const results = new Map<string, LoadResult[]>(options.names.map((name) => [name, []]));
   for (let round = 1; round <= options.rounds; round += 1) {
-    for (const name of options.names) {
-      results.get(name)?.push(...(await measure(name, round, options)));
+    for (const names of options.inTurns ? [options.names] : options.names.map((name) => [name])) {
+      await measure(names, options, results);
     }
   }
   return results;
@@ -121,6 +144,8 @@ async function main(): Promise<void> {
       only: { type: 'string', default: '' },
       directory: { type: 'string', default: tmpdir() },
       profile: { type: 'string' },
+      'in-turns': { type: 'boolean', default: false },
+      beside: { type: 'string' },
       format: { type: 'string', default: 'table' },
     },
   });
@@ -131,10 +156,11 @@ async function main(): Promise<void> {
       'etcd is not installed, skein is measured alone: apt-get install --no-install-recommends etcd-server',
     );
   }
+  const beside = values.beside === undefined ? undefined : join(await otherSkeind(values.beside), '../..');
   const directory = await mkdtemp(join(values.directory, 'skein-bench-raft-'));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
-      void (current?.stop() ?? Promise.resolve())
+      void stopGroups()
         .then(() => rm(directory, { recursive: true, force: true }))
         .finally(() => process.exit(1));
     });
@@ -145,9 +171,14 @@ async function main(): Promise<void> {
     warmUpSeconds: Number(values['warm-up']),
     rounds: Number(values.rounds),
     valueBytes: Number(values.value),
-    names: wanted.filter((name) => name !== 'etcd' || installed),
+    names: [
+      ...wanted.filter((name) => name !== 'etcd' || installed),
+      ...(beside === undefined ? [] : [OTHER_BUILD]),
+    ],
     directory,
     profiles: values.profile,
+    inTurns: values['in-turns'],
+    beside,
   };
   try {
     const results = await measureAll(options);

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { quantile } from '../numbers.ts';
-import type { Group } from './contender.ts';
+import { type Group, MEMBERS } from './contender.ts';
 
 export interface LoadOptions {
   readonly clients: number;
@@ -12,6 +12,9 @@ export interface LoadOptions {
   readonly warmUpSeconds: number;
   readonly valueBytes: number;
 }
+
+/** The machine's speed hardly changes in such a turn, and a manager's burst of lone writes outlasts the turns of the others. */
+const TURN_SECONDS = 0.4;
 
 export interface LoadResult {
   readonly clients: number;
@@ -30,33 +33,75 @@ export interface LoadResult {
 /** Written one after the other, so that no value is like the last. */
 const VALUES = 64;
 
-export async function load(group: Group, options: LoadOptions): Promise<LoadResult> {
+/** What one group did in one turn. */
+interface Turn {
+  readonly latencies: readonly number[];
+  readonly tookMs: number;
+  readonly memberMs: readonly number[];
+  readonly clientMs: number;
+  /** Of all cores. */
+  readonly machineMs: number;
+  readonly idleMs: number;
+}
+
+/** Several groups take short turns, so that a change of the machine's speed hits all alike. */
+export async function load(groups: readonly Group[], options: LoadOptions): Promise<readonly LoadResult[]> {
   const values = Array.from({ length: VALUES }, () =>
     randomBytes(options.valueBytes).toString('hex').slice(0, options.valueBytes),
   );
-  await writeFor(options.warmUpSeconds, group, options.clients, values);
+  const inTurns = async (seconds: number): Promise<readonly (readonly Turn[])[]> => {
+    const count = groups.length === 1 ? 1 : Math.ceil(seconds / TURN_SECONDS);
+    const turns = groups.map((): Turn[] => []);
+    for (let round = 0; round < count; round += 1) {
+      for (const [at, group] of groups.entries()) {
+        turns[at]?.push(
+          await measure(group, () => writeFor(seconds / count, group, options.clients, values)),
+        );
+      }
+    }
+    return turns;
+  };
+  await inTurns(options.warmUpSeconds);
+  return (await inTurns(options.seconds)).map((turns) => resultOf(turns, options.clients));
+}
+
+async function measure(group: Group, write: () => Promise<readonly number[]>): Promise<Turn> {
   const machineBefore = await machineMs();
   const cpuBefore = await Promise.all(group.pids.map(cpuMs));
   const ownBefore = process.cpuUsage();
   const started = performance.now();
-  const latencies = await writeFor(options.seconds, group, options.clients, values);
+  const latencies = await write();
   const tookMs = performance.now() - started;
   const own = process.cpuUsage(ownBefore);
   const cpuAfter = await Promise.all(group.pids.map(cpuMs));
   const machineAfter = await machineMs();
-  const totalMs = machineAfter.totalMs - machineBefore.totalMs;
-  const ownMs = (own.user + own.system) / 1000 + sum(cpuAfter) - sum(cpuBefore);
-  const writes = latencies.length;
   return {
-    clients: options.clients,
+    latencies,
+    tookMs,
+    memberMs: cpuAfter.map((after, at) => after - (cpuBefore[at] ?? 0)),
+    clientMs: (own.user + own.system) / 1000,
+    machineMs: machineAfter.totalMs - machineBefore.totalMs,
+    idleMs: machineAfter.idleMs - machineBefore.idleMs,
+  };
+}
+
+function resultOf(turns: readonly Turn[], clients: number): LoadResult {
+  const total = (of: (turn: Turn) => number) => sum(turns.map(of));
+  const latencies = turns.flatMap((turn) => turn.latencies);
+  const writes = latencies.length;
+  const memberMs = Array.from({ length: MEMBERS }, (_, at) => total((turn) => turn.memberMs[at] ?? 0));
+  const clientMs = total((turn) => turn.clientMs);
+  const allMs = total((turn) => turn.machineMs);
+  return {
+    clients,
     writes,
-    writesPerSecond: (writes * 1000) / tookMs,
+    writesPerSecond: (writes * 1000) / total((turn) => turn.tookMs),
     p50Ms: quantile(latencies, 0.5),
     p99Ms: quantile(latencies, 0.99),
-    memberCpuUs: cpuAfter.map((after, at) => ((after - (cpuBefore[at] ?? 0)) * 1000) / writes),
-    clientCpuUs: (own.user + own.system) / writes,
-    machineBusy: 1 - (machineAfter.idleMs - machineBefore.idleMs) / totalMs,
-    ownBusy: ownMs / totalMs,
+    memberCpuUs: memberMs.map((ms) => (ms * 1000) / writes),
+    clientCpuUs: (clientMs * 1000) / writes,
+    machineBusy: 1 - total((turn) => turn.idleMs) / allMs,
+    ownBusy: (clientMs + sum(memberMs)) / allMs,
   };
 }
 

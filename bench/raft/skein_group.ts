@@ -17,7 +17,6 @@ import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
-import { PROJECT } from '../contender.ts';
 import { Member } from './child.ts';
 import { CLIENT_OPTIONS, type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
 import { freePorts } from './ports.ts';
@@ -28,6 +27,8 @@ const POOL = { defaultAddressPool: ['10.0.0.0/8'], subnetSize: 24, dataPathPort:
 
 export interface SkeinOptions {
   readonly directory: string;
+  /** The folder of the build whose managers run. */
+  readonly project: string;
   /** Where each member leaves a profile of its CPU time; undefined for none. */
   readonly profiles: string | undefined;
 }
@@ -123,7 +124,7 @@ export class SkeinGroup implements Group {
     const member = new Member(`manager ${at}`, this.options.directory, process.execPath, [
       ...MANAGER_NODE_ARGUMENTS,
       ...profiling,
-      join(PROJECT, 'dist/manager/main.js'),
+      join(this.options.project, 'dist/manager/main.js'),
     ]);
     this.members.push(member);
     const config: ManagerConfig = {
