@@ -1,5 +1,5 @@
 // Moves messages between async iterables and HTTP/2 streams at the speed of the slower side.
-import type { Writable } from 'node:stream';
+import type { ByteSink } from './call_stream.ts';
 import type { Inbox } from './inbox.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { Inbox } from './inbox.ts';
  */
 export async function writeAll(
   source: AsyncIterable<unknown>,
-  sink: Writable,
+  sink: ByteSink,
   encode: (message: unknown) => readonly Uint8Array[],
   signal: AbortSignal,
   pieceBytes: () => number | undefined = () => undefined,
@@ -40,7 +40,7 @@ export async function writeAll(
 }
 
 /** @returns false when the sink is full */
-function write(sink: Writable, parts: readonly Uint8Array[], onWritten?: () => void): boolean {
+function write(sink: ByteSink, parts: readonly Uint8Array[], onWritten?: () => void): boolean {
   sink.cork();
   const rooms = parts.map((part, at) => sink.write(part, at === parts.length - 1 ? onWritten : undefined));
   sink.uncork();
@@ -64,7 +64,7 @@ function* piecesOf(parts: readonly Uint8Array[], pieceBytes: number): Generator<
 
 /** Settles when the sink has room for the next message. Undefined if it has room at once. */
 function send(
-  sink: Writable,
+  sink: ByteSink,
   parts: readonly Uint8Array[],
   pieceBytes: number,
   waits: AbortableWaits,
@@ -76,7 +76,7 @@ function send(
 }
 
 async function sendPieces(
-  sink: Writable,
+  sink: ByteSink,
   pieces: Iterable<readonly Uint8Array[]>,
   waits: AbortableWaits,
 ): Promise<void> {
@@ -152,7 +152,7 @@ export function unlessAborted<T>(signal: AbortSignal, action: () => Promise<T>):
   });
 }
 
-function drained(sink: Writable): Promise<void> {
+function drained(sink: ByteSink): Promise<void> {
   return new Promise<void>((resolve) => {
     const settle = () => {
       sink.off('drain', settle);

@@ -1,19 +1,19 @@
 // The messages that one HTTP/2 stream brings, for one reader. The stream is read no faster than the messages are taken.
-import type { Readable } from 'node:stream';
+import type { ByteSource } from './call_stream.ts';
 import { type MessageReader, PREFIX_BYTES } from './message_reader.ts';
 
 /** The stream pauses when so many bytes wait. */
 const WAITING_MAX_BYTES = 16 * 1024;
 
 export class Inbox {
-  private readonly stream: Readable;
+  private readonly stream: ByteSource;
   private readonly waiting: Buffer[] = [];
   private waitingBytes = 0;
   private ending: { readonly error: unknown } | undefined;
   private wake: (() => void) | undefined;
 
   /** Its owner says when the messages have ended. */
-  constructor(stream: Readable, reader: MessageReader) {
+  constructor(stream: ByteSource, reader: MessageReader) {
     this.stream = stream;
     stream.on('data', (chunk: Buffer) => {
       try {

@@ -1,7 +1,7 @@
 // One call as HTTP/2 brings it: its messages in, its messages and its status out ("gRPC over HTTP2", the protocol's
 // own description). It knows streams, frames and trailers, not who calls and not what the bytes mean.
-import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import type { Writable } from 'node:stream';
+import type { OutgoingHttpHeaders } from 'node:http2';
+import type { ByteSink, CallStream } from './call_stream.ts';
 import { cancelled, messageTooLarge, requestIncomplete } from './errors.ts';
 import { Inbox } from './inbox.ts';
 import { MAX_ANSWER_BYTES } from './limits.ts';
@@ -19,14 +19,14 @@ const LAST = { endStream: true } as const;
 const OK_TRAILERS: OutgoingHttpHeaders = { 'grpc-status': '0' };
 
 export class IncomingCall {
-  private readonly stream: ServerHttp2Stream;
+  private readonly stream: CallStream;
   private readonly reader: MessageReader;
   private state: 'open' | 'answered' | 'cancelled' = 'open';
   private trailers = OK_TRAILERS;
   private cancelListener: (() => void) | undefined;
 
   /** Takes a stream of which nothing was read yet; gives the admission back when nothing is left of the stream. */
-  constructor(stream: ServerHttp2Stream, admission: Admission) {
+  constructor(stream: CallStream, admission: Admission) {
     this.stream = stream;
     this.reader = new MessageReader(admission, admission);
     stream.on('wantTrailers', () => {
@@ -34,8 +34,8 @@ export class IncomingCall {
       hangUp(stream);
     });
     // A stream that was reset gets `end` before `close`. That must not look like the end of the request.
-    stream.once('aborted', () => this.cancel());
-    stream.once('close', () => {
+    stream.on('aborted', () => this.cancel());
+    stream.on('close', () => {
       this.reader.release();
       admission.leave();
       this.cancel();
@@ -85,6 +85,7 @@ export class IncomingCall {
         }
       }
     });
+    this.stream.resume();
   }
 
   /** For a call with many messages: reads no faster than they are taken. Call it once. */
@@ -96,10 +97,12 @@ export class IncomingCall {
       this.cancelled
         ? onClose()
         : inbox.end(reader.isWithin ? requestIncomplete('ends within a message') : undefined);
-    stream.once('end', onEnd).once('close', onClose);
+    stream.on('end', onEnd);
+    stream.on('close', onClose);
     if (stream.readableEnded || stream.destroyed) {
       (stream.readableEnded ? onEnd : onClose)();
     }
+    stream.resume();
     return inbox;
   }
 
@@ -119,7 +122,7 @@ export class IncomingCall {
    * For a call with many answers: returns the stream for the answers, each `framed`. End it and call `finish` when
    * all went well.
    */
-  open(): Writable {
+  open(): ByteSink {
     if (this.isLive()) {
       this.stream.respond(RESPONSE_HEADERS, WITH_TRAILERS);
     }
@@ -181,7 +184,7 @@ function prefixOf(length: number): Buffer {
 }
 
 /** True for a gRPC call. Other requests get an HTTP error. */
-export function isGrpc(stream: ServerHttp2Stream, contentType: string | undefined): boolean {
+export function isGrpc(stream: CallStream, contentType: string | undefined): boolean {
   const is = contentType?.startsWith(CONTENT_TYPE) === true;
   if (!is) {
     stream.respond({ ':status': HTTP_UNSUPPORTED_MEDIA_TYPE }, LAST);
@@ -191,7 +194,7 @@ export function isGrpc(stream: ServerHttp2Stream, contentType: string | undefine
 }
 
 /** Refuses a call. */
-export function turnAway(stream: ServerHttp2Stream, status: StatusWithTrailer): void {
+export function turnAway(stream: CallStream, status: StatusWithTrailer): void {
   stream.respond({ ...RESPONSE_HEADERS, ...trailersOf(status) }, LAST);
   hangUp(stream);
 }
@@ -200,7 +203,7 @@ export function turnAway(stream: ServerHttp2Stream, status: StatusWithTrailer): 
  * Closes the stream without waiting for the rest of the request (RFC 9113, 8.1). Otherwise a caller that does not
  * end its request could keep the stream and its memory for as long as the connection.
  */
-function hangUp(stream: ServerHttp2Stream): void {
+function hangUp(stream: CallStream): void {
   if (!stream.readableEnded) {
     // Node sends trailers in the next turn; this comes after them.
     setImmediate(() => stream.destroy());

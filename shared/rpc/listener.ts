@@ -30,8 +30,8 @@ export interface AcceptedConnection {
 
 export interface RpcListener {
   /**
-   * True for connections within this machine. They need no keepalive, because the kernel reports when the other end
-   * is gone.
+   * True if only this node's daemon can connect. Such connections get the HTTP/2 of `local/`. They need no keepalive,
+   * because the kernel reports when the other end is gone.
    */
   readonly isLocal: boolean;
   /** Begins to accept; throws `address-in-use`, `address-not-available` or `permission-denied`. */

@@ -4,6 +4,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { assert, expect, it, onTestFinished } from 'vitest';
+import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { type Clock, systemClock } from '../clock.ts';
 import { testCluster } from '../identity/test/test_cluster.ts';
 import { ReadPace } from './read_pace.ts';
@@ -46,14 +47,16 @@ async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMI
       setImmediate(() => seen.inTurn.clear());
     };
     const connection = new ServerConnection(
-      { clock, connectionCount: () => PEERS },
-      { socket: near, keepalive: false, maxCalls: 1 },
+      // No ping is sent while this clock stands.
+      { clock: new VirtualClock(0), connectionCount: () => PEERS },
+      { socket: near, maxCalls: 1 },
       {
         onHeard: pace.add(near),
         onClosed: () => undefined,
         onCall: (stream) => {
           seen.calls += 1;
-          stream.on('data', note).on('aborted', note);
+          stream.on('data', note);
+          stream.on('aborted', note);
         },
       },
     );

@@ -1,6 +1,6 @@
 // The server side of RPC. It finds the function for each call, runs it and sends the result. The gate decides who
 // may call.
-import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { IncomingHttpHeaders } from 'node:http2';
 import type { Clock } from '../clock.ts';
 import { SkeinError, assert } from '../errors.ts';
 import type { Startable } from '../lifecycle.ts';
@@ -8,6 +8,7 @@ import type { Logger } from '../log.ts';
 import { namedWork } from '../async/stall_alarm.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import { CallScope, type Cancellable } from './call_scope.ts';
+import type { CallStream, ConnectionHooks, ServedConnection } from './call_stream.ts';
 import { readAll, unlessAborted, writeAll } from './flow.ts';
 import { type AdmittedCaller, Gate } from './gate.ts';
 import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
@@ -21,6 +22,7 @@ import {
   STOP_GRACE_MS,
 } from './limits.ts';
 import type { AcceptedConnection, RpcListener } from './listener.ts';
+import { LocalConnection } from './local/local_connection.ts';
 import type { MethodTable } from './method.ts';
 import { type AnyMethod, type MethodEntry, methodEntries } from './method_entries.ts';
 import { ReadPace } from './read_pace.ts';
@@ -49,7 +51,7 @@ export class RpcServer implements Startable {
   private readonly gate: Gate;
   private readonly workerReads: ReadPace;
   private readonly served = new Map<string, Served>();
-  private readonly connections = new Set<ServerConnection>();
+  private readonly connections = new Set<ServedConnection>();
   private readonly scopes = new Set<CallScope>();
   private idle: (() => void) | undefined;
   private isStopping = false;
@@ -123,27 +125,25 @@ export class RpcServer implements Startable {
       this.takeBare(key, call).catch((error: unknown) => call.end(toStatus(asRefusal(error))));
       return;
     }
-    const connection: ServerConnection = new ServerConnection(
-      { clock, patienceMs, connectionCount: () => this.connections.size },
-      {
-        socket,
-        keepalive: !listener.isLocal,
-        maxCalls: isStranger ? MAX_CALLS_PER_STRANGER : MAX_STREAMS_PER_CONNECTION,
-      },
-      {
-        onCall: (stream, headers) => this.take(connection, key, stream, headers),
-        onHeard: isWorker === true ? this.workerReads.add(socket) : undefined,
-        onClosed: () => this.connections.delete(connection),
-      },
-    );
+    const hooks: ConnectionHooks = {
+      onCall: (stream, headers) => this.take(connection, key, stream, headers),
+      onClosed: () => this.connections.delete(connection),
+    };
+    const connection: ServedConnection = listener.isLocal
+      ? new LocalConnection(socket, hooks)
+      : new ServerConnection(
+          { clock, patienceMs, connectionCount: () => this.connections.size },
+          { socket, maxCalls: isStranger ? MAX_CALLS_PER_STRANGER : MAX_STREAMS_PER_CONNECTION },
+          { ...hooks, onHeard: isWorker === true ? this.workerReads.add(socket) : undefined },
+        );
     this.connections.add(connection);
   }
 
   /** Accepts or refuses a call. Only its headers are read before. */
   private take(
-    connection: ServerConnection,
+    connection: ServedConnection,
     key: string,
-    stream: ServerHttp2Stream,
+    stream: CallStream,
     headers: IncomingHttpHeaders,
   ): void {
     if (!isGrpc(stream, headers['content-type'])) {
@@ -163,7 +163,7 @@ export class RpcServer implements Startable {
     }
     const isBulk = served.method.kind === 'bidi' && served.method.isBulk === true;
     if (isBulk) {
-      connection.widen();
+      connection.widen?.();
     }
     const firstBytes = Math.max(caller.admission.firstBytes, isBulk ? BULK_FIRST_BYTES : 0);
     served.run(new IncomingCall(stream, { ...caller.admission, firstBytes }), caller);

@@ -47,7 +47,7 @@ beforeEach(async () => {
       const hooks = { onCall: () => undefined, onClosed: () => undefined };
       new ServerConnection(
         { clock, connectionCount: () => connections, patienceMs: () => patienceMs },
-        { socket, keepalive: true, maxCalls: 1 },
+        { socket, maxCalls: 1 },
         hooks,
       );
       resolve();

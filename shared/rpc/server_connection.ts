@@ -1,12 +1,8 @@
-// One connection of a server: HTTP/2 on an accepted socket, with pings that notice a silent peer.
-import {
-  type IncomingHttpHeaders,
-  performServerHandshake,
-  type ServerHttp2Session,
-  type ServerHttp2Stream,
-} from 'node:http2';
+// One connection from the network: Node's HTTP/2 on an accepted socket, with pings that notice a silent peer.
+import { performServerHandshake, type ServerHttp2Session } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../clock.ts';
+import type { ConnectionHooks, ServedConnection } from './call_stream.ts';
 import { keepAlive } from './keepalive.ts';
 import {
   BULK_WINDOW_BYTES,
@@ -16,12 +12,9 @@ import {
   MAX_PINGS_PER_SECOND,
 } from './limits.ts';
 
-export interface ServerConnectionHooks {
-  /** Called with the headers of a call. Its messages are not read yet. */
-  onCall(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void;
+export interface ServerConnectionHooks extends ConnectionHooks {
   /** Called when the peer begins, feeds or cancels a call, or announces its end. */
   readonly onHeard?: (() => void) | undefined;
-  onClosed(): void;
 }
 
 export interface ServerConnectionDependencies {
@@ -33,13 +26,11 @@ export interface ServerConnectionDependencies {
 
 export interface ServerConnectionOptions {
   readonly socket: Duplex;
-  /** Whether to ping the peer. The kernel reports when a peer on this machine is gone. */
-  readonly keepalive: boolean;
   /** How many calls may be open. The peer is told this limit, and calls beyond it are refused. */
   readonly maxCalls: number;
 }
 
-export class ServerConnection {
+export class ServerConnection implements ServedConnection {
   private readonly connectionCount: () => number;
   private readonly session: ServerHttp2Session;
   private isWide = false;
@@ -70,15 +61,12 @@ export class ServerConnection {
       });
     }
     this.session.once('close', () => hooks.onClosed());
-    if (options.keepalive) {
-      keepAlive(dependencies.clock, this.session, () => ({
-        periodMs: this.stretched(KEEPALIVE_PERIOD_MS),
-        timeoutMs: Math.max(this.stretched(KEEPALIVE_TIMEOUT_MS), dependencies.patienceMs?.() ?? 0),
-      }));
-    }
+    keepAlive(dependencies.clock, this.session, () => ({
+      periodMs: this.stretched(KEEPALIVE_PERIOD_MS),
+      timeoutMs: Math.max(this.stretched(KEEPALIVE_TIMEOUT_MS), dependencies.patienceMs?.() ?? 0),
+    }));
   }
 
-  /** Lets the peer send BULK_WINDOW_BYTES before it waits for this side. */
   widen(): void {
     if (!this.isWide && !this.session.destroyed) {
       this.isWide = true;
@@ -87,7 +75,6 @@ export class ServerConnection {
     }
   }
 
-  /** Takes no more calls. Resolves when the running ones have ended and the peer has all answers. */
   close(): Promise<void> {
     return new Promise((resolve) => {
       this.session.once('close', resolve);
@@ -95,7 +82,6 @@ export class ServerConnection {
     });
   }
 
-  /** Cuts it, with all its calls. */
   destroy(): void {
     this.session.destroy();
   }

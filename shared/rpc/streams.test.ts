@@ -1,10 +1,10 @@
-// Streams over real TLS: both directions, the pace of the slower side, and every way in which one ends.
+// Streams over real TLS and over a unix socket: both directions, the pace of the slower side, and every way in which one ends.
 import { once } from 'node:events';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { SkeinError } from '../errors.ts';
 import type { Identity } from '../identity/identity.ts';
 import { testCluster } from '../identity/test/test_cluster.ts';
-import { callContext, echoService } from './test/echo.ts';
+import { callContext, type Echo, echoService } from './test/echo.ts';
 import { Harness } from './test/harness.ts';
 
 const harness = new Harness();
@@ -18,10 +18,17 @@ beforeAll(async () => {
 });
 afterEach(() => harness.close());
 
-describe('streams', () => {
+async function overTls(service?: Echo) {
+  const { address, server } = await harness.server(manager, service);
+  return { server, echo: harness.member(address, worker) };
+}
+
+describe.each([
+  ['TLS', overTls],
+  ['a unix socket', (service?: Echo) => harness.local(service)],
+])('streams over %s', (_way, serve) => {
   it('count, sum and chat over one connection', async () => {
-    const { address } = await harness.server(manager);
-    const echo = harness.member(address, worker);
+    const { echo } = await serve();
     const counted: number[] = [];
     for await (const number of echo.count({ to: 1000 }, callContext())) {
       counted.push(number);
@@ -45,8 +52,8 @@ describe('streams', () => {
         }
       },
     });
-    const { address } = await harness.server(manager, service);
-    const answers = harness.member(address, worker).chat(from([]), callContext())[Symbol.asyncIterator]();
+    const { echo } = await serve(service);
+    const answers = echo.chat(from([]), callContext())[Symbol.asyncIterator]();
     await answers.next();
     const settled = await settledValue(() => produced);
     expect(settled).toBeLessThan(100);
@@ -67,8 +74,8 @@ describe('streams', () => {
         await new Promise((resolve) => signal.addEventListener('abort', resolve));
       },
     });
-    const { address } = await harness.server(manager, service);
-    const answers = harness.member(address, worker).chat(flood(), callContext())[Symbol.asyncIterator]();
+    const { echo } = await serve(service);
+    const answers = echo.chat(flood(), callContext())[Symbol.asyncIterator]();
     await answers.next();
     expect(await settledValue(() => produced)).toBeLessThan(100);
     await answers.return?.(undefined);
@@ -86,13 +93,13 @@ describe('streams', () => {
         }
       },
     });
-    const { address } = await harness.server(manager, service);
+    const { echo } = await serve(service);
     const controller = new AbortController();
     const onePing = async function* () {
       yield 'ping';
       await once(controller.signal, 'abort');
     };
-    const answers = harness.member(address, worker).chat(onePing(), callContext(controller.signal));
+    const answers = echo.chat(onePing(), callContext(controller.signal));
     await answers[Symbol.asyncIterator]().next();
     controller.abort(new Error('the agent stops'));
     await expect.poll(() => outcome).toBe('cut');
@@ -115,9 +122,9 @@ describe('streams', () => {
         }
       },
     });
-    const { address } = await harness.server(manager, service);
+    const { echo } = await serve(service);
     const controller = new AbortController();
-    const chat = harness.member(address, worker).chat(forever('ping'), callContext(controller.signal));
+    const chat = echo.chat(forever('ping'), callContext(controller.signal));
     const answers = chat[Symbol.asyncIterator]();
     await answers.next();
     controller.abort(new Error('the agent stops'));
@@ -136,8 +143,8 @@ describe('streams', () => {
         await new Promise((resolve) => signal.addEventListener('abort', resolve));
       },
     });
-    const { address } = await harness.server(manager, service);
-    for await (const _answer of harness.member(address, worker).chat(forever('x'), callContext())) {
+    const { echo } = await serve(service);
+    for await (const _answer of echo.chat(forever('x'), callContext())) {
       break;
     }
     await expect.poll(() => aborted).toBe(true);
@@ -148,14 +155,14 @@ describe('streams', () => {
       yield 1;
       throw new SkeinError('internal', 'disk', 'the disk is gone');
     }
-    const { address } = await harness.server(manager);
-    const answer = harness.member(address, worker).sum(broken(), callContext());
+    const { echo } = await serve();
+    const answer = echo.sum(broken(), callContext());
     await expect(answer).rejects.toMatchObject({ code: 'disk' });
   });
 
   it('a stopping server ends open streams with a retryable error', async () => {
-    const { address, server } = await harness.server(manager);
-    const chat = harness.member(address, worker).chat(forever('ping'), callContext());
+    const { echo, server } = await serve();
+    const chat = echo.chat(forever('ping'), callContext());
     const answers = chat[Symbol.asyncIterator]();
     await answers.next();
     const ended = expect(drain(answers)).rejects.toMatchObject({ kind: 'unavailable', retryable: true });
@@ -178,27 +185,26 @@ describe('streams', () => {
         return request;
       },
     });
-    const { address, server } = await harness.server(manager, service);
-    const answer = harness
-      .member(address, worker)
+    const { echo, server } = await serve(service);
+    const answer = echo
       .forWorkers({ text: 'written' }, callContext())
       .catch((error: SkeinError) => error.code);
     await begun;
     await server.stop();
     expect(await answer).toEqual(ends ? { text: 'written' } : 'connection-lost');
   });
+});
 
-  it('a client connects again when the server is back', async () => {
-    const first = await harness.server(manager);
-    const echo = harness.member(first.address, worker);
-    await echo.say({ text: '' }, callContext());
-    await first.server.stop();
-    await expect(echo.say({ text: '' }, callContext())).rejects.toMatchObject({ kind: 'unavailable' });
-    await harness.server(manager, echoService(), { port: Number(first.address.split(':')[1]) });
-    await expect
-      .poll(() => echo.say({ text: 'back' }, callContext()).catch(() => undefined))
-      .toEqual({ text: 'back' });
-  });
+it('a client connects again when the server is back', async () => {
+  const first = await harness.server(manager);
+  const echo = harness.member(first.address, worker);
+  await echo.say({ text: '' }, callContext());
+  await first.server.stop();
+  await expect(echo.say({ text: '' }, callContext())).rejects.toMatchObject({ kind: 'unavailable' });
+  await harness.server(manager, echoService(), { port: Number(first.address.split(':')[1]) });
+  await expect
+    .poll(() => echo.say({ text: 'back' }, callContext()).catch(() => undefined))
+    .toEqual({ text: 'back' });
 });
 
 async function* from<T>(items: readonly T[]): AsyncGenerator<T> {

@@ -1,4 +1,7 @@
-// For tests: real servers and clients over TLS on loopback, closed again after each test.
+// For tests: real servers and clients, over TLS on loopback or over a unix socket. They are closed again after each test.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { systemClock } from '../../clock.ts';
 import { CurrentIdentity, type Identity } from '../../identity/identity.ts';
 import { silentLogger } from '../../log.ts';
@@ -7,6 +10,7 @@ import type { RpcTarget } from '../client_link.ts';
 import { RpcConnection } from '../connection.ts';
 import type { Trust } from '../credentials.ts';
 import { TlsListener, type TlsListenerDependencies } from '../listener_tls.ts';
+import { UnixListener } from '../listener_unix.ts';
 import { RpcServer } from '../server.ts';
 import { type Echo, echoMethods, echoService } from './echo.ts';
 
@@ -45,6 +49,19 @@ export class Harness {
     await server.start();
     this.cleanups.push(() => server.stop());
     return { address: listener.address, current, listener, revoked, server };
+  }
+
+  /** A server on a unix socket, and a client of it. */
+  async local(service: Echo = echoService()): Promise<{ path: string; server: RpcServer; echo: Echo }> {
+    const directory = await mkdtemp(join(tmpdir(), 'skt-rpc-'));
+    this.cleanups.push(() => rm(directory, { recursive: true, force: true }));
+    const path = join(directory, 'rpc.sock');
+    const listener = new UnixListener({}, { path });
+    const server = new RpcServer({ listener, clock: systemClock, log: silentLogger });
+    server.serve(echoMethods, service);
+    await server.start();
+    this.cleanups.push(() => server.stop());
+    return { path, server, echo: client(echoMethods, this.connect({ kind: 'unix', path })) };
   }
 
   connect(target: RpcTarget): RpcConnection {
