@@ -1,5 +1,6 @@
 // Collects the frames that a connection sends, so that one write takes all frames of a turn.
 import type { OutgoingHttpHeaders } from 'node:http2';
+import type { Writable } from 'node:stream';
 import { FLAG, FRAME, HEAD_BYTES, MAX_FRAME_BYTES } from './frames.ts';
 import { headerBlock } from './header_block.ts';
 
@@ -7,14 +8,14 @@ import { headerBlock } from './header_block.ts';
 const BUFFER_BYTES = 128 * 1024;
 
 export class FrameWriter {
-  private readonly write: (bytes: Buffer) => void;
+  private readonly socket: Writable;
   private buffer = Buffer.alloc(0);
-  /** The bytes before this place were given to `write`. */
+  /** The bytes before this place were given to the socket. */
   private flushed = 0;
   private at = 0;
 
-  constructor(write: (bytes: Buffer) => void) {
-    this.write = write;
+  constructor(socket: Writable) {
+    this.socket = socket;
   }
 
   frame(type: number, flags: number, streamId: number, payload: Uint8Array): void {
@@ -43,8 +44,10 @@ export class FrameWriter {
 
   /** The caller then appends exactly `length` bytes. */
   begin(type: number, flags: number, streamId: number, length: number): void {
-    if (this.at + HEAD_BYTES + length > this.buffer.length) {
+    if (!this.fits(length)) {
       this.flush();
+    }
+    if (!this.fits(length)) {
       this.buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
       this.flushed = this.at = 0;
     }
@@ -60,10 +63,14 @@ export class FrameWriter {
   }
 
   flush(): void {
-    const { flushed, at } = this;
-    if (at > flushed) {
-      this.flushed = at;
-      this.write(this.buffer.subarray(flushed, at));
+    if (this.at > this.flushed) {
+      this.socket.write(this.buffer.subarray(this.flushed, this.at));
+      // The buffer is free again if the kernel has taken everything. New buffers would make V8 collect its heap sooner.
+      this.flushed = this.at = this.socket.writableLength === 0 ? 0 : this.at;
     }
+  }
+
+  private fits(length: number): boolean {
+    return this.at + HEAD_BYTES + length <= this.buffer.length;
   }
 }

@@ -28,7 +28,7 @@ export class LocalConnection implements ServedConnection, StreamHost {
   private readonly hooks: ConnectionHooks;
   private readonly splitter = new FrameSplitter((frame) => this.onFrame(frame));
   private readonly headers = new HeaderReader();
-  private readonly writer = new FrameWriter((bytes) => this.socket.write(bytes));
+  private readonly writer: FrameWriter;
   private readonly streams = new Map<number, LocalStream>();
   /** Streams that have data to send. They take turns, a frame each. */
   private readonly queue = new Set<LocalStream>();
@@ -43,6 +43,7 @@ export class LocalConnection implements ServedConnection, StreamHost {
   constructor(socket: Duplex, hooks: ConnectionHooks) {
     this.socket = socket;
     this.hooks = hooks;
+    this.writer = new FrameWriter(socket);
     socket.on('data', (chunk: Buffer) => this.read(chunk));
     socket.on('drain', () => this.askFlush());
     socket.once('close', () => {
