@@ -3,7 +3,10 @@ import type { OutgoingHttpHeaders } from 'node:http2';
 
 /** Each block begins with this, so no setting of the peer needs an answer. */
 const EMPTY_TABLE = 0x20;
-const LITERAL = 0;
+// The static table saves the client a new string for each of these.
+const STATUS_200 = Buffer.of(0x88);
+const CONTENT_TYPE = Buffer.of(0x0f, 0x10);
+const NEW_NAME = Buffer.of(0);
 const LONGEST_PREFIX = 0x7f;
 
 /** Nearly all answers have the same two objects. */
@@ -13,15 +16,18 @@ const blocks = new WeakMap<OutgoingHttpHeaders, Buffer>();
 export function headerBlock(headers: OutgoingHttpHeaders): Buffer {
   let block = blocks.get(headers);
   if (block === undefined) {
-    const fields = Object.entries(headers).flatMap(([name, value]) => [
-      Buffer.of(LITERAL),
-      ...textOf(name),
-      ...textOf(String(value)),
-    ]);
+    const fields = Object.entries(headers).flatMap(([name, value]) => fieldOf(name, String(value)));
     block = Buffer.concat([Buffer.of(EMPTY_TABLE), ...fields]);
     blocks.set(headers, block);
   }
   return block;
+}
+
+function fieldOf(name: string, value: string): Buffer[] {
+  if (name === ':status' && value === '200') {
+    return [STATUS_200];
+  }
+  return [...(name === 'content-type' ? [CONTENT_TYPE] : [NEW_NAME, ...textOf(name)]), ...textOf(value)];
 }
 
 function textOf(text: string): Buffer[] {
