@@ -5,7 +5,7 @@ import { SKEIN_VERSION } from './version.ts';
 
 const STDOUT = 1;
 
-/** Without `process.stdout`, which takes a tenth of the time to load. A pipe that was closed early is no failure. */
+/** Without `process.stdout`, because that loads Node's streams. A pipe that was closed early is no failure. */
 function printVersion(): void {
   try {
     writeSync(STDOUT, `skein version ${SKEIN_VERSION}\n`);

@@ -134,7 +134,7 @@ export class RpcServer implements Startable {
       : new ServerConnection(
           { clock, patienceMs, connectionCount: () => this.connections.size },
           { socket, maxCalls: isStranger ? MAX_CALLS_PER_STRANGER : MAX_STREAMS_PER_CONNECTION },
-          { ...hooks, onHeard: isWorker === true ? this.workerReads.add(socket) : undefined },
+          { onHeard: isWorker === true ? this.workerReads.add(socket) : undefined, ...hooks },
         );
     this.connections.add(connection);
   }

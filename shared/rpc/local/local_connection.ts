@@ -1,5 +1,5 @@
-// The server's side of HTTP/2 (RFC 9113) on the unix socket. Node's own server would take half of the leader's time for a
-// small call. Only this node's daemon can connect, so nothing here limits the rate of frames. Never use it on the network.
+// The server's side of HTTP/2 (RFC 9113) on the unix socket. It costs a small call less than Node's server does.
+// Only this node's daemon can connect, so nothing here limits the rate of frames. Never use it on the network.
 import type { Duplex } from 'node:stream';
 import type { ConnectionHooks, ServedConnection } from '../call_stream.ts';
 import { BULK_WINDOW_BYTES, MAX_HEADER_BYTES, MAX_STREAMS_PER_CONNECTION } from '../limits.ts';
