@@ -8,6 +8,7 @@ import { systemClock as clock } from '../clock.ts';
 import { silentLogger } from '../log.ts';
 import { client } from './client.ts';
 import { RpcConnection } from './connection.ts';
+import type { RpcListener } from './listener.ts';
 import { UnixListener } from './listener_unix.ts';
 import { RpcServer } from './server.ts';
 import { callContext, echoMethods, echoService } from './test/echo.ts';
@@ -68,8 +69,13 @@ it("skein's client gets answers and errors of the library's server", async () =>
   await expect(echo.whoAmI(callContext())).rejects.toMatchObject({ code: 'method-not-served' });
 });
 
-it("the library's client gets answers and errors of skein's server", async () => {
-  const server = new RpcServer({ listener: new UnixListener({}, { path }), clock, log: silentLogger });
+it.each([
+  ['the network', false],
+  ['the unix socket', true],
+])("the library's client gets answers and errors of skein's server for %s", async (_server, isLocal) => {
+  // `isLocal` chooses the HTTP/2 server. Both run on a unix socket here, so the test needs no certificates.
+  const listener = Object.assign<RpcListener, object>(new UnixListener({}, { path }), { isLocal });
+  const server = new RpcServer({ listener, clock, log: silentLogger });
   server.serve(echoMethods, echoService());
   await server.start();
   onTestFinished(() => server.stop());
