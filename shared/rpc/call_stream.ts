@@ -1,7 +1,8 @@
-// What a served call needs of its HTTP/2 stream. The names and the order of events are those of Node's streams, which
-// serve the network. `local/` has the streams of the unix socket.
+// What a served call needs of its HTTP/2 stream. The names are those of Node's streams, which serve the network.
+// `local/` has the streams of the unix socket. They report a reset only by `close`, without `aborted`.
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 
+/** Call `resume` after adding the listeners. Unlike Node's streams, a local one does not start by itself. */
 export interface ByteSource {
   on(event: 'data', listener: (chunk: Buffer) => void): unknown;
   pause(): unknown;

@@ -30,7 +30,7 @@ export interface AcceptedConnection {
 
 export interface RpcListener {
   /**
-   * True if only this node's daemon can connect. Such connections get the HTTP/2 of `local/`. They need no keepalive,
+   * True if only skeind's user can connect. Such connections get the HTTP/2 of `local/`. They need no keepalive,
    * because the kernel reports when the other end is gone.
    */
   readonly isLocal: boolean;

@@ -1,4 +1,4 @@
-// Collects the frames that a connection sends, so that one write takes all frames of a turn.
+// Collects the frames that a connection sends, so that one write takes all frames of a tick.
 import type { OutgoingHttpHeaders } from 'node:http2';
 import type { Writable } from 'node:stream';
 import { FLAG, FRAME, HEAD_BYTES, MAX_FRAME_BYTES } from './frames.ts';

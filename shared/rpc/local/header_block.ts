@@ -1,7 +1,7 @@
 // Writes header blocks (HPACK, RFC 7541). They use no dynamic table, so the same block fits every connection.
 import type { OutgoingHttpHeaders } from 'node:http2';
 
-/** Each block begins with this, so no setting of the peer needs an answer. */
+/** Sets the dynamic table's size to 0. Each block begins with it, so the peer's limit on that size never matters. */
 const EMPTY_TABLE = 0x20;
 // The static table saves the client a new string for each of these.
 const STATUS_200 = Buffer.of(0x88);
@@ -9,10 +9,10 @@ const CONTENT_TYPE = Buffer.of(0x0f, 0x10);
 const NEW_NAME = Buffer.of(0);
 const LONGEST_PREFIX = 0x7f;
 
-/** Nearly all answers have the same two objects. */
+/** A cache. Nearly all answers pass the same objects as their headers and trailers. */
 const blocks = new WeakMap<OutgoingHttpHeaders, Buffer>();
 
-/** @param headers never changed later. `:status` comes first, and all texts are ASCII. */
+/** The headers must be ASCII, with `:status` first. Do not change the object later, because its block is cached. */
 export function headerBlock(headers: OutgoingHttpHeaders): Buffer {
   let block = blocks.get(headers);
   if (block === undefined) {

@@ -1,5 +1,5 @@
 // The server's side of HTTP/2 (RFC 9113) on the unix socket. It costs a small call less than Node's server does.
-// Only this node's daemon can connect, so nothing here limits the rate of frames. Never use it on the network.
+// Only skeind's user can connect, so nothing here limits the rate of frames. Never use it on the network.
 import type { Duplex } from 'node:stream';
 import type { ConnectionHooks, ServedConnection } from '../call_stream.ts';
 import { BULK_WINDOW_BYTES, MAX_HEADER_BYTES, MAX_STREAMS_PER_CONNECTION } from '../limits.ts';
@@ -19,7 +19,7 @@ const OWN_SETTINGS = Buffer.concat([
 const FIRST_WINDOW_BYTES = 65_535;
 /** No more data is sent while the socket holds so many bytes, whatever the windows allow. */
 const FULL_SOCKET_BYTES = BULK_WINDOW_BYTES;
-/** Other frames do not wait. The longest errors of all streams fit; a peer that leaves more unread is cut. */
+/** A peer that leaves this much unread is cut. Headers ignore the limit above, so the longest errors of all streams must fit. */
 const MAX_SOCKET_BYTES = 64 * 1024 * 1024;
 const NO_BYTES = Buffer.alloc(0);
 
@@ -34,7 +34,7 @@ export class LocalConnection implements ServedConnection, StreamHost {
   private readonly queue = new Set<LocalStream>();
   private lastStreamId = 0;
   /** Bytes that were received, but not yet given back to the peer's window. The windows of the streams limit the memory. */
-  private receivedBytes = BULK_WINDOW_BYTES - FIRST_WINDOW_BYTES;
+  private receivedBytes = 0;
   private sendWindow = FIRST_WINDOW_BYTES;
   private firstStreamWindow = FIRST_WINDOW_BYTES;
   private isFlushAsked = false;
@@ -51,7 +51,7 @@ export class LocalConnection implements ServedConnection, StreamHost {
       hooks.onClosed();
     });
     this.frames().frame(FRAME.settings, 0, 0, OWN_SETTINGS);
-    this.countReceived(0);
+    this.frames().numbers(FRAME.windowUpdate, 0, BULK_WINDOW_BYTES - FIRST_WINDOW_BYTES);
   }
 
   close(): Promise<void> {
@@ -164,12 +164,14 @@ export class LocalConnection implements ServedConnection, StreamHost {
         this.onWindowUpdate(streamId, payload.readUInt32BE() & MAX_31_BITS);
         break;
       case FRAME.settings:
+        if ((flags & FLAG.ack) === 0) {
+          this.frames().frame(FRAME.settings, FLAG.ack, 0, NO_BYTES);
+          this.onSettings(payload);
+        }
+        break;
       case FRAME.ping:
         if ((flags & FLAG.ack) === 0) {
-          this.frames().frame(type, FLAG.ack, 0, type === FRAME.ping ? payload : NO_BYTES);
-          if (type === FRAME.settings) {
-            this.onSettings(payload);
-          }
+          this.frames().frame(FRAME.ping, FLAG.ack, 0, payload);
         }
         break;
       case FRAME.pushPromise:
@@ -188,7 +190,7 @@ export class LocalConnection implements ServedConnection, StreamHost {
   private onHeaders(frame: Frame): void {
     const id = frame.streamId;
     const headers = this.headers.read(frame.payload);
-    // Further headers of a stream are trailers, which no request of gRPC has.
+    // Headers on an open stream are trailers. gRPC requests have none, so only their end flag counts.
     if (id % 2 === 1 && id > this.lastStreamId) {
       this.lastStreamId = id;
       if (this.isClosing || this.streams.size >= MAX_STREAMS_PER_CONNECTION) {
@@ -229,7 +231,7 @@ export class LocalConnection implements ServedConnection, StreamHost {
     this.askFlush();
   }
 
-  /** Only the window matters. This server sends the smallest frames, keeps no table of headers, and opens no streams. */
+  /** Only the window matters. Every peer accepts this server's frames and header blocks, whatever its other settings are. */
   private onSettings(payload: Buffer): void {
     for (let at = 0; at < payload.length; at += SETTING_BYTES) {
       if (payload.readUInt16BE(at) === SETTING.initialWindow) {

@@ -9,7 +9,7 @@ import type { FrameWriter } from './frame_writer.ts';
 import { FRAME, MAX_31_BITS, MAX_FRAME_BYTES } from './frames.ts';
 
 export interface StreamHost {
-  /** What is written here leaves at the end of the turn. */
+  /** Returns the writer, and flushes it in the next tick. */
   frames(): FrameWriter;
   /** Asks for a call of `sendData`. */
   enqueue(stream: LocalStream): void;
@@ -130,7 +130,7 @@ export class LocalStream extends EventEmitter implements CallStream {
   }
 
   cork(): void {
-    // All writes of a turn leave together anyway.
+    // All writes of a tick leave together anyway.
   }
 
   uncork(): void {
@@ -153,7 +153,7 @@ export class LocalStream extends EventEmitter implements CallStream {
   sendTrailers(headers: OutgoingHttpHeaders): void {
     this.host.frames().headers(this.id, headers, true);
     this.response = 'sent';
-    // The answer leaves first.
+    // The caller first marks its call as answered. An earlier `close` would look like a cancellation.
     process.nextTick(() => this.closeIfDone());
   }
 
@@ -168,12 +168,12 @@ export class LocalStream extends EventEmitter implements CallStream {
     }
   }
 
-  /** Sends at most one frame. @param room the window of the connection. @returns the bytes that it took of that */
-  sendData(room: number): number {
-    const length = Math.min(this.unsentBytes, this.sendWindow, room, MAX_FRAME_BYTES);
+  /** Sends at most one frame, and returns the length of its data. */
+  sendData(connectionWindow: number): number {
     if (this.sendWindow <= 0) {
       return 0;
     }
+    const length = Math.min(this.unsentBytes, this.sendWindow, connectionWindow, MAX_FRAME_BYTES);
     const frames = this.host.frames();
     frames.begin(FRAME.data, 0, this.id, length);
     let left = length;
