@@ -127,6 +127,8 @@ deploy/prepare.sh --test || { echo "the machine could not be prepared"; echo "0 
 export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
 unset NODE_EXTRA_CA_CERTS
 
+# Without tests on real daemons, the simulator takes the time that the checks and unit tests leave.
+[ "${1:-}" != quick ] || start_simulator 150
 gate format npx biome format .
 gate lint npx biome lint --error-on-warnings .
 gate scripts scripts_parse
@@ -134,7 +136,6 @@ gate types npm run --silent types
 gate 'generated code' generated_code_is_current
 suite unit 900 --config vitest.config.ts
 if [ "${1:-}" = quick ]; then
-  start_simulator 150
   await_simulator
 else
   start_simulator 500
