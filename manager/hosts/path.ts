@@ -12,6 +12,8 @@ const SILENT_MISSES = 6;
  * loss of the link can last that long, because the host forgets its neighbours and repeats a lost ARP request after a second.
  */
 const GONE_MISSES = 27;
+/** A busy prober, such as a new leader, steps late. Fewer probes are then enough, if they span one step more than those above. */
+const LATE_GONE = { misses: 20, spanMs: GONE_MISSES * STEP_MS };
 /** Probes that a host must miss after others have answered. Hosts do not return from an outage at the same instant. */
 const WITNESSED_MISSES = 8;
 /** Heartbeats have decided by then. This also limits the open probes of a host. */
@@ -43,6 +45,8 @@ export class Path {
   private answers = 0;
   private misses = 0;
   private witnessedMisses = 0;
+  /** From the first missed probe to the last, ms. */
+  private missedSpanMs = 0;
   /** When the oldest probe without an answer left; undefined when there is none. */
   private openSince: number | undefined;
   private probedAt = Number.NEGATIVE_INFINITY;
@@ -70,7 +74,10 @@ export class Path {
     if (this.misses < SILENT_MISSES) {
       return 'none';
     }
-    const isCertain = this.misses >= GONE_MISSES && this.witnessedMisses >= WITNESSED_MISSES;
+    const isLong =
+      this.misses >= GONE_MISSES ||
+      (this.misses >= LATE_GONE.misses && this.missedSpanMs >= LATE_GONE.spanMs);
+    const isCertain = isLong && this.witnessedMisses >= WITNESSED_MISSES;
     return isCertain && now - heardAt >= overdueMs ? 'gone' : 'silent';
   }
 
@@ -122,6 +129,7 @@ export class Path {
       this.disprove(now);
     } else {
       this.misses += 1;
+      this.missedSpanMs = this.probedAt - this.openSince;
       this.witnessedMisses = isWitnessed ? this.witnessedMisses + 1 : 0;
       if (this.misses === SILENT_MISSES) {
         this.silentSince = now;
