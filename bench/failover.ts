@@ -9,13 +9,15 @@ import { median, seconds, table, worst } from './numbers.ts';
 import { ProcessorWait } from './processes.ts';
 import { HOSTS, type Host, ThreeManagers } from './three_managers.ts';
 import { endWatches } from './watch.ts';
-import { HEALTH_SECONDS, WebService } from './web_service.ts';
+import { HEALTH_SECONDS, type StampedTask, WebService } from './web_service.ts';
 import { readOptions } from './options.ts';
 import { OTHER_BUILD, otherSkeind } from './other_build.ts';
 
 /** Two on each host. */
 const REPLICAS = 6;
 const POLL_MS = 25;
+/** A list of tasks every POLL_MS would take half a processor from the starts that it waits for. */
+const LIST_POLL_MS = 500;
 const LIMIT_MS = 90_000;
 /** The host that returned has its views, the tables are at rest. */
 const SETTLE_MS = 3_000;
@@ -110,11 +112,15 @@ async function whenLed(cluster: ThreeManagers, hosts: readonly Host[], lost: str
   return Date.now();
 }
 
+/** When the leader stored that the last replica runs. All hosts have this machine's clock. */
 async function whenWhole(web: WebService, host: Host, lost: string): Promise<number> {
-  const isWhole = async () =>
-    (await web.running(host)).filter(({ NodeID }) => NodeID !== lost).length >= REPLICAS;
-  await until(LIMIT_MS, 'all replicas on the others', isWhole, POLL_MS);
-  return Date.now();
+  let replicas: readonly StampedTask[] = [];
+  const isWhole = async () => {
+    replicas = (await web.running(host)).filter(({ NodeID }) => NodeID !== lost);
+    return replicas.length >= REPLICAS;
+  };
+  await until(LIMIT_MS, 'all replicas on the others', isWhole, LIST_POLL_MS);
+  return worst(replicas.map(({ UpdatedAt }) => Date.parse(UpdatedAt)));
 }
 
 /** A host that came back has no replicas: all are made anew. */

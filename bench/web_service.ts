@@ -12,6 +12,7 @@ const SECOND_NS = 1_000_000_000;
 export const HEALTH_SECONDS = 0.25;
 
 export interface StampedTask extends TaskJson {
+  readonly UpdatedAt: string;
   readonly Status: TaskJson['Status'] & {
     readonly Timestamp: string;
     readonly ContainerStatus?: { readonly PID?: number };
