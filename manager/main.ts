@@ -123,6 +123,8 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
+// V8 would drop the compiled code that a follower does not run. It needs that code at once when it is elected.
+setFlagsFromString('--no-flush-bytecode');
 pauseLongWork(systemClock, markingPauses(systemClock));
 compilePace?.start();
 sizeHeapRoom(HEAP_ROOM_BYTES, HURRIED_HEAP_ROOM_BYTES);

@@ -6,7 +6,6 @@ import { type BuildOptions, build, type Plugin } from 'esbuild';
 
 const DIST = join(import.meta.dirname, '..', '..');
 const ENTRIES = [
-  'manager/main.js',
   'worker/build/files/file_process.js',
   'worker/container_files/file_process.js',
   'worker/image/unpack_worker.js',
@@ -54,6 +53,12 @@ async function buildScript(folder: string, options: BuildOptions = {}): Promise<
 
 await buildScript('cli', { minifyWhitespace: true, lineLimit: 200 });
 await buildScript('daemon');
+await buildScript('manager');
+// skeind starts this file, and so does a skeind of an earlier release that still runs.
+await writeFile(
+  join(DIST, 'manager/main.js'),
+  `${REQUIRE}\nrequire('../../bin/cached_script.js').start('manager');\n`,
+);
 for (const entry of ENTRIES.map((name) => join(DIST, name))) {
   await build({
     ...{ entryPoints: [entry], outfile: entry, allowOverwrite: true, bundle: true },

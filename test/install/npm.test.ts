@@ -1,10 +1,11 @@
 // Installs skein with npm into an empty folder, checks its files, and runs a swarm of three hosts on it. The usual run installs
 // an archive of the present build. SKEIN_LONG_TESTS=1 installs the last commit from a git URL, which builds it anew.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { MANAGER_NODE_ARGUMENTS } from '../../shared/protocol/manager_process.ts';
 import { Cluster } from '../cluster/support/cluster.ts';
 import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { lab, projectRoot } from '../cluster/support/lab.ts';
@@ -20,7 +21,7 @@ const MAY_HOLD = [
   /^(LICENSE|README\.md|package\.json)$/,
   /^bin\/(skein|skeind|node_version\.js|cached_script\.js|package\.json)$/,
   /^dist\/(cli|daemon|manager|shared|worker)\/[\w/.-]+\.js$/,
-  /^dist\/(cli|daemon)\/bundle\.js\.\w+$/,
+  /^dist\/(cli|daemon|manager)\/bundle\.js\.\w+$/,
   /^dist\/ui\/[\w-]+\.(js|css|html|svg|txt)$/,
   /^proto\/\w+\.proto$/,
   /^deploy\/(end-node\.sh|systemd\/skeind\.(service|socket))$/,
@@ -81,6 +82,23 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
     );
     expect(development.filter((path) => present.has(path))).toEqual([]);
     expect(present).toContain('node_modules/fastify');
+  });
+
+  it.each([
+    ['cli', []],
+    ['daemon', []],
+    ['manager', MANAGER_NODE_ARGUMENTS],
+  ])('has compiled code of the %s that V8 accepts', async (program, flags) => {
+    const code = 'require(process.argv[1]).load(process.argv[2]).script.cachedDataRejected';
+    const files = [join(installed, 'bin/cached_script.js'), join(installed, 'dist', program, 'bundle.js')];
+    const { stdout } = await run(process.execPath, [...flags, '--print', code, ...files]);
+    expect(stdout.trim()).toBe('false');
+  });
+
+  it('has all functions of the manager compiled', () => {
+    // Without the functions' bodies, the code is a third of its source.
+    const bundle = join(installed, 'dist/manager/bundle.js');
+    expect(statSync(`${bundle}.${process.arch}`).size).toBeGreaterThan(statSync(bundle).size);
   });
 
   it('runs a service of three replicas on three hosts', async () => {
