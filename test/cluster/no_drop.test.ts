@@ -38,6 +38,8 @@ const REST_MS = isLong ? 7_000 : 2_500;
 const LEAST_REST_SECONDS = 3_600;
 /** So long do connections rest in all that happens. */
 const RESTED_MS = Number(process.env['SKEIN_REST_MINUTES'] ?? '1') * 60_000;
+/** Longer than all cases together, so a resting connection asks only at its beginning and its end. */
+const ENDLESS_REST_MS = RESTED_MS + 24 * 3_600_000;
 
 const cluster = useCluster({ managers: 3, workers: 1 });
 /** The fourth leaves at the end. */
@@ -198,13 +200,12 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
     for (const host of cluster.hosts) {
       expect(Math.min(...(await patience(host)))).toBeGreaterThanOrEqual(LEAST_REST_SECONDS);
     }
-    const forEver = 2 * RESTED_MS + TEST_LIMIT_MS;
     const still = await cluster.vip('still', 'shop');
     const targets = [
       ...outside(STAYING, RESTING_PORT),
       ...(await inside(['h1', 'h2'])).map((target) => ({ ...target, address: still })),
     ];
-    resting = targets.map((target) => Load.resting(target, 3, forEver));
+    resting = targets.map((target) => Load.resting(target, 3, ENDLESS_REST_MS));
     restingSince = performance.now();
   });
 
