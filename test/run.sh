@@ -5,7 +5,7 @@
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
 #   test/run.sh quick         without those on real daemons and virtual machines
-#   test/run.sh long          with the long form of the tests of force and load too (some half an hour more)
+#   test/run.sh long          with the long form of the tests of force and load too (well over half an hour more)
 # The last line is "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -127,7 +127,7 @@ deploy/prepare.sh --test || { echo "the machine could not be prepared"; echo "0 
 export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
 unset NODE_EXTRA_CA_CERTS
 
-# Without tests on real daemons, the simulator takes the time that the checks and unit tests leave.
+# The quick form has no tests on real daemons, so the simulator runs beside the checks and unit tests.
 [ "${1:-}" != quick ] || start_simulator 150
 gate format npx biome format .
 gate lint npx biome lint --error-on-warnings .

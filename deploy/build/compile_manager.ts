@@ -1,5 +1,5 @@
-// Stores the compiled code of all the manager's functions. A follower has never run those of a leader, and would compile
-// them just when the cluster waits for it. V8 takes the code only under the same flags, so run this with the manager's.
+// Stores the compiled code of all the manager's functions. Otherwise a new leader would compile its code while the cluster
+// waits. Run this with the manager's flags, because V8 refuses code that was stored under other flags.
 //   node FLAGS compile_manager.js FOLDER     FOLDER has skein's bin and dist
 import { writeFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
@@ -7,5 +7,6 @@ import { loadAnew } from './uncached_script.ts';
 
 setFlagsFromString('--no-lazy');
 const { script, compiledFile } = loadAnew(process.argv[2] ?? '.', 'manager');
+// The stored code names the flags that are set now, and the manager runs without `--no-lazy`.
 setFlagsFromString('--lazy');
 writeFileSync(compiledFile, script.createCachedData());

@@ -12,7 +12,10 @@ const SILENT_MISSES = 6;
  * loss of the link can last that long, because the host forgets its neighbours and repeats a lost ARP request after a second.
  */
 const GONE_MISSES = 27;
-/** A busy prober, such as a new leader, steps late. Fewer probes are then enough, if they span one step more than those above. */
+/**
+ * A busy prober, such as a new leader, sends its probes late. Fewer misses are then enough, if they span this time. It is one
+ * step longer than GONE_MISSES probes take on time, so the margin for a short outage stays.
+ */
 const LATE_GONE = { misses: 20, spanMs: GONE_MISSES * STEP_MS };
 /** Probes that a host must miss after others have answered. Hosts do not return from an outage at the same instant. */
 const WITNESSED_MISSES = 8;
