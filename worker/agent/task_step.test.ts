@@ -219,8 +219,8 @@ describe('the drain of a task', () => {
       ['drained -> - [running]', 'assigned(shutdown) -> settled in 100 ms [settling]'],
     ],
     [
-      'shuts the task if nodes do not confirm in time, and the task lingers until they do',
-      [SHUTDOWN, ...OVERDUE, exited(0), { kind: 'finished' }, { kind: 'drained' }],
+      'shuts the task if nodes do not confirm in time, and the task lingers until they have freed its callers',
+      [SHUTDOWN, ...OVERDUE, exited(0), { kind: 'finished' }, { kind: 'drained' }, { kind: 'drained' }],
       [
         'assigned(shutdown) -> drain-overdue in 1000 ms [draining]',
         'drain-overdue -> shut within 2000 ms [shutting]',
@@ -228,7 +228,8 @@ describe('the drain of a task', () => {
         'settled -> stop, grace-over in 10000 ms [stopping]',
         'exited -> finish within 3000 ms [finishing]',
         'finished -> linger-over in 5000 ms [lingering]',
-        'drained -> detach within 3000 ms [detaching]',
+        'drained -> linger-over in 2000 ms [lingering]',
+        'drained -> - [lingering]',
       ],
     ],
     [
@@ -258,6 +259,13 @@ describe('the drain of a task', () => {
     const terms = { hasAddresses: false, graceMs: 200 };
     expect(transcript('running', [...RUNNING, SHUTDOWN], terms).at(-1)).toBe(
       'assigned(shutdown) -> stop, grace-over in 200 ms [stopping]',
+    );
+  });
+
+  it('keeps the network of a shut task a little longer, also if the nodes confirm before its end', () => {
+    const end: readonly TaskEvent[] = [{ kind: 'drained' }, exited(0), { kind: 'finished' }];
+    expect(transcript('running', [...RUNNING, SHUTDOWN, ...OVERDUE, ...end]).at(-1)).toBe(
+      'finished -> linger-over in 2000 ms [lingering]',
     );
   });
 

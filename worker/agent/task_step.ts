@@ -33,6 +33,8 @@ const STUCK_MS = 30_000;
 const FAREWELL_LIMIT_MS = 3_000;
 /** Nodes that have not confirmed the drain still send clients here. These get no answer and try again. A refusal would reach the user. */
 const LINGER_MS = 5_000;
+/** After its confirmation, a node frees its waiting clients within a second (worker/network/namespace/late_callers.ts). */
+const LAST_LINGER_MS = 2_000;
 /** Freeing a namespace takes milliseconds. The end of a task is reported after this in any case. */
 const DETACH_LIMIT_MS = 3_000;
 /** A mount may be busy for a moment, so freeing it is tried again, but not for ever. */
@@ -97,7 +99,8 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'exited':
       return afterExit(machine, event);
     case 'drained':
-      return afterDrain({ ...machine, isDrained: true });
+      // Each new session repeats it.
+      return machine.isDrained ? stay(machine) : afterDrain({ ...machine, isDrained: true });
     case 'drain-overdue':
       return {
         machine: { ...machine, stage: 'shutting', isShut: true },
@@ -113,7 +116,7 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
       // The replacement must not wait for the kernel.
       return finish(machine, machine.outcome);
     case 'finished':
-      return machine.isShut && !machine.isDrained ? linger(machine) : detach(machine);
+      return machine.isShut ? linger(machine) : detach(machine);
     case 'linger-over':
       return detach(machine);
     case 'detached':
@@ -258,7 +261,7 @@ function afterDrain(machine: TaskMachine): Step {
     case 'shutting':
       return settle(machine);
     case 'lingering':
-      return detach(machine);
+      return linger(machine);
     default:
       return stay(machine);
   }
@@ -304,7 +307,8 @@ function finish(machine: TaskMachine, outcome: Report | undefined): Step {
 }
 
 function linger(machine: TaskMachine): Step {
-  return { machine: { ...machine, stage: 'lingering' }, actions: [timer(LINGER_MS, 'linger-over')] };
+  const lingerMs = machine.isDrained ? LAST_LINGER_MS : LINGER_MS;
+  return { machine: { ...machine, stage: 'lingering' }, actions: [timer(lingerMs, 'linger-over')] };
 }
 
 function detach(machine: TaskMachine): Step {

@@ -5,7 +5,7 @@ import { type Server, Socket, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { forgetConnections, forgetConnectionsWhere } from './conntrack.ts';
+import { forgetConnections, forgetConnectionsWhere, forgetUnanswered } from './conntrack.ts';
 import { createNamespace, removeNamespace } from './namespace.ts';
 import { connectSocket, openSocket } from './socket.ts';
 
@@ -133,6 +133,23 @@ describe.runIf(process.getuid?.() === 0)('translated connections', { timeout: 5_
     lead(OLD);
     expect([await next(open()), await next(open(VIP6))]).toEqual([OLD, OLD6]);
     expect(await forgetConnections(path, [NEW, OLD, OLD6])).toBe(2);
+  });
+
+  it('without an answer are forgotten by their target, and the retry goes elsewhere', async () => {
+    lead(OLD);
+    sh('echo 40000 40009 >/proc/sys/net/ipv4/ip_local_port_range');
+    const answered = open();
+    expect(await next(answered)).toBe(OLD);
+    sh("nft 'add chain ip t d { type filter hook input priority 0; }'");
+    sh(`nft 'add rule ip t d ip daddr ${OLD} ct state new drop'`);
+    const waiting = open();
+    sh(`bash -c 'echo x >/dev/udp/${VIP}/80'`);
+    lead(NEW);
+    expect(await forgetUnanswered(path, new Set([NEW]))).toBe(0);
+    expect(await forgetUnanswered(path, new Set([OLD]))).toBe(1);
+    // The answered connection and the datagram.
+    expect((await targets()).filter((target) => target === OLD)).toHaveLength(2);
+    expect(await next(waiting)).toBe(NEW);
   });
 
   it('survive if a client reuses the port of a connection that is being forgotten', async () => {

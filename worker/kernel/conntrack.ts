@@ -2,7 +2,15 @@
 // endpoint that no longer serves loses its entry, and its next packet is forwarded to another endpoint.
 import type { NamespaceRef } from './namespace.ts';
 import { isIPv4 } from 'node:net';
-import { type Message, NLM_F, type Request, attribute, decodeAttributes, u32 } from './netlink_message.ts';
+import {
+  type Message,
+  NLM_F,
+  type Request,
+  attribute,
+  decodeAttributes,
+  u32,
+  u32be,
+} from './netlink_message.ts';
 import { NETLINK_NETFILTER, NetlinkSocket } from './netlink_socket.ts';
 import { addressText } from './rtnetlink_read.ts';
 import { addressBytes } from './socket.ts';
@@ -14,14 +22,25 @@ const AF_INET6 = 10;
 /** NFNL_SUBSYS_CTNETLINK in the upper byte, the command in the lower. */
 export const CT_GET = 0x101;
 const CT_DELETE = 0x102;
-export const CTA = { TUPLE_ORIG: 1, TUPLE_REPLY: 2, STATUS: 3, ZONE: 18, FILTER: 25 } as const;
+export const CTA = {
+  TUPLE_ORIG: 1,
+  TUPLE_REPLY: 2,
+  STATUS: 3,
+  ZONE: 18,
+  FILTER: 25,
+  STATUS_MASK: 26,
+} as const;
 export const CTA_TUPLE_IP = 1;
+export const CTA_TUPLE_PROTO = 2;
+export const CTA_PROTO = { NUM: 1, DST_PORT: 3 } as const;
+const TCP = 6;
 const CTA_IP_V4_SRC = 1;
 const CTA_IP_V6_SRC = 3;
 const CTA_FILTER_REPLY_FLAGS = 2;
 /** Compare the source address only. Kernels before 5.8 return all entries, so callers compare too. */
 const FILTER_IP_SOURCE = 1;
 const NLA_F_NESTED = 0x8000;
+const IPS_SEEN_REPLY = 1 << 1;
 export const IPS_DST_NAT = 1 << 5;
 export const HEADER_BYTES = 4;
 /**
@@ -65,6 +84,18 @@ function listRequest(address: string): Request {
   };
 }
 
+/** Kernels before 5.15 return all entries, so callers compare too. */
+function listUnansweredRequest(): Request {
+  return {
+    ...listAllRequest(AF_UNSPEC),
+    attributes: [
+      attribute(CTA.STATUS, u32be(IPS_DST_NAT)),
+      attribute(CTA.STATUS_MASK, u32be(IPS_DST_NAT | IPS_SEEN_REPLY)),
+    ],
+    label: 'unanswered connections',
+  };
+}
+
 /** One translated connection, as it was when it was listed. */
 export interface Connection {
   readonly family: number;
@@ -87,6 +118,16 @@ function toConnection({ payload }: Message): Connection | undefined {
   return reply === undefined || source === undefined || !translated
     ? undefined
     : { family: payload.readUInt8(0), reply, target: addressText(source) };
+}
+
+/** Undefined for all but translated TCP connections whose endpoint has sent nothing. */
+function toUnanswered(message: Message): Connection | undefined {
+  const status = decodeAttributes(message.payload, HEADER_BYTES).get(CTA.STATUS)?.readUInt32BE() ?? 0;
+  const connection = (status & IPS_SEEN_REPLY) === 0 ? toConnection(message) : undefined;
+  const protocol = connection && decodeAttributes(connection.reply, 0).get(CTA_TUPLE_PROTO);
+  return protocol && decodeAttributes(protocol, 0).get(CTA_PROTO.NUM)?.readUInt8() === TCP
+    ? connection
+    : undefined;
 }
 
 /**
@@ -118,6 +159,16 @@ export function forgetConnections(namespace: NamespaceRef, addresses: readonly s
     ...(ofIpv4.length < wanted.size ? [listAllRequest(AF_INET6)] : []),
   ];
   return forgetEntries(namespace, requests, toConnection, ({ target }) => wanted.has(target));
+}
+
+/**
+ * Deletes the entries of TCP connections that one of the addresses has not answered. The caller's retry is then balanced anew.
+ * Datagrams keep their entries, because a slow answer may still come.
+ */
+export function forgetUnanswered(namespace: NamespaceRef, addresses: ReadonlySet<string>): Promise<number> {
+  return forgetEntries(namespace, [listUnansweredRequest()], toUnanswered, ({ target }) =>
+    addresses.has(target),
+  );
 }
 
 /** Deletes the entries of all connections with an unwanted target. Reads the whole table, so call it rarely. */

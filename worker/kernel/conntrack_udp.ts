@@ -3,7 +3,9 @@
 import { isIPv4 } from 'node:net';
 import {
   CTA,
+  CTA_PROTO,
   CTA_TUPLE_IP,
+  CTA_TUPLE_PROTO,
   CT_GET,
   type Connection,
   FILTERED_MAX,
@@ -29,8 +31,6 @@ import { addressText } from './rtnetlink_read.ts';
 import { addressBytes } from './socket.ts';
 
 const UDP = 17;
-const CTA_TUPLE_PROTO = 2;
-const CTA_PROTO = { NUM: 1, DST_PORT: 3 } as const;
 const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
 const CTA_FILTER_ORIG_FLAGS = 1;
 /** Fields that the kernel compares (net/netfilter/nf_internals.h). Before 5.8 it returns all, so callers compare too. */

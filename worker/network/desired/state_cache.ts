@@ -2,6 +2,7 @@
 // reused, and each step names the objects that may differ from the last. Pure, with a memory.
 import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import type { ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
+import type { Backend } from './balance.ts';
 import { type Change, type KernelObject, type KernelState, diff, keyOf } from './kernel_state.ts';
 import {
   type LocalAttachment,
@@ -27,6 +28,8 @@ export interface DesiredStep {
   readonly gone: readonly string[];
   /** Endpoints that the changed pieces of this step balance. */
   readonly balanced: ReadonlySet<string>;
+  /** Those of `balanced` that get no new connections. */
+  readonly draining: ReadonlySet<string>;
 }
 
 interface Remembered {
@@ -59,7 +62,7 @@ export class NetworkStateCache {
     this.pieces = this.collect(input, isFramed ? before : new Map(), peers.nodeIds);
     const pieces = Array.from(this.pieces.values(), ({ piece }) => piece);
     const [old, fresh] = [missingPieces(before, this.pieces), missingPieces(this.pieces, before)];
-    const { gone, balanced } = this.recount(old, fresh);
+    const endpoints = this.recount(old, fresh);
     const balance = desiredBalance(input, pieces, this.peers.origins);
     const touched = this.contested
       ? undefined
@@ -68,14 +71,16 @@ export class NetworkStateCache {
       const [own = [], ...others] = pieces.map(objectsOf);
       yield* this.rebuild([own, ...this.peers.all(), ...others]);
     }
-    return { desired: { state: this.state, balance }, touched, gone, balanced };
+    return { desired: { state: this.state, balance }, touched, ...endpoints };
   }
 
   private recount(
     old: readonly DesiredPiece[],
     fresh: readonly DesiredPiece[],
-  ): Pick<DesiredStep, 'gone' | 'balanced'> {
-    const balanced = fresh.flatMap(balancedAddresses);
+  ): Pick<DesiredStep, 'gone' | 'balanced' | 'draining'> {
+    const backends = fresh.flatMap(backendsOf);
+    const balanced = backends.map(({ address }) => address);
+    const draining = backends.filter((backend) => backend.draining).map(({ address }) => address);
     for (const address of balanced) {
       this.uses.set(address, (this.uses.get(address) ?? 0) + 1);
     }
@@ -89,7 +94,7 @@ export class NetworkStateCache {
         gone.push(address);
       }
     }
-    return { gone, balanced: new Set(balanced) };
+    return { gone, balanced: new Set(balanced), draining: new Set(draining) };
   }
 
   /** The present pieces, in order of precedence. Pieces whose source and peers did not change are reused. */
@@ -180,13 +185,17 @@ function missingPieces(
 }
 
 /** Of both families. */
-export function balancedAddresses({ vips, ports }: Pick<DesiredPiece, 'vips' | 'ports'>): string[] {
+export function balancedAddresses(piece: Pick<DesiredPiece, 'vips' | 'ports'>): string[] {
+  return backendsOf(piece).map(({ address }) => address);
+}
+
+function backendsOf({ vips, ports }: Pick<DesiredPiece, 'vips' | 'ports'>): Backend[] {
   // The ports of a range share their lists.
   const lists = new Set([
     ...vips.map(({ backends }) => backends),
     ...ports.flatMap(({ backends, backends6 }) => [backends, backends6]),
   ]);
-  return [...lists].flat().map(({ address }) => address);
+  return [...lists].flat();
 }
 
 /** Compares all fields that matter here. Written by hand, because a thousand endpoints are compared at every change. */

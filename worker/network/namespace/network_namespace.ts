@@ -8,6 +8,7 @@ import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { isEncrypted } from '../../../shared/model/network.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
+import { forgetConnections, forgetConnectionsWhere, forgetUnanswered } from '../../kernel/conntrack.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import type { OverlayIdentity } from '../api.ts';
 import type { Balancer } from '../balance/balancer.ts';
@@ -26,6 +27,7 @@ import { CarriedView } from './carried_view.ts';
 import { Crowding } from './crowding.ts';
 import { GoneEndpoints } from './gone_endpoints.ts';
 import { HostPublication } from './host_publication.ts';
+import { LateCallers } from './late_callers.ts';
 import { makeLink, resizeLink } from './link_maker.ts';
 import type { NamespaceKernel } from './namespace_kernel.ts';
 import { repairSettings } from './namespace_settings.ts';
@@ -74,6 +76,7 @@ export class NetworkNamespace implements TaskNetwork {
   private readonly publication: HostPublication;
   private readonly staleFlows: StaleNetworkFlows;
   private readonly gone: GoneEndpoints;
+  private readonly late: LateCallers;
   private readonly crowding: Crowding;
   private retry: Timer | undefined;
   private limits: Timer | undefined;
@@ -92,7 +95,16 @@ export class NetworkNamespace implements TaskNetwork {
     });
     this.publication = new HostPublication(host);
     this.staleFlows = new StaleNetworkFlows(options.path);
-    this.gone = new GoneEndpoints(log, options);
+    this.gone = new GoneEndpoints({
+      forget: (addresses) => forgetConnections(options.path, addresses),
+      forgetWhere: (isUnwanted) => forgetConnectionsWhere(options.path, isUnwanted),
+      onFailure: (error) => this.failed(error),
+    });
+    this.late = new LateCallers({
+      clock,
+      log,
+      forget: (addresses) => forgetUnanswered(options.path, addresses),
+    });
     this.keeper = new TableKeeper(
       { clock, log },
       { namespace: options.path, exclusive: true, recordPath: options.recordPath },
@@ -256,6 +268,7 @@ export class NetworkNamespace implements TaskNetwork {
     await this.runner.idle();
     await this.kernelTurn.run(() => Promise.resolve());
     this.crowding.stop();
+    await Promise.all([this.gone.stop(), this.late.stop()]);
   }
 
   /** The namespace is about to end, or has lost its name: forgets everything that was applied there. */
@@ -299,9 +312,11 @@ export class NetworkNamespace implements TaskNetwork {
     await inSlices(clock, this.openNamespace(view));
     const { desired } = await inSlices(clock, this.applied.follow(this.nextStep(view)));
     const { balance } = desired;
+    await this.gone.beforeBalancing();
     balancer.reconcile(this.options.path, balance);
     const before = await this.keeper.apply(networkTable(balance, balancer.rules(balance)));
-    await this.gone.forget(view, desired);
+    this.late.follow();
+    await this.gone.follow(view, balance);
     await this.staleFlows.forget(balance, this.transferOf(view), before === undefined);
     await this.publication.follow(view, balance);
     onApplied(this.networkId, view.version);
@@ -319,6 +334,7 @@ export class NetworkNamespace implements TaskNetwork {
       connectionsPerTask: this.crowding.isCrowded ? dependencies.host.connectionsPerTask : undefined,
     });
     this.gone.note(step);
+    this.late.note(step);
     return step;
   }
 

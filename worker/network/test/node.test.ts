@@ -151,7 +151,7 @@ describe.runIf(root)('one host', () => {
       requestOf(client.id, [[network, client.address]]),
     ];
     const [server, caller] = await Promise.all(requests.map((request) => plane.attach(request, never)));
-    const echo = createServer((socket) => socket.pipe(socket));
+    const echo = createServer((socket) => socket.on('error', () => socket.destroy()).pipe(socket));
     echo.listen({ fd: openSocket(server?.netnsPath ?? '', 'tcp', '0.0.0.0', 7) });
     const socket = new Socket({ fd: connectSocket(caller?.netnsPath ?? '', '10.6.0.2', 7) });
     const say = (text: string): Promise<string> =>
@@ -180,7 +180,8 @@ describe.runIf(root)('one host', () => {
     );
     await applied(plane, network, 4);
     const failure = new Promise((resolve) => socket.once('error', resolve));
-    socket.write('five');
+    // The view does not wait until the connection is forgotten.
+    socket.on('data', () => socket.write('five')).write('five');
     expect(await failure).toMatchObject({ code: 'ECONNRESET' });
     // The same if the endpoint went while no daemon ran.
     plane.setView(view('serving', 5));

@@ -75,13 +75,10 @@ describe.runIf(process.getuid?.() === 0)('a replica that is shut', () => {
     const late = [connect(1), connect(1), connect(1), connect(1)];
     await expect(Promise.race(late.map(({ name }) => name))).resolves.toBe(staying.id);
     show([1, 2], [staying, { ...stopping, state: 'draining' }]);
-    show([1], [staying]);
     expect(await Promise.all(late.map(({ name }) => name))).toEqual(late.map(() => staying.id));
-    for (const [index, { socket }] of before.entries()) {
-      if (names[index] === staying.id || index >= 2) {
-        socket.write('still there?');
-        expect(await next(socket)).toBe('still there?');
-      }
+    for (const { socket } of before) {
+      socket.write('still there?');
+      expect(await next(socket)).toBe('still there?');
     }
   });
 });
