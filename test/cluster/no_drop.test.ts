@@ -11,9 +11,10 @@ import { describe, expect, test } from 'vitest';
 import { join as joinSwarm, useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { addressOf, type Host, lab, namespaceOf, runDirectoryOf } from './support/lab.ts';
+import { addressOf, daemonPid, type Host, lab, logOf, namespaceOf, runDirectoryOf } from './support/lab.ts';
 import { Load, loadService } from './support/load.ts';
 import { measured } from './support/measures.ts';
+import { signal } from './support/processes.ts';
 import { SECOND, scaled, service } from './support/services.ts';
 import { fetchText } from './support/traffic.ts';
 import { Wrk, widenPorts } from './support/wrk.ts';
@@ -27,6 +28,8 @@ const REPLICAS = 3;
 const LEAST_ANSWERS = isLong ? 100_000 : 2_000;
 /** The work is repeated until the load has lasted so long. */
 const LEAST_LOAD_MS = isLong ? 70_000 : 0;
+/** wrk counts only at its end. So on a slow machine, another load follows until the answers are enough. */
+const MOST_LOADS = 3;
 const TEST_LIMIT_MS = isLong ? 400_000 : 120_000;
 /** The load goes on for so long when the work is done. */
 const AFTERWARDS_MS = isLong ? 1_500 : 700;
@@ -97,8 +100,24 @@ async function begin(
   return { end: () => Promise.all(loads.map((load) => load.end())) };
 }
 
+/** Repeats the work under load until it has lasted long enough. */
+async function underLoad(targets: readonly Target[], work: () => Promise<void>): Promise<readonly Counted[]> {
+  const load = await begin(targets);
+  const start = performance.now();
+  let reports: readonly Counted[];
+  try {
+    do {
+      await work();
+    } while (performance.now() - start < LEAST_LOAD_MS);
+    await delay(AFTERWARDS_MS);
+  } finally {
+    reports = await load.end();
+  }
+  return reports;
+}
+
 /**
- * Does the work under load, again and again until it lasted long enough; no request of any client may fail.
+ * Does the work under load until enough requests were answered. No request of any client may fail.
  * @param targets not given: `web`, from outside and inside, by every host that stays
  */
 async function noneFails(
@@ -106,21 +125,15 @@ async function noneFails(
   work: (turn: number) => Promise<void>,
   targets?: readonly Target[],
 ): Promise<void> {
-  const load = await begin(targets ?? [...outside(STAYING), ...(await inside(STAYING))]);
-  const start = performance.now();
-  let reports: readonly Counted[];
-  try {
-    for (let turn = 0; turn === 0 || performance.now() - start < LEAST_LOAD_MS; turn += 1) {
-      await work(turn);
-    }
-    await delay(AFTERWARDS_MS);
-  } finally {
-    reports = await load.end();
+  const clients = targets ?? [...outside(STAYING), ...(await inside(STAYING))];
+  let [turn, answered] = [0, 0];
+  for (let load = 0; load < MOST_LOADS && answered <= LEAST_ANSWERS; load += 1) {
+    const reports = await underLoad(clients, () => work(turn++));
+    expect(reports.flatMap(({ failures }) => failures)).toEqual([]);
+    expect(Math.min(...reports.map((report) => report.answered))).toBeGreaterThan(0);
+    answered += reports.reduce((sum, report) => sum + report.answered, 0);
   }
-  const answered = reports.reduce((sum, report) => sum + report.answered, 0);
   process.stderr.write(`measured: ${what}: ${answered} requests\n`);
-  expect(reports.flatMap(({ failures }) => failures)).toEqual([]);
-  expect(Math.min(...reports.map((report) => report.answered))).toBeGreaterThan(0);
   expect(answered).toBeGreaterThan(LEAST_ANSWERS);
 }
 
@@ -312,6 +325,27 @@ describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
       expect(await skein('service', 'rebalance', 'web')).toContain('nothing to move');
       await cluster.whole('client', 4);
     }, [...outside(STAYING), ...(await inside(['h1', 'h2']))]);
+  });
+
+  test.runIf(isLong)('replicas stop before a stalled node knows of it', async () => {
+    const daemon = await daemonPid('h2');
+    const earlyStops = async () => {
+      const logs = await Promise.all(cluster.hosts.map((host) => logOf(host)));
+      return logs.join().split('before every node has confirmed').length;
+    };
+    await noneFails('stalled node', async () => {
+      await cluster.on('h1').updateService('web', scaled(6));
+      await cluster.whole('web', 6, 30_000);
+      const before = await earlyStops();
+      signal([daemon], 'SIGSTOP');
+      try {
+        await cluster.on('h1').updateService('web', scaled(REPLICAS));
+        await eventually('a task stops early', 10_000, async () => (await earlyStops()) > before);
+      } finally {
+        signal([daemon], 'SIGCONT');
+      }
+      await cluster.whole('web', REPLICAS, 30_000);
+    });
   });
 
   test.each([['killed', true], ...(isLong ? ([['asked to end', false]] as const) : [])] as const)(
