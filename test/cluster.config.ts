@@ -9,6 +9,7 @@ const LONGER = files([
   'kill9',
   'container_chaos',
   'no_drop',
+  'names_under_load',
   'encrypted',
   'network_chaos',
   'propagation',
