@@ -98,7 +98,7 @@ export class NetworkNamespace implements TaskNetwork {
     this.gone = new GoneEndpoints({
       forget: (addresses) => forgetConnections(options.path, addresses),
       forgetWhere: (isUnwanted) => forgetConnectionsWhere(options.path, isUnwanted),
-      onFailure: (error) => this.failed(error),
+      onFailure: (error) => this.tryAgain(error),
     });
     this.late = new LateCallers({
       clock,
@@ -288,11 +288,15 @@ export class NetworkNamespace implements TaskNetwork {
   }
 
   private failed(error: unknown): void {
+    this.applied.forget();
+    this.tryAgain(error);
+  }
+
+  private tryAgain(error: unknown): void {
     this.dependencies.log.error(
       { networkId: this.networkId, reason: errorMessage(error) },
       'the network could not be set up; trying again',
     );
-    this.applied.forget();
     this.retry?.cancel();
     this.retry = this.dependencies.clock.after(RETRY_MS, () => this.update());
   }
