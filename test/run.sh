@@ -5,7 +5,7 @@
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
 #   test/run.sh quick         without those on real daemons and virtual machines
-#   test/run.sh long          with the long form of the tests of force and load too (well over half an hour more)
+#   test/run.sh long          with the long form of the tests of force and load too (about 80 minutes more)
 # The last line is "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -150,7 +150,7 @@ else
   fi
   await_simulator
   if [ "${1:-}" = long ]; then
-    SKEIN_LONG_TESTS=1 suite force 3600 --config test/cluster.config.ts
+    SKEIN_LONG_TESTS=1 suite force 9000 --config test/cluster.config.ts
   fi
 fi
 
