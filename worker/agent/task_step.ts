@@ -33,7 +33,7 @@ const STUCK_MS = 30_000;
 const FAREWELL_LIMIT_MS = 3_000;
 /** Nodes that have not confirmed the drain still send clients here. These get no answer and try again. A refusal would reach the user. */
 const LINGER_MS = 5_000;
-/** After its confirmation, a node frees its waiting clients within a second (worker/network/namespace/late_callers.ts). */
+/** After it has confirmed, a node needs up to a second to send retries elsewhere (worker/network/namespace/late_callers.ts). */
 const LAST_LINGER_MS = 2_000;
 /** Freeing a namespace takes milliseconds. The end of a task is reported after this in any case. */
 const DETACH_LIMIT_MS = 3_000;

@@ -1,6 +1,6 @@
 // Forgets tracked connections to endpoints that are gone. Their next packet is refused or reaches a living endpoint,
 // instead of waiting for a timeout. Draining endpoints keep their connections.
-// A busy service leaves tens of thousands, which takes seconds. So the next views do not wait for it.
+// A busy service leaves tens of thousands of them. So the next views do not wait until they are forgotten.
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { Coalescer } from '../coalescer.ts';
 import { subnetTest } from '../desired/addressing.ts';
@@ -12,7 +12,7 @@ export interface GoneEndpointsDependencies {
   /** Forgets the connections to these endpoints. */
   readonly forget: (addresses: readonly string[]) => Promise<unknown>;
   readonly forgetWhere: (isUnwanted: (target: string) => boolean) => Promise<unknown>;
-  /** The next call of `follow` tries again. */
+  /** Called when forgetting has failed. The next call of `follow` tries again. */
   readonly onFailure: (error: unknown) => void;
 }
 

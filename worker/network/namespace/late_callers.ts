@@ -1,11 +1,12 @@
-// Frees callers that wait for a draining endpoint. Its node drops new connections if the task stops before every node knows.
-// The kernel here would send each retry of such a caller to the same endpoint, until the caller gets "host unreachable".
+// Forgets unanswered connections to draining endpoints, so that a caller's retry reaches another replica.
+// If a task stops before this node knows, the task's node drops new connections to it. The kernel here has already chosen
+// that endpoint for them. It would send every retry there too, and the caller would finally get "host unreachable".
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { DesiredStep } from '../desired/state_cache.ts';
 
-/** A connection that is merely on its way has its answer by then. A caller first retries after a second. */
+/** An endpoint that accepts a connection has answered within this time. A caller's first retry comes after a second. */
 const ANSWER_MS = 400;
 
 export interface LateCallersDependencies {
@@ -18,7 +19,7 @@ export interface LateCallersDependencies {
 export class LateCallers {
   private readonly dependencies: LateCallersDependencies;
   private readonly draining = new Set<string>();
-  /** Draining endpoints whose callers are not freed yet, with the time for that. Infinity: the kernel still balances to it. */
+  /** When to forget each endpoint's unanswered connections. Infinity while the kernel still sends it new ones. */
   private readonly dueMs = new Map<string, number>();
   private timer: Timer | undefined;
   private forgetting: Promise<unknown> | undefined;
