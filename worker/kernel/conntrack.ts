@@ -1,5 +1,6 @@
 // Deletes entries of the kernel's connection tracking by netlink (linux/netfilter/nfnetlink_conntrack.h). A connection to an
 // endpoint that no longer serves loses its entry, and its next packet is forwarded to another endpoint.
+import { IP_PROTOCOL } from './ip_protocol.ts';
 import type { NamespaceRef } from './namespace.ts';
 import { isIPv4 } from 'node:net';
 import {
@@ -33,7 +34,6 @@ export const CTA = {
 export const CTA_TUPLE_IP = 1;
 export const CTA_TUPLE_PROTO = 2;
 export const CTA_PROTO = { NUM: 1, DST_PORT: 3 } as const;
-const TCP = 6;
 const CTA_IP_V4_SRC = 1;
 const CTA_IP_V6_SRC = 3;
 const CTA_FILTER_REPLY_FLAGS = 2;
@@ -125,7 +125,7 @@ function toUnanswered(message: Message): Connection | undefined {
   const status = decodeAttributes(message.payload, HEADER_BYTES).get(CTA.STATUS)?.readUInt32BE() ?? 0;
   const connection = (status & IPS_SEEN_REPLY) === 0 ? toConnection(message) : undefined;
   const protocol = connection && decodeAttributes(connection.reply, 0).get(CTA_TUPLE_PROTO);
-  return protocol && decodeAttributes(protocol, 0).get(CTA_PROTO.NUM)?.readUInt8() === TCP
+  return protocol && decodeAttributes(protocol, 0).get(CTA_PROTO.NUM)?.readUInt8() === IP_PROTOCOL.tcp
     ? connection
     : undefined;
 }

@@ -14,6 +14,7 @@ import {
   forgetEntries,
   header,
 } from './conntrack.ts';
+import { IP_PROTOCOL } from './ip_protocol.ts';
 import type { NamespaceRef } from './namespace.ts';
 import {
   type Message,
@@ -30,7 +31,6 @@ import { AF } from './rtnetlink.ts';
 import { addressText } from './rtnetlink_read.ts';
 import { addressBytes } from './socket.ts';
 
-const UDP = 17;
 const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
 const CTA_FILTER_ORIG_FLAGS = 1;
 /** Fields that the kernel compares (net/netfilter/nf_internals.h). Before 5.8 it returns all, so callers compare too. */
@@ -61,7 +61,7 @@ function listRequest(family: number, { address, port }: Callee): Request {
       ? [attribute(CTA_TUPLE_IP | NLA_F_NESTED, [attribute(CTA_IP.V4_DST, addressBytes(address))])]
       : []),
     attribute(CTA_TUPLE_PROTO | NLA_F_NESTED, [
-      attribute(CTA_PROTO.NUM, u8(UDP)),
+      attribute(CTA_PROTO.NUM, u8(IP_PROTOCOL.udp)),
       ...(port === undefined ? [] : [attribute(CTA_PROTO.DST_PORT, u16be(port))]),
     ]),
   ];
@@ -97,7 +97,7 @@ function toFlow({ payload }: Message): DatagramFlow | undefined {
   const destination = callee.get(CTA_IP.V4_DST) ?? callee.get(CTA_IP.V6_DST);
   const source = answering.get(CTA_IP.V4_SRC) ?? answering.get(CTA_IP.V6_SRC);
   const port = protocol.get(CTA_PROTO.DST_PORT)?.readUInt16BE();
-  const isUdp = protocol.get(CTA_PROTO.NUM)?.readUInt8() === UDP;
+  const isUdp = protocol.get(CTA_PROTO.NUM)?.readUInt8() === IP_PROTOCOL.udp;
   if (!isUdp || !reply || !destination || !source || port === undefined) {
     return undefined;
   }

@@ -1,6 +1,7 @@
 // Pings many addresses at once from inside a network namespace (ICMP echo, RFC 792). The socket never blocks. This polls it,
 // which is cheap enough, because answers take milliseconds and pings are rare.
 import type { Clock } from '../../shared/clock.ts';
+import { IP_PROTOCOL } from './ip_protocol.ts';
 import { check, raw } from './libc.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 import { encodeSocketAddress } from './socket.ts';
@@ -16,7 +17,6 @@ const BATCH_MAX = 128;
 const AF_INET = 2;
 /** SOCK_RAW, non-blocking, closed on exec. */
 const SOCK_RAW_FLAGS = 3 | 0o4000 | 0o2000000;
-const IPPROTO_ICMP = 1;
 const ECHO_REQUEST = 8;
 const ECHO_REPLY = 0;
 /** Marks our requests, because others may ping in the same namespace. */
@@ -81,7 +81,7 @@ class Echo {
 
   constructor(namespace: NamespaceRef, source: string) {
     this.fd = inNamespace(namespace, () =>
-      check(raw.socket(AF_INET, SOCK_RAW_FLAGS, IPPROTO_ICMP), 'socket', 'icmp'),
+      check(raw.socket(AF_INET, SOCK_RAW_FLAGS, IP_PROTOCOL.icmp), 'socket', 'icmp'),
     );
     const address = encodeSocketAddress(source, 0);
     try {

@@ -1,10 +1,10 @@
 // Lets the kernel find out that the host at the other end of a TCP connection is gone. That host's kernel answers, so it
 // costs the process there nothing, and a process that stands still keeps its connections.
 import type { Socket } from 'node:net';
+import { IP_PROTOCOL } from './ip_protocol.ts';
 import { check, raw } from './libc.ts';
 import { descriptorOf } from './socket_descriptor.ts';
 
-const IPPROTO_TCP = 6;
 const TCP_KEEPINTVL = 5;
 const TCP_USER_TIMEOUT = 18;
 const IDLE_MS = 2_000;
@@ -17,7 +17,7 @@ export function watchPeerHost(socket: Socket): void {
   const fd = descriptorOf(socket);
   const set = (name: number, value: number) => {
     const bytes = new Uint8Array(Int32Array.of(value).buffer);
-    check(raw.setsockopt(fd, IPPROTO_TCP, name, bytes, bytes.length), 'setsockopt', 'TCP keepalive');
+    check(raw.setsockopt(fd, IP_PROTOCOL.tcp, name, bytes, bytes.length), 'setsockopt', 'TCP keepalive');
   };
   socket.setKeepAlive(true, IDLE_MS);
   set(TCP_KEEPINTVL, PROBE_PERIOD_S);

@@ -1,5 +1,6 @@
 // Builds requests to the kernel's IPsec (linux/xfrm.h), for security associations and policies of ESP in transport mode.
 // `xfrm_read.ts` parses the answers. Pure.
+import { IP_PROTOCOL } from './ip_protocol.ts';
 import { type Request, attribute } from './netlink_message.ts';
 import { addressBytes } from './socket.ts';
 import { familyOf } from './rtnetlink.ts';
@@ -13,8 +14,6 @@ export const XFRM_MSG = {
   UPDPOLICY: 0x19,
 } as const;
 export const XFRMA = { TMPL: 5, ALG_AEAD: 18, REPLAY_ESN_VAL: 23 } as const;
-export const IPPROTO_UDP = 17;
-export const IPPROTO_ESP = 50;
 export const XFRM_MODE_TRANSPORT = 0;
 export const XFRM_STATE_ESN = 128;
 export const XFRM_POLICY_BLOCK = 1;
@@ -109,7 +108,7 @@ function selectorBytes({ src, dst, port }: XfrmSelector): Buffer {
   out.writeUInt16LE(familyOf(dst), SELECTOR.FAMILY);
   out.writeUInt8(to.length, SELECTOR.LENGTH_D);
   out.writeUInt8(from.length, SELECTOR.LENGTH_S);
-  out.writeUInt8(IPPROTO_UDP, SELECTOR.PROTO);
+  out.writeUInt8(IP_PROTOCOL.udp, SELECTOR.PROTO);
   return out;
 }
 
@@ -123,7 +122,7 @@ export function addState(state: XfrmState): Request {
   fixed.set(selectorBytes({ src: hostOf(state.src), dst: hostOf(state.dst), port: state.port }), 0);
   fixed.set(addressBytes(state.dst), SA.DST);
   fixed.writeUInt32BE(state.spi, SA.SPI);
-  fixed.writeUInt8(IPPROTO_ESP, SA.PROTO);
+  fixed.writeUInt8(IP_PROTOCOL.esp, SA.PROTO);
   fixed.set(addressBytes(state.src), SA.SRC);
   writeNoLimits(fixed, SA.LIMITS);
   fixed.writeUInt32LE(state.reqid, SA.REQID);
@@ -154,7 +153,7 @@ export function deleteState(state: Pick<XfrmState, 'dst' | 'spi'>): Request {
   fixed.set(addressBytes(state.dst), 0);
   fixed.writeUInt32BE(state.spi, 16);
   fixed.writeUInt16LE(familyOf(state.dst), 20);
-  fixed.writeUInt8(IPPROTO_ESP, 22);
+  fixed.writeUInt8(IP_PROTOCOL.esp, 22);
   return { type: XFRM_MSG.DELSA, flags: 0, fixed, attributes: [], label: `${stateLabel(state)} removal` };
 }
 
@@ -179,7 +178,7 @@ function templateBytes(template: NonNullable<XfrmPolicy['template']>): Buffer {
   const out = Buffer.alloc(TEMPLATE.BYTES);
   out.set(addressBytes(template.dst), 0);
   out.writeUInt32BE(template.spi, TEMPLATE.SPI);
-  out.writeUInt8(IPPROTO_ESP, TEMPLATE.PROTO);
+  out.writeUInt8(IP_PROTOCOL.esp, TEMPLATE.PROTO);
   out.writeUInt16LE(familyOf(template.dst), TEMPLATE.FAMILY);
   out.set(addressBytes(template.src), TEMPLATE.SRC);
   out.writeUInt32LE(template.reqid, TEMPLATE.REQID);

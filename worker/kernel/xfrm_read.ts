@@ -1,13 +1,12 @@
 // Reads the kernel's security associations and policies (linux/xfrm.h) into plain values. Skips those of a kind that `xfrm.ts`
 // cannot make.
+import { IP_PROTOCOL } from './ip_protocol.ts';
 import { AF } from './rtnetlink.ts';
 import { type Message, NLM_F, cString, decodeAttributes } from './netlink_message.ts';
 import type { NetlinkSocket } from './netlink_socket.ts';
 import { addressText } from './rtnetlink_read.ts';
 import {
   ALGORITHM_NAME_BYTES,
-  IPPROTO_ESP,
-  IPPROTO_UDP,
   POLICY,
   POLICY_DIRECTIONS,
   SA,
@@ -42,7 +41,7 @@ function toState({ payload }: Message): XfrmStateReport[] {
   const aead = attributes.get(XFRMA.ALG_AEAD);
   const family = payload.readUInt16LE(SA.FAMILY);
   const isOurKind =
-    payload.readUInt8(SA.PROTO) === IPPROTO_ESP && payload.readUInt8(SA.MODE) === XFRM_MODE_TRANSPORT;
+    payload.readUInt8(SA.PROTO) === IP_PROTOCOL.esp && payload.readUInt8(SA.MODE) === XFRM_MODE_TRANSPORT;
   if (!isOurKind || aead === undefined) {
     return [];
   }
@@ -80,7 +79,7 @@ export function readStates(socket: NetlinkSocket): XfrmStateReport[] {
 
 function toPolicy({ payload }: Message): XfrmPolicy[] {
   const dir = POLICY_DIRECTIONS[payload.readUInt8(POLICY.DIR)];
-  if (dir === undefined || payload.readUInt8(SELECTOR.PROTO) !== IPPROTO_UDP) {
+  if (dir === undefined || payload.readUInt8(SELECTOR.PROTO) !== IP_PROTOCOL.udp) {
     return [];
   }
   const template = decodeAttributes(payload, POLICY.BYTES).get(XFRMA.TMPL);

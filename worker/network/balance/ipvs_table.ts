@@ -3,6 +3,7 @@
 import { isIPv4 } from 'node:net';
 import type { IpvsDestination, IpvsRequests, IpvsService } from '../../kernel/genetlink_ipvs.ts';
 import { describeService } from '../../kernel/genetlink_ipvs.ts';
+import { IP_PROTOCOL } from '../../kernel/ip_protocol.ts';
 import type { Request } from '../../kernel/netlink_message.ts';
 import { ipv4Number } from '../desired/addressing.ts';
 import type { Backend, DesiredBalance, BalancedPort, BalancedVip } from '../desired/balance.ts';
@@ -10,7 +11,6 @@ import { type BalanceRules, nftBalanceRules } from '../table/nft_balance.ts';
 import type { NftChain, NftSet } from '../table/nft_table.ts';
 
 const SCHEDULER = 'rr';
-const PROTOCOL_NUMBER = { tcp: 6, udp: 17, sctp: 132 } as const;
 /** Service marks carry this bit; node marks (nodeMark) stay below it. */
 const SERVICE_MARK_BIT = 0x4000_0000;
 
@@ -76,7 +76,7 @@ function vipEntry({ address, backends }: BalancedVip): IpvsEntry {
 }
 
 function portEntry({ protocol, published, target, backends }: BalancedPort, inside: string): IpvsEntry {
-  const number = PROTOCOL_NUMBER[protocol];
+  const number = IP_PROTOCOL[protocol];
   return {
     service: { kind: 'port', protocol: number, address: inside, port: published, scheduler: SCHEDULER },
     destinations: destinationsOf(backends, target),
