@@ -96,7 +96,10 @@ export class NetworkNamespace implements TaskNetwork {
     this.publication = new HostPublication(host);
     this.staleFlows = new StaleNetworkFlows(options.path);
     this.gone = new GoneEndpoints({
-      forget: (addresses) => forgetConnections(options.path, addresses),
+      forget: async (gone) => {
+        const count = await forgetConnections(options.path, gone);
+        log.debug({ networkId: options.networkId, gone, count }, 'endpoints are gone');
+      },
       forgetWhere: (isUnwanted) => forgetConnectionsWhere(options.path, isUnwanted),
       onFailure: (error) => this.tryAgain(error),
     });
