@@ -1,6 +1,7 @@
 // The interface between a server and the source of its connections. Sockets speak plain HTTP/2 when the server gets
 // them.
 import type { Duplex } from 'node:stream';
+import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
 
 /** The addresses of one connection as node reports them; unix sockets have none. */
@@ -23,7 +24,8 @@ export interface AcceptedConnection {
   readonly key: string;
   /** True when the other end has no certificate, or a refused one. */
   readonly isStranger: boolean;
-  readonly isWorker?: boolean;
+  /** Only if the other end is a worker. */
+  readonly workerId?: Id | undefined;
   /** It carries one bare call, and no HTTP/2. */
   readonly isBare?: boolean;
 }

@@ -271,13 +271,13 @@ export class TlsListener implements RpcListener {
     if (peer === undefined && !this.limit(key, connection)) {
       return;
     }
-    const isWorker = peer?.kind === 'node' && peer.role === 'worker';
-    if (isWorker && !isBare) {
-      this.countWorker(peer.nodeId, socket);
+    const workerId = peer?.kind === 'node' && peer.role === 'worker' ? peer.nodeId : undefined;
+    if (workerId !== undefined && !isBare) {
+      this.countWorker(workerId, socket);
     }
     this.connections.set(key, connection);
     socket.once('close', () => this.connections.delete(key));
-    accept({ socket, key, isStranger: peer === undefined, isWorker, isBare });
+    accept({ socket, key, isStranger: peer === undefined, workerId, isBare });
   }
 
   /** Undefined for peers without an accepted certificate. Their calls get the reason as an answer. */

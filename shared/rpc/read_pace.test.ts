@@ -3,15 +3,25 @@ import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
-import { assert, expect, it, onTestFinished } from 'vitest';
+import { assert, expect, it, onTestFinished, vi } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { type Clock, systemClock } from '../clock.ts';
 import { testCluster } from '../identity/test/test_cluster.ts';
-import { ReadPace } from './read_pace.ts';
+import { silentLogger } from '../log.ts';
+import { openArrivals } from './arrivals.ts';
+import { ReadPace, type ReadPaceDependencies } from './read_pace.ts';
 import { ServerConnection } from './server_connection.ts';
+import { handleOf } from './socket_handle.ts';
 
 const PEERS = 12;
-const LIMITS = { turnMs: 0, leastInTurn: 2, group: 5, waitMsPerConnection: Number.POSITIVE_INFINITY };
+const LIMITS = {
+  fewConnections: 0,
+  turnMs: 0,
+  leastInTurn: 2,
+  group: 5,
+  waitMsPerConnection: 0,
+  leastWaitMs: Number.POSITIVE_INFINITY,
+};
 /** More than the kernel's buffers take. */
 const FLOOD_BYTES = 32 * 1024 * 1024;
 
@@ -33,12 +43,25 @@ async function socketPairs(count: number) {
   return pairs;
 }
 
+async function newPace(
+  dependencies: Pick<ReadPaceDependencies, 'clock' | 'patienceMs'>,
+  limits: typeof LIMITS,
+) {
+  const arrivals = await openArrivals();
+  const pace = new ReadPace(
+    { ...dependencies, log: silentLogger, openArrivals: async () => arrivals },
+    limits,
+  );
+  onTestFinished(() => pace.stop());
+  return pace;
+}
+
 /** Peers with one open call each. `seen` has those whose message or cancellation has arrived. */
-async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMITS) {
+async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMITS, workers = PEERS) {
   const clock = systemClock;
   // The pace begins when all calls are open.
   const inForce = { ...limits, turnMs: Number.POSITIVE_INFINITY };
-  const pace = new ReadPace({ clock, patienceMs: () => patienceMs }, inForce);
+  const pace = await newPace({ clock, patienceMs: () => patienceMs }, inForce);
   const seen = { calls: 0, all: new Set<number>(), inTurn: new Set<number>(), most: 0 };
   const peers = (await socketPairs(PEERS)).map(({ near, far }, index) => {
     const note = (): void => {
@@ -46,12 +69,13 @@ async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMI
       seen.most = Math.max(seen.most, seen.inTurn.add(index).size);
       setImmediate(() => seen.inTurn.clear());
     };
+    const onHeard = pace.add(near, `worker${index % workers}`);
     const connection = new ServerConnection(
       // No ping is sent while this clock stands.
       { clock: new VirtualClock(0), connectionCount: () => PEERS },
       { socket: near, maxCalls: 1 },
       {
-        onHeard: pace.add(near),
+        onHeard,
         onClosed: () => undefined,
         onCall: (stream) => {
           seen.calls += 1;
@@ -63,7 +87,13 @@ async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMI
     onTestFinished(() => connection.destroy());
     const session = connectHttp2('https://manager', { createConnection: () => far });
     session.on('error', () => undefined);
-    return { far, session, call: session.request({ ':method': 'POST' }).on('error', () => undefined) };
+    return {
+      near,
+      far,
+      onHeard,
+      session,
+      call: session.request({ ':method': 'POST' }).on('error', () => undefined),
+    };
   });
   await expect.poll(() => seen.calls).toBe(PEERS);
   await Promise.all(peers.map(({ session }) => new Promise((resolve) => session.ping(resolve))));
@@ -100,6 +130,36 @@ it('a turn that has time reads all peers', async () => {
   expect(await mostInOneTurn(send, undefined, { ...LIMITS, turnMs: 60_000 })).toBe(PEERS);
 });
 
+it('the connections of one worker do not fill a turn', async () => {
+  expect(await mostInOneTurn(send, undefined, LIMITS, 1)).toBe(PEERS);
+});
+
+it('a full turn stops no silent peer', async () => {
+  const { peers, seen } = await callingPeers();
+  const stops = peers.map(({ near }) => vi.spyOn(handleOf(near) as { readStop(): void }, 'readStop'));
+  const speakers = peers.slice(0, PEERS / 2);
+  speakers.forEach(send);
+  await expect.poll(() => seen.all.size).toBe(speakers.length);
+  const wereStopped = stops.map(({ mock }) => mock.calls.length > 0);
+  expect(wereStopped.slice(0, speakers.length)).toContain(true);
+  expect(wereStopped.slice(speakers.length)).not.toContain(true);
+});
+
+it('peers that become ready after the time of a turn is over are paced too', async () => {
+  const { peers, seen } = await callingPeers();
+  // Timers run before the turn asks the kernel for ready sockets.
+  systemClock.after(1, () => {
+    for (const { onHeard } of peers) {
+      onHeard();
+    }
+    for (const { far } of peers) {
+      far.destroy();
+    }
+  });
+  await expect.poll(() => seen.all.size).toBe(PEERS);
+  expect(seen.most).toBeLessThanOrEqual(2 * LIMITS.leastInTurn);
+});
+
 it('peers that have waited too long are read in one turn', async () => {
   expect(await mostInOneTurn(send, 0)).toBe(PEERS - LIMITS.leastInTurn);
 });
@@ -111,14 +171,15 @@ it('a stopped peer is read again only when it takes its answers', async () => {
     seen.retries += 1;
     return systemClock.after(0, retry);
   };
-  const pace = new ReadPace({ clock }, { ...LIMITS, leastInTurn: 1 });
+  const pace = await newPace({ clock }, { ...LIMITS, leastInTurn: 1 });
   const [pair] = await socketPairs(1);
   assert(pair !== undefined);
   pair.near.on('data', (chunk) => Object.assign(seen, { text: String(chunk) }));
+  const onHeard = pace.add(pair.near, 'worker');
   pair.near.write(Buffer.alloc(FLOOD_BYTES));
   await new Promise(setImmediate);
-  pace.add(pair.near)();
   pair.far.write('more');
+  onHeard();
   await expect.poll(() => seen.retries).toBeGreaterThan(3);
   expect(seen.text).toBe('');
   pair.far.resume();

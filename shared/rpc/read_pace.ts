@@ -1,18 +1,26 @@
 // Limits how long one turn of the event loop reads from workers. Node.js reads all ready sockets in one turn, and thousands
-// of nodes may report or close together. So a full turn stops all reads, and the next turns start them again in groups.
+// of nodes may report or close together. So a full turn stops the ready sockets, and the next turns start them again in groups.
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../clock.ts';
-import { KEEPALIVE_TIMEOUT_MS, MAX_CONNECTIONS_PER_WORKER } from './limits.ts';
+import { errorMessage } from '../errors.ts';
+import type { Logger } from '../log.ts';
+import type { Id } from '../model/meta.ts';
+import type { Arrivals } from './arrivals.ts';
+import { KEEPALIVE_TIMEOUT_MS } from './limits.ts';
 import { handleOf } from './socket_handle.ts';
 
 const READ_PACE = {
-  turnMs: 16,
-  /** A turn reads at least so many connections. So one worker cannot make the others wait. */
-  leastInTurn: MAX_CONNECTIONS_PER_WORKER + 1,
-  /** Connections that start again in one turn. */
-  group: 512,
+  /** So few connections cannot make a long turn, and are not paced. */
+  fewConnections: 16,
+  turnMs: 10,
+  /** A turn reads from at least so many workers. So one worker cannot make the others wait. */
+  leastInTurn: 4,
+  /** Connections that start again in one turn. A larger group would mostly be stopped again, unread. */
+  group: 128,
   /** After this wait, one turn reads everything, because a long turn does less harm than a lost session. */
   waitMsPerConnection: 0.5,
+  /** A hundred nodes that register together take about this long. */
+  leastWaitMs: 250,
 };
 /** The same happens after this share of the patience, which is half a heartbeat period. */
 const PATIENCE_SHARE = 0.25;
@@ -20,76 +28,118 @@ const BLOCKED_RETRY_MS = 100;
 
 export interface ReadPaceDependencies {
   readonly clock: Clock;
+  readonly log: Logger;
+  readonly openArrivals: () => Promise<Arrivals>;
   /** A peer may take at least this long to answer a ping. */
   readonly patienceMs?: () => number;
 }
 
 interface Peer {
   readonly socket: Duplex;
+  readonly workerId: Id;
+  isStopped: boolean;
   /** When its last wait began. */
   sinceMs: number;
 }
 
 export class ReadPace {
-  private readonly clock: Clock;
-  private readonly patienceMs: () => number;
+  private readonly dependencies: ReadPaceDependencies;
   private readonly limits: typeof READ_PACE;
-  private readonly reading = new Set<Peer>();
+  /** By the descriptor of the socket. */
+  private readonly peers = new Map<number, Peer>();
+  private arrivals: Arrivals | undefined;
+  private opening: Promise<void> | undefined;
   /** The longest wait first. */
   private readonly stopped: Peer[] = [];
   private startedInTurn: readonly Peer[] = [];
   private readonly heardInTurn = new Set<Peer>();
+  private readonly workersInTurn = new Set<Id>();
   private firstHeardMs = 0;
   private mayStop = true;
   private nextTurn: NodeJS.Immediate | undefined;
 
-  constructor({ clock, patienceMs }: ReadPaceDependencies, limits = READ_PACE) {
-    this.clock = clock;
-    this.patienceMs = patienceMs ?? (() => KEEPALIVE_TIMEOUT_MS);
+  constructor(dependencies: ReadPaceDependencies, limits = READ_PACE) {
+    this.dependencies = dependencies;
     this.limits = limits;
   }
 
   /** @returns a function to call whenever something was read from the socket */
-  add(socket: Duplex): () => void {
-    const peer = { socket, sinceMs: this.clock.monotonic() };
+  add(socket: Duplex, workerId: Id): () => void {
+    const { peers } = this;
+    const descriptor = handleOf(socket)?.fd ?? -1;
+    const peer = { socket, workerId, isStopped: false, sinceMs: this.dependencies.clock.monotonic() };
     const onHeard = (): void => this.hear(peer);
-    this.reading.add(peer);
     socket.on('end', onHeard).on('error', onHeard);
-    socket.on('close', () => this.reading.delete(peer));
+    // When a socket closes, its descriptor may already belong to another one.
+    socket.on('close', () => peers.get(descriptor) === peer && peers.delete(descriptor));
+    peers.set(descriptor, peer);
+    this.arrivals?.watch(descriptor);
+    if (peers.size > this.limits.fewConnections) {
+      this.opening ??= this.open();
+    }
     return onHeard;
   }
 
+  /** Call this when no more sockets are added. */
+  async stop(): Promise<void> {
+    await this.opening;
+    this.arrivals?.close();
+    this.arrivals = undefined;
+  }
+
+  private async open(): Promise<void> {
+    try {
+      this.arrivals = await this.dependencies.openArrivals();
+      for (const descriptor of this.peers.keys()) {
+        this.arrivals.watch(descriptor);
+      }
+    } catch (error) {
+      this.dependencies.log.warn({ error: errorMessage(error) }, 'reads from workers are not paced');
+    }
+  }
+
   private hear(peer: Peer): void {
-    const { heardInTurn, limits } = this;
-    const nowMs = this.clock.monotonic();
+    const { heardInTurn, workersInTurn, limits } = this;
+    const nowMs = this.dependencies.clock.monotonic();
     if (heardInTurn.size === 0) {
       this.firstHeardMs = nowMs;
       this.awaitTurn();
     }
     heardInTurn.add(peer);
+    workersInTurn.add(peer.workerId);
     if (
       this.mayStop &&
-      heardInTurn.size >= limits.leastInTurn &&
+      workersInTurn.size >= limits.leastInTurn &&
       nowMs - this.firstHeardMs >= limits.turnMs
     ) {
-      this.stopAll(nowMs);
+      this.endTurn();
     }
   }
 
-  /** Allocates nothing for each peer, because allocation is very slow while V8 marks the heap. */
-  private stopAll(nowMs: number): void {
-    const { reading, heardInTurn, stopped } = this;
-    this.mayStop = false;
-    // This turn may not have reached them, so they keep their places.
-    const unheard = this.startedInTurn.filter((peer) => !heardInTurn.has(peer) && reading.delete(peer));
-    unheard.forEach(stop);
-    stopped.unshift(...unheard);
-    reading.forEach((peer) => {
-      stop(peer);
-      peer.sinceMs = nowMs;
-      stopped.push(peer);
-    });
-    reading.clear();
+  /** May run again in the same turn, because sockets can become ready before Node.js asks the kernel for them. */
+  private endTurn(): void {
+    // This turn has not reached them, so they keep their places.
+    const unheard = this.startedInTurn.filter((peer) => !peer.isStopped && !this.heardInTurn.has(peer));
+    unheard.forEach(stopReading);
+    this.stopped.unshift(...unheard);
+    this.startedInTurn = [];
+    this.queueArrivals();
+  }
+
+  private queueArrivals(): void {
+    for (const descriptor of this.arrivals?.take() ?? []) {
+      const peer = this.peers.get(descriptor);
+      if (peer?.isStopped === false) {
+        stopReading(peer);
+        this.queue(peer);
+      }
+    }
+  }
+
+  private queue(peer: Peer): void {
+    peer.sinceMs = this.dependencies.clock.monotonic();
+    this.stopped.push(peer);
+    this.awaitTurn();
   }
 
   private awaitTurn(): void {
@@ -100,7 +150,12 @@ export class ReadPace {
     const { stopped, limits } = this;
     this.nextTurn = undefined;
     this.heardInTurn.clear();
+    this.workersInTurn.clear();
     this.mayStop = stopped[0] === undefined || !this.isOverdue(stopped[0]);
+    if (stopped.length > 0) {
+      // Otherwise they would be read before those that have waited.
+      this.queueArrivals();
+    }
     this.startedInTurn = stopped.splice(0, this.mayStop ? limits.group : stopped.length);
     for (const peer of this.startedInTurn) {
       this.start(peer);
@@ -109,8 +164,10 @@ export class ReadPace {
   }
 
   private isOverdue({ sinceMs }: Peer): boolean {
-    const bySizeMs = (this.stopped.length + this.reading.size) * this.limits.waitMsPerConnection;
-    return this.clock.monotonic() - sinceMs > Math.min(bySizeMs, this.patienceMs() * PATIENCE_SHARE);
+    const { clock, patienceMs } = this.dependencies;
+    const bySizeMs = Math.max(this.peers.size * this.limits.waitMsPerConnection, this.limits.leastWaitMs);
+    const byPatienceMs = (patienceMs?.() ?? KEEPALIVE_TIMEOUT_MS) * PATIENCE_SHARE;
+    return clock.monotonic() - sinceMs > Math.min(bySizeMs, byPatienceMs);
   }
 
   private start(peer: Peer): void {
@@ -121,14 +178,15 @@ export class ReadPace {
     const handle = handleOf(socket);
     // HTTP/2 reads nothing from a peer that takes no answers, which limits the memory. A start would undo that.
     if ((handle?.writeQueueSize ?? 0) > 0) {
-      this.clock.after(BLOCKED_RETRY_MS, () => this.start(peer));
+      this.dependencies.clock.after(BLOCKED_RETRY_MS, () => this.queue(peer));
       return;
     }
-    this.reading.add(peer);
+    peer.isStopped = false;
     handle?.readStart?.();
   }
 }
 
-function stop({ socket }: Peer): void {
-  handleOf(socket)?.readStop?.();
+function stopReading(peer: Peer): void {
+  peer.isStopped = true;
+  handleOf(peer.socket)?.readStop?.();
 }

@@ -12,6 +12,7 @@ import type { CallStream, ConnectionHooks, ServedConnection } from './call_strea
 import { readAll, unlessAborted, writeAll } from './flow.ts';
 import { type AdmittedCaller, Gate } from './gate.ts';
 import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
+import { openArrivals } from './arrivals.ts';
 import { BareCall } from './bare_call.ts';
 import {
   BULK_FIRST_BYTES,
@@ -59,7 +60,7 @@ export class RpcServer implements Startable {
   constructor(dependencies: RpcServerDependencies, _options: Readonly<Record<string, never>> = {}) {
     this.dependencies = dependencies;
     this.gate = new Gate(dependencies);
-    this.workerReads = new ReadPace(dependencies);
+    this.workerReads = new ReadPace({ ...dependencies, openArrivals });
   }
 
   /** Where it listens, once started. */
@@ -93,6 +94,7 @@ export class RpcServer implements Startable {
     await this.endCalls();
     await Promise.all(Array.from(this.connections, (connection) => connection.close()));
     grace.cancel();
+    await this.workerReads.stop();
   }
 
   private cut(): void {
@@ -114,7 +116,7 @@ export class RpcServer implements Startable {
     }
   }
 
-  private connect({ socket, key, isStranger, isWorker, isBare }: AcceptedConnection): void {
+  private connect({ socket, key, isStranger, workerId, isBare }: AcceptedConnection): void {
     const { clock, listener, patienceMs } = this.dependencies;
     if (this.isStopping) {
       socket.destroy();
@@ -134,7 +136,7 @@ export class RpcServer implements Startable {
       : new ServerConnection(
           { clock, patienceMs, connectionCount: () => this.connections.size },
           { socket, maxCalls: isStranger ? MAX_CALLS_PER_STRANGER : MAX_STREAMS_PER_CONNECTION },
-          { onHeard: isWorker === true ? this.workerReads.add(socket) : undefined, ...hooks },
+          { onHeard: workerId === undefined ? undefined : this.workerReads.add(socket, workerId), ...hooks },
         );
     this.connections.add(connection);
   }

@@ -2,6 +2,7 @@
 import type { Duplex } from 'node:stream';
 
 interface Handle {
+  readonly fd?: number;
   /** Bytes that the kernel has not taken yet. */
   readonly writeQueueSize?: number;
   readStop?(): void;
