@@ -19,8 +19,7 @@ const LIMITS = {
   turnMs: 0,
   leastInTurn: 2,
   group: 5,
-  waitMsPerConnection: 0,
-  leastWaitMs: Number.POSITIVE_INFINITY,
+  longestWaitMs: Number.POSITIVE_INFINITY,
 };
 /** More than the kernel's buffers take. */
 const FLOOD_BYTES = 32 * 1024 * 1024;
@@ -58,11 +57,12 @@ async function newPace(
 
 /** Peers with one open call each. `seen` has those whose message or cancellation has arrived. */
 async function callingPeers(patienceMs = Number.POSITIVE_INFINITY, limits = LIMITS, workers = PEERS) {
-  const clock = systemClock;
+  const seen = { calls: 0, all: new Set<number>(), inTurn: new Set<number>(), most: 0 };
+  // Reading a peer takes a millisecond, and nothing else takes time.
+  const clock: Clock = Object.assign(Object.create(systemClock), { monotonic: () => seen.all.size });
   // The pace begins when all calls are open.
   const inForce = { ...limits, turnMs: Number.POSITIVE_INFINITY };
   const pace = await newPace({ clock, patienceMs: () => patienceMs }, inForce);
-  const seen = { calls: 0, all: new Set<number>(), inTurn: new Set<number>(), most: 0 };
   const peers = (await socketPairs(PEERS)).map(({ near, far }, index) => {
     const note = (): void => {
       seen.all.add(index);
@@ -158,6 +158,12 @@ it('peers that become ready after the time of a turn is over are paced too', asy
   });
   await expect.poll(() => seen.all.size).toBe(PEERS);
   expect(seen.most).toBeLessThanOrEqual(2 * LIMITS.leastInTurn);
+});
+
+it('a turn reads more while the wait grows', async () => {
+  const limits = { ...LIMITS, turnMs: 2 };
+  expect(await mostInOneTurn(send, undefined, limits)).toBe(3);
+  expect(await mostInOneTurn(send, undefined, { ...limits, longestWaitMs: PEERS })).toBe(5);
 });
 
 it('peers that have waited too long are read in one turn', async () => {

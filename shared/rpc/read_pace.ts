@@ -9,7 +9,7 @@ import type { Arrivals } from './arrivals.ts';
 import { KEEPALIVE_TIMEOUT_MS } from './limits.ts';
 import { handleOf } from './socket_handle.ts';
 
-const READ_PACE = {
+export const READ_PACE = {
   /** So few connections cannot make a long turn, and are not paced. */
   fewConnections: 16,
   turnMs: 10,
@@ -18,12 +18,12 @@ const READ_PACE = {
   /** Connections that start again in one turn. A larger group would mostly be stopped again, unread. */
   group: 128,
   /** After this wait, one turn reads everything, because a long turn does less harm than a lost session. */
-  waitMsPerConnection: 0.5,
-  /** A hundred nodes that register together take about this long. */
-  leastWaitMs: 250,
+  longestWaitMs: 2_500,
 };
 /** The same happens after this share of the patience, which is half a heartbeat period. */
 const PATIENCE_SHARE = 0.25;
+/** Until then, a turn's time and group grow with the wait, up to this factor. So a burst rarely needs the long turn. */
+const MOST_STRETCH = 3;
 const BLOCKED_RETRY_MS = 100;
 
 export interface ReadPaceDependencies {
@@ -55,7 +55,8 @@ export class ReadPace {
   private readonly heardInTurn = new Set<Peer>();
   private readonly workersInTurn = new Set<Id>();
   private firstHeardMs = 0;
-  private mayStop = true;
+  /** Multiplies the time and the group of this turn. Infinite when it reads everything. */
+  private stretch = 1;
   private nextTurn: NodeJS.Immediate | undefined;
 
   constructor(dependencies: ReadPaceDependencies, limits = READ_PACE) {
@@ -67,7 +68,7 @@ export class ReadPace {
   add(socket: Duplex, workerId: Id): () => void {
     const { peers } = this;
     const descriptor = handleOf(socket)?.fd ?? -1;
-    const peer = { socket, workerId, isStopped: false, sinceMs: this.dependencies.clock.monotonic() };
+    const peer = { socket, workerId, isStopped: false, sinceMs: 0 };
     const onHeard = (): void => this.hear(peer);
     socket.on('end', onHeard).on('error', onHeard);
     // When a socket closes, its descriptor may already belong to another one.
@@ -108,9 +109,8 @@ export class ReadPace {
     heardInTurn.add(peer);
     workersInTurn.add(peer.workerId);
     if (
-      this.mayStop &&
       workersInTurn.size >= limits.leastInTurn &&
-      nowMs - this.firstHeardMs >= limits.turnMs
+      nowMs - this.firstHeardMs >= limits.turnMs * this.stretch
     ) {
       this.endTurn();
     }
@@ -151,23 +151,24 @@ export class ReadPace {
     this.nextTurn = undefined;
     this.heardInTurn.clear();
     this.workersInTurn.clear();
-    this.mayStop = stopped[0] === undefined || !this.isOverdue(stopped[0]);
+    this.stretch = stopped[0] === undefined ? 1 : this.stretchFor(stopped[0]);
     if (stopped.length > 0) {
       // Otherwise they would be read before those that have waited.
       this.queueArrivals();
     }
-    this.startedInTurn = stopped.splice(0, this.mayStop ? limits.group : stopped.length);
+    this.startedInTurn = stopped.splice(0, limits.group * this.stretch);
     for (const peer of this.startedInTurn) {
       this.start(peer);
       this.awaitTurn();
     }
   }
 
-  private isOverdue({ sinceMs }: Peer): boolean {
+  private stretchFor({ sinceMs }: Peer): number {
     const { clock, patienceMs } = this.dependencies;
-    const bySizeMs = Math.max(this.peers.size * this.limits.waitMsPerConnection, this.limits.leastWaitMs);
     const byPatienceMs = (patienceMs?.() ?? KEEPALIVE_TIMEOUT_MS) * PATIENCE_SHARE;
-    return clock.monotonic() - sinceMs > Math.min(bySizeMs, byPatienceMs);
+    const longestMs = Math.min(this.limits.longestWaitMs, byPatienceMs);
+    const waitMs = clock.monotonic() - sinceMs;
+    return waitMs >= longestMs ? Number.POSITIVE_INFINITY : 1 + ((MOST_STRETCH - 1) * waitMs) / longestMs;
   }
 
   private start(peer: Peer): void {
