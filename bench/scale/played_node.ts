@@ -1,4 +1,5 @@
 // A worker without containers: a real certificate and a real session, in which every task runs at once.
+import type { Socket } from 'node:net';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Semaphore } from '../../shared/async/semaphore.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
@@ -12,9 +13,11 @@ import type { NodeDescription } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { systemRandom as random } from '../../shared/random.ts';
+import { openArrivals } from '../../shared/rpc/arrivals.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { contextOf } from '../../shared/rpc/credentials.ts';
+import { READ_PACE, ReadPace } from '../../shared/rpc/read_pace.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
@@ -28,6 +31,15 @@ import { skimmingMethods } from './skimmed_views.ts';
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
 const RETRY_MS = 1_000;
+
+/**
+ * Node.js reads on while thousands of sockets are ready, and runs no timer meanwhile. All nodes would then miss their
+ * heartbeats, because they share one event loop. Real agents do not.
+ */
+const reads = new ReadPace(
+  { clock, log: silentLogger, openArrivals, patienceMs: () => Number.POSITIVE_INFINITY },
+  { ...READ_PACE, turnMs: 100, group: 512, longestWaitMs: Number.POSITIVE_INFINITY },
+);
 
 export class PlayedNode {
   /** It has got its assignments. */
@@ -43,6 +55,8 @@ export class PlayedNode {
   private readonly identity: CurrentIdentity;
   private readonly book: ManagerBook;
   private readonly connections = new Map<string, RpcConnection>();
+  /** For `reads`, by the address of the manager. */
+  private readonly onHeard = new Map<string, () => void>();
   private readonly ending = new AbortController();
   private sequence = 0;
   private wantedRoots = '';
@@ -136,9 +150,13 @@ export class PlayedNode {
   private connection(): RpcConnection {
     const trust = { kind: 'member', identity: this.identity } as const;
     const target = { kind: 'tcp', address: this.managerAddress, trust } as const;
+    const watch = (socket: Socket): void => {
+      watchPeerHost(socket);
+      this.onHeard.set(target.address, reads.add(socket, this.identity.get().nodeId));
+    };
     const connection =
-      this.connections.get(this.managerAddress) ?? new RpcConnection({ clock, watchPeerHost }, { target });
-    this.connections.set(this.managerAddress, connection);
+      this.connections.get(target.address) ?? new RpcConnection({ clock, watchPeerHost: watch }, { target });
+    this.connections.set(target.address, connection);
     return connection;
   }
 
@@ -162,6 +180,7 @@ export class PlayedNode {
     };
     try {
       for await (const message of dispatcher.session(said, { peer: { kind: 'local' }, signal })) {
+        this.onHeard.get(this.managerAddress)?.();
         beat.noteHeard();
         if (message.kind === 'registered' || message.kind === 'heartbeat') {
           beat.setPeriod(message.heartbeatPeriodMs);
