@@ -1,4 +1,5 @@
 // A node with many networks, as when each stack brings its own. No work on all of them is done in one turn. Root only.
+import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { Fabric, applyView, checkNetworks } from './fabric.ts';
@@ -6,9 +7,11 @@ import { viewOf } from './views.ts';
 
 const NETWORKS = 30;
 
+/** The processor time of this thread. V8's other threads work in bursts, which would look like long turns. */
+const spent = (): number => Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'latin1'), 10);
+
 /** The largest share of the work's processor time that one turn of the event loop took. */
 async function longestTurn(work: () => Promise<unknown>): Promise<number> {
-  const spent = (): number => process.cpuUsage().user + process.cpuUsage().system;
   const begin = spent();
   let [last, longest] = [begin, 0];
   const note = (): void => {
