@@ -1,5 +1,5 @@
 // Asks the kernel which sockets have something new to read, at a cost that does not grow with the silent ones (epoll(7)).
-// It has an epoll instance of its own, because a look into that of Node.js could take events away from it.
+// It uses its own epoll instance, because reading Node's instance could take events away from Node.js.
 import { closeSync } from 'node:fs';
 import { MAX_CONNECTIONS } from './limits.ts';
 
@@ -11,9 +11,9 @@ const EPOLLET = 2 ** 31;
 const EVENT = process.arch === 'x64' ? { words: 3, data: 1 } : { words: 4, data: 2 };
 
 export interface Arrivals {
-  /** The watch ends when the socket closes. If the kernel refuses it, the socket is never named. */
+  /** The watch ends when the socket closes. If the kernel refuses the watch, `take` never returns the socket. */
   watch(descriptor: number): void;
-  /** Names the sockets that got data or their end since the last call, and that nobody has read since. */
+  /** Returns the sockets that got data or an end of stream since the last call, and are still unread. */
   take(): Iterable<number>;
   close(): void;
 }
