@@ -7,7 +7,7 @@ import type { Logger } from '../log.ts';
 import type { Id } from '../model/meta.ts';
 import type { Arrivals } from './arrivals.ts';
 import { KEEPALIVE_TIMEOUT_MS } from './limits.ts';
-import { handleOf } from './socket_handle.ts';
+import { descriptorOf, handleOf } from './socket_handle.ts';
 
 export const READ_PACE = {
   /** So few connections cannot make a long turn, and are not paced. */
@@ -67,7 +67,7 @@ export class ReadPace {
   /** @returns a function to call whenever something was read from the socket */
   add(socket: Duplex, workerId: Id): () => void {
     const { peers } = this;
-    const descriptor = handleOf(socket)?.fd ?? -1;
+    const descriptor = descriptorOf(socket);
     const peer = { socket, workerId, isStopped: false, sinceMs: 0 };
     const onHeard = (): void => this.hear(peer);
     socket.on('end', onHeard).on('error', onHeard);

@@ -1,4 +1,5 @@
-// `socket.pause()` stops the reads of neither TLS nor HTTP/2. That needs a handle which Node.js does not document.
+// The handle of a socket, which Node.js does not document. Only it has the descriptor, and only it stops the reads of
+// TLS and HTTP/2. `socket.pause()` does not.
 import type { Duplex } from 'node:stream';
 
 interface Handle {
@@ -12,4 +13,9 @@ interface Handle {
 /** A closed socket has none. */
 export function handleOf(socket: Duplex): Handle | null | undefined {
   return Reflect.get(socket, '_handle');
+}
+
+/** -1 if the socket has closed. */
+export function descriptorOf(socket: Duplex): number {
+  return handleOf(socket)?.fd ?? -1;
 }
