@@ -1,7 +1,8 @@
 // A worker without containers: a real certificate and a real session, in which every task runs at once.
 import type { Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { AsyncQueue } from '../../shared/async/queue.ts';
-import type { Semaphore } from '../../shared/async/semaphore.ts';
+import { Semaphore } from '../../shared/async/semaphore.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
 import { renew } from '../../shared/enrolment/enroll.ts';
 import { parseCertificates } from '../../shared/identity/certificate.ts';
@@ -41,6 +42,12 @@ const reads = new ReadPace(
   { ...READ_PACE, turnMs: 100, group: 512, longestWaitMs: Number.POSITIVE_INFINITY },
 );
 
+/**
+ * Tries that begin in one turn of the event loop. The first TLS message costs this process up to 1.5 ms. So thousands of
+ * tries in one turn would time out before it reads an answer, and would then begin together again.
+ */
+const beginnings = new Semaphore(100);
+
 export class PlayedNode {
   /** It has got its assignments. */
   isReady = false;
@@ -78,6 +85,7 @@ export class PlayedNode {
     const pause = new RetryPause({ random });
     while (!signal.aborted) {
       const endTurn = await new Promise<() => void>((begin) => turns.run(() => new Promise<void>(begin)));
+      await beginnings.run(() => setImmediate());
       const address = this.book.next(clock.monotonic()) ?? '';
       this.managerAddress = address;
       const onReady = (): void => {
