@@ -191,3 +191,18 @@ it('a stopped peer is read again only when it takes its answers', async () => {
   pair.far.resume();
   await expect.poll(() => seen.text, { timeout: 10_000 }).toBe('more');
 });
+
+it('a manager that cannot ask the kernel for ready sockets warns once, and reads on', async () => {
+  const warn = vi.fn();
+  const openArrivals = () => Promise.reject(new Error('no koffi'));
+  const limits = { ...LIMITS, leastInTurn: 1 };
+  const pace = new ReadPace({ clock: systemClock, log: { ...silentLogger, warn }, openArrivals }, limits);
+  onTestFinished(() => pace.stop());
+  let heard = 0;
+  for (const { near, far } of await socketPairs(PEERS)) {
+    near.on('data', pace.add(near, `worker${far.localPort}`)).on('data', () => (heard += 1));
+    far.write('beat');
+  }
+  await expect.poll(() => heard).toBe(PEERS);
+  expect(warn.mock.calls).toEqual([[{ error: 'no koffi' }, 'reads from workers are not paced']]);
+});
