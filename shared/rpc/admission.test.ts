@@ -3,19 +3,32 @@ import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
+import type { Clock } from '../clock.ts';
 import { Admission } from './admission.ts';
 import {
+  CONNECT_TIMEOUT_MS,
+  HANDSHAKE_ASIDE_MS,
+  HANDSHAKE_LONG_WAIT_MS,
   HANDSHAKE_PLACE_MS,
   HANDSHAKE_TIMEOUT_MS,
+  HANDSHAKE_WAIT_MS,
   MAX_HELLO_BYTES,
   MAX_RUNNING_HANDSHAKES,
+  PATIENT_CONNECT_MS,
 } from './limits.ts';
 
-/** All places are taken. */
-async function setUp() {
+const UNTIL_PATIENT_MS = HANDSHAKE_WAIT_MS + HANDSHAKE_ASIDE_MS;
+
+/** All places are taken. @param isBusy only `release` frees a place */
+async function setUp(isBusy = false) {
   const clock = new VirtualClock();
+  const after: Clock['after'] = (delayMs, callback) =>
+    clock.after(delayMs, isBusy && delayMs === HANDSHAKE_PLACE_MS ? () => undefined : callback);
   const begun: string[] = [];
-  const admission = new Admission({ clock, begin: (socket) => begun.push(String(socket.read())) });
+  const admission = new Admission({
+    clock: Object.assign(Object.create(clock), { after }),
+    begin: (socket) => begun.push(String(socket.read())),
+  });
   const call = async (remoteAddress: string, hello: string) => {
     const socket = Object.assign(new PassThrough(), { remoteAddress });
     admission.add(hello, socket as unknown as Socket);
@@ -51,5 +64,47 @@ it('callers that gave up, say nothing or say too much get no place', async () =>
   await clock.advance(HANDSHAKE_TIMEOUT_MS);
   expect(begun).toEqual([]);
   expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true, true]);
+  expect(clock.timers).toBe(0);
+});
+
+it('a caller gets no place just before it may give up, and gets one if it stays', async () => {
+  const { clock, begun, admission, call } = await setUp(true);
+  const hasty = await call('a', 'hasty');
+  await call('b', 'patient');
+  await clock.advance(HANDSHAKE_WAIT_MS);
+  admission.release('first 0');
+  admission.release('first 1');
+  await clock.advance(CONNECT_TIMEOUT_MS - HANDSHAKE_WAIT_MS);
+  expect(begun).toEqual([]);
+  hasty.end();
+  await clock.advance(UNTIL_PATIENT_MS - CONNECT_TIMEOUT_MS);
+  expect(begun).toEqual(['patient']);
+});
+
+it('new callers take turns with those that have waited long', async () => {
+  const { clock, begun, admission, call } = await setUp(true);
+  for (const name of ['old 1', 'old 2', 'old 3']) {
+    await call(name, name);
+  }
+  await clock.advance(UNTIL_PATIENT_MS);
+  for (const name of ['new 1', 'new 2', 'new 3']) {
+    await call(name, name);
+  }
+  for (let count = 0; count < MAX_RUNNING_HANDSHAKES; count += 1) {
+    admission.release(`first ${count}`);
+  }
+  expect(begun).toEqual(['old 1', 'new 1', 'old 2', 'new 2']);
+});
+
+it('a caller that gets no place is cut before an agent would give up', async () => {
+  const { clock, begun, admission, call } = await setUp(true);
+  const socket = await call('a', 'late');
+  await clock.advance(UNTIL_PATIENT_MS + HANDSHAKE_LONG_WAIT_MS - 1);
+  expect(socket.destroyed).toBe(false);
+  await clock.advance(1);
+  expect(socket.destroyed).toBe(true);
+  expect(UNTIL_PATIENT_MS + HANDSHAKE_LONG_WAIT_MS).toBeLessThan(PATIENT_CONNECT_MS - CONNECT_TIMEOUT_MS);
+  admission.release('first 0');
+  expect(begun).toEqual([]);
   expect(clock.timers).toBe(0);
 });

@@ -1,16 +1,23 @@
 // Lets a few TLS handshakes run at a time. Thousands at once would hold up the event loop until all of them time out, and
 // the established connections with them. A caller waits here at almost no cost, and addresses take turns.
+//
+// Agents wait long for their place, but other callers and agents of earlier releases give up after five seconds. One long
+// queue would reach those just as they leave. So a caller that has waited too long steps aside until such callers have left.
+// If it is still there, it joins a second queue. The two queues take turns.
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../clock.ts';
 import type { Id } from '../model/meta.ts';
 import { ticketIn } from './direct_channel.ts';
 import {
+  HANDSHAKE_ASIDE_MS,
+  HANDSHAKE_LONG_WAIT_MS,
   HANDSHAKE_PLACE_MS,
   HANDSHAKE_TIMEOUT_MS,
   HANDSHAKE_WAIT_MS,
   MAX_HELLO_BYTES,
   MAX_RUNNING_HANDSHAKES,
 } from './limits.ts';
+import { WaitingLine } from './waiting_line.ts';
 
 export interface AdmissionDependencies {
   readonly clock: Clock;
@@ -25,8 +32,11 @@ type Turn = () => void;
 
 export class Admission {
   private readonly dependencies: AdmissionDependencies;
-  /** Callers that have spoken, by address. The first address is next. */
-  private readonly waiting = new Map<string, Set<Turn>>();
+  /** Callers that have just spoken. */
+  private readonly fresh = new WaitingLine<Turn>();
+  /** Callers that have shown that they wait long. */
+  private readonly patient = new WaitingLine<Turn>();
+  private lastServed = this.patient;
   /** Running handshakes by connection key, each with the timer that frees its place. */
   private readonly running = new Map<string, Timer>();
 
@@ -44,10 +54,18 @@ export class Admission {
     const leave = () => {
       timer.cancel();
       socket.off('data', read).off('close', leave).off('end', cut);
-      const turns = this.waiting.get(address);
-      if (turns?.delete(turn) === true && turns.size === 0) {
-        this.waiting.delete(address);
-      }
+      this.fresh.delete(address, turn);
+      this.patient.delete(address, turn);
+    };
+    const waitIn = (line: WaitingLine<Turn>, limitMs: number, atLimit: () => void) => {
+      timer.cancel();
+      timer = clock.after(limitMs, atLimit);
+      line.add(address, turn);
+      this.fillPlaces();
+    };
+    const stepAside = () => {
+      this.fresh.delete(address, turn);
+      timer = clock.after(HANDSHAKE_ASIDE_MS, () => waitIn(this.patient, HANDSHAKE_LONG_WAIT_MS, cut));
     };
     const turn = () => {
       leave();
@@ -72,10 +90,7 @@ export class Admission {
         leave();
         handOver(ticket, socket);
       } else if (isFirst) {
-        timer.cancel();
-        timer = clock.after(HANDSHAKE_WAIT_MS, cut);
-        this.waiting.set(address, (this.waiting.get(address) ?? new Set()).add(turn));
-        this.fillPlaces();
+        waitIn(this.fresh, HANDSHAKE_WAIT_MS, stepAside);
       }
     };
     socket.on('error', cut).on('end', cut).on('close', leave).on('data', read);
@@ -89,14 +104,10 @@ export class Admission {
   }
 
   private fillPlaces(): void {
-    for (const [address, turns] of this.waiting) {
-      if (this.running.size >= MAX_RUNNING_HANDSHAKES) {
-        return;
-      }
-      this.waiting.delete(address);
-      this.waiting.set(address, turns);
-      const [turn] = turns;
-      turn?.();
+    const { fresh, patient } = this;
+    while (this.running.size < MAX_RUNNING_HANDSHAKES && !(fresh.isEmpty && patient.isEmpty)) {
+      this.lastServed = this.lastServed === fresh ? patient : fresh;
+      this.lastServed.take()?.();
     }
   }
 }

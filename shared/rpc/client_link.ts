@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, connect as connectHttp2, type OutgoingHttpHeaders } from 'node:http2';
 import { connect, type Socket } from 'node:net';
-import type { Clock } from '../clock.ts';
+import type { Clock, Timer } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
 import { type Trust, TrustCredentials } from './credentials.ts';
 import { connectionLost, unreachable } from './errors.ts';
@@ -14,6 +14,7 @@ import {
   CONNECT_TIMEOUT_MS,
   KEEPALIVE_PERIOD_MS,
   KEEPALIVE_TIMEOUT_MS,
+  PATIENT_CONNECT_MS,
   PATIENT_KEEPALIVE_MS,
 } from './limits.ts';
 import { OutgoingCall } from './outgoing_call.ts';
@@ -25,7 +26,10 @@ export type RpcTarget =
 
 export interface LinkDependencies {
   readonly clock: Clock;
-  /** Makes a socket fail when the server's host is gone. With it, a server that stands still keeps the connection. */
+  /**
+   * Makes a socket fail when the server's host is gone. With it, a server that stands still keeps the connection, and
+   * an attempt keeps its place in the queue of a busy server (admission.ts).
+   */
   readonly watchPeerHost?: (socket: Socket) => void;
 }
 
@@ -130,17 +134,22 @@ export class ClientLink {
     const { clock, watchPeerHost } = this.dependencies;
     const { target } = this.options;
     const { signal } = this.attempt;
-    const timer = clock.after(CONNECT_TIMEOUT_MS, () =>
-      this.attempt.abort(unreachable(this.address, `no answer within ${CONNECT_TIMEOUT_MS / 1000} s`)),
-    );
+    const isPatient = target.kind === 'tcp' && watchPeerHost !== undefined;
+    let timer = this.abortAfter(CONNECT_TIMEOUT_MS);
     let socket: Socket | undefined;
     try {
       const plain = connect(target.kind === 'tcp' ? hostAndPort(target.address) : { path: target.path });
       socket = plain.on('error', () => undefined);
       await once(plain, 'connect', { signal });
-      const session = await unlessAborted(signal, () => this.greet(plain));
+      if (isPatient) {
+        watchPeerHost(plain);
+        timer.cancel();
+        timer = this.abortAfter(PATIENT_CONNECT_MS);
+      }
+      const limitMs = isPatient ? PATIENT_CONNECT_MS : CONNECT_TIMEOUT_MS;
+      const session = await unlessAborted(signal, () => this.greet(plain, limitMs));
       if (target.kind === 'tcp') {
-        keepAlive(clock, session, () => (watchPeerHost === undefined ? PINGS : PATIENT_PINGS));
+        keepAlive(clock, session, () => (isPatient ? PATIENT_PINGS : PINGS));
       }
       this.session = session;
       this.closeUnused();
@@ -154,13 +163,16 @@ export class ClientLink {
     }
   }
 
+  private abortAfter(limitMs: number): Timer {
+    return this.dependencies.clock.after(limitMs, () =>
+      this.attempt.abort(unreachable(this.address, `no answer within ${limitMs / 1000} s`)),
+    );
+  }
+
   /** Resolves with the server's settings, because only they show that it has accepted the connection. */
-  private async greet(plain: Socket): Promise<ClientHttp2Session> {
+  private async greet(plain: Socket, limitMs: number): Promise<ClientHttp2Session> {
     const { target, isBulk = target.kind === 'unix' } = this.options;
-    if (this.credentials !== undefined) {
-      this.dependencies.watchPeerHost?.(plain);
-    }
-    const socket = (await this.credentials?.upgrade(plain)) ?? plain;
+    const socket = (await this.credentials?.upgrade(plain, limitMs)) ?? plain;
     const session = connectHttp2(`http${this.credentials === undefined ? '' : 's'}://skein`, {
       createConnection: () => socket,
       settings: { enablePush: false, ...(isBulk && { initialWindowSize: BULK_WINDOW_BYTES }) },

@@ -1,15 +1,17 @@
-// Connecting to a host that is cut off. The kernel retransmits the first packet ever more slowly. So after a long cut, an
-// attempt that is never restarted connects late.
+// The time limits of an attempt to connect. The kernel retransmits the first packet ever more slowly. So after a long cut, an
+// attempt that is never restarted connects late. But a busy server keeps a place for an attempt that stays.
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { connect, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, assert, expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { CurrentIdentity } from '../identity/identity.ts';
 import { testCluster } from '../identity/test/test_cluster.ts';
 import { client } from './client.ts';
+import type { LinkDependencies } from './client_link.ts';
 import { RpcConnection } from './connection.ts';
-import { CONNECT_TIMEOUT_MS } from './limits.ts';
+import { CONNECT_TIMEOUT_MS, PATIENT_CONNECT_MS } from './limits.ts';
 import { callContext, echoMethods } from './test/echo.ts';
 import { Harness } from './test/harness.ts';
 
@@ -79,4 +81,47 @@ it('an attempt to connect has a time limit, even if every caller gave up before'
     unsubscribe('net.client.socket', count);
     connection.close();
   }
+});
+
+/** An attempt whose first TLS message has arrived at a server that does not answer before `serve`. */
+async function waitingAttempt(watch: Pick<LinkDependencies, 'watchPeerHost'>) {
+  const identity = await (await testCluster()).identity('manager');
+  const [host, port] = (await harness.server(identity)).address.split(':');
+  const busy = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void busy.close());
+  await once(busy, 'listening');
+  const address = `127.0.0.1:${(busy.address() as AddressInfo).port}`;
+  const clock = new VirtualClock(Date.now());
+  const trust = { kind: 'member', identity: new CurrentIdentity(identity) } as const;
+  const link = new RpcConnection({ clock, ...watch }, { target: { kind: 'tcp', address, trust } }).enter();
+  onTestFinished(() => link.cut());
+  const [near]: Socket[] = await once(busy, 'connection');
+  assert(near !== undefined);
+  waiting.push(near.on('error', () => undefined));
+  await once(near, 'readable');
+  const serve = () => {
+    const far = connect(Number(port), host).on('error', () => undefined);
+    waiting.push(near.pipe(far));
+    far.pipe(near);
+  };
+  return { clock, link, serve };
+}
+
+const WATCHING = { watchPeerHost: () => undefined };
+
+it('an attempt waits for a busy server while the kernel watches its host', async () => {
+  const { clock, link, serve } = await waitingAttempt(WATCHING);
+  await clock.advance(PATIENT_CONNECT_MS - 1);
+  serve();
+  await link.connected;
+  expect(link.isConnected).toBe(true);
+});
+
+it.each([
+  ['with', WATCHING, PATIENT_CONNECT_MS],
+  ['without', {}, CONNECT_TIMEOUT_MS],
+])('the wait for a handshake ends %s a watch of the host', async (_with, watch, limitMs) => {
+  const { clock, link } = await waitingAttempt(watch);
+  await clock.advance(limitMs);
+  await expect(link.connected).rejects.toThrow(`no answer within ${limitMs / 1000} s`);
 });

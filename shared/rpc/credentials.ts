@@ -65,9 +65,9 @@ export class TrustCredentials {
   }
 
   /** Secures a connected socket. @throws SkeinError `tls-failed`, or an error about the server's certificate */
-  async upgrade(socket: Socket): Promise<TLSSocket> {
+  async upgrade(socket: Socket, limitMs = HANDSHAKE_TIMEOUT_MS): Promise<TLSSocket> {
     try {
-      return await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] }));
+      return await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] }), 'secureConnect', limitMs);
     } catch (error) {
       throw asTlsError(error);
     }
@@ -99,6 +99,7 @@ export class TrustCredentials {
   private handshake(
     secured: TLSSocket,
     done: 'secure' | 'secureConnect' = 'secureConnect',
+    limitMs = HANDSHAKE_TIMEOUT_MS,
   ): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const fail = (error: unknown) => {
@@ -107,9 +108,7 @@ export class TrustCredentials {
         reject(error);
       };
       const onClose = () => fail(new Error('the connection was closed during the TLS handshake'));
-      const timer = this.clock.after(HANDSHAKE_TIMEOUT_MS, () =>
-        fail(new Error('the TLS handshake took too long')),
-      );
+      const timer = this.clock.after(limitMs, () => fail(new Error('the TLS handshake took too long')));
       // It stays for errors that come before the next owner listens.
       secured.on('error', fail);
       secured.once('close', onClose);

@@ -71,8 +71,12 @@ export const MAX_RUNNING_HANDSHAKES = 4;
 export const MAX_HANDSHAKES_PER_TURN = 3;
 /** A slower handshake goes on without its place. So distant or hostile callers still leave 160 places a second. */
 export const HANDSHAKE_PLACE_MS = 25;
-/** A caller that got no place within this time is cut, because it would give up before it is served. */
+/** A caller that got no place within this time steps aside, because it may give up before it is served. */
 export const HANDSHAKE_WAIT_MS = 3_500;
+/** It stays aside until its CONNECT_TIMEOUT_MS is over, and half a second more. */
+export const HANDSHAKE_ASIDE_MS = 2_000;
+/** Then it waits this long, and is cut. The three times end well within PATIENT_CONNECT_MS. */
+export const HANDSHAKE_LONG_WAIT_MS = 45_000;
 /** What a caller may send before its handshake begins: one TLS record. */
 export const MAX_HELLO_BYTES = 17 * 1024;
 /** A silent peer is noticed after both times together, at the latest. */
@@ -84,6 +88,11 @@ export const MAX_PINGS_PER_SECOND = 200;
 export const PATIENT_KEEPALIVE_MS = 30_000;
 /** A manager that does not answer within this is taken as unreachable. */
 export const CONNECT_TIMEOUT_MS = 5_000;
+/**
+ * Time for the handshake once the server's host has answered, for a client whose kernel watches that host. A slow
+ * leader needs 40 s for 5,000 nodes, and each new try would cost it a millisecond.
+ */
+export const PATIENT_CONNECT_MS = 60_000;
 /** After a failed attempt to connect, calls get its error for this long. The next call then tries again. */
 export const RECONNECT_PAUSE_MS = 100;
 /**
