@@ -38,6 +38,16 @@ describe('local volumes', () => {
     expect(await again.list()).toEqual([made]);
   });
 
+  it('that a killed skeind had only begun are removed at its next start', async () => {
+    const directory = join(root, 'volumes');
+    await volumes.create({ name: 'whole', labels: {}, options: {} });
+    for (const path of ['bare', 'unrecorded/_data', 'filled/_data/files', 'foreign/files', 'lost+found']) {
+      mkdirSync(join(directory, path), { recursive: true });
+    }
+    await new LocalVolumes({ clock: systemClock, log: silentLogger }, { root }).takeUp([]);
+    expect(readdirSync(directory).sort()).toEqual(['filled', 'foreign', 'lost+found', 'whole']);
+  });
+
   it('are shared by replicas that ask for a new one at the same time', async () => {
     const request = { name: 'new', labels: {}, options: {} };
     const made = await Promise.all(Array.from({ length: 8 }, () => volumes.create(request)));

@@ -26,10 +26,8 @@ import { fill } from './fill.ts';
 import { Mounter } from './mounter.ts';
 import { VolumeMounts } from './volume_mounts.ts';
 import { freeProject, limitSize } from './size_limit.ts';
-import { type VolumeDefinition, VolumeRecords } from './volume_records.ts';
+import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_records.ts';
 
-/** Docker's rule for names. It also makes them safe as names of directories. */
-const NAME = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
 /** A replaced task releases its volumes within this time. After it, the volume counts as in use. */
 const RELEASE_WAIT_MS = 10_000;
 const RELEASE_POLL_MS = 100;
@@ -83,7 +81,7 @@ export class LocalVolumes {
   /** Creates the volume, or returns the existing one of that name. @throws SkeinError `bad-volume`, `volume-differs` */
   async create(request: CreateVolume): Promise<LocalVolume> {
     const { name, labels, options, driver = LOCAL_DRIVER } = request;
-    if (!NAME.test(name)) {
+    if (!VOLUME_NAME.test(name)) {
       throw badVolume(
         `volume name "${name}" is invalid: use letters, digits, "_", "." and "-", beginning with a letter or digit`,
       );

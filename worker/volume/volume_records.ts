@@ -5,6 +5,8 @@ import { writeDurably } from '../../shared/durable_file.ts';
 import { hasErrno } from '../kernel/errors.ts';
 import type { LocalVolume } from './api.ts';
 
+/** Docker's rule for names. It also makes them safe as names of directories. */
+export const VOLUME_NAME = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
 const DATA = '_data';
 const META = 'volume.json';
 /** Begins the name of a directory that is being deleted. Names of volumes never begin with a dot. */
@@ -81,6 +83,9 @@ export class VolumeRecords {
     for (const name of await namesIn(this.directory)) {
       if (name.startsWith(REMOVED) || (await this.isHalfCreated(name))) {
         await rm(join(this.directory, name), { recursive: true, force: true });
+      } else if (VOLUME_NAME.test(name) && (await this.get(name)) === undefined) {
+        // skeind may have ended before it made the data directory. `rmdir` fails for anything but an empty directory.
+        await rmdir(join(this.directory, name)).catch(() => undefined);
       }
     }
   }
