@@ -1,7 +1,6 @@
 // Stores a backup that a client sends in a file below the daemon's root, until the manager has read it. The file
 // stays sealed.
-import { createWriteStream } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -22,7 +21,7 @@ export async function withBackupFile<T>(
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const file = join(directory, newId(random));
   try {
-    await pipeline(backup, createWriteStream(file, { mode: 0o600 })).catch((error: unknown) => {
+    await store(backup, file).catch((error: unknown) => {
       throw error instanceof Error && 'code' in error && error.code === 'ENOSPC'
         ? noRoomForBackup(directory, error)
         : error;
@@ -31,6 +30,12 @@ export async function withBackupFile<T>(
   } finally {
     await rm(file, { force: true });
   }
+}
+
+/** Opens the file first. A stream that opens it itself may create it after a failed upload was cleaned up. */
+async function store(backup: Readable, file: string): Promise<void> {
+  const handle = await open(file, 'w', 0o600);
+  await pipeline(backup, handle.createWriteStream());
 }
 
 /** Removes backups that a killed daemon left behind. */
