@@ -146,8 +146,7 @@ export class ClientLink {
         timer.cancel();
         timer = this.abortAfter(PATIENT_CONNECT_MS);
       }
-      const limitMs = isPatient ? PATIENT_CONNECT_MS : CONNECT_TIMEOUT_MS;
-      const session = await unlessAborted(signal, () => this.greet(plain, limitMs));
+      const session = await unlessAborted(signal, () => this.greet(plain));
       if (target.kind === 'tcp') {
         keepAlive(clock, session, () => (isPatient ? PATIENT_PINGS : PINGS));
       }
@@ -170,9 +169,9 @@ export class ClientLink {
   }
 
   /** Resolves with the server's settings, because only they show that it has accepted the connection. */
-  private async greet(plain: Socket, limitMs: number): Promise<ClientHttp2Session> {
+  private async greet(plain: Socket): Promise<ClientHttp2Session> {
     const { target, isBulk = target.kind === 'unix' } = this.options;
-    const socket = (await this.credentials?.upgrade(plain, limitMs)) ?? plain;
+    const socket = (await this.credentials?.upgrade(plain, { isTimed: false })) ?? plain;
     const session = connectHttp2(`http${this.credentials === undefined ? '' : 's'}://skein`, {
       createConnection: () => socket,
       settings: { enablePush: false, ...(isBulk && { initialWindowSize: BULK_WINDOW_BYTES }) },

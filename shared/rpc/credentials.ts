@@ -64,10 +64,13 @@ export class TrustCredentials {
     this.trust = options.trust;
   }
 
-  /** Secures a connected socket. @throws SkeinError `tls-failed`, or an error about the server's certificate */
-  async upgrade(socket: Socket, limitMs = HANDSHAKE_TIMEOUT_MS): Promise<TLSSocket> {
+  /**
+   * Secures a connected socket. Without `isTimed`, the caller must destroy the socket when its own time is over.
+   * @throws SkeinError `tls-failed`, or an error about the server's certificate
+   */
+  async upgrade(socket: Socket, { isTimed } = { isTimed: true }): Promise<TLSSocket> {
     try {
-      return await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] }), 'secureConnect', limitMs);
+      return await this.handshake(this.secure({ socket, ALPNProtocols: ['h2'] }), 'secureConnect', isTimed);
     } catch (error) {
       throw asTlsError(error);
     }
@@ -99,21 +102,22 @@ export class TrustCredentials {
   private handshake(
     secured: TLSSocket,
     done: 'secure' | 'secureConnect' = 'secureConnect',
-    limitMs = HANDSHAKE_TIMEOUT_MS,
+    isTimed = true,
   ): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const fail = (error: unknown) => {
-        timer.cancel();
+        timer?.cancel();
         secured.destroy();
         reject(error);
       };
       const onClose = () => fail(new Error('the connection was closed during the TLS handshake'));
-      const timer = this.clock.after(limitMs, () => fail(new Error('the TLS handshake took too long')));
+      const onLate = () => fail(new Error('the TLS handshake took too long'));
+      const timer = isTimed ? this.clock.after(HANDSHAKE_TIMEOUT_MS, onLate) : undefined;
       // It stays for errors that come before the next owner listens.
       secured.on('error', fail);
       secured.once('close', onClose);
       secured.once(done, () => {
-        timer.cancel();
+        timer?.cancel();
         secured.off('close', onClose);
         try {
           this.verify(secured);

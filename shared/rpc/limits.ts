@@ -75,7 +75,7 @@ export const HANDSHAKE_PLACE_MS = 25;
 export const HANDSHAKE_WAIT_MS = 3_500;
 /** It stays aside until its CONNECT_TIMEOUT_MS is over, and half a second more. */
 export const HANDSHAKE_ASIDE_MS = 2_000;
-/** Then it waits this long, and is cut. The three times end well within PATIENT_CONNECT_MS. */
+/** Then it waits this long, and is cut. With HANDSHAKE_WAIT_MS and HANDSHAKE_ASIDE_MS, that is within PATIENT_CONNECT_MS. */
 export const HANDSHAKE_LONG_WAIT_MS = 45_000;
 /** What a caller may send before its handshake begins: one TLS record. */
 export const MAX_HELLO_BYTES = 17 * 1024;
