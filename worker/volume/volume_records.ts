@@ -83,20 +83,16 @@ export class VolumeRecords {
     for (const name of await namesIn(this.directory)) {
       if (name.startsWith(REMOVED) || (await this.isHalfCreated(name))) {
         await rm(join(this.directory, name), { recursive: true, force: true });
-      } else if (VOLUME_NAME.test(name) && (await this.get(name)) === undefined) {
-        // skeind may have ended before it made the data directory. `rmdir` fails for anything but an empty directory.
-        await rmdir(join(this.directory, name)).catch(() => undefined);
       }
     }
   }
 
   private async isHalfCreated(name: string): Promise<boolean> {
-    if ((await this.loaded()).has(name)) {
+    if (!VOLUME_NAME.test(name) || (await this.loaded()).has(name)) {
       return false;
     }
     const files = await readdir(join(this.directory, name)).catch(() => undefined);
-    const isOurs =
-      files?.includes(DATA) === true && files.every((file) => file === DATA || file.startsWith(META));
+    const isOurs = files?.every((file) => file === DATA || file.startsWith(META)) === true;
     return isOurs && (await namesIn(this.dataPath(name))).length === 0;
   }
 
