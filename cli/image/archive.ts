@@ -1,7 +1,7 @@
 // The archives that commands read and write: files, or the standard streams if these are no terminals.
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { rename, rm, stat } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
+import { pipeToFile } from '../../shared/pipe_to_file.ts';
 import type { Context, Output } from '../context.ts';
 import { CliError, messageOf, UsageError } from '../errors.ts';
 import { writePaced } from '../paced_write.ts';
@@ -60,7 +60,7 @@ async function writeAll(from: AsyncIterable<unknown>, out: Output): Promise<void
 async function writeFile(from: NodeJS.ReadableStream, path: string): Promise<void> {
   const partial = `${path}.partial-${process.pid}`;
   try {
-    await pipeline(from, createWriteStream(partial, { flags: 'wx', mode: 0o600 }));
+    await pipeToFile([from], partial, { flags: 'wx', mode: 0o600 });
     await rename(partial, path);
   } catch (error) {
     await rm(partial, { force: true });

@@ -1,7 +1,6 @@
 // skein swarm backup: the whole swarm in one sealed file, while it runs.
-import { createWriteStream } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
+import { pipeToFile } from '../../shared/pipe_to_file.ts';
 import { CliError, messageOf } from '../errors.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
@@ -27,7 +26,7 @@ export const command = defineCommand({
     // Only a whole file gets the name. If the answer breaks off, an earlier backup stays.
     const part = `${file}.part`;
     try {
-      await pipeline(answer, createWriteStream(part, { mode: 0o600, flush: true }));
+      await pipeToFile([answer], part, { mode: 0o600, flush: true });
       await rename(part, file);
     } catch (error) {
       await rm(part, { force: true });

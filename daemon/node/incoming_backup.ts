@@ -1,10 +1,10 @@
 // Stores a backup that a client sends in a file below the daemon's root, until the manager has read it. The file
 // stays sealed.
-import { mkdir, open, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { newId } from '../../shared/ids.ts';
+import { pipeToFile } from '../../shared/pipe_to_file.ts';
 import type { Random } from '../../shared/random.ts';
 import { noRoomForBackup } from './errors.ts';
 
@@ -21,7 +21,7 @@ export async function withBackupFile<T>(
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const file = join(directory, newId(random));
   try {
-    await store(backup, file).catch((error: unknown) => {
+    await pipeToFile([backup], file, { mode: 0o600 }).catch((error: unknown) => {
       throw error instanceof Error && 'code' in error && error.code === 'ENOSPC'
         ? noRoomForBackup(directory, error)
         : error;
@@ -30,12 +30,6 @@ export async function withBackupFile<T>(
   } finally {
     await rm(file, { force: true });
   }
-}
-
-/** Opens the file first. A stream that opens it itself may create it after a failed upload was cleaned up. */
-async function store(backup: Readable, file: string): Promise<void> {
-  const handle = await open(file, 'w', 0o600);
-  await pipeline(backup, handle.createWriteStream());
 }
 
 /** Removes backups that a killed daemon left behind. */

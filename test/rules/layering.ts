@@ -108,7 +108,13 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'worker/agent': ['shared', 'worker'],
   worker: ['shared', 'worker'],
   daemon: ['shared', 'worker'],
-  cli: ['shared/template', 'shared/typed_text.ts', 'worker/tar', 'worker/file_tree'],
+  cli: [
+    'shared/template',
+    'shared/typed_text.ts',
+    'shared/pipe_to_file.ts',
+    'worker/tar',
+    'worker/file_tree',
+  ],
   ui: [
     'shared/overview_json.ts',
     'cli/ui/messages.ts',

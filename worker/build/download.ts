@@ -1,14 +1,13 @@
 // Fetches what ADD and remote contexts name: files from the web, and git repositories.
 import { createHash } from 'node:crypto';
-import { createWriteStream } from 'node:fs';
 import { utimes } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
 import { Readable, Transform } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import { pipeToFile } from '../../shared/pipe_to_file.ts';
 import { checkOut, type GitOptions, withoutPasswords } from '../file_tree/git_checkout.ts';
 
 /** More than any archive that people add. */
@@ -45,9 +44,8 @@ export async function download(
       if (!answer.ok || answer.body === null) {
         throw new Error(`the server answered ${answer.status}`);
       }
-      const file = createWriteStream(join(directory, name), { mode: 0o600 });
       const body = Readable.fromWeb(answer.body as Parameters<typeof Readable.fromWeb>[0]);
-      await pipeline(body, count, file, { signal: ending });
+      await pipeToFile([body, count], join(directory, name), { mode: 0o600, signal: ending });
       const modified = (Date.parse(answer.headers.get('last-modified') ?? '') || 0) / 1000;
       await utimes(join(directory, name), modified, modified);
     });

@@ -1,9 +1,9 @@
 // The context of one build. It stays an archive until a step needs its files, so a build from the cache unpacks nothing.
-import { createWriteStream } from 'node:fs';
 import { chmod, mkdir, rm } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { Readable } from 'node:stream';
 import { SkeinError } from '../../../shared/errors.ts';
+import { pipeToFile } from '../../../shared/pipe_to_file.ts';
 import { OUTSIDE_DOCKERFILE } from '../../file_tree/context_packer.ts';
 import { damagedArchive } from '../../file_tree/errors.ts';
 import { BadPattern } from '../../file_tree/glob.ts';
@@ -94,8 +94,8 @@ export class BuildContext {
       reader.finish();
     }
     try {
-      const file = createWriteStream(this.archive, { highWaterMark: BUFFER_BYTES });
-      await pipeline(indexed(), file, { signal: this.options.signal });
+      const { signal } = this.options;
+      await pipeToFile([Readable.from(indexed())], this.archive, { highWaterMark: BUFFER_BYTES, signal });
     } catch (error) {
       throw error instanceof TarError ? damagedArchive(error.message, error) : error;
     }

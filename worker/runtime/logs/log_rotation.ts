@@ -1,12 +1,12 @@
 // Keeps the older files of all containers' logs, up to the limits of each log. inotify reports when conmon begins a new file.
 // While no skeind runs, only the two newest files of a log stay.
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { appendFile, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+import { pipeToFile } from '../../../shared/pipe_to_file.ts';
 import { PendingWork } from '../../../shared/async/pending_work.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { Turns } from '../../../shared/async/turns.ts';
@@ -152,11 +152,8 @@ export class LogRotation {
     }
     const temporary = join(segments.directory, `.${name}.gz`);
     try {
-      await pipeline(
-        createReadStream(join(segments.directory, name)),
-        createGzip(),
-        createWriteStream(temporary, { mode: 0o600 }),
-      );
+      const log = createReadStream(join(segments.directory, name));
+      await pipeToFile([log, createGzip()], temporary, { mode: 0o600 });
       await this.turns.run(id, () => segments.replace(name, temporary));
     } catch (error) {
       // The file was removed meanwhile, or the disk is full. Then the file stays as it is.
