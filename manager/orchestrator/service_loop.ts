@@ -15,7 +15,7 @@ import { applySteps } from './apply.ts';
 import { isUnassigned } from './instance.ts';
 import { JobCensus } from './job_census.ts';
 import { applyLasting } from './lasting_steps.ts';
-import { matters } from './node_change.ts';
+import { matters, mattersToReplicas } from './node_change.ts';
 import { printStep } from './plan.ts';
 import { replicasOf } from './replicated.ts';
 import { NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
@@ -44,7 +44,8 @@ export class ServiceLoop implements Startable {
   private readonly dependencies: LoopDependencies;
   private readonly loop: WatchLoop;
   private readonly dirty = new Set<Id>();
-  private readonly changedNodes = new Set<Id>();
+  /** False for a node whose change matters only to the services in `perNode`. */
+  private readonly changedNodes = new Map<Id, boolean>();
   /** The services that have a task on each node. */
   private readonly perNode = new Set<Id>();
   private readonly memories = new Map<Id, ServiceMemory>();
@@ -123,8 +124,11 @@ export class ServiceLoop implements Startable {
         this.dirty.add(task.serviceId);
       }
     } else if (change.table === 'node') {
-      if (change.action !== 'update' || matters(change.previous, change.object)) {
-        this.changedNodes.add(change.object.id);
+      const { object: node } = change;
+      if (change.action !== 'update' || mattersToReplicas(change.previous, node)) {
+        this.changedNodes.set(node.id, true);
+      } else if (matters(change.previous, node) && !this.changedNodes.has(node.id)) {
+        this.changedNodes.set(node.id, false);
       }
     }
   }
@@ -137,17 +141,19 @@ export class ServiceLoop implements Startable {
   /** Notes the tasks of the changed nodes, and the services that have a task on each node. */
   private *readNodes(): Sliced<void> {
     const { view } = this.dependencies.store;
-    const nodeIds = [...this.changedNodes];
+    const changed = new Map(this.changedNodes);
     this.changedNodes.clear();
-    for (const nodeId of nodeIds) {
+    for (const [nodeId, mattersToAll] of changed) {
       for (const task of view.tasksByNode(nodeId)) {
-        this.noteTask(task);
+        if (mattersToAll || this.perNode.has(task.serviceId)) {
+          this.noteTask(task);
+        }
       }
       yield;
     }
     for (const id of this.perNode) {
       this.dirty.add(id);
-      for (const nodeId of nodeIds) {
+      for (const nodeId of changed.keys()) {
         this.noted(id)?.noteNode(nodeId);
       }
     }
