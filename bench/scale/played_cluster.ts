@@ -270,7 +270,7 @@ export class PlayedCluster {
     });
     await this.untilRunning('published', 1, 1);
     const { Id } = await engine.call<{ Id: string }>('GET', '/networks/ingress');
-    const allKnow = async () => this.nodes.every((node) => node.networkIds.has(Id));
+    const allKnow = async () => this.nodes.every((node) => node.views.has(Id));
     await until(STEP_LIMIT_MS, 'all nodes know the mesh', allKnow, LOOK_MS);
   }
 

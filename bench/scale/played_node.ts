@@ -12,6 +12,7 @@ import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { NOT_PROBED } from '../../shared/model/figures.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { NetworkView } from '../../shared/model/view.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { systemRandom as random } from '../../shared/random.ts';
 import { openArrivals } from '../../shared/rpc/arrivals.ts';
@@ -22,12 +23,13 @@ import { READ_PACE, ReadPace } from '../../shared/rpc/read_pace.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
+import { heldViewsOf } from '../../worker/agent/assignment_set.ts';
 import { Beat } from '../../worker/agent/beat.ts';
 import { ManagerBook } from '../../worker/agent/manager_book.ts';
 import { RetryPause } from '../../worker/agent/retry_pause.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
-import { skimmingMethods } from './skimmed_views.ts';
+import { sharedRevised, sharedView, skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
@@ -54,8 +56,8 @@ export class PlayedNode {
   lostSessions = 0;
   /** The manager that it asked last. */
   managerAddress = '';
-  /** Those of which it has got a view. */
-  readonly networkIds = new Set<string>();
+  /** By network. */
+  readonly views = new Map<string, NetworkView>();
   /** The tasks that run. */
   readonly taskIds = new Set<string>();
   private readonly number: number;
@@ -244,11 +246,15 @@ export class PlayedNode {
       });
     }
     const views = [
-      ...items.flatMap((item) => (item.kind === 'view' ? [item.view] : [])),
-      ...changes.flatMap((change) => (change.action === 'revise' ? [change.revision.view] : [])),
+      ...items.flatMap((item) => (item.kind === 'view' ? [sharedView(item.view)] : [])),
+      ...changes.flatMap((change) =>
+        change.action === 'revise'
+          ? [sharedRevised(this.views.get(change.revision.view.networkId), change.revision)]
+          : [],
+      ),
     ];
-    for (const { networkId } of views) {
-      this.networkIds.add(networkId);
+    for (const view of views) {
+      this.views.set(view.networkId, view);
     }
     if (views.length > 0) {
       say({ kind: 'views-applied', views });
@@ -275,6 +281,7 @@ export class PlayedNode {
       address: '',
       takesRevisions: true,
       takesRareAnswers: true,
+      heldViews: heldViewsOf(this),
     };
   }
 }

@@ -4,6 +4,7 @@ import type { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
+import type { HeldView } from '../../shared/protocol/dispatcher.ts';
 import type { Store } from '../store/api.ts';
 import type { Drains } from './drains.ts';
 import { Marks } from './node_assignments.ts';
@@ -152,6 +153,7 @@ export class AssignmentSender {
     const sources = {
       view: store.view,
       viewFor: (networkId: Id) => views.viewFor(nodeId, networkId),
+      recognise: (held: HeldView) => views.recognise(held),
       revisionOf: (known: NetworkView) => (takesRevisions ? views.revisionOf(known) : undefined),
     };
     const isSent = session.flush(sources, () => this.allOf(nodeId), slice);

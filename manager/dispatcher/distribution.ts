@@ -31,6 +31,8 @@ const REST_PER_NODE_MS = 0.5;
 /** A stopping replica waits for its view, so the rest stays well below that wait's limit. */
 const LONGEST_REST_MS = 500;
 const FLUSH_RETRY_MS = 200;
+/** The views of the last leader are kept this long. Even 5,000 nodes are back sooner. */
+const INHERITED_VIEWS_MS = 600_000;
 /** Wait before a slow agent, or one that waits for new roots, is tried again, ms. */
 const BACKLOG_RETRY_MS = 100;
 
@@ -56,6 +58,7 @@ export class Distribution {
   private readonly roots: RootPace;
   private readonly loop: PassLoop;
   private readonly unwatch: () => void;
+  private readonly inheritedTimer: Timer;
   /**
    * Version of the newest commit since this manager leads; 0 before the first. Nothing is sent before it, because only then
    * are the versions of views greater than those of earlier leaders. Each registration is a commit.
@@ -79,6 +82,7 @@ export class Distribution {
     this.store = store;
     this.sessions = sessions;
     this.views = new Views(store);
+    this.inheritedTimer = clock.after(INHERITED_VIEWS_MS, () => this.views.forgetInherited());
     this.drains = new Drains({
       covers: (networkId, version) => this.views.covers(networkId, version),
       versionOf: (networkId) => this.views.versionOf(networkId),
@@ -96,6 +100,7 @@ export class Distribution {
 
   async stop(): Promise<void> {
     this.unwatch();
+    this.inheritedTimer.cancel();
     this.backlogTimer?.cancel();
     this.restTimer?.cancel();
     await this.loop.stop();

@@ -12,7 +12,12 @@ async function assigned() {
   await store.update((tx) => tx.create('task', task({ id: 't', nodeId: 'n', status })));
   const [assignments, marks] = [new NodeAssignments('n'), new Marks()];
   marks.tasks.add('t');
-  assignments.changes(marks, { view: store.view, viewFor: () => undefined, revisionOf: () => undefined });
+  assignments.changes(marks, {
+    view: store.view,
+    viewFor: () => undefined,
+    recognise: () => undefined,
+    revisionOf: () => undefined,
+  });
   const sent = store.view.get('task', 't');
   assert(sent !== undefined, 'the task is stored');
   return { assignments, sent };

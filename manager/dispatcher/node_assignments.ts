@@ -6,7 +6,7 @@ import { same } from '../../shared/model/same.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import type { ViewRevision } from '../../shared/model/view_revision.ts';
-import type { AssignmentChange, AssignmentItem } from '../../shared/protocol/dispatcher.ts';
+import type { AssignmentChange, AssignmentItem, HeldView } from '../../shared/protocol/dispatcher.ts';
 import type { ReadView } from '../store/api.ts';
 import { dataIdsOf } from '../../shared/model/secret.ts';
 import { isUrgent } from './urgent_task.ts';
@@ -37,6 +37,8 @@ export class Marks {
 export interface NodeSources {
   readonly view: ReadView;
   readonly viewFor: (networkId: Id) => NetworkView | undefined;
+  /** Undefined when the leader has no view with this content. */
+  readonly recognise: (held: HeldView) => NetworkView | undefined;
   /** The difference between the node's view and the newest; undefined when the node needs the whole view. */
   readonly revisionOf: (known: NetworkView) => ViewRevision | undefined;
 }
@@ -75,6 +77,17 @@ export class NodeAssignments {
 
   hasView(networkId: Id): boolean {
     return this.views.has(networkId);
+  }
+
+  /** Notes the views that the node has from an earlier session. The next changes must mark all its views. */
+  assume(heldViews: readonly HeldView[], { viewFor, recognise }: NodeSources): void {
+    for (const held of heldViews) {
+      const view = viewFor(held.networkId) && recognise(held);
+      if (view !== undefined) {
+        // A copy, because even the newest view needs a revision. Without one, the full set would remove it.
+        this.views.set(held.networkId, { ...view });
+      }
+    }
   }
 
   /** Records a change that the node need not hear of, such as its own report. False if the caller must mark the task. */

@@ -9,7 +9,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { isIncarnation, type NodeEncryption } from '../../shared/model/network_keys.ts';
 import { MAX_DESCRIPTION_BYTES, type NodeDescription } from '../../shared/model/node.ts';
 import { MAX_TOLD_VOLUMES, MAX_VOLUME_NAME, type NodeVolume } from '../../shared/model/node_volumes.ts';
-import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
+import { type AgentMessage, type HeldView, MAX_HELD_VIEWS } from '../../shared/protocol/dispatcher.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
@@ -22,6 +22,8 @@ const MAX_REGISTRATIONS = 3;
 const WINDOW_MS = 8_000;
 const MAX_HOSTNAME_LENGTH = 255;
 const MAX_ADDRESS_LENGTH = 255;
+/** Letters of a held view's id and digest together. Today they have 89. */
+const MAX_HELD_VIEW_LENGTH = 255;
 
 /** An agent must register within this time after it opened the stream, ms. */
 const REGISTER_TIMEOUT_MS = 5_000;
@@ -78,10 +80,19 @@ export function checkRegister(
     takesRevisions,
     takesChannels = false,
     takesRareAnswers = false,
+    heldViews = [],
   } = message;
+  checkHeldViews(heldViews);
   const address = message.address === '' ? peer.address : message.address;
-  const abilities = { takesRevisions, takesChannels, takesRareAnswers };
+  const abilities = { takesRevisions, takesChannels, takesRareAnswers, heldViews };
   return { ready: { description, vtepAddress, address }, abilities, volumes: message.volumes };
+}
+
+function checkHeldViews(views: readonly HeldView[]): void {
+  const isLong = ({ networkId, digest }: HeldView) => networkId.length + digest.length > MAX_HELD_VIEW_LENGTH;
+  if (views.length > MAX_HELD_VIEWS || views.some(isLong)) {
+    throw badMessage(`a node names ${MAX_HELD_VIEWS} views at most, each by an id and a digest`);
+  }
 }
 
 /** @param known number of volumes that the node reported before @throws SkeinError `bad-message` */

@@ -14,7 +14,12 @@ function viewOf(networkId: string): NetworkView {
 it.each(['by a change', 'by a full set'])('forgets a network that its node has left %s', async (way) => {
   const { store, clock } = await setUpCluster(1);
   const views = new Map(['kept', 'left'].map((networkId) => [networkId, viewOf(networkId)]));
-  const sources = { view: store.view, viewFor: (id: string) => views.get(id), revisionOf: () => undefined };
+  const sources = {
+    view: store.view,
+    viewFor: (id: string) => views.get(id),
+    recognise: () => undefined,
+    revisionOf: () => undefined,
+  };
   const all = (): Marks => {
     const marks = new Marks();
     for (const networkId of views.keys()) {

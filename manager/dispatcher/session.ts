@@ -5,7 +5,7 @@ import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { AgentMessage, DispatcherMessage } from '../../shared/protocol/dispatcher.ts';
+import type { AgentMessage, DispatcherMessage, HeldView } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Slice } from '../../shared/async/slices.ts';
 import { chunks } from './chunks.ts';
@@ -26,11 +26,12 @@ const MESSAGES_PER_SECOND = 200;
 const MS_PER_MESSAGE = 0.1;
 const BYTES_PER_MS = 200_000;
 
-/** What the agent's release understands. */
+/** What the agent's release understands, and what it need not be sent again. */
 export interface AgentAbilities {
   readonly takesRevisions: boolean;
   readonly takesChannels?: boolean;
   readonly takesRareAnswers?: boolean;
+  readonly heldViews?: readonly HeldView[];
 }
 
 export class Session {
@@ -62,6 +63,8 @@ export class Session {
   private unanswered = 0;
   private set: NodeAssignments;
   private wantsFull = true;
+  /** Only for the first full set. An agent that asks for another one gets whole views. */
+  private heldViews: readonly HeldView[];
   private told: DispatcherMessage | undefined;
   /** Estimated bytes of the assignments since the queue was last found empty. */
   private queuedBytes = 0;
@@ -77,6 +80,7 @@ export class Session {
     this.takesRevisions = options.takesRevisions;
     this.takesChannels = options.takesChannels === true;
     this.takesRareAnswers = options.takesRareAnswers === true;
+    this.heldViews = options.heldViews ?? [];
     this.clock = clock;
     this.set = new NodeAssignments(this.nodeId);
     this.budgetAt = clock.monotonic();
@@ -164,6 +168,8 @@ export class Session {
     if (isFull) {
       this.wantsFull = false;
       this.set = new NodeAssignments(this.nodeId);
+      this.set.assume(this.heldViews, sources);
+      this.heldViews = [];
       this.send('full', this.set.changes(all(), sources), slice);
     } else if (!this.marks.isEmpty) {
       const changes = this.set.changes(this.marks, sources);

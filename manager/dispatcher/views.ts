@@ -10,6 +10,8 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import { reviseView, type ViewRevision } from '../../shared/model/view_revision.ts';
+import type { HeldView } from '../../shared/protocol/dispatcher.ts';
+import { networkViewDigest } from '../../shared/wire/view.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { avoiding } from './avoided_hosts.ts';
 import { buildView, recipientsOf } from './endpoint_view.ts';
@@ -40,6 +42,8 @@ export class Views {
   private readonly entries = new Map<Id, Entry>();
   private readonly members = new Map<Id, NetworkMembers>();
   private readonly dirty = new Set<Id>();
+  /** The first view of each network that an earlier leader left, once it is built. Most nodes come back with its content. */
+  private readonly inherited = new Map<Id, NetworkView | undefined>();
   /** Nodes whose hosts do not answer probes. */
   private readonly avoided = new Set<Id>();
 
@@ -47,6 +51,9 @@ export class Views {
   constructor(store: { readonly view: ReadView }) {
     this.store = store;
     this.markAll();
+    for (const networkId of this.dirty) {
+      this.inherited.set(networkId, undefined);
+    }
   }
 
   get isDirty(): boolean {
@@ -114,6 +121,17 @@ export class Views {
     return revision;
   }
 
+  /** The inherited or the newest view, if it has the content of the node's. */
+  recognise({ networkId, digest }: HeldView): NetworkView | undefined {
+    return [this.inherited.get(networkId), this.entries.get(networkId)?.view].find(
+      (view) => view !== undefined && networkViewDigest(view) === digest,
+    );
+  }
+
+  forgetInherited(): void {
+    this.inherited.clear();
+  }
+
   versionOf(networkId: Id): number | undefined {
     return this.entries.get(networkId)?.view?.version;
   }
@@ -174,6 +192,9 @@ export class Views {
     const before = this.entries.get(networkId) ?? NOTHING;
     const after = this.next(networkId, before, storeVersion);
     this.dirty.delete(networkId);
+    if (this.inherited.has(networkId)) {
+      this.inherited.set(networkId, this.inherited.get(networkId) ?? after.view);
+    }
     if (after.view === undefined && this.store.view.get('network', networkId) === undefined) {
       this.entries.delete(networkId);
     } else {

@@ -20,6 +20,16 @@ export interface StatusUpdate {
   readonly status: TaskStatus;
 }
 
+/** A registration names at most this many views. The node gets its other views whole. */
+export const MAX_HELD_VIEWS = 1_000;
+
+/** A view that an agent has from an earlier session. Its version would say nothing to another leader. */
+export interface HeldView {
+  readonly networkId: Id;
+  /** See `networkViewDigest`. */
+  readonly digest: string;
+}
+
 export type AgentMessage =
   | {
       readonly kind: 'register';
@@ -34,6 +44,8 @@ export type AgentMessage =
       readonly takesChannels?: boolean;
       /** The leader may leave some heartbeats unanswered, if it says so before. */
       readonly takesRareAnswers?: boolean;
+      /** The first full set may bring revisions of these, instead of whole views. */
+      readonly heldViews?: readonly HeldView[];
       /** Absent: the agent does not tell. */
       readonly volumes?: readonly NodeVolume[];
     }

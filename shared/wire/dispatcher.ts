@@ -135,6 +135,7 @@ function encodeRegister(message: FromAgent<'register'>): Encoded<Register__Outpu
     takesRevisions: message.takesRevisions,
     takesChannels: message.takesChannels === true,
     takesRareAnswers: message.takesRareAnswers === true,
+    heldViews: message.heldViews ?? [],
     volumes: message.volumes && { volumes: message.volumes.map(encodeVolume), removed: [] },
   };
 }
@@ -148,6 +149,9 @@ function decodeRegister(wire: Register__Output): AgentMessage {
     takesRevisions: wire.takesRevisions,
     ...(wire.takesChannels && { takesChannels: true }),
     ...(wire.takesRareAnswers && { takesRareAnswers: true }),
+    ...(wire.heldViews.length > 0 && {
+      heldViews: wire.heldViews.map(({ networkId, digest }) => ({ networkId, digest })),
+    }),
     ...(wire.volumes && { volumes: wire.volumes.volumes.map(decodeVolume) }),
   };
 }

@@ -5,7 +5,7 @@ import { objects } from '../../test/support/arbitraries.ts';
 import { networkView } from '../../test/support/view_arbitraries.ts';
 import { TABLE_NAMES } from '../model/objects.ts';
 import { decodeObject, encodeObject } from './objects.ts';
-import { networkViewFromBytes, networkViewToBytes } from './view.ts';
+import { networkViewDigest, networkViewFromBytes, networkViewToBytes } from './view.ts';
 
 describe('an object of any table', () => {
   for (const table of TABLE_NAMES) {
@@ -25,6 +25,18 @@ describe('an object of any table', () => {
         const bytes = networkViewToBytes(view);
         expect(networkViewFromBytes(bytes)).toStrictEqual(view);
         expect(networkViewToBytes(view)).toBe(bytes);
+      }),
+      { numRuns: 150 },
+    );
+  });
+
+  it('network view: the digest follows the content, and not the version', () => {
+    fc.assert(
+      fc.property(networkView, fc.maxSafeNat(), (view, version) => {
+        const received = networkViewFromBytes(networkViewToBytes(view));
+        expect(networkViewDigest({ ...received, version })).toBe(networkViewDigest(view));
+        expect(networkViewDigest({ ...view, name: `x${view.name}` })).not.toBe(networkViewDigest(view));
+        expect(networkViewDigest({ ...view, ingress: !view.ingress })).not.toBe(networkViewDigest(view));
       }),
       { numRuns: 150 },
     );

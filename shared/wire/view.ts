@@ -1,4 +1,5 @@
 // Codec of endpoint views: what a node is told of a network it takes part in.
+import { createHash } from 'node:crypto';
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from '../model/view.ts';
 import { decodePort, encodePort, endpointMode } from './endpoint.ts';
 import { type FieldWriter, written } from './field_writer.ts';
@@ -14,7 +15,7 @@ import { decodeViewEncryption, encodeViewEncryption } from './network_keys.ts';
 import type { Encoded } from './schema.ts';
 
 // Numbers of objects.proto. A new field of endpoints does not compile until it is listed here.
-const VIEW = { services: 10 };
+const VIEW = { networkId: 1, version: 2, services: 10 };
 const SERVICE = { endpoints: 7 };
 const ENDPOINT: Record<Exclude<keyof ViewEndpoint, 'ports'>, number> = {
   taskId: 1,
@@ -140,12 +141,29 @@ const codec = messages.message('NetworkView');
 const serviceCodec = messages.message('ViewService');
 const endpointCodec = messages.message('ViewEndpoint');
 const known = new WeakMap<NetworkView, Buffer>();
+const digests = new WeakMap<NetworkView, string>();
 
 /** Encodes a view once, although many nodes get it. */
 export function networkViewToBytes(view: NetworkView): Buffer {
   const bytes = known.get(view) ?? written((writer) => writeView(writer, view));
   known.set(view, bytes);
   return bytes;
+}
+
+/** The same for two views of a network that differ only in their versions. */
+export function networkViewDigest(view: NetworkView): string {
+  const digest = digests.get(view) ?? createHash('sha256').update(contentOf(view)).digest('hex');
+  digests.set(view, digest);
+  return digest;
+}
+
+/** The bytes after the id and the version. A second encoding without them would take too long for a large view. */
+function contentOf(view: NetworkView): Buffer {
+  const head = written((writer) => {
+    writer.text(VIEW.networkId, view.networkId);
+    writer.unsigned(VIEW.version, view.version);
+  });
+  return networkViewToBytes(view).subarray(head.length);
 }
 
 /** Endpoints are written by hand, because a view may have thousands. */

@@ -9,6 +9,7 @@ import { silentLogger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask, Task, TaskStatus } from '../../shared/model/task.ts';
+import type { NetworkView } from '../../shared/model/view.ts';
 import { revisedView, type ViewRevision } from '../../shared/model/view_revision.ts';
 import type {
   AgentMessage,
@@ -19,6 +20,7 @@ import type {
 } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import { seededRandom } from '../../shared/random.ts';
+import { heldViewsOf } from '../../worker/agent/assignment_set.ts';
 import { memoryStore } from './memory_store.ts';
 import { cluster, network, node, service, serviceSpec, task, taskSpec } from './objects.ts';
 import { settle, VirtualClock } from './virtual_clock.ts';
@@ -39,6 +41,7 @@ export class TestAgent {
   ended: string | undefined;
   private readonly said = new AsyncQueue<AgentMessage>(10_000);
   private readonly abort = new AbortController();
+  private readonly held = new Map<Id, NetworkView>();
   private sequence = 0;
   private number = 0;
 
@@ -56,7 +59,16 @@ export class TestAgent {
   /** @param takesRevisions false: an agent of before there were revisions of views */
   register(takesRevisions = true): this {
     const vtepAddress = `10.99.0.${this.nodeId.replace(/\D/g, '') || '9'}`;
-    return this.say({ kind: 'register', description, vtepAddress, address: '', takesRevisions });
+    const heldViews = heldViewsOf({ views: this.held });
+    return this.say({ kind: 'register', description, vtepAddress, address: '', takesRevisions, heldViews });
+  }
+
+  /** Registers with the views of its last session. */
+  resume(last: TestAgent): this {
+    for (const view of last.views()) {
+      this.held.set(view.networkId, view);
+    }
+    return this.register();
   }
 
   report(taskId: Id, state: TaskStatus['state'], over: Partial<TaskStatus> = {}): this {
@@ -131,16 +143,19 @@ export class TestAgent {
       if (change.action === 'remove') {
         this.set.delete(`${change.kind} ${change.id}`);
       } else if (change.action === 'revise') {
-        this.revise(change.revision);
+        this.revise(change.revision, message.mode === 'full');
       } else {
         this.set.set(keyOf(change.item), change.item);
       }
     }
   }
 
-  private revise(revision: ViewRevision): void {
+  private revise(revision: ViewRevision, isFull: boolean): void {
     const { networkId } = revision.view;
-    const known = this.views().find((view) => view.networkId === networkId);
+    const held = this.held.get(networkId);
+    const known = isFull
+      ? held && { ...held, version: revision.base }
+      : this.views().find((view) => view.networkId === networkId);
     const view = known && revisedView(known, revision);
     if (view === undefined) {
       throw new Error(`gap: have version ${known?.version} of ${networkId}, base ${revision.base}`);

@@ -50,6 +50,7 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
       address: text,
       takesRevisions: fc.boolean(),
       takesRareAnswers: fc.constant(true),
+      heldViews: fc.array(fc.record({ networkId: id, digest: text }, plain), { minLength: 1, maxLength: 3 }),
       volumes: nodeVolumes,
     },
     { ...plain, requiredKeys: ['kind', 'description', 'vtepAddress', 'address', 'takesRevisions'] },

@@ -1,9 +1,11 @@
 // Sessions with the managers as transcripts on a virtual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
+import { reviseView } from '../../shared/model/view_revision.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import { seededRandom } from '../../shared/random.ts';
+import { networkViewDigest } from '../../shared/wire/view.ts';
 import { VirtualClock, settle } from '../../test/support/virtual_clock.ts';
 import type { AddressClaims } from '../address_claim/api.ts';
 import { Agent } from './agent.ts';
@@ -220,6 +222,27 @@ describe('the agent', () => {
       'full +task3 -task2',
       'drained x',
     ]);
+    await scene.agent.stop();
+  });
+
+  it('names its views to the next leader, whose full set may revise them', async () => {
+    const { managers, clock } = scene;
+    const view = sampleView('net');
+    const full = { kind: 'assignments', mode: 'full', base: 0, sequence: 1, more: false } as const;
+    managers.leader = 'a:2377';
+    await scene.agent.start();
+    await clock.advance(10);
+    managers.tell({ ...full, changes: [{ action: 'update', item: { kind: 'view', view } }] });
+    await settle();
+    managers.fail();
+    managers.leader = 'b:2377';
+    await clock.advance(1_000);
+    const named = managers.received.flatMap((one) => (one.kind === 'register' ? [one.heldViews] : []));
+    expect(named).toEqual([[], [{ networkId: 'net', digest: networkViewDigest(view) }]]);
+    const revision = reviseView({ ...view, version: 7 }, { ...view, version: 9 });
+    managers.tell({ ...full, changes: [{ action: 'revise', revision }] });
+    await settle();
+    expect(scene.applied.filter((line) => line.includes('view'))).toEqual(['view net@1', 'view net@9']);
     await scene.agent.stop();
   });
 

@@ -22,6 +22,7 @@ import {
   EMPTY_SET,
   SetParts,
   applyAssignments,
+  heldViewsOf,
 } from './assignment_set.ts';
 import type { ChannelJoiner } from './channel_joiner.ts';
 import type { ElectionListener } from './election_listener.ts';
@@ -296,6 +297,7 @@ export class Agent implements Startable {
           description,
           address: this.options.address,
           vtepAddress: this.options.vtepAddress,
+          heldViews: heldViewsOf(this.assignments),
           ...(volumes !== undefined && { volumes }),
         },
         signal,

@@ -1,10 +1,11 @@
 // The agent's set of assignments. The dispatcher sends it in full, or as numbered increments.
-import type { DispatcherMessage } from '../../shared/protocol/dispatcher.ts';
+import { type DispatcherMessage, type HeldView, MAX_HELD_VIEWS } from '../../shared/protocol/dispatcher.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import { revisedView } from '../../shared/model/view_revision.ts';
+import { networkViewDigest } from '../../shared/wire/view.ts';
 
 export type AssignmentsMessage = Extract<DispatcherMessage, { kind: 'assignments' }>;
 
@@ -23,6 +24,13 @@ export const EMPTY_SET: AssignmentSet = {
   configs: new Map(),
   views: new Map(),
 };
+
+/** For the registration of the next session. */
+export function heldViewsOf({ views }: Pick<AssignmentSet, 'views'>): readonly HeldView[] {
+  return [...views.values()]
+    .slice(0, MAX_HELD_VIEWS)
+    .map((view) => ({ networkId: view.networkId, digest: networkViewDigest(view) }));
+}
 
 /** What a message changed. */
 export interface AssignmentDelta {
@@ -59,8 +67,10 @@ export function applyAssignments(
       continue;
     }
     if (change.action === 'revise') {
-      const known = views.get(change.revision.view.networkId);
-      const view = known && revisedView(known, change.revision);
+      const { revision } = change;
+      const known = (full ? current.views : views).get(revision.view.networkId);
+      // For a full set the leader has compared the content. Another leader may have numbered it.
+      const view = known && revisedView(full ? { ...known, version: revision.base } : known, revision);
       if (view === undefined) {
         return 'gap';
       }

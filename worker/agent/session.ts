@@ -6,7 +6,12 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { NodeVolume } from '../../shared/model/node_volumes.ts';
-import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../shared/protocol/dispatcher.ts';
+import type {
+  AgentMessage,
+  DispatcherMessage,
+  DispatcherService,
+  HeldView,
+} from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Random } from '../../shared/random.ts';
 import type { AssignmentsMessage } from './assignment_set.ts';
@@ -40,6 +45,7 @@ export interface Registration {
   readonly description: NodeDescription;
   readonly address: string;
   readonly vtepAddress: string;
+  readonly heldViews?: readonly HeldView[];
   readonly volumes?: readonly NodeVolume[];
 }
 

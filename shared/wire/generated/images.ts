@@ -49,6 +49,7 @@ import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { HeartbeatAnswer as _skein_v1_HeartbeatAnswer, HeartbeatAnswer__Output as _skein_v1_HeartbeatAnswer__Output } from './skein/v1/HeartbeatAnswer.ts';
+import type { HeldView as _skein_v1_HeldView, HeldView__Output as _skein_v1_HeldView__Output } from './skein/v1/HeldView.ts';
 import type { ImageCatalogClient as _skein_v1_ImageCatalogClient, ImageCatalogDefinition as _skein_v1_ImageCatalogDefinition } from './skein/v1/ImageCatalog.ts';
 import type { ImageClaim as _skein_v1_ImageClaim, ImageClaim__Output as _skein_v1_ImageClaim__Output } from './skein/v1/ImageClaim.ts';
 import type { ImageClaims as _skein_v1_ImageClaims, ImageClaims__Output as _skein_v1_ImageClaims__Output } from './skein/v1/ImageClaims.ts';
@@ -205,6 +206,7 @@ export interface ProtoGrpcType {
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       HeartbeatAnswer: MessageTypeDefinition<_skein_v1_HeartbeatAnswer, _skein_v1_HeartbeatAnswer__Output>
+      HeldView: MessageTypeDefinition<_skein_v1_HeldView, _skein_v1_HeldView__Output>
       ImageCatalog: SubtypeConstructor<typeof grpc.Client, _skein_v1_ImageCatalogClient> & { service: _skein_v1_ImageCatalogDefinition }
       ImageClaim: MessageTypeDefinition<_skein_v1_ImageClaim, _skein_v1_ImageClaim__Output>
       ImageClaims: MessageTypeDefinition<_skein_v1_ImageClaims, _skein_v1_ImageClaims__Output>

@@ -323,6 +323,10 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [1,"heartbeatPeriodNs","int64","plain"],
     [2,"unanswered","uint32","plain"],
   ],
+  HeldView: [
+    [1,"networkId","string","plain"],
+    [2,"digest","string","plain"],
+  ],
   ImageClaim: [
     [1,"pin","ImagePin","plain"],
     [2,"hostname","string","plain"],
@@ -867,6 +871,7 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [5,"volumes","NodeVolumes","optional"],
     [6,"takesChannels","bool","plain"],
     [7,"takesRareAnswers","bool","plain"],
+    [8,"heldViews","HeldView","repeated"],
   ],
   Registered: [
     [1,"sessionId","string","plain"],

@@ -1,6 +1,8 @@
-// Finds what is still wrong after all faults are over: leadership, membership, replicas, containers.
+// Finds what is still wrong after all faults are over: leadership, membership, replicas, containers, views.
 
+import { Views } from '../../../manager/dispatcher/views.ts';
 import type { ReadView } from '../../../manager/store/api.ts';
+import { same } from '../../../shared/model/same.ts';
 import { isAddressClaimTask, isContainerTask, isTerminal } from '../../../shared/model/task.ts';
 import type { Host } from '../machine/host.ts';
 import { isJob } from '../../../shared/model/job.ts';
@@ -19,7 +21,8 @@ export function restlessness(hosts: readonly Host[]): string | undefined {
     nodes(hosts, view) ??
     services(view) ??
     containers(hosts, view) ??
-    plainContainers(hosts, view)
+    plainContainers(hosts, view) ??
+    networkViews(hosts, view)
   );
 }
 
@@ -119,6 +122,23 @@ function plainContainers(hosts: readonly Host[], view: ReadView): string | undef
       );
     if (have.toSorted().join() !== held.toSorted().join()) {
       return `${name} has the plain containers ${have.join(', ')}; the store has ${held.join(', ')}`;
+    }
+  }
+  return undefined;
+}
+
+/** After all revisions and elections, every node has the views that the store gives. */
+function networkViews(hosts: readonly Host[], view: ReadView): string | undefined {
+  const views = new Views({ view });
+  for (const networkId of views.marked) {
+    views.rebuild(networkId, 0);
+  }
+  for (const { name, nodeId, agent } of hosts) {
+    for (const networkId of new Set([...views.networksOf(nodeId), ...(agent?.views.keys() ?? [])])) {
+      const [wanted, held] = [views.viewFor(nodeId, networkId), agent?.views.get(networkId)];
+      if (!same(wanted && { ...wanted, version: 0 }, held && { ...held, version: 0 })) {
+        return `${name} has a wrong view of network ${networkId}`;
+      }
     }
   }
   return undefined;

@@ -69,6 +69,8 @@ export class AgentProcess {
   private readonly dependencies: AgentDependencies;
   private readonly options: AgentOptions;
   readonly claims: NodeClaims;
+  /** What the node's networks were told last, by network. */
+  readonly views = new Map<string, NetworkView>();
   private readonly users: ContainerUsers;
   private readonly agent: Agent;
   private readonly keeper: CertificateKeeper;
@@ -175,9 +177,10 @@ export class AgentProcess {
     const listeners = new Set<(networkId: string, version: number) => void>();
     return {
       setIdentity: () => undefined,
-      removeView: () => undefined,
+      removeView: (networkId: string) => void this.views.delete(networkId),
       retainViews: async () => undefined,
       setView: (view: NetworkView) => {
+        this.views.set(view.networkId, view);
         clock.after(1 + random.next() * 30, () => {
           for (const listener of listeners) {
             listener(view.networkId, view.version);

@@ -1,9 +1,12 @@
 // Defects of the control loops and agents: slots, addresses, tasks.
 import { AddressPool } from '../../../manager/allocator/address_pool.ts';
+import { Views } from '../../../manager/dispatcher/views.ts';
 import { ServiceLoop } from '../../../manager/orchestrator/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
 import { Transaction } from '../../../manager/store/transaction.ts';
 import type { Task } from '../../../shared/model/task.ts';
+import type { NetworkView } from '../../../shared/model/view.ts';
+import type { HeldView } from '../../../shared/protocol/dispatcher.ts';
 import type { ClaimsMessage } from '../../../worker/address_claim/api.ts';
 import { NodeClaims } from '../../../worker/address_claim/node_claims.ts';
 import { type Method, type Mutant, patch } from './mutant.ts';
@@ -101,6 +104,18 @@ export const TASK_MUTANTS: readonly Mutant[] = [
           (Reflect.get(this, 'holders') as Map<number, string>).clear();
           return Reflect.apply(original, this, given);
         } as unknown as Method;
+      }),
+  },
+  {
+    name: 'takes any view of a node for the newest',
+    rules: ['comes-to-rest'],
+    seed: 1,
+    breakIt: () =>
+      patch(Views.prototype, 'recognise', () => {
+        return function recognise(this: Views, { networkId }: HeldView): NetworkView | undefined {
+          const [nodeId = ''] = this.recipients(networkId);
+          return this.viewFor(nodeId, networkId);
+        } as Method;
       }),
   },
   {
