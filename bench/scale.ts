@@ -52,6 +52,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   for (const size of values.replicas.split(',')) {
     const [replicas = 0, count = 1] = size.split('x').map(Number).reverse();
     yield [`${count} x ${replicas} replicas run`, () => on.runServices(count, replicas, shape)];
+    if (values.overlay) {
+      yield ['their nodes know all endpoints', () => on.untilEndpointsAreKnown()];
+    }
   }
   if (values.global) {
     yield ['a global service runs', () => on.runGlobal()];

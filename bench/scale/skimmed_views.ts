@@ -8,6 +8,7 @@ import { FieldReader } from '../../shared/wire/field_reader.ts';
 import { written } from '../../shared/wire/field_writer.ts';
 import { messages } from '../../shared/wire/messages.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
+import type { AssignmentSet } from '../../worker/agent/assignment_set.ts';
 
 /** Field numbers of objects.proto. */
 const VIEW = { networkId: 1, version: 2 };
@@ -42,6 +43,16 @@ export function sharedRevised(known: NetworkView | undefined, revision: ViewRevi
     (known && revisedView({ ...known, version: revision.base }, revision));
   assert(view !== undefined, 'a played node has the view that a revision changes');
   return sharedView(view);
+}
+
+/** Among the nodes that have a view of the network with this name. */
+export function fewestServing(nodes: readonly Pick<AssignmentSet, 'views'>[], name: string): number {
+  const views = new Set(
+    nodes.flatMap((node) => [...node.views.values()].filter((view) => view.name === name)),
+  );
+  const serving = ({ services }: NetworkView) =>
+    services.flatMap(({ endpoints }) => endpoints).filter(({ state }) => state === 'serving').length;
+  return Math.min(...Array.from(views, serving));
 }
 
 function keyOf({ networkId, version }: Pick<NetworkView, 'networkId' | 'version'>): string {
