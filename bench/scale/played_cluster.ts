@@ -16,7 +16,7 @@ import { memoryOf, peakKib, processorMs } from '../processes.ts';
 import { runClient } from './client.ts';
 import { joinMany } from './identities.ts';
 import { PlayedNode } from './played_node.ts';
-import { fewestServing } from './skimmed_views.ts';
+import { servingOn } from './skimmed_views.ts';
 
 const STEP_LIMIT_MS = 180_000;
 /** Each node renews twice. */
@@ -173,7 +173,7 @@ export class PlayedCluster {
 
   untilEndpointsAreKnown(): Promise<void> {
     const { name, count, replicas } = this.batch;
-    const areKnown = async () => fewestServing(this.nodes, name) === count * replicas;
+    const areKnown = async () => servingOn(this.nodes, name) === count * replicas;
     return until(STEP_LIMIT_MS, 'all endpoints are known', areKnown, LOOK_MS);
   }
 

@@ -29,7 +29,7 @@ import { ManagerBook } from '../../worker/agent/manager_book.ts';
 import { RetryPause } from '../../worker/agent/retry_pause.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
-import { sharedRevised, sharedView, skimmingMethods } from './skimmed_views.ts';
+import { type LazyView, lazyRevised, lazyView, skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
@@ -57,7 +57,7 @@ export class PlayedNode {
   /** The manager that it asked last. */
   managerAddress = '';
   /** By network. */
-  readonly views = new Map<string, NetworkView>();
+  readonly views = new Map<string, LazyView>();
   /** The tasks that run. */
   readonly taskIds = new Set<string>();
   private readonly number: number;
@@ -245,20 +245,28 @@ export class PlayedNode {
         updates: updates.slice(from, from + REPORTS_PER_MESSAGE),
       });
     }
-    const views = [
-      ...items.flatMap((item) => (item.kind === 'view' ? [sharedView(item.view)] : [])),
-      ...changes.flatMap((change) =>
-        change.action === 'revise'
-          ? [sharedRevised(this.views.get(change.revision.view.networkId), change.revision)]
-          : [],
-      ),
-    ];
-    for (const view of views) {
-      this.views.set(view.networkId, view);
-    }
+    const views = changes.flatMap((change) => this.noteView(change) ?? []);
     if (views.length > 0) {
       say({ kind: 'views-applied', views });
     }
+  }
+
+  /** Returns the view that the change brings, of which only the id and the version may be read. */
+  private noteView(change: AssignmentChange): NetworkView | undefined {
+    if (change.action === 'revise') {
+      const { view } = change.revision;
+      this.views.set(view.networkId, lazyRevised(this.views.get(view.networkId), change.revision));
+      return view;
+    }
+    if (change.action === 'update' && change.item.kind === 'view') {
+      const { view } = change.item;
+      this.views.set(view.networkId, lazyView(view));
+      return view;
+    }
+    if (change.action === 'remove' && change.kind === 'view') {
+      this.views.delete(change.id);
+    }
+    return undefined;
   }
 
   private description(): NodeDescription {
@@ -281,7 +289,7 @@ export class PlayedNode {
       address: '',
       takesRevisions: true,
       takesRareAnswers: true,
-      heldViews: heldViewsOf(this),
+      heldViews: heldViewsOf({ views: new Map(Array.from(this.views, ([id, view]) => [id, view()])) }),
     };
   }
 }

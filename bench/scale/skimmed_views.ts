@@ -1,5 +1,6 @@
 // The views of the played nodes. A real node decodes each view once. The one process that plays all nodes would decode it
-// for each of them, and the bench would measure that process. So they share a view, and only the first reads more than its head.
+// for each of them, and the bench would measure that process. So a session reads only the name and version of a view. The
+// nodes share the rest, which is decoded when it is needed.
 import { BoundedMap } from '../../shared/bounded_map.ts';
 import { assert } from '../../shared/errors.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
@@ -8,19 +9,24 @@ import { FieldReader } from '../../shared/wire/field_reader.ts';
 import { written } from '../../shared/wire/field_writer.ts';
 import { messages } from '../../shared/wire/messages.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
-import type { AssignmentSet } from '../../worker/agent/assignment_set.ts';
+import { networkViewFromBytes } from '../../shared/wire/view.ts';
+
+export type LazyView = () => NetworkView;
+type Head = Pick<NetworkView, 'networkId' | 'version'>;
 
 /** Field numbers of objects.proto. */
 const VIEW = { networkId: 1, version: 2 };
 /** Shorter messages are not worth a second pass. */
 const LARGE_BYTES = 4_096;
 /** Far more versions than lie between the fastest and the slowest node. */
-const SHARED_VIEWS_MAX = 256;
+const VERSIONS_MAX = 256;
 
 const toAgent = messages.message('DispatcherMessage');
 const revisions = messages.message('ViewRevision');
 const { session } = dispatcherMethods;
-const shared = new BoundedMap<string, NetworkView>(SHARED_VIEWS_MAX);
+/** The bytes that a session left out. */
+const skipped = new BoundedMap<string, Buffer>(VERSIONS_MAX);
+const shared = new BoundedMap<string, LazyView>(VERSIONS_MAX);
 
 export const skimmingMethods: typeof dispatcherMethods = {
   session: {
@@ -29,34 +35,55 @@ export const skimmingMethods: typeof dispatcherMethods = {
   },
 };
 
-/** The whole view, also if the session has read only its head. */
-export function sharedView(view: NetworkView): NetworkView {
-  const whole = shared.get(keyOf(view)) ?? view;
-  shared.set(keyOf(view), whole);
-  return whole;
+export function lazyView(view: NetworkView): LazyView {
+  return share(view, unskimmed(view));
 }
 
 /** @param known the node's view, which an earlier leader may have numbered */
-export function sharedRevised(known: NetworkView | undefined, revision: ViewRevision): NetworkView {
-  const view =
-    shared.get(keyOf(revision.view)) ??
-    (known && revisedView({ ...known, version: revision.base }, revision));
-  assert(view !== undefined, 'a played node has the view that a revision changes');
-  return sharedView(view);
+export function lazyRevised(known: LazyView | undefined, revision: ViewRevision): LazyView {
+  const changes = unskimmed(revision.view, revision.base);
+  return share(revision.view, () => {
+    const base = known && { ...known(), version: revision.base };
+    const view = base && revisedView(base, { ...revision, view: changes() });
+    assert(view !== undefined, 'a played node has the view that a revision changes');
+    return view;
+  });
 }
 
-/** Among the nodes that have a view of the network with this name. */
-export function fewestServing(nodes: readonly Pick<AssignmentSet, 'views'>[], name: string): number {
-  const views = new Set(
-    nodes.flatMap((node) => [...node.views.values()].filter((view) => view.name === name)),
-  );
-  const serving = ({ services }: NetworkView) =>
-    services.flatMap(({ endpoints }) => endpoints).filter(({ state }) => state === 'serving').length;
-  return Math.min(...Array.from(views, serving));
+/** The serving endpoints of the network with this name. Undefined while the nodes have different versions of a view. */
+export function servingOn(
+  nodes: readonly { readonly views: ReadonlyMap<string, LazyView> }[],
+  name: string,
+): number | undefined {
+  const views = new Set(nodes.flatMap((node) => [...node.views.values()]));
+  if (views.size > new Set(nodes.flatMap((node) => [...node.views.keys()])).size) {
+    return undefined;
+  }
+  const view = Array.from(views, (lazy) => lazy()).find((one) => one.name === name);
+  return view?.services.flatMap(({ endpoints }) => endpoints).filter(({ state }) => state === 'serving')
+    .length;
 }
 
-function keyOf({ networkId, version }: Pick<NetworkView, 'networkId' | 'version'>): string {
-  return `${networkId} ${version}`;
+function share(head: Head, decode: LazyView): LazyView {
+  let view: NetworkView | LazyView = decode;
+  const lazy =
+    shared.get(keyOf(head)) ??
+    (() => {
+      view = typeof view === 'function' ? view() : view;
+      return view;
+    });
+  shared.set(keyOf(head), lazy);
+  return lazy;
+}
+
+function unskimmed(view: NetworkView, base?: number): LazyView {
+  const bytes = skipped.get(keyOf(view, base));
+  return () => (bytes === undefined ? view : networkViewFromBytes(bytes));
+}
+
+/** @param base of a revision */
+function keyOf({ networkId, version }: Head, base?: number): string {
+  return `${networkId} ${version} ${base}`;
 }
 
 function skimmed(bytes: Buffer): Buffer {
@@ -65,21 +92,21 @@ function skimmed(bytes: Buffer): Buffer {
   for (const change of message.assignments?.changes ?? []) {
     if (change.revise !== undefined) {
       const revision = revisions.decode(change.revise);
-      change.revise = revisions.encode({ ...revision, view: headIfShared(revision.view) });
+      change.revise = revisions.encode({ ...revision, view: headOf(revision.view, revision.base) });
       hasViews = true;
     } else if (change.update?.view !== undefined) {
-      change.update.view = headIfShared(change.update.view);
+      change.update.view = headOf(change.update.view);
       hasViews = true;
     }
   }
   return hasViews ? toAgent.encode(message as Parameters<typeof toAgent.encode>[0]) : bytes;
 }
 
-function headIfShared(view: Buffer): Buffer {
+function headOf(view: Buffer, base?: number): Buffer {
   const reader = new FieldReader(view);
   const head = { networkId: reader.text(VIEW.networkId), version: reader.integer(VIEW.version) };
   if (!shared.has(keyOf(head))) {
-    return view;
+    skipped.set(keyOf(head, base), view);
   }
   return written((writer) => {
     writer.text(VIEW.networkId, head.networkId);
