@@ -5,12 +5,17 @@ import { dirname } from 'node:path';
 /** Only the daemon's user may read and write. */
 const FILE_MODE = 0o600;
 
+/** The file that an interrupted `writeDurably` may leave. */
+export function unfinishedName(path: string): string {
+  return `${path}.next`;
+}
+
 /**
  * Writes a file beside the old one, syncs it and renames it. It also syncs the directory, because the new name may be lost
  * otherwise (fsync(2)). Writers of the same path must take turns.
  */
 export async function writeDurably(path: string, content: string | Uint8Array): Promise<void> {
-  const next = `${path}.next`;
+  const next = unfinishedName(path);
   const create = () => open(next, 'wx', FILE_MODE);
   // An interrupted write may have left a file with another mode.
   const file = await create().catch(() => rm(next, { force: true }).then(create));

@@ -41,11 +41,14 @@ describe('local volumes', () => {
   it('that a killed skeind had only begun are removed at its next start', async () => {
     const directory = join(root, 'volumes');
     await volumes.create({ name: 'whole', labels: {}, options: {} });
-    for (const path of ['bare', 'unrecorded/_data', 'filled/_data/files', 'foreign/files', 'lost+found']) {
+    const begun = ['bare', 'unrecorded/_data', 'torn/_data'];
+    for (const path of [...begun, 'filled/_data/files', 'foreign/files', 'saved', 'lost+found']) {
       mkdirSync(join(directory, path), { recursive: true });
     }
+    writeFileSync(join(directory, 'torn/volume.json.next'), '{');
+    writeFileSync(join(directory, 'saved/volume.json.bak'), '{}');
     await new LocalVolumes({ clock: systemClock, log: silentLogger }, { root }).takeUp([]);
-    expect(readdirSync(directory).sort()).toEqual(['filled', 'foreign', 'lost+found', 'whole']);
+    expect(readdirSync(directory).sort()).toEqual(['filled', 'foreign', 'lost+found', 'saved', 'whole']);
   });
 
   it('are shared by replicas that ask for a new one at the same time', async () => {

@@ -1,7 +1,7 @@
 // The records of this node's volumes: a small file in the directory of each volume, and a copy of all in memory.
 import { mkdir, readFile, readdir, rename, rm, rmdir, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeDurably } from '../../shared/durable_file.ts';
+import { unfinishedName, writeDurably } from '../../shared/durable_file.ts';
 import { hasErrno } from '../kernel/errors.ts';
 import type { LocalVolume } from './api.ts';
 
@@ -92,7 +92,7 @@ export class VolumeRecords {
       return false;
     }
     const files = await readdir(join(this.directory, name)).catch(() => undefined);
-    const isOurs = files?.every((file) => file === DATA || file.startsWith(META)) === true;
+    const isOurs = files?.every((file) => file === DATA || file === unfinishedName(META)) === true;
     return isOurs && (await namesIn(this.dataPath(name))).length === 0;
   }
 
