@@ -41,10 +41,15 @@ export function reviseView(before: NetworkView, after: NetworkView): ViewRevisio
 
 /** The later version; undefined when the revision does not follow `known`. */
 export function revisedView(known: NetworkView, revision: ViewRevision): NetworkView | undefined {
-  const { base, view, goneNodes, goneServices } = revision;
-  if (known.version !== base) {
-    return undefined;
-  }
+  return known.version === revision.base ? revisedHeldView(known, revision) : undefined;
+}
+
+/**
+ * The later version of a view that a node holds from its last session. Its version does not matter, because another leader
+ * may have numbered it. This leader has compared its content.
+ */
+export function revisedHeldView(known: NetworkView, revision: ViewRevision): NetworkView {
+  const { view, goneNodes, goneServices } = revision;
   const gone = new Set(revision.goneEndpoints);
   const before = new Map(known.services.map((service) => [service.serviceId, service.endpoints]));
   const services = view.services.map(

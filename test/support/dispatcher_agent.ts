@@ -10,7 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask, Task, TaskStatus } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedView, type ViewRevision } from '../../shared/model/view_revision.ts';
+import { revisedHeldView, revisedView, type ViewRevision } from '../../shared/model/view_revision.ts';
 import type {
   AgentMessage,
   AssignmentChange,
@@ -152,11 +152,10 @@ export class TestAgent {
 
   private revise(revision: ViewRevision, isFull: boolean): void {
     const { networkId } = revision.view;
-    const held = this.held.get(networkId);
     const known = isFull
-      ? held && { ...held, version: revision.base }
+      ? this.held.get(networkId)
       : this.views().find((view) => view.networkId === networkId);
-    const view = known && revisedView(known, revision);
+    const view = known && (isFull ? revisedHeldView : revisedView)(known, revision);
     if (view === undefined) {
       throw new Error(`gap: have version ${known?.version} of ${networkId}, base ${revision.base}`);
     }

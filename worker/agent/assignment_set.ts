@@ -4,7 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedView } from '../../shared/model/view_revision.ts';
+import { revisedHeldView, revisedView } from '../../shared/model/view_revision.ts';
 import { networkViewDigest } from '../../shared/wire/view.ts';
 
 export type AssignmentsMessage = Extract<DispatcherMessage, { kind: 'assignments' }>;
@@ -69,8 +69,7 @@ export function applyAssignments(
     if (change.action === 'revise') {
       const { revision } = change;
       const known = (full ? current.views : views).get(revision.view.networkId);
-      // For a full set the leader has compared the content. Another leader may have numbered it.
-      const view = known && revisedView(full ? { ...known, version: revision.base } : known, revision);
+      const view = known && (full ? revisedHeldView : revisedView)(known, revision);
       if (view === undefined) {
         return 'gap';
       }
