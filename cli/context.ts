@@ -38,12 +38,3 @@ export interface Context {
    */
   onSignal(listener: (signal: string) => void): () => void;
 }
-
-/** Calls `make` at the first call and keeps its value. */
-export function once<T>(make: () => T): () => T {
-  let made: { readonly value: T } | undefined;
-  return () => {
-    made ??= { value: make() };
-    return made.value;
-  };
-}

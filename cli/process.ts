@@ -1,5 +1,6 @@
 // Runs the command in this process: the real streams, clock and signals become the context that commands know.
-import { type Context, once } from './context.ts';
+import { once } from '../shared/once.ts';
+import type { Context } from './context.ts';
 import { Client } from './client/client.ts';
 import type { Endpoint } from './client/host.ts';
 import { EXIT_INTERRUPTED } from './errors.ts';

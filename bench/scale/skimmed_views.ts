@@ -4,7 +4,8 @@
 import { BoundedMap } from '../../shared/bounded_map.ts';
 import { assert } from '../../shared/errors.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedView, type ViewRevision } from '../../shared/model/view_revision.ts';
+import { revisedHeldView, type ViewRevision } from '../../shared/model/view_revision.ts';
+import { once } from '../../shared/once.ts';
 import { FieldReader } from '../../shared/wire/field_reader.ts';
 import { written } from '../../shared/wire/field_writer.ts';
 import { messages } from '../../shared/wire/messages.ts';
@@ -43,10 +44,8 @@ export function lazyView(view: NetworkView): LazyView {
 export function lazyRevised(known: LazyView | undefined, revision: ViewRevision): LazyView {
   const changes = unskimmed(revision.view, revision.base);
   return share(revision.view, () => {
-    const base = known && { ...known(), version: revision.base };
-    const view = base && revisedView(base, { ...revision, view: changes() });
-    assert(view !== undefined, 'a played node has the view that a revision changes');
-    return view;
+    assert(known !== undefined, 'a played node has the view that a revision changes');
+    return revisedHeldView(known(), { ...revision, view: changes() });
   });
 }
 
@@ -65,13 +64,7 @@ export function servingOn(
 }
 
 function share(head: Head, decode: LazyView): LazyView {
-  let view: NetworkView | LazyView = decode;
-  const lazy =
-    shared.get(keyOf(head)) ??
-    (() => {
-      view = typeof view === 'function' ? view() : view;
-      return view;
-    });
+  const lazy = shared.get(keyOf(head)) ?? once(decode);
   shared.set(keyOf(head), lazy);
   return lazy;
 }

@@ -112,6 +112,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared/template',
     'shared/typed_text.ts',
     'shared/pipe_to_file.ts',
+    'shared/once.ts',
     'worker/tar',
     'worker/file_tree',
   ],
