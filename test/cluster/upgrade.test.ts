@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { POLICY_PREFIX } from '../../shared/container/host_access.ts';
 import { Cluster, WEB_IMAGE } from './support/cluster.ts';
-import { NPM_ENV } from './support/command.ts';
+import { NPM_ENV, run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { type Host, lab, logOf, projectRoot } from './support/lab.ts';
 import { service } from './support/services.ts';
@@ -81,7 +81,7 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     old = mkdtempSync(join(tmpdir(), 'skt-first-release-'));
     execFileSync('sh', ['-c', `git archive ${FIRST_RELEASE} | tar -x -C "${old}"`], { cwd: projectRoot });
     // With the packages of its time.
-    execFileSync('deploy/prepare.sh', { cwd: old, stdio: 'ignore', env: { ...process.env, ...NPM_ENV } });
+    await run('env', [`--chdir=${old}`, 'deploy/prepare.sh'], { env: NPM_ENV, timeoutMs: BUILD_LIMIT_MS });
     process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
     await cluster.raise();
     delete process.env['SKEIN_LAB_PROGRAM'];
