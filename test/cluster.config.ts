@@ -69,6 +69,7 @@ export default defineConfig({
     root: new URL('..', import.meta.url).pathname,
     projects: groups.map((test) => ({ extends: true, test })),
     pool: 'forks',
+    setupFiles: ['test/support/stall_guard.ts'],
     testTimeout: 120_000,
     hookTimeout: 180_000,
     // These tests time real processes: one stall of a shared machine is no failure, two in a row are.

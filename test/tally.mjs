@@ -17,10 +17,12 @@ for (const report of reports) {
   for (const { name, status, assertionResults } of results) {
     const count = (wanted) => assertionResults.filter((test) => test.status === wanted).length;
     const failed = count('failed');
-    // A file that could not be loaded, or whose hooks failed, may have no failed test: it counts as one.
+    // The report calls a file "passed" if its process died. Its tests are then missing or pending.
+    const isCutOff = assertionResults.length === 0 || count('pending') > 0;
+    // Such a file has no failed test, nor has one that could not be loaded or whose hooks failed. It counts as one.
     files.set(relative('', name), {
       passed: count('passed'),
-      failed: status === 'failed' && failed === 0 ? 1 : failed,
+      failed: Math.max(failed, Number(status === 'failed' || isCutOff)),
     });
   }
 }
