@@ -21,6 +21,8 @@ lab_used=
 vm_lab_used=
 # More files than these do not fail by chance.
 MOST_AGAIN=4
+# The status of timeout(1).
+TIMED_OUT=124
 unsteady=()
 # The process group of the simulator, while it runs beside other tests.
 simulator=
@@ -85,6 +87,9 @@ reported() {
   local seconds=$1 report=$2
   shift 2
   timeout --kill-after=30 "$seconds" npx vitest run "$@" --reporter=dot --reporter=json --outputFile.json="$report"
+  local status=$?
+  [ "$status" -ne "$TIMED_OUT" ] || printf '\nFAILED: the tests did not end within %s s\n' "$seconds"
+  return "$status"
 }
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
