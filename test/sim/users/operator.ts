@@ -91,13 +91,15 @@ export class Operator {
 
   /**
    * A worker may return when all managers that it knows were demoted or replaced. It cannot find the others, as in
-   * Swarm. So it leaves by force and joins again.
+   * Swarm. Nor can a manager that has not joined raft yet. So it leaves by force and joins again.
    */
   readmitStranded(): void {
     const { fleet } = this.dependencies;
     const standing = new Set(fleet.seeds().map(({ address }) => address));
     const stranded = fleet.hosts.find(
-      (host) => host.role === 'worker' && host.knownManagers.every(({ address }) => !standing.has(address)),
+      ({ role, member, knownManagers }) =>
+        (role === 'worker' || member === undefined) &&
+        knownManagers.every(({ address }) => !standing.has(address)),
     );
     if (stranded !== undefined && !this.busy) {
       this.setUpAnew(stranded, true);
