@@ -19,7 +19,7 @@ for (const report of reports) {
     const failed = count('failed');
     // The report calls a file "passed" if its process died. Its tests are then missing or pending.
     const isCutOff = assertionResults.length === 0 || count('pending') > 0;
-    // Such a file has no failed test, nor has one that could not be loaded or whose hooks failed. It counts as one.
+    // A file that died, did not load or failed in a hook counts as at least one failure.
     files.set(relative('', name), {
       passed: count('passed'),
       failed: Math.max(failed, Number(status === 'failed' || isCutOff)),

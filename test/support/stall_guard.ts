@@ -1,5 +1,5 @@
-// Runs before each file of tests on real daemons, and ends its process if that stands still. Vitest's time limits are timers
-// of the same event loop, and loading a file has none. So a stalled file would hold the whole run, and nothing would name it.
+// Runs before each file of tests on real daemons, and kills the file's process if it stalls. Vitest cannot do that, because
+// its time limits do not fire in a blocked event loop. It also has no time limit for loading a file.
 import { Worker } from 'node:worker_threads';
 import { beforeAll, expect } from 'vitest';
 

@@ -90,8 +90,8 @@ export class Operator {
   }
 
   /**
-   * A worker may return when all managers that it knows were demoted or replaced. It cannot find the others, as in
-   * Swarm. Nor can a manager that has not joined raft yet. So it leaves by force and joins again.
+   * A node cannot find the cluster if all managers that it knows were demoted or replaced, as in Swarm. This happens to
+   * workers, and to managers that have not joined raft yet. Such a node leaves by force and joins again.
    */
   readmitStranded(): void {
     const { fleet } = this.dependencies;
