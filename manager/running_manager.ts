@@ -1,5 +1,6 @@
 // The composition root of a manager: builds the store, the services, the servers and raft. `manager.ts` decides
 // when each part starts.
+import { skippingFullTurn } from '../shared/async/slices.ts';
 import type { Clock } from '../shared/clock.ts';
 import { isRevoked } from '../shared/model/cluster.ts';
 import { CurrentIdentity, type Identity } from '../shared/identity/identity.ts';
@@ -122,7 +123,7 @@ export class RunningManager {
       random,
       log,
       raft,
-      defer: (callback) => setImmediate(callback),
+      defer: skippingFullTurn(clock, setImmediate),
       identity: () => this.identity.get(),
       leaderAddress: () => this.leaderAddress(),
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
@@ -243,7 +244,7 @@ export class RunningManager {
         storage,
         transport: this.transport,
         stateMachine: this.store,
-        defer: (callback) => setImmediate(callback),
+        defer: skippingFullTurn(clock, setImmediate),
         onFatal,
       },
       {

@@ -8,6 +8,8 @@ const SLICE_MS = 4;
 const ITEMS_AT_ONCE = 256;
 /** A process counts as busy for so long after a slice. */
 const BUSY_MS = 100;
+/** A turn that has lasted so long is full. One more slice and a garbage collection must still fit into 50 ms. */
+const FULL_TURN_MS = 12;
 
 /** Returns the end of the pause that is due now, if any. The promise never rejects. */
 export type Pauses = () => Promise<void> | undefined;
@@ -22,6 +24,12 @@ class Turns {
 
   constructor(clock: Clock) {
     this.clock = clock;
+  }
+
+  /** Counts from the last release, which begins a turn. After a turn without a slice, that overstates the time. */
+  get isFull(): boolean {
+    const lastedMs = this.clock.monotonic() - this.releasedMs;
+    return lastedMs >= FULL_TURN_MS && lastedMs < BUSY_MS;
   }
 
   /** Begins a pause that is due, unless the process has no long work. */
@@ -79,6 +87,17 @@ export function pauseLongWork(clock: Clock, pauses: Pauses): void {
 /** For work that does not take turns, but waits in a pause. Resolves at its end; undefined outside a pause. */
 export function pauseOf(clock: Clock): Promise<void> | undefined {
   return turnsOf(clock).pause();
+}
+
+type Defer = (callback: () => void) => void;
+
+/**
+ * For work that does not take turns. It skips one full turn, and never a second one, so that other work cannot starve it.
+ * @param defer runs a callback at the end of this turn, or of the next one if it is called there
+ */
+export function skippingFullTurn(clock: Clock, defer: Defer): Defer {
+  const turns = turnsOf(clock);
+  return (callback) => defer(() => (turns.isFull ? defer(callback) : callback()));
 }
 
 /** Runs work that may be long: at once, unless this turn has had its slice. */
