@@ -42,7 +42,9 @@ export class PeerConnections {
   /** Opens a new connection, which the caller closes. */
   open(address: string, nodeId: Id): RpcConnection {
     const { clock } = this.dependencies;
-    return new RpcConnection({ clock }, { target: { kind: 'tcp', address, trust: this.trustIn(nodeId) } });
+    const target = { kind: 'tcp', address, trust: this.trustIn(nodeId) } as const;
+    // The leader's lists come over it.
+    return new RpcConnection({ clock }, { target, isBulk: true });
   }
 
   /** Raft's messages travel as an upload, because every commit waits for two of them. Earlier releases get an ordinary call. */

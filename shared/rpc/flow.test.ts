@@ -16,7 +16,9 @@ it('a large message leaves whole, in writes of at most a piece', async () => {
           setImmediate(done);
         },
       });
-      await writeAll(Readable.from([message]), sink, asParts, new AbortController().signal, () => pieceBytes);
+      await writeAll(Readable.from([message]), sink, asParts, new AbortController().signal, {
+        pieceBytes: () => pieceBytes,
+      });
       expect(Buffer.concat(writes)).toEqual(Buffer.concat(message));
       expect(writes.filter(({ length }) => length > pieceBytes)).toEqual([]);
     }),
@@ -27,6 +29,8 @@ it('a large message leaves whole, in writes of at most a piece', async () => {
 it('the wait for a piece that nobody takes ends with the call', async () => {
   const call = new AbortController();
   const sink = new Writable({ write: () => call.abort(new Error('gone')) });
-  const writing = writeAll(Readable.from([[Buffer.alloc(10)]]), sink, asParts, call.signal, () => 4);
+  const writing = writeAll(Readable.from([[Buffer.alloc(10)]]), sink, asParts, call.signal, {
+    pieceBytes: () => 4,
+  });
   await expect(writing).rejects.toThrow('gone');
 });

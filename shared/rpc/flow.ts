@@ -2,21 +2,42 @@
 import type { ByteSink } from './call_stream.ts';
 import type { Inbox } from './inbox.ts';
 
+export interface WritePace {
+  /** Asked for each message. A larger one leaves in pieces, each after the one before has reached the socket. */
+  readonly pieceBytes?: () => number | undefined;
+  /** A full sink takes so many more bytes before the writer waits. Absent: 0. */
+  readonly burstBytes?: number;
+}
+
 /**
  * Writes all messages of `source` to `sink`, waits whenever the sink is full, and then ends it. Rejects with the
  * error of the source or the reason of the signal. The source is closed in both cases.
- * @param pieceBytes asked for each message. A larger one leaves in pieces, each after the one before has reached the socket.
  */
 export async function writeAll(
   source: AsyncIterable<unknown>,
   sink: ByteSink,
   encode: (message: unknown) => readonly Uint8Array[],
   signal: AbortSignal,
-  pieceBytes: () => number | undefined = () => undefined,
+  { pieceBytes, burstBytes = 0 }: WritePace = {},
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();
   const waits = new AbortableWaits(signal);
   let exhausted = false;
+  let excessBytes = 0;
+  /** Settles when the next message may follow. Undefined if it may follow at once. */
+  const send = (parts: readonly Uint8Array[]): Promise<void> | undefined => {
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+    const most = pieceBytes?.() ?? bytes;
+    if (bytes > most) {
+      return sendPieces(sink, piecesOf(parts, most), waits);
+    }
+    excessBytes = write(sink, parts) ? 0 : excessBytes + bytes;
+    if (excessBytes <= burstBytes) {
+      return undefined;
+    }
+    excessBytes = 0;
+    return waits.wait(() => drained(sink));
+  };
   try {
     while (true) {
       const next = await waits.wait(() => iterator.next());
@@ -24,7 +45,7 @@ export async function writeAll(
         exhausted = true;
         break;
       }
-      const sending = send(sink, encode(next.value), pieceBytes() ?? Number.POSITIVE_INFINITY, waits);
+      const sending = send(encode(next.value));
       if (sending !== undefined) {
         await sending;
       }
@@ -60,19 +81,6 @@ function* piecesOf(parts: readonly Uint8Array[], pieceBytes: number): Generator<
     room -= rest.length;
   }
   yield piece;
-}
-
-/** Settles when the sink has room for the next message. Undefined if it has room at once. */
-function send(
-  sink: ByteSink,
-  parts: readonly Uint8Array[],
-  pieceBytes: number,
-  waits: AbortableWaits,
-): Promise<void> | undefined {
-  if (parts.reduce((sum, { length }) => sum + length, 0) > pieceBytes) {
-    return sendPieces(sink, piecesOf(parts, pieceBytes), waits);
-  }
-  return write(sink, parts) ? undefined : waits.wait(() => drained(sink));
 }
 
 async function sendPieces(

@@ -43,10 +43,15 @@ export const MAX_CALLS_PER_WORKER = 320;
  */
 export const MAX_UNREAD_BYTES_PER_WORKER = 16 * 1024 * 1024;
 /**
- * Bytes that may be under way on a connection for copies and layers. HTTP/2's own 64 KiB allow only 6 MB/s at a round
+ * Bytes that may be under way on a connection for copies, layers or lists. HTTP/2's own 64 KiB allow only 6 MB/s at a round
  * trip of 10 ms. A ping waits behind these bytes, so they must pass within its time-out: that needs 2 Mbit/s.
  */
 export const BULK_WINDOW_BYTES = 512 * 1024;
+/**
+ * About what a leader encodes in one slice of a list. A stream is full after 16 KiB, and a wait for room takes a turn of
+ * the event loop. With such waits, a list would use only a fraction of each slice.
+ */
+export const LIST_BURST_BYTES = 256 * 1024;
 /** Memory for a new message of a copy. Most fit at once, and 128 stalled copies stay within a worker's unread bytes. */
 export const BULK_FIRST_BYTES = 96 * 1024;
 /** Downloads of one worker, each on a connection of its own. A further one is refused, and travels as an ordinary call. */

@@ -27,6 +27,8 @@ export interface ServerStreamMethod<Request, Response> extends MethodBase<Reques
   readonly kind: 'server-stream';
   /** The method may also be called as a download, which sends only these bytes of each answer. */
   readonly bytesOf?: (response: Response) => Uint8Array;
+  /** The answers are a long list, so the server writes LIST_BURST_BYTES at a time. */
+  readonly isList?: true;
 }
 
 export interface ClientStreamMethod<Request, Response> extends MethodBase<Request, Response> {

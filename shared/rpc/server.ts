@@ -17,6 +17,7 @@ import { BareCall } from './bare_call.ts';
 import {
   BULK_FIRST_BYTES,
   FEW_CONNECTIONS,
+  LIST_BURST_BYTES,
   MAX_CALLS_PER_STRANGER,
   MAX_STREAMS_PER_CONNECTION,
   PIECE_BYTES,
@@ -254,7 +255,8 @@ export class RpcServer implements Startable {
       const encode = (one: unknown) => framedParts(partsOf?.(one) ?? [method.encodeResponse(one)]);
       const pieceBytes = () =>
         partsOf !== undefined && this.connections.size > FEW_CONNECTIONS ? PIECE_BYTES : undefined;
-      await writeAll(responses, call.open(), encode, scope.signal, pieceBytes);
+      const burstBytes = method.kind === 'server-stream' && method.isList === true ? LIST_BURST_BYTES : 0;
+      await writeAll(responses, call.open(), encode, scope.signal, { pieceBytes, burstBytes });
       call.finish();
     } catch (error) {
       if (!call.cancelled) {
