@@ -16,7 +16,12 @@ export interface DataVolume {
 }
 
 export function dataVolumes(task: Task): readonly DataVolume[] {
-  return containerSpecOf(task).mounts.flatMap(({ type, source, volume }) => {
+  const { mounts } = containerSpecOf(task);
+  // Lists ask for each task, and `flatMap` is slow even without items.
+  if (mounts.length === 0) {
+    return [];
+  }
+  return mounts.flatMap(({ type, source, volume }) => {
     const isData =
       type === 'volume' &&
       source !== '' &&

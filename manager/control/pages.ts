@@ -3,8 +3,8 @@ import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Page } from '../../shared/protocol/control.ts';
 
-/** Ordinary objects of one slice are encoded in a few milliseconds. Slices of large tasks are split again. */
-const SLICE_OBJECTS = 256;
+/** So few objects stay in the processor's caches until they are encoded. Slices of large tasks are split again. */
+const SLICE_OBJECTS = 64;
 
 /** No slice is empty. @param objects from `Store.scan` */
 export async function* slicesOf<V>(

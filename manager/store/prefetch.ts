@@ -1,8 +1,10 @@
 // Brings tasks into the processor's cache before a long list reads them. In the order of ids they lie all over the heap, and
 // a reader would wait for each of their parts in turn. In a short loop, the processor waits for many of them at once.
-// That saves the leader a seventh of a list's time.
 import type { Task } from '../../shared/model/task.ts';
 import type { TableName, Tables } from './api.ts';
+
+/** Each task lies on several pages of memory. With more tasks, the first ones would leave the caches before they are read. */
+const AT_ONCE = 32;
 
 /** V8 would drop reads whose result goes nowhere. */
 const sink = new Float64Array(1);
@@ -16,8 +18,11 @@ export function* prefetched<T extends TableName>(
   chunks: Iterable<readonly Tables[T][]>,
 ): Generator<Tables[T], void, undefined> {
   for (const chunk of chunks) {
-    sink[0] = READERS[table]?.(chunk) ?? 0;
-    yield* chunk;
+    for (let from = 0; from < chunk.length; from += AT_ONCE) {
+      const objects = chunk.slice(from, from + AT_ONCE);
+      sink[0] = READERS[table]?.(objects) ?? 0;
+      yield* objects;
+    }
   }
 }
 
@@ -33,5 +38,13 @@ function readTasks(tasks: readonly Task[]): number {
   for (const { meta, status } of tasks) {
     sum += meta.createdAt + meta.updatedAt + status.timestamp + status.message.length;
   }
+  for (const { id, name, nodeId } of tasks) {
+    sum += lastCode(id) + lastCode(name) + lastCode(nodeId);
+  }
   return sum;
+}
+
+/** The end of a text often lies in another cache line than its length. */
+function lastCode(text: string): number {
+  return text.length === 0 ? 0 : text.charCodeAt(text.length - 1);
 }
