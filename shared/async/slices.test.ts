@@ -2,7 +2,17 @@ import { expect, it } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { beginPause } from '../../test/support/pause.ts';
 import type { Clock } from '../clock.ts';
-import { begunInFreeTurn, filtered, inFreeTurn, inSlices, pauseOf, Slice, type Sliced } from './slices.ts';
+import {
+  begunInFreeTurn,
+  filtered,
+  inFreeTurn,
+  inSlices,
+  ownTurn,
+  pauseOf,
+  Slice,
+  type Sliced,
+  skippingFullTurn,
+} from './slices.ts';
 
 /** Each step of work takes 1 ms. `turns` has the steps of each turn of the event loop. */
 function setUp() {
@@ -114,4 +124,20 @@ it.each([
   await clock.advance(idleMs);
   beginPause(clock);
   expect(pauseOf(clock) !== undefined).toBe(isPaused);
+});
+
+it.each([
+  ['runs at the end of a short turn', 5, 1],
+  ['skips a full turn, but no second one', 20, 2],
+  ['skips no turn long after the last slice', 500, 1],
+])('deferred work %s', async (_title, sinceSliceMs, expectedTurn) => {
+  const clock = new VirtualClock();
+  await ownTurn(clock);
+  await clock.advance(sinceSliceMs);
+  let turn = 0;
+  const defer = skippingFullTurn(clock, (callback) => {
+    turn += 1;
+    callback();
+  });
+  expect(await new Promise((resolve) => defer(() => resolve(turn)))).toBe(expectedTurn);
 });

@@ -34,3 +34,21 @@ it('the wait for a piece that nobody takes ends with the call', async () => {
   });
   await expect(writing).rejects.toThrow('gone');
 });
+
+it.each([
+  [0, 10],
+  [35, 40],
+])('with a burst of %i bytes, a slow sink holds %i bytes at most', async (burstBytes, mostBytes) => {
+  const held: number[] = [];
+  const sink = new Writable({
+    highWaterMark: 1,
+    write: (_chunk, _encoding, done) =>
+      setImmediate(() => {
+        held.push(sink.writableLength);
+        done();
+      }),
+  });
+  const messages = Readable.from(Array.from({ length: 12 }, () => [Buffer.alloc(10)]));
+  await writeAll(messages, sink, asParts, new AbortController().signal, { burstBytes });
+  expect([held.length, Math.max(...held)]).toEqual([12, mostBytes]);
+});
