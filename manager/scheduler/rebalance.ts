@@ -1,15 +1,18 @@
 // Plans the moves that spread a service's replicas as evenly as the scheduler would place them. A replica only leaves a branch
 // of the placement preferences, or a node, that has at least two more than its target. So no plan undoes another.
-import { filtered, type Sliced } from '../../shared/async/slices.ts';
+import { filtered, type Sliced, visited } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { immobility, type Move } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
 import { absence, dataVolumes } from '../../shared/task_volumes.ts';
 import { filtersFor, refusal } from './filters.ts';
 import { demandOf } from './group.ts';
+import { Heap } from './heap.ts';
 import type { NodeEntry } from './node_entry.ts';
 import type { NodeResources } from './node_resources.ts';
+import { ServiceLoads } from './service_loads.ts';
 import { type LabelOf, preferenceLabels } from './spread.ts';
 
 /** Moves of one rebalance. Each costs a pass over the nodes, and the service stores them all. */
@@ -18,9 +21,11 @@ export const MAX_MOVES = 100;
 /** A node, or the nodes that have the same value of a placement preference. */
 interface Branch {
   readonly children: Map<string, Branch>;
-  readonly parent?: Branch;
+  readonly parent: Branch | undefined;
   /** Set for a node. */
   entry?: NodeEntry;
+  /** A copy of the entry with the bookings of this plan, which the scheduler must not see. */
+  planned?: NodeEntry;
   replicas: number;
   /** Replicas below that may move, and nodes below that can take one. */
   movable: number;
@@ -46,29 +51,18 @@ export function* planRebalance(
   const filters = filtersFor(demand);
   const suits = (entry: NodeEntry) =>
     refusal(filters, demand, entry) === undefined && entry.penalty(demand, now) === 0;
-  const onNode = new Map([...resources.nodes()].map(({ node }): [string, Task[]] => [node.id, []]));
-  for (const task of tasks) {
-    onNode.get(task.nodeId)?.push(task);
-    yield;
-  }
-  for (const ofNode of onNode.values()) {
-    ofNode.sort((a, b) => a.slot - b.slot);
-    yield;
-  }
-  // No pause from here on, because the scheduler must not see the bookings of this plan.
+  const onNode = yield* tasksByNode(tasks);
   const root = newBranch();
   const labels = preferenceLabels(demand);
   // Of equal nodes the first is chosen, so that a dry run shows what the real one does.
-  for (const entry of [...resources.nodes()].sort(
-    (a, b) => a.load - b.load || (a.node.id < b.node.id ? -1 : 1),
-  )) {
+  yield* visited(yield* byLoad(resources), (entry) => {
     const replicas = onNode.get(entry.node.id)?.length ?? 0;
     add(leafOf(root, entry, labels), {
       replicas,
       movable: absence(entry.node) === undefined ? replicas : 0,
       open: Number(suits(entry)),
     });
-  }
+  });
   const moves: Move[] = [];
   while (moves.length < MAX_MOVES) {
     const [from, to] = unevenPair(root) ?? [];
@@ -76,15 +70,45 @@ export function* planRebalance(
     if (from === undefined || to?.entry === undefined || task === undefined) {
       break;
     }
-    to.entry.book(task, true);
+    to.planned ??= to.entry.copy(new ServiceLoads());
+    to.planned.book(task, true);
     add(from, { replicas: -1, movable: -1, open: 0 });
-    add(to, { replicas: 1, movable: 0, open: suits(to.entry) ? 0 : -1 });
+    add(to, { replicas: 1, movable: 0, open: suits(to.planned) ? 0 : -1 });
     moves.push({ taskId: task.id, slot: task.slot, fromNodeId: task.nodeId, toNodeId: to.entry.node.id });
-  }
-  for (const { taskId, toNodeId } of moves) {
-    resources.get(toNodeId)?.release(taskId);
+    yield;
   }
   return moves.sort((a, b) => a.slot - b.slot);
+}
+
+/** Each list is in the order of slots. */
+function* tasksByNode(tasks: readonly Task[]): Sliced<ReadonlyMap<Id, Task[]>> {
+  const onNode = new Map<Id, Task[]>();
+  for (const task of tasks) {
+    const ofNode = onNode.get(task.nodeId) ?? [];
+    onNode.set(task.nodeId, ofNode);
+    ofNode.push(task);
+    yield;
+  }
+  for (const ofNode of onNode.values()) {
+    ofNode.sort((a, b) => a.slot - b.slot);
+    yield;
+  }
+  return onNode;
+}
+
+/** The emptiest node first, then by id. A heap sorts in small steps. Each load is read once, because it may change between them. */
+function* byLoad(resources: NodeResources): Sliced<Iterable<NodeEntry>> {
+  const heap = new Heap<{ readonly entry: NodeEntry; readonly load: number }>(
+    [],
+    (a, b) => a.load - b.load || (a.entry.node.id < b.entry.node.id ? -1 : 1),
+  );
+  yield* visited([...resources.nodes()], (entry) => heap.push({ entry, load: entry.load }));
+  const entries: NodeEntry[] = [];
+  for (let least = heap.pop(); least !== undefined; least = heap.pop()) {
+    entries.push(least.entry);
+    yield;
+  }
+  return entries;
 }
 
 function* unrest(
@@ -109,14 +133,14 @@ function* unrest(
   return running.size === tasks.length ? undefined : 'some of its replicas are starting or moving';
 }
 
-function newBranch(): Branch {
-  return { children: new Map(), replicas: 0, movable: 0, open: 0 };
+function newBranch(parent?: Branch): Branch {
+  return { children: new Map(), parent, replicas: 0, movable: 0, open: 0 };
 }
 
 function leafOf(root: Branch, entry: NodeEntry, labels: readonly LabelOf[]): Branch {
   let branch = root;
   for (const value of [...labels.map((label) => label(entry.node)), entry.node.id]) {
-    const child = branch.children.get(value) ?? { ...newBranch(), parent: branch };
+    const child = branch.children.get(value) ?? newBranch(branch);
     branch.children.set(value, child);
     branch = child;
   }
