@@ -13,10 +13,6 @@ export class Heap<T> {
     }
   }
 
-  get size(): number {
-    return this.items.length;
-  }
-
   push(item: T): void {
     this.items.push(item);
     this.rise(this.items.length - 1);

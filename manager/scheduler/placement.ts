@@ -160,26 +160,8 @@ function chooser(
     return (task) => bookBest(resources, demand, filters, task, now);
   }
   const suits = (entry: NodeEntry): boolean => refusal(filters, demand, entry) === undefined;
-  const suitable: NodeEntry[] = [];
-  const others: NodeEntry[] = [];
-  // Without preferences, a node is checked only when its turn comes. Most nodes of a large cluster get no turn.
-  for (const entry of resources.nodes()) {
-    (!hasPreferences || suits(entry) ? suitable : others).push(entry);
-  }
-  const spread = new Spread(demand, suitable, others, now);
-  return (task) => {
-    let entry = spread.take();
-    while (entry !== undefined && !suits(entry)) {
-      entry = spread.take();
-    }
-    if (entry !== undefined) {
-      entry.book(task, true);
-      if (suits(entry)) {
-        spread.giveBack(entry);
-      }
-    }
-    return entry;
-  };
+  const spread = new Spread(demand, resources.nodes(), suits, now);
+  return (task) => spread.book(task);
 }
 
 /** For a single task, one pass over the nodes is cheaper than sorting them. */

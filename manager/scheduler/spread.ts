@@ -2,6 +2,7 @@
 // evenly at each level. Within the last level the order is: fewest failures, fewest tasks of the service, fewest tasks.
 import { nodeProperty } from '../../shared/model/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
+import type { Task } from '../../shared/model/task.ts';
 import type { Demand } from './group.ts';
 import { Heap } from './heap.ts';
 import type { NodeEntry } from './node_entry.ts';
@@ -41,124 +42,95 @@ export function compareNodes(demand: Demand, now: number): (a: NodeEntry, b: Nod
   return (a, b) => compareRanks(rankOf(a, demand, now), rankOf(b, demand, now));
 }
 
-/** A set of nodes from which the best one is taken and to which it may be given back. */
+/** Chooses the nodes for the tasks of one group. Only its own bookings may change while it is in use. */
 export class Spread {
-  private readonly root: Branch;
-  private readonly labels: readonly LabelOf[];
+  private readonly root = newBranch();
   private readonly demand: Demand;
+  private readonly suits: (entry: NodeEntry) => boolean;
   private readonly now: number;
 
   /**
-   * @param suitable nodes to choose from. Their bookings may change only while they are taken out
-   * @param others nodes that cannot be chosen but whose tasks count in their branches
+   * @param entries all nodes, because the tasks on unsuitable ones count in their branches too
+   * @param suits asked only when a node's turn comes. Most nodes of a large cluster get no turn
    */
-  constructor(demand: Demand, suitable: readonly NodeEntry[], others: Iterable<NodeEntry>, now: number) {
+  constructor(
+    demand: Demand,
+    entries: Iterable<NodeEntry>,
+    suits: (entry: NodeEntry) => boolean,
+    now: number,
+  ) {
     this.demand = demand;
+    this.suits = suits;
     this.now = now;
-    this.labels = preferenceLabels(demand);
-    if (this.labels.length === 0) {
-      this.root = new Branch(suitable.map((entry) => rankOf(entry, demand, now)));
-      return;
+    const labels = preferenceLabels(demand);
+    for (const entry of entries) {
+      addNode(this.root, rankOf(entry, demand, now), labels);
     }
-    this.root = new Branch([]);
-    for (const entry of suitable) {
-      this.add(entry, true);
-    }
-    for (const entry of others) {
-      this.add(entry, false);
-    }
-    this.root.order();
   }
 
-  /** The best node, taken out of the set; its branches count the task that goes there. */
-  take(): NodeEntry | undefined {
-    return this.root.take();
+  /** Books the task on the best node. Undefined when no node suits. */
+  book(task: Task): NodeEntry | undefined {
+    return this.bookBelow(this.root, task);
   }
 
-  /** Puts a node that still suits back, with its new load. */
-  giveBack(entry: NodeEntry): void {
-    let parent: Branch | undefined;
-    for (const branch of this.path(entry)) {
-      branch.available += 1;
-      if (branch.available === 1) {
-        parent?.open.push(branch);
+  private bookBelow(branch: Branch, task: Task): NodeEntry | undefined {
+    if (branch.children === undefined) {
+      branch.openNodes ??= new Heap(branch.ranks, compareRanks);
+      return this.bookOnNode(branch.openNodes, task);
+    }
+    branch.openChildren ??= new Heap([...branch.children.values()], compareBranches);
+    const open = branch.openChildren;
+    for (let child = open.pop(); child !== undefined; child = open.pop()) {
+      const entry = this.bookBelow(child, task);
+      if (entry !== undefined) {
+        child.tasks += 1;
+        open.push(child);
+        return entry;
       }
-      parent = branch;
     }
-    parent?.heap.push(rankOf(entry, this.demand, this.now));
+    return undefined;
   }
 
-  private add(entry: NodeEntry, suitable: boolean): void {
-    const load = entry.serviceLoad(this.demand.serviceId);
-    const path = this.path(entry);
-    for (const branch of path) {
-      branch.tasks += load;
-      branch.available += suitable ? 1 : 0;
-      branch.tieBreak = Math.min(branch.tieBreak, entry.tieBreak);
+  private bookOnNode(open: Heap<Rank>, task: Task): NodeEntry | undefined {
+    for (let entry = open.pop()?.entry; entry !== undefined; entry = open.pop()?.entry) {
+      if (this.suits(entry)) {
+        entry.book(task, true);
+        open.push(rankOf(entry, this.demand, this.now));
+        return entry;
+      }
     }
-    if (suitable) {
-      path.at(-1)?.heap.push(rankOf(entry, this.demand, this.now));
-    }
-  }
-
-  private path(entry: NodeEntry): readonly Branch[] {
-    const path = [this.root];
-    let branch = this.root;
-    for (const label of this.labels) {
-      branch = branch.child(label(entry.node));
-      path.push(branch);
-    }
-    return path;
+    return undefined;
   }
 }
 
-class Branch {
-  readonly children = new Map<string, Branch>();
-  /** The children that can take a task. A child's counts change only while it is taken out. */
-  readonly open = new Heap<Branch>([], compareBranches);
-  readonly heap: Heap<Rank>;
+/** The nodes that have the same label values. A branch of the last level has nodes, and the others have children. */
+interface Branch {
   /** Tasks of the service below. */
-  tasks = 0;
-  /** Nodes below that can be taken. */
-  available: number;
-  tieBreak = 1;
+  tasks: number;
+  tieBreak: number;
+  readonly ranks: Rank[];
+  children?: Map<string, Branch>;
+  /** The nodes or children that have refused no task yet. They are ordered when the first task comes here. */
+  openNodes?: Heap<Rank>;
+  openChildren?: Heap<Branch>;
+}
 
-  constructor(ranks: Rank[]) {
-    this.available = ranks.length;
-    this.heap = new Heap(ranks, compareRanks);
-  }
+function newBranch(): Branch {
+  return { tasks: 0, tieBreak: 1, ranks: [] };
+}
 
-  child(value: string): Branch {
-    let child = this.children.get(value);
-    if (child === undefined) {
-      child = new Branch([]);
-      this.children.set(value, child);
-    }
-    return child;
+function addNode(root: Branch, rank: Rank, labels: readonly LabelOf[]): void {
+  let branch = root;
+  for (const label of labels) {
+    const value = label(rank.entry.node);
+    branch.children ??= new Map();
+    const child = branch.children.get(value) ?? newBranch();
+    branch.children.set(value, child);
+    child.tasks += rank.serviceLoad;
+    child.tieBreak = Math.min(child.tieBreak, rank.tieBreak);
+    branch = child;
   }
-
-  /** Call it once, when all nodes are added. */
-  order(): void {
-    for (const child of this.children.values()) {
-      if (child.available > 0) {
-        child.order();
-        this.open.push(child);
-      }
-    }
-  }
-
-  take(): NodeEntry | undefined {
-    const child = this.open.pop();
-    const entry = child === undefined ? this.heap.pop()?.entry : child.take();
-    if (child !== undefined && child.available > 0) {
-      this.open.push(child);
-    }
-    if (entry !== undefined) {
-      this.available -= 1;
-      this.tasks += 1;
-    }
-    return entry;
-  }
+  branch.ranks.push(rank);
 }
 
 function compareBranches(a: Branch, b: Branch): number {
