@@ -1,3 +1,5 @@
+import { isIPv4 } from 'node:net';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cidrHasCidr, cidrsOverlap, formatCidr, formatIp, hasHostBits, parseCidr, parseIp } from './cidr.ts';
 
@@ -28,6 +30,20 @@ describe('text forms of addresses', () => {
     'x',
   ])('%s is no address', (text) => {
     expect(parseIp(text)).toBeUndefined();
+  });
+
+  it('takes the same dotted addresses as Node.js, and prints them unchanged', () => {
+    const number = fc.nat(280).map(String);
+    const odd = fc.constantFrom('', '00', '01', '1\n', ' 1', '1e1', '1.1');
+    const part = fc.oneof({ arbitrary: number, weight: 9 }, { arbitrary: odd, weight: 1 });
+    fc.assert(
+      fc.property(fc.array(part, { minLength: 3, maxLength: 4 }), (parts) => {
+        const text = parts.join('.');
+        const address = parseIp(text);
+        expect(address && formatIp(address)).toBe(isIPv4(text) ? text : undefined);
+      }),
+      { seed: 1, numRuns: 2_000 },
+    );
   });
 
   it('clears the host bits of a prefix, and refuses other texts', () => {

@@ -18,6 +18,9 @@ export interface Cidr {
 
 const BITS: Readonly<Record<Family, number>> = { 4: 32, 6: 128 };
 const GROUPS_OF_V6 = 8;
+/** 0 to 255, without leading zeros. */
+const OCTET = '(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])';
+const DOTTED = new RegExp(`^${OCTET}[.]${OCTET}[.]${OCTET}[.]${OCTET}$`);
 
 /** The address that the text names, or undefined when it is none. A trailing `/length` is not allowed. */
 export function parseIp(text: string): IpAddress | undefined {
@@ -87,18 +90,10 @@ export function hostOf(cidr: string): string {
 }
 
 function parseV4(text: string): bigint | undefined {
-  const parts = text.split('.');
-  if (parts.length !== 4) {
-    return undefined;
-  }
-  let value = 0n;
-  for (const part of parts) {
-    if (!/^(0|[1-9]\d{0,2})$/.test(part) || Number(part) > 255) {
-      return undefined;
-    }
-    value = (value << 8n) | BigInt(part);
-  }
-  return value;
+  const [, a, b, c, d] = DOTTED.exec(text) ?? [];
+  return a === undefined
+    ? undefined
+    : BigInt(((Number(a) * 256 + Number(b)) * 256 + Number(c)) * 256 + Number(d));
 }
 
 function parseV6(text: string): bigint | undefined {

@@ -89,9 +89,19 @@ export interface Node {
   readonly drainDeadline?: number;
 }
 
+/** Each new network asks every node, and a stored node never changes. */
+const parsedAddresses = new WeakMap<Node, readonly IpAddress[]>();
+
 /** The addresses at which other nodes reach this one: for the cluster's own traffic, and for tunnels. */
-export function addressesOf({ status, vtepAddress }: Node): readonly IpAddress[] {
-  return [status.address, vtepAddress ?? ''].flatMap((text) => parseIp(text) ?? []);
+export function addressesOf(node: Node): readonly IpAddress[] {
+  let addresses = parsedAddresses.get(node);
+  if (addresses === undefined) {
+    addresses = [parseIp(node.status.address), parseIp(node.vtepAddress ?? '')].filter(
+      (one) => one !== undefined,
+    );
+    parsedAddresses.set(node, addresses);
+  }
+  return addresses;
 }
 
 /** What the CA remembers of the node's newest certificate. */
