@@ -104,7 +104,7 @@ function reservedPorts(view: ReadView): (port: PortConfig) => boolean {
       hostPorts.set(service, keys);
       return keys.has(portKey(protocol, published));
     };
-    own ??= clusterPorts(view.all('cluster'), view.all('node'));
+    own ??= clusterPorts(view.all('cluster'), view.managers());
     return (
       own.some((one) => one.protocol === protocol && one.port === published) ||
       view.servicesByPort(port).some(hasItOnHosts)

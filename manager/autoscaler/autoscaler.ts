@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
-import { upgradeProblem } from '../../shared/model/features.ts';
+import { managerUpgradeProblem } from '../../shared/model/features.ts';
 import { FIGURES_PERIOD_MS, type NodeFigures, type TaskFigures } from '../../shared/model/figures.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -98,9 +98,9 @@ export class Autoscaler implements Startable {
       return;
     }
     this.watched = new Map(outcomes.map(([{ id }, { watched }]) => [id, watched]));
-    const managers = [...store.view.all('node')].filter(({ role }) => role === 'manager');
     // A manager of an earlier release would drop the status.
-    const isStatusKnown = upgradeProblem(managers, 'autoscale', 'autoscaling') === undefined;
+    const isStatusKnown =
+      managerUpgradeProblem(store.view.managers(), 'autoscale', 'autoscaling') === undefined;
     await Promise.all(outcomes.map(([service, outcome]) => this.write(service, outcome, isStatusKnown)));
   }
 

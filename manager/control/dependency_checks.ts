@@ -32,5 +32,5 @@ function problemOf(spec: ServiceSpec, view: ReadView): string | undefined {
       paths.set(next, paths.get(next) ?? `${path} -> ${next.name}`);
     }
   }
-  return managerUpgradeProblem(view.all('node'), 'rollouts', 'depends-on');
+  return managerUpgradeProblem(view.managers(), 'rollouts', 'depends-on');
 }

@@ -31,7 +31,7 @@ export function rebalanceCheck(view: ReadView): PartCheck<ServiceSpec> {
         return policy === 'manual' ? undefined : 'invalid rebalance policy: use auto or manual';
       }
       return obstacle === undefined
-        ? movesProblem(view.all('node'), 'a rebalance')
+        ? movesProblem(view.managers(), 'a rebalance')
         : `the service cannot be rebalanced, because ${obstacle}`;
     },
   );
@@ -120,7 +120,7 @@ export class MoveCalls {
 }
 
 function checkRelease(view: ReadView, what: string): void {
-  const problem = movesProblem(view.all('node'), what);
+  const problem = movesProblem(view.managers(), what);
   if (problem !== undefined) {
     throw notSupported(problem);
   }

@@ -54,7 +54,7 @@ export class NodeCalls {
         throw outOfSequence('node', node.id);
       }
       if (node.spec.desiredRole === 'manager' && request.spec.desiredRole === 'worker') {
-        checkDemotion(node, tx.all('node'), this.calls.membership.status());
+        checkDemotion(node, tx.managers(), this.calls.membership.status());
       }
       if (node.spec.desiredRole === 'worker' && request.spec.desiredRole === 'manager') {
         checkPromotion(tx, node);
@@ -71,7 +71,7 @@ export class NodeCalls {
   async remove(request: Reference & { readonly force: boolean }, context: CallContext): Promise<void> {
     const id = await this.calls.write(context, (tx) => {
       const node = resolve(tx, 'node', request.ref);
-      checkRemoval(node, request.force, tx.all('node'), this.calls.membership.status());
+      checkRemoval(node, request.force, tx.managers(), this.calls.membership.status());
       checkRoomToRevoke(tx);
       forgetNode(tx, node);
       return node.id;

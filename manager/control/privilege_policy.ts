@@ -45,5 +45,5 @@ function ruleProblem(view: ReadView, name: string, value: string): string | unde
     .map(({ spec }) => spec.name);
   return users.length > 0
     ? `cannot deny ${name} while services use it: update or remove ${users.slice(0, MAX_NAMED).join(', ')} first`
-    : managerUpgradeProblem(view.all('node'), 'privileges', 'a policy about privileges');
+    : managerUpgradeProblem(view.managers(), 'privileges', 'a policy about privileges');
 }

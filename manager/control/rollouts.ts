@@ -36,7 +36,7 @@ function problemOf(spec: ServiceSpec, view: ReadView): string | undefined {
   }
   return isJob(spec.mode)
     ? 'jobs may not have a canary or an update deadline: an update runs the job again'
-    : managerUpgradeProblem(view.all('node'), 'rollouts', 'a canary or an update deadline');
+    : managerUpgradeProblem(view.managers(), 'rollouts', 'a canary or an update deadline');
 }
 
 export function promote(tx: WriteTransaction, ref: string): void {
@@ -76,7 +76,7 @@ export function withHistory(before: Service, after: Service, view: ReadView, now
   if (isSameVersion(before.spec, after.spec)) {
     return promotedVersion === before.specVersion ? { ...after, promotedVersion: after.specVersion } : after;
   }
-  if (managerUpgradeProblem(view.all('node'), 'rollouts', 'history') !== undefined) {
+  if (managerUpgradeProblem(view.managers(), 'rollouts', 'history') !== undefined) {
     return after;
   }
   let length = 0;

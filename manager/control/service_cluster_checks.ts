@@ -55,7 +55,7 @@ export function checkClusterPorts(view: ReadView, spec: ServiceSpec, serviceId: 
   if (wanted.size === 0) {
     return;
   }
-  for (const { protocol, port, use } of clusterPorts(view.all('cluster'), view.all('node'))) {
+  for (const { protocol, port, use } of clusterPorts(view.all('cluster'), view.managers())) {
     if (wanted.has(portKey({ protocol, published: port }))) {
       throw invalid(
         `port ${port}/${protocol} cannot be published: ${use} would be cut off. Leave it out or choose another`,

@@ -8,7 +8,7 @@ import type { ReadView } from '../store/api.ts';
 /** Managers that an agent may dial, by node id. */
 export function managersOf(view: ReadView): readonly ManagerPeer[] {
   const managers: ManagerPeer[] = [];
-  for (const node of view.all('node')) {
+  for (const node of view.managers()) {
     if (node.managerStatus !== undefined && node.managerStatus.address !== '') {
       managers.push({ nodeId: node.id, address: node.managerStatus.address });
     }
@@ -40,5 +40,3 @@ function factsOf(cluster: Cluster) {
 export function tellsTheSame(one: Cluster, other: Cluster): boolean {
   return same(factsOf(one), factsOf(other));
 }
-
-/** The one Cluster object. */

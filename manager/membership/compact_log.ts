@@ -2,7 +2,6 @@
 // so a node of an earlier release cannot become a manager afterwards. Small clusters would gain little, and never switch.
 import type { Startable } from '../../shared/lifecycle.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
-import type { Node } from '../../shared/model/node.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
 import { hasCompactLog } from '../store/siblings.ts';
 import { clusterOf } from '../store/the_cluster.ts';
@@ -73,15 +72,12 @@ export class CompactLogSwitch implements Startable {
 
 function switchIfKnown(tx: WriteTransaction): boolean {
   const cluster = clusterOf(tx);
-  const readers = [...tx.all('node')].filter(mayReadLog);
-  if (cluster === undefined || upgradeProblem(readers, 'compact-log', 'the compact log') !== undefined) {
+  if (
+    cluster === undefined ||
+    upgradeProblem(tx.managers(), 'compact-log', 'the compact log') !== undefined
+  ) {
     return false;
   }
   tx.update('cluster', { ...cluster, hasCompactLog: true });
   return true;
-}
-
-/** True for a manager, also while it is being promoted or demoted. */
-function mayReadLog({ role, spec, managerStatus }: Node): boolean {
-  return role === 'manager' || spec.desiredRole === 'manager' || managerStatus !== undefined;
 }

@@ -57,7 +57,7 @@ export class MembershipKeeper implements Startable {
     await this.running;
   }
 
-  /** A plan reads all nodes, so the changes of workers must not ask for one. */
+  /** The changes of workers need no plan. */
   private concerns(change: StoreChange): boolean {
     if (change.table !== 'node') {
       return false;
@@ -106,7 +106,8 @@ export class MembershipKeeper implements Startable {
     if (status.role !== 'leader') {
       return { moves: [], statuses: [], removals: [] };
     }
-    const nodes = new Map([...store.view.all('node')].map((node) => [node.id, node]));
+    const members = status.members.flatMap(({ nodeId }) => store.view.get('node', nodeId) ?? []);
+    const nodes = new Map([...store.view.managers(), ...members].map((node) => [node.id, node]));
     return planMembership(nodes, status, this.dependencies.heard?.());
   }
 

@@ -22,6 +22,7 @@ export interface MembershipPlan {
 }
 
 /**
+ * @param nodes at least those of raft's members, and those with a manager status
  * @param status the leader's raft status
  * @param heard the address that each member last reported, by raft id
  */

@@ -26,7 +26,7 @@ export class Schedules implements DueWork {
 
   all(): readonly Id[] {
     const { view } = this.dependencies.store;
-    this.followsCronjobs = followsCronjobLabels(view.all('service'), view.all('node'));
+    this.followsCronjobs = followsCronjobLabels(view.all('service'), view.managers());
     return [...view.all('service')].filter(isScheduled).map(({ id }) => id);
   }
 

@@ -85,7 +85,7 @@ function begin(tx: WriteTransaction, planned: Service, moves: readonly Move[] | 
   const isHeld =
     service.specVersion !== planned.specVersion ||
     runningRebalance(service) !== undefined ||
-    movesProblem(tx.all('node'), 'a rebalance') !== undefined;
+    movesProblem(tx.managers(), 'a rebalance') !== undefined;
   if (typeof moves === 'string' || isHeld) {
     return tx.now + STEADY_MS;
   }

@@ -11,7 +11,7 @@ export function withNames(task: Task, node: Node, view: ReadView): Task {
   if (
     offered.length === 0 ||
     !lacksNames(task, offered) ||
-    managerUpgradeProblem(view.all('node'), 'named-resources', '') !== undefined
+    managerUpgradeProblem(view.managers(), 'named-resources', '') !== undefined
   ) {
     return task;
   }

@@ -3,6 +3,7 @@
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ModelObjects } from '../../shared/model/objects.ts';
+import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { IdIndexName } from './indexes.ts';
@@ -25,6 +26,8 @@ export interface ReadView {
     name: string,
   ): readonly Tables[T][];
   byIdPrefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][];
+  /** Includes nodes that are being promoted or demoted. */
+  managers(): readonly Node[];
   tasksByService(serviceId: Id): readonly Task[];
   taskCounts(serviceId: Id): TaskCounts;
   tasksByNode(nodeId: Id): readonly Task[];

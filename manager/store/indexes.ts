@@ -19,6 +19,7 @@ export const INDEX_NAMES = [
   'network',
   'secret',
   'config',
+  'role',
 ] as const;
 export type IndexName = (typeof INDEX_NAMES)[number];
 
@@ -47,7 +48,11 @@ const serviceOfTask = ({ serviceId }: Task) => (serviceId === '' ? [] : [service
 
 export const INDEXES: TableIndexes = {
   cluster: { name: (cluster) => [cluster.spec.name] },
-  node: { name: (node) => (node.description === undefined ? [] : [node.description.hostname]) },
+  node: {
+    name: (node) => (node.description === undefined ? [] : [node.description.hostname]),
+    role: ({ role, spec, managerStatus }) =>
+      role === 'manager' || spec.desiredRole === 'manager' || managerStatus !== undefined ? ['manager'] : [],
+  },
   service: {
     name: (service) => [service.spec.name],
     foldedName,
@@ -105,6 +110,7 @@ function taskKeepsKeys(index: IndexName, before: Task, after: Task): boolean {
     case 'name':
     case 'foldedName':
     case 'port':
+    case 'role':
       return true;
   }
 }

@@ -2,6 +2,7 @@
 // indexes.
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
@@ -45,6 +46,10 @@ export class View implements ReadView {
 
   byIdPrefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][] {
     return this.source.prefix(table, prefix);
+  }
+
+  managers(): readonly Node[] {
+    return this.source.lookup('node', 'role', 'manager');
   }
 
   tasksByService(serviceId: Id): readonly Task[] {
