@@ -17,7 +17,7 @@ import type {
 } from '../../shared/protocol/images.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { type Random, randomInt } from '../../shared/random.ts';
-import type { Store } from '../store/api.ts';
+import type { Store, StoreChange } from '../store/api.ts';
 import { imageNotYours } from './errors.ts';
 import { ImageNeeds, isLiving, keyOf } from './needs.ts';
 
@@ -32,15 +32,10 @@ export interface ImageCatalogDependencies {
 }
 
 interface NodeFacts {
-  readonly managers: readonly Node[];
-  /** The nodes that are up and share images. */
-  readonly sharers: ReadonlyMap<Id, Node>;
-  /** Those of them that run a manager. */
-  readonly relays: readonly Node[];
-  /** Those of them that have not reported yet. */
+  /** The nodes that are up and share images, but have not reported yet. */
   readonly unreported: Set<Id>;
-  /** Empty if all nodes share images. */
-  readonly upgradeProblem: string;
+  /** The nodes whose release shares no images. */
+  readonly earlier: Map<Id, Node>;
 }
 
 export class ImageCatalog implements ImageCatalogService {
@@ -49,7 +44,7 @@ export class ImageCatalog implements ImageCatalogService {
   private readonly reported = new Map<Id, readonly string[]>();
   /** By an image's id, and by each of its names: the nodes that keep it. */
   private readonly keepers = new Map<string, Map<Id, KeptImage>>();
-  /** Every new service and every fetch asks for these. Undefined after a change of a node. */
+  /** Every new service and every fetch asks for these. Undefined until the first one does. */
   private nodeFacts: NodeFacts | undefined;
   /** Undefined until the first review. */
   private needs: ImageNeeds | undefined;
@@ -63,7 +58,9 @@ export class ImageCatalog implements ImageCatalogService {
         return;
       }
       for (const change of event.commit.changes) {
-        this.nodeFacts = change.table === 'node' ? undefined : this.nodeFacts;
+        if (change.table === 'node') {
+          this.followNode(change);
+        }
         this.needs?.follow(change);
       }
     });
@@ -129,37 +126,76 @@ export class ImageCatalog implements ImageCatalogService {
       throw imageNotYours();
     }
     const id = this.idOf(keyOf(name), spec.imagePin);
-    const { sharers, relays, unreported } = this.facts();
+    const relays = view.managers().filter((node) => isSource(node) && node.managerStatus !== undefined);
     const keepers = this.drawn([...(this.keepers.get(id)?.keys() ?? [])], (one) =>
-      one === nodeId ? undefined : sharers.get(one),
+      one === nodeId ? undefined : view.get('node', one),
     );
     return {
       id,
       sources: keepers.map((node) => this.source(node, nodeId, relays)),
-      isComplete: unreported.size === 0,
+      isComplete: this.facts().unreported.size === 0,
     };
   }
 
   async find({ name }: { readonly name: string }): Promise<ImageClaims> {
-    const { managers, upgradeProblem } = this.facts();
-    const silent = managers.find(({ id }) => !this.reported.has(id));
+    const problem = upgradeProblem(
+      this.facts().earlier.values(),
+      'image-sharing',
+      'running one version of it everywhere',
+    );
+    const silent = this.managers().find(({ id }) => !this.reported.has(id));
     const all = [...(this.keepers.get(name)?.keys() ?? [])].flatMap((nodeId) => this.claimOf(name, nodeId));
     // Thousands of workers may have pulled it, and one of them says as much as all.
     const puller = all.find((claim) => claim.isPulled && !claim.isManager);
     const claims = all.filter((claim) => claim === puller || !claim.isPulled || claim.isManager);
-    return { claims, silentManager: silent === undefined ? '' : hostnameOf(silent), upgradeProblem };
+    return {
+      claims,
+      silentManager: silent === undefined ? '' : hostnameOf(silent),
+      upgradeProblem: problem ?? '',
+    };
   }
 
   private facts(): NodeFacts {
-    this.nodeFacts ??= nodeFactsOf(this.dependencies.store.view.all('node'), this.reported);
+    if (this.nodeFacts === undefined) {
+      this.nodeFacts = { unreported: new Set(), earlier: new Map() };
+      for (const node of this.dependencies.store.view.all('node')) {
+        this.noteNode(node);
+      }
+    }
     return this.nodeFacts;
+  }
+
+  private followNode({ action, object }: StoreChange & { readonly table: 'node' }): void {
+    this.nodeFacts?.unreported.delete(object.id);
+    this.nodeFacts?.earlier.delete(object.id);
+    if (action !== 'remove') {
+      this.noteNode(object);
+    }
+  }
+
+  private noteNode(node: Node): void {
+    // A node that has just joined has not described itself yet.
+    if (this.nodeFacts === undefined || node.description === undefined) {
+      return;
+    }
+    if (!sharesImages(node)) {
+      this.nodeFacts.earlier.set(node.id, node);
+    } else if (isUp(node) && !this.reported.has(node.id)) {
+      this.nodeFacts.unreported.add(node.id);
+    }
+  }
+
+  private managers(): readonly Node[] {
+    return this.dependencies.store.view
+      .managers()
+      .filter((node) => node.description !== undefined && isManager(node));
   }
 
   /** Only a manager's word counts here, because no user sees this choice. */
   private idOf(key: string, pin: ImagePin | undefined): string {
     const isNodeUp = (id: Id): boolean => isUp(this.dependencies.store.view.get('node', id));
-    const made = this.facts()
-      .managers.flatMap(({ id }) => this.claimOf(key, id))
+    const made = this.managers()
+      .flatMap(({ id }) => this.claimOf(key, id))
       .filter((claim) => !claim.isPulled)
       .map((claim) => claim.pin);
     if (pin === undefined) {
@@ -207,12 +243,12 @@ export class ImageCatalog implements ImageCatalogService {
   }
 
   /** Draws sources by chance, and removes the drawn ids from the array. */
-  private drawn(ids: Id[], sourceOf: (nodeId: Id) => Node | undefined): Node[] {
+  private drawn(ids: Id[], nodeOf: (nodeId: Id) => Node | undefined): Node[] {
     const nodes: Node[] = [];
     while (nodes.length < SOURCES_MAX && ids.length > 0) {
       const [id = ''] = ids.splice(randomInt(this.dependencies.random, 0, ids.length - 1), 1);
-      const node = sourceOf(id);
-      if (node !== undefined) {
+      const node = nodeOf(id);
+      if (node !== undefined && isSource(node)) {
         nodes.push(node);
       }
     }
@@ -230,19 +266,6 @@ export class ImageCatalog implements ImageCatalogService {
   }
 }
 
-function nodeFactsOf(all: Iterable<Node>, reported: ReadonlyMap<Id, unknown>): NodeFacts {
-  // A node that has just joined has not described itself yet.
-  const nodes = [...all].filter((node) => node.description !== undefined);
-  const sharers = nodes.filter((node) => isUp(node) && sharesImages(node));
-  return {
-    managers: nodes.filter(isManager),
-    sharers: new Map(sharers.map((node) => [node.id, node])),
-    relays: sharers.filter(({ managerStatus }) => managerStatus !== undefined),
-    unreported: new Set(sharers.map(({ id }) => id).filter((id) => !reported.has(id))),
-    upgradeProblem: upgradeProblem(nodes, 'image-sharing', 'running one version of it everywhere') ?? '',
-  };
-}
-
 export function callerOf({ peer }: CallContext): Id {
   if (peer.kind !== 'node') {
     throw imageNotYours();
@@ -257,6 +280,10 @@ function isUp(node: Node | undefined): boolean {
 
 function isManager(node: Node): boolean {
   return node.role === 'manager' && node.spec.desiredRole === 'manager';
+}
+
+function isSource(node: Node): boolean {
+  return isUp(node) && sharesImages(node);
 }
 
 function sharesImages(node: Node): boolean {
