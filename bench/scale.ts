@@ -1,11 +1,12 @@
 // What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
-//   [--change] [--trouble] [--env-bytes 0] [--beside COMMIT|SKEIND] [--format json]
+//   [--requests] [--change] [--trouble] [--env-bytes 0] [--beside COMMIT|SKEIND] [--format json]
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
 import { table } from './numbers.ts';
 import { type Cost, PlayedCluster } from './scale/played_cluster.ts';
+import { requestSteps, type Step } from './scale/requests.ts';
 import { readOptions } from './options.ts';
 import { OTHER_BUILD, otherSkeind } from './other_build.ts';
 
@@ -32,6 +33,7 @@ const { values } = readOptions({
     publish: { type: 'boolean', default: false },
     streams: { type: 'boolean', default: false },
     figures: { type: 'boolean', default: false },
+    requests: { type: 'boolean', default: false },
     stall: { type: 'string' },
     restart: { type: 'boolean', default: false },
     rotate: { type: 'boolean', default: false },
@@ -43,7 +45,7 @@ const { values } = readOptions({
   },
 });
 
-function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<unknown>]> {
+function* steps(on: PlayedCluster): Generator<Step> {
   yield [`${values.nodes} nodes are ready`, () => on.connect(Number(values['at-once']))];
   if (values.streams || values.figures) {
     yield ['they open streams for logs and figures', () => on.openStreams()];
@@ -65,6 +67,9 @@ function* steps(on: PlayedCluster): Generator<readonly [string, () => Promise<un
   yield ['docker service ls', () => on.docker('service', 'ls')];
   yield ['GET /nodes', () => on.get('/nodes')];
   yield ['GET /tasks', () => on.get('/tasks')];
+  if (values.requests) {
+    yield* requestSteps(on, Number(values.nodes));
+  }
   if (values.figures) {
     yield ['figures are read', () => on.readFigures()];
   }

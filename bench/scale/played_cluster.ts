@@ -29,7 +29,10 @@ const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
 const AFTERMATH_MS = 20_000;
 
-const ON_WORKERS = { ContainerSpec: { Image: IMAGE }, Placement: { Constraints: ['node.role==worker'] } };
+export const ON_WORKERS = {
+  ContainerSpec: { Image: IMAGE },
+  Placement: { Constraints: ['node.role==worker'] },
+};
 
 interface ServiceShape {
   readonly onOverlay: boolean;
@@ -66,7 +69,7 @@ export class PlayedCluster {
   private readonly lab = new Lab(labOptions());
   private readonly hosts: readonly string[];
   /** Of the last host, which leads at first only if it is alone. */
-  private readonly engine: Engine;
+  readonly engine: Engine;
   private readonly turnSocket = `/run/${this.lab.options.name}-lab/turns.`;
   private readonly ending = new AbortController();
   private nodes: readonly PlayedNode[] = [];
@@ -281,7 +284,7 @@ export class PlayedCluster {
     await until(STEP_LIMIT_MS, 'all nodes know the mesh', allKnow, LOOK_MS);
   }
 
-  private async untilRunning(batch: string, count: number, replicas: number): Promise<void> {
+  async untilRunning(batch: string, count: number, replicas: number): Promise<void> {
     const allRun = async () =>
       (await this.listed(batch)).every(({ ServiceStatus }) => ServiceStatus.RunningTasks === replicas);
     await until(STEP_LIMIT_MS, 'all replicas run', allRun, LOOK_MS + (count * replicas) / 200);

@@ -34,6 +34,8 @@ import { type LazyView, lazyRevised, lazyView, skimmingMethods } from './skimmed
 const QUEUE_MAX = 10_000;
 const REPORTS_PER_MESSAGE = 1_000;
 const RETRY_MS = 1_000;
+const NODES_PER_GPU_HOST = 10;
+const GPUS = ['a', 'b'].map((value) => ({ type: 'named', kind: 'gpu', value }) as const);
 
 /**
  * Node.js reads on while thousands of sockets are ready, and runs no timer meanwhile. All nodes would then miss their
@@ -273,7 +275,11 @@ export class PlayedNode {
     return {
       hostname: `played${this.number}`,
       platform: { architecture: 'x86_64', os: 'linux' },
-      resources: { nanoCpus: 16e9, memoryBytes: 2 ** 36, generic: [] },
+      resources: {
+        nanoCpus: 16e9,
+        memoryBytes: 2 ** 36,
+        generic: this.number % NODES_PER_GPU_HOST === 0 ? GPUS : [],
+      },
       engine: { version: '1', labels: {}, plugins: FEATURE_PLUGINS },
       trustRootPem: this.identity.get().rootPem,
       networks: [],

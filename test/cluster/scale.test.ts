@@ -11,7 +11,7 @@ const RATIO_MAX = 2.2;
 afterAll(() => lab.down());
 
 test('twice the tasks cost the leader at most 2.2 times the processor time', async () => {
-  const options = ['--nodes=50', `--replicas=${REPLICAS}`, '--rotate', '--format=json'];
+  const options = ['--nodes=50', `--replicas=${REPLICAS}`, '--requests', '--rotate', '--format=json'];
   const { stdout } = await run(process.execPath, [`${projectRoot}dist/bench/scale.js`, ...options], {
     env: { SKEIN_LAB: labName, SKEIN_LAB_SUBNET: subnet },
     timeoutMs: 110_000,
