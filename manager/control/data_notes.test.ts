@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Task } from '../../shared/model/task.ts';
 import { harness } from '../../test/support/control_harness.ts';
 import { containerSpec, node, service, task, taskSpec } from '../../test/support/objects.ts';
@@ -71,4 +71,15 @@ describe('where the data of a replica is', () => {
   ] as const)('%s', async (_title, scene, note) => {
     expect(await noteOf(scene)).toBe(note);
   });
+});
+
+it('a list searches the nodes once for all replicas with the same volume', async () => {
+  const { api, volumes, context } = await harness((tx) => {
+    for (const slot of [1, 2, 3]) {
+      tx.create('task', { ...ran(`t${slot}`, `n${slot}`, 'running'), slot });
+    }
+  });
+  const search = vi.spyOn(volumes, 'nodesWith');
+  expect(await api.listTasks({ filters: {} }, context)).toHaveLength(3);
+  expect(search).toHaveBeenCalledOnce();
 });

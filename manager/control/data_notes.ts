@@ -4,12 +4,29 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { absence, dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
 import type { ReadView } from '../store/api.ts';
+import { SplitMap } from '../store/split_map.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 
 /** Clocks of nodes and managers may differ by this much. */
 const SKEW_MS = 60_000;
 
-export function withDataNote(task: Task, view: ReadView, places: VolumePlaces): Task {
+/** For one request. It searches the nodes once for each volume, because thousands of replicas may use the same name. */
+export function dataNoter(view: ReadView, places: VolumePlaces): (task: Task) => Task {
+  const searches = new SplitMap<{ readonly nodeId: Id | undefined }>();
+  const absentWith = (name: string): Id | undefined => {
+    const search = searches.get(name) ?? { nodeId: absentNodeWith(name, view, places) };
+    searches.set(name, search);
+    return search.nodeId;
+  };
+  return (task) => withDataNote(task, view, places, absentWith);
+}
+
+function withDataNote(
+  task: Task,
+  view: ReadView,
+  places: VolumePlaces,
+  absentWith: (name: string) => Id | undefined,
+): Task {
   const isPlaced = task.nodeId !== '' && task.slot > 0 && task.desiredState === 'running';
   const volumes = isPlaced && task.status.error === '' ? dataVolumes(task) : [];
   const [first] = volumes;
@@ -22,7 +39,7 @@ export function withDataNote(task: Task, view: ReadView, places: VolumePlaces): 
     before.every(({ nodeId }) => nodeId !== task.nodeId) &&
     (own === undefined || own.createdAt >= task.meta.createdAt - SKEW_MS);
   const [last] = before;
-  const nodeId = last?.nodeId ?? (isEmpty ? absentNodeWith(first.name, view, places) : undefined);
+  const nodeId = last?.nodeId ?? (isEmpty ? absentWith(first.name) : undefined);
   const node = nodeId === undefined || nodeId === task.nodeId ? undefined : view.get('node', nodeId);
   const reason = node && absence(node);
   if (node === undefined || (reason === undefined && !isEmpty)) {

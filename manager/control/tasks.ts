@@ -10,7 +10,7 @@ import type { Range, ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { taskWeight } from '../store/weight.ts';
 import type { CallRunner } from './call_runner.ts';
-import { withDataNote } from './data_notes.ts';
+import { dataNoter } from './data_notes.ts';
 import { invalid, listTooLong } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
 import { resolve, tryResolve } from './reference.ts';
@@ -71,14 +71,15 @@ export class TaskCalls {
         store.scan('task', { after, within: indexFor(view, filters) });
       return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
     });
+    const withNote = dataNoter(store.view, this.volumes);
     for await (const slice of slices) {
-      yield slice.map((task) => withDataNote(task, store.view, this.volumes));
+      yield slice.map(withNote);
     }
   }
 
   get(request: Reference, context: CallContext): Promise<Task> {
     return this.calls.read(context, (view) =>
-      withDataNote(resolve(view, 'task', request.ref), view, this.volumes),
+      dataNoter(view, this.volumes)(resolve(view, 'task', request.ref)),
     );
   }
 }
