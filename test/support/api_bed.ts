@@ -211,6 +211,9 @@ export async function apiBed(
   control.raft.active = [1];
   const events = new EventBus({ clock: systemClock });
   const closing = new AbortController();
+  // The manager's time stands still, but its long lists wait for their turns.
+  const turns = setInterval(() => void control.clock.advance(0), 2).unref();
+  closing.signal.addEventListener('abort', () => clearInterval(turns));
   void copyClusterEvents({ clock: systemClock, log: silentLogger, events }, control.api, closing.signal);
   const images = new LocalImageStore(
     { clock: systemClock, log: silentLogger, emit: events.emit },
