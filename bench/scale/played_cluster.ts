@@ -16,6 +16,7 @@ import { memoryOf, peakKib, processorMs } from '../processes.ts';
 import { runClient } from './client.ts';
 import { joinMany } from './identities.ts';
 import { PlayedNode } from './played_node.ts';
+import { createService, ON_WORKERS } from './services.ts';
 import { servingOn } from './skimmed_views.ts';
 
 const STEP_LIMIT_MS = 180_000;
@@ -28,11 +29,6 @@ const HOUR_NS = 3_600e9;
 const LOOK_MS = 200;
 /** After a stall: longer than the time in which a silent node is marked down. */
 const AFTERMATH_MS = 20_000;
-
-export const ON_WORKERS = {
-  ContainerSpec: { Image: IMAGE },
-  Placement: { Constraints: ['node.role==worker'] },
-};
 
 interface ServiceShape {
   readonly onOverlay: boolean;
@@ -261,21 +257,14 @@ export class PlayedCluster {
   }
 
   async runGlobal(): Promise<void> {
-    const spec = {
-      Name: 'global',
-      Labels: { batch: 'global' },
-      Mode: { Global: {} },
-      TaskTemplate: ON_WORKERS,
-    };
-    await this.engine.call('POST', '/services/create', spec);
+    await createService(this.engine, 'global', { Mode: { Global: {} } });
     await this.untilRunning('global', 1, this.nodes.length);
   }
 
   /** In a large cluster the first port also builds the routing mesh. */
   async publishPort(): Promise<void> {
     const { engine } = this;
-    await engine.call('POST', '/services/create', {
-      ...{ Name: 'published', Labels: { batch: 'published' }, TaskTemplate: ON_WORKERS },
+    await createService(engine, 'published', {
       EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 18_080 }] },
     });
     await this.untilRunning('published', 1, 1);

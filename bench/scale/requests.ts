@@ -1,8 +1,10 @@
 // Everyday requests for which the leader reads all nodes or all tasks.
 import { assert } from '../../shared/errors.ts';
-import type { ServiceJson } from '../engine.ts';
-import { ON_WORKERS, type PlayedCluster } from './played_cluster.ts';
+import { filters, type ServiceJson } from '../engine.ts';
+import type { PlayedCluster } from './played_cluster.ts';
+import { createService, ON_WORKERS } from './services.ts';
 
+const CLIENTS = 20;
 const NETWORKS = 5;
 const CROWDED_REPLICAS = 200;
 const BUSY_REPLICAS_PER_NODE = 4;
@@ -21,24 +23,22 @@ export function* requestSteps(on: PlayedCluster, nodes: number): Generator<Step>
   yield ['replicas are spread by a label', () => runService(on, 'spread', nodes, { Placement })];
   yield ['replicas get named GPUs', () => runService(on, 'gpus', Math.ceil(nodes / 5), { Resources })];
   yield ['a rebalance is planned', () => planRebalance(on)];
+  yield ['GET /info', () => on.engine.call('GET', '/info')];
+  yield [
+    `${CLIENTS} clients list a service's tasks`,
+    () => askTogether(on, `/tasks?filters=${filters({ service: ['gpus'] })}`),
+  ];
+  yield [`${CLIENTS} clients have a task explained`, () => explainTogether(on)];
   const replicas = nodes * BUSY_REPLICAS_PER_NODE;
   yield [
     'GET /tasks while replicas start',
-    () => createService(on, 'busy', replicas).then(() => on.get('/tasks')),
+    () => createService(on.engine, 'busy', replicated(replicas)).then(() => on.get('/tasks')),
   ];
   yield ['these replicas run', () => on.untilRunning('busy', 1, replicas)];
 }
 
-async function createService(
-  on: PlayedCluster,
-  name: string,
-  replicas: number,
-  template: object = {},
-): Promise<void> {
-  await on.engine.call('POST', '/services/create', {
-    ...{ Name: name, Labels: { batch: name }, Mode: { Replicated: { Replicas: replicas } } },
-    TaskTemplate: { ...ON_WORKERS, ...template },
-  });
+function replicated(replicas: number, template: object = {}): object {
+  return { Mode: { Replicated: { Replicas: replicas } }, TaskTemplate: { ...ON_WORKERS, ...template } };
 }
 
 async function runService(
@@ -47,8 +47,17 @@ async function runService(
   replicas: number,
   template: object,
 ): Promise<void> {
-  await createService(on, name, replicas, template);
+  await createService(on.engine, name, replicated(replicas, template));
   await on.untilRunning(name, 1, replicas);
+}
+
+async function askTogether(on: PlayedCluster, path: string): Promise<void> {
+  await Promise.all(Array.from({ length: CLIENTS }, () => on.get(path)));
+}
+
+async function explainTogether(on: PlayedCluster): Promise<void> {
+  const [task] = await on.engine.call<{ ID: string }[]>('GET', '/tasks?limit=1');
+  await askTogether(on, `/skein/tasks/${task?.ID}/explain`);
 }
 
 async function createNetworks({ engine }: PlayedCluster): Promise<void> {

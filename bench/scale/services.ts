@@ -1,0 +1,14 @@
+// The services that the bench puts on played workers.
+import { IMAGE } from '../contender.ts';
+import type { Engine } from '../engine.ts';
+
+export const ON_WORKERS = {
+  ContainerSpec: { Image: IMAGE },
+  Placement: { Constraints: ['node.role==worker'] },
+};
+
+/** The service is a batch of its own, with the same name. */
+export async function createService(engine: Engine, name: string, spec: object): Promise<void> {
+  const usual = { Name: name, Labels: { batch: name }, TaskTemplate: ON_WORKERS };
+  await engine.call('POST', '/services/create', { ...usual, ...spec });
+}
