@@ -1,5 +1,6 @@
 // The control API of a manager: the operators' calls, in one group for each noun. The RPC server has checked the caller's
 // role and forwarded the call to the leader before.
+import { begunInFreeTurn } from '../../shared/async/slices.ts';
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -101,8 +102,13 @@ export class ControlApi implements ControlService {
     this.listTasks = (request, context) => tasks.list(request, context);
     this.getTask = (request, context) => tasks.get(request, context);
     this.explainTask = ({ ref }, context) =>
-      advised(context, () =>
-        runner.read(context, (view) => advisor.explain(resolve(view, 'task', ref), view)),
+      advised(
+        context,
+        async () =>
+          await runner.read(context, (view) =>
+            // An explanation weighs all nodes, and many calls may share one read barrier.
+            begunInFreeTurn(runner.clock, async () => advisor.explain(resolve(view, 'task', ref), view)),
+          ),
       );
 
     const networks = new NetworkCalls(runner);
