@@ -2,7 +2,7 @@
 // decode.
 import { SkeinError } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Node } from '../../shared/model/node.ts';
+import { type Node, type NodeCounts, nodeCounts } from '../../shared/model/node.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { ControlService, Filters, ListedService, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -24,6 +24,22 @@ export function allNodes<R>(
     ({ id }) => id,
     convert,
   );
+}
+
+/** Lists the nodes only if the leader is of an earlier release. */
+export async function countNodes(
+  control: Pick<ControlService, 'countNodes' | 'listNodes'>,
+  context: CallContext,
+): Promise<NodeCounts> {
+  try {
+    return await control.countNodes(context);
+  } catch (error) {
+    if (!(error instanceof SkeinError) || error.code !== 'method-not-served') {
+      throw error;
+    }
+    const nodes = await allNodes(control, {}, context, (node) => node);
+    return nodeCounts(nodes.length, nodes);
+  }
 }
 
 /** @param convert runs as each page arrives */

@@ -3,6 +3,7 @@
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import { countNodes } from '../api/paged_lists.ts';
 import { leaveNeedsForce, type ManagerCount } from './errors.ts';
 import { localContext } from './local_manager.ts';
 import type { LocalManager } from './manager_supervisor.ts';
@@ -40,9 +41,8 @@ async function count(manager: () => LocalManager, log: Logger): Promise<ManagerC
     if (!hasQuorum) {
       return { managers, reachable: undefined };
     }
-    const nodes = await manager().control.listNodes({ filters: {} }, localContext(COUNT_MS));
-    const reachable = nodes.filter((node) => node.managerStatus?.reachability === 'reachable').length;
-    return { managers, reachable };
+    const { reachableManagers } = await countNodes(manager().control, localContext(COUNT_MS));
+    return { managers, reachable: reachableManagers };
   } catch (error) {
     log.warn({ error: errorMessage(error) }, 'cannot count the managers');
     return { managers: undefined, reachable: undefined };

@@ -23,6 +23,7 @@ export class ControlApi implements ControlService {
   readonly updateCluster: Call<'updateCluster'>;
   readonly getUnlockKey: Call<'getUnlockKey'>;
   readonly listNodes: Call<'listNodes'>;
+  readonly countNodes: Call<'countNodes'>;
   readonly getNode: Call<'getNode'>;
   readonly updateNode: Call<'updateNode'>;
   readonly removeNode: Call<'removeNode'>;
@@ -72,6 +73,7 @@ export class ControlApi implements ControlService {
 
     const nodes = new NodeCalls(runner);
     this.listNodes = async (request, context) => nodes.list(request, context);
+    this.countNodes = (context) => nodes.count(context);
     this.getNode = (request, context) => nodes.get(request, context);
     this.updateNode = (request, context) => nodes.update(request, context);
     this.removeNode = (request, context) => nodes.remove(request, context);

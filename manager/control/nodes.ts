@@ -1,7 +1,7 @@
 // The calls on nodes: what an operator may change, and when a node may be removed. A changed role is carried out elsewhere.
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Node, NodeSpec } from '../../shared/model/node.ts';
+import { type Node, type NodeCounts, type NodeSpec, nodeCounts } from '../../shared/model/node.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { ControlService, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -40,6 +40,10 @@ export class NodeCalls {
     const matches = compileFilters(request.filters, FILTERS);
     const nodes = await this.calls.read(context, () => this.calls.store.scan('node', request));
     return await joined(slicesOf(nodes, matches, request, this.calls.clock));
+  }
+
+  count(context: CallContext): Promise<NodeCounts> {
+    return this.calls.read(context, (view) => nodeCounts(view.count('node'), view.managers()));
   }
 
   get(request: Reference, context: CallContext): Promise<Node> {

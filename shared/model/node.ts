@@ -104,6 +104,19 @@ export function addressesOf(node: Node): readonly IpAddress[] {
   return addresses;
 }
 
+export interface NodeCounts {
+  readonly nodes: number;
+  readonly managers: number;
+  readonly reachableManagers: number;
+}
+
+/** @param candidates must include all nodes with a manager status */
+export function nodeCounts(nodes: number, candidates: readonly Node[]): NodeCounts {
+  const statuses = candidates.flatMap(({ managerStatus }) => managerStatus ?? []);
+  const reachable = statuses.filter(({ reachability }) => reachability === 'reachable');
+  return { nodes, managers: statuses.length, reachableManagers: reachable.length };
+}
+
 /** What the CA remembers of the node's newest certificate. */
 export interface NodeCertificate {
   readonly role: NodeRole;

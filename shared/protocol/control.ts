@@ -2,7 +2,7 @@
 import type { Cluster, ClusterSpec, SigningCa } from '../model/cluster.ts';
 import type { Id } from '../model/meta.ts';
 import type { Network, NetworkSpec } from '../model/network.ts';
-import type { Node, NodeSpec } from '../model/node.ts';
+import type { Node, NodeCounts, NodeSpec } from '../model/node.ts';
 import type { Config, ConfigSpec, Secret, SecretSpec } from '../model/secret.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Task } from '../model/task.ts';
@@ -79,6 +79,8 @@ export interface ControlService {
   getUnlockKey(context: CallContext): Promise<{ readonly unlockKey: string }>;
 
   listNodes(request: ListRequest & Page, context: CallContext): Promise<readonly Node[]>;
+  /** A leader of an earlier release does not serve it. */
+  countNodes(context: CallContext): Promise<NodeCounts>;
   getNode(request: Reference, context: CallContext): Promise<Node>;
   /** Begins a drain in order, or gives it a new deadline. A change of the node's availability ends it. */
   drainNode(request: Reference & { readonly withinMs: number }, context: CallContext): Promise<Node>;

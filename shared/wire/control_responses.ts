@@ -1,6 +1,6 @@
 // Codecs of answers to operators, except single objects: lists, warnings, events, a manager's state.
 import type { Network } from '../model/network.ts';
-import type { Node } from '../model/node.ts';
+import type { Node, NodeCounts } from '../model/node.ts';
 import type { Config, Secret } from '../model/secret.ts';
 import type { Service } from '../model/service.ts';
 import type { ClusterEvent, ListedService, ManagerState } from '../protocol/control.ts';
@@ -89,6 +89,12 @@ export const serviceResponse = bytesCodec(
     service: decodeService(required(wire.service, 'ServiceResponse.service')),
     warnings: wire.warnings,
   }),
+);
+
+export const nodeCountsResponse = bytesCodec(
+  messages.message('NodeCounts'),
+  (counts: NodeCounts) => counts,
+  ({ nodes, managers, reachableManagers }) => ({ nodes, managers, reachableManagers }),
 );
 
 export const unlockKeyResponse = bytesCodec(

@@ -91,6 +91,7 @@ const control: Cases<typeof controlMethods> = {
   rotateNetworkKeys: [nothing, done],
   getUnlockKey: [nothing, record({ unlockKey: values.text })],
   listNodes: [record({ filters: protocol.filters, after: values.text, limit: fc.nat() }), list(model.node)],
+  countNodes: [nothing, record({ nodes: fc.nat(), managers: fc.nat(), reachableManagers: fc.nat() })],
   getNode: [reference, model.node],
   updateNode: [record({ ...update, spec: model.nodeSpec }), model.node],
   removeNode: [record({ ref: values.text, force: fc.boolean() }), done],

@@ -142,6 +142,7 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     const serves = async (host: Host, name: string): Promise<void> => {
       await cluster.on(host).createService(service(name, { replicas: 3 }));
       await cluster.whole(name, 3, 20_000, host);
+      expect(await cluster.on(host).call('GET', '/info')).toMatchObject({ Swarm: { Nodes: 3, Managers: 3 } });
     };
     const changed = async (path: string, change: object) => {
       const { Version, Spec } = (await cluster.on(first).call('GET', path)) as Stored;

@@ -29,7 +29,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   Control: Object.fromEntries(
     [
       ...['GetCluster', 'UpdateCluster', 'GetUnlockKey', 'WatchEvents'],
-      ...['ListNodes', 'GetNode', 'UpdateNode', 'RemoveNode'],
+      ...['ListNodes', 'CountNodes', 'GetNode', 'UpdateNode', 'RemoveNode'],
       ...['DrainNode', 'RebalanceService', 'CancelRebalance', 'PromoteService'],
       ...['ListServices', 'GetService', 'CreateService', 'UpdateService', 'RemoveService'],
       ...['ListTasks', 'StreamTasks', 'GetTask', 'ExplainTask', 'TryCreateService', 'TryUpdateService'],

@@ -16,7 +16,7 @@ import { callContext } from '../request.ts';
 import type { EventBackend } from './events.ts';
 import { API_VERSION, MIN_API_VERSION } from '../version.ts';
 import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
-import { allNodes } from '../paged_lists.ts';
+import { countNodes } from '../paged_lists.ts';
 
 export interface SystemBackend extends ClusterBackend, EventBackend {
   readonly images: ImageStore;
@@ -176,14 +176,11 @@ async function swarmInfo(backend: SystemBackend, reply: FastifyReply): Promise<R
   try {
     const context = limited(systemClock, callContext(reply), SWARM_INFO_MS);
     const control = backend.node.control();
-    const [cluster, nodes] = await Promise.all([
-      control.getCluster(context),
-      allNodes(control, {}, context, (one) => one),
-    ]);
+    const [cluster, counts] = await Promise.all([control.getCluster(context), countNodes(control, context)]);
     return {
       ...local,
-      Nodes: nodes.length,
-      Managers: nodes.filter((candidate) => candidate.managerStatus !== undefined).length,
+      Nodes: counts.nodes,
+      Managers: counts.managers,
       Cluster: writeClusterInfo(cluster),
     };
   } catch (error) {

@@ -73,6 +73,7 @@ import type { NetworkSpec as _skein_v1_NetworkSpec, NetworkSpec__Output as _skei
 import type { NetworkView as _skein_v1_NetworkView, NetworkView__Output as _skein_v1_NetworkView__Output } from './skein/v1/NetworkView.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from './skein/v1/Node.ts';
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from './skein/v1/NodeCertificate.ts';
+import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v1_NodeCounts__Output } from './skein/v1/NodeCounts.ts';
 import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Output as _skein_v1_NodeDescription__Output } from './skein/v1/NodeDescription.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
 import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _skein_v1_NodeForecast__Output } from './skein/v1/NodeForecast.ts';
@@ -231,6 +232,7 @@ export interface ProtoGrpcType {
       Node: MessageTypeDefinition<_skein_v1_Node, _skein_v1_Node__Output>
       NodeAvailability: EnumTypeDefinition
       NodeCertificate: MessageTypeDefinition<_skein_v1_NodeCertificate, _skein_v1_NodeCertificate__Output>
+      NodeCounts: MessageTypeDefinition<_skein_v1_NodeCounts, _skein_v1_NodeCounts__Output>
       NodeDescription: MessageTypeDefinition<_skein_v1_NodeDescription, _skein_v1_NodeDescription__Output>
       NodeEncryption: MessageTypeDefinition<_skein_v1_NodeEncryption, _skein_v1_NodeEncryption__Output>
       NodeForecast: MessageTypeDefinition<_skein_v1_NodeForecast, _skein_v1_NodeForecast__Output>

@@ -650,6 +650,11 @@ export const MESSAGES: Readonly<Record<string, readonly FieldRow[]>> = {
     [3,"expiresAtUs","int64","plain"],
     [4,"serial","string","plain"],
   ],
+  NodeCounts: [
+    [1,"nodes","uint32","plain"],
+    [2,"managers","uint32","plain"],
+    [3,"reachableManagers","uint32","plain"],
+  ],
   NodeDescription: [
     [1,"hostname","string","plain"],
     [2,"platform","Platform","plain"],

@@ -26,6 +26,7 @@ import {
   clusterEvent,
   configList,
   networkList,
+  nodeCountsResponse,
   nodeList,
   rebalanceResponse,
   secretList,
@@ -59,6 +60,7 @@ export const controlMethods: MethodTable<ControlService> = {
   getUnlockKey: control.readWithoutRequest('GetUnlockKey', unlockKeyResponse),
 
   listNodes: control.read('ListNodes', listRequest, nodeList),
+  countNodes: control.readWithoutRequest('CountNodes', nodeCountsResponse),
   getNode: control.read('GetNode', reference, node),
   updateNode: control.unary('UpdateNode', updateNodeRequest, node),
   drainNode: control.unary('DrainNode', drainNodeRequest, node),

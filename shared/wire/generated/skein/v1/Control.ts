@@ -24,6 +24,7 @@ import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from '../../skein/v1/ListTasksResponse.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
+import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v1_NodeCounts__Output } from '../../skein/v1/NodeCounts.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from '../../skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from '../../skein/v1/Reference.ts';
@@ -51,6 +52,15 @@ export interface ControlClient extends grpc.Client {
   cancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   cancelRebalance(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   cancelRebalance(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
+  CountNodes(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  CountNodes(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  CountNodes(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  CountNodes(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  countNodes(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  countNodes(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  countNodes(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
+  countNodes(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
   
   CreateConfig(argument: _skein_v1_CreateConfigRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
   CreateConfig(argument: _skein_v1_CreateConfigRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
@@ -382,6 +392,8 @@ export interface ControlClient extends grpc.Client {
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   CancelRebalance: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
+  CountNodes: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_NodeCounts>;
+  
   CreateConfig: grpc.handleUnaryCall<_skein_v1_CreateConfigRequest__Output, _skein_v1_Config>;
   
   CreateNetwork: grpc.handleUnaryCall<_skein_v1_CreateNetworkRequest__Output, _skein_v1_Network>;
@@ -460,6 +472,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
   CancelRebalance: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
+  CountNodes: MethodDefinition<_skein_v1_Empty, _skein_v1_NodeCounts, _skein_v1_Empty__Output, _skein_v1_NodeCounts__Output>
   CreateConfig: MethodDefinition<_skein_v1_CreateConfigRequest, _skein_v1_Config, _skein_v1_CreateConfigRequest__Output, _skein_v1_Config__Output>
   CreateNetwork: MethodDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_Network, _skein_v1_CreateNetworkRequest__Output, _skein_v1_Network__Output>
   CreateSecret: MethodDefinition<_skein_v1_CreateSecretRequest, _skein_v1_Secret, _skein_v1_CreateSecretRequest__Output, _skein_v1_Secret__Output>
