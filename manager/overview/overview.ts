@@ -1,6 +1,6 @@
 // Streams the cluster in short from this manager's own copy of the store. It asks no leader, so a page goes on through an
 // election, and it works whichever release leads.
-import { inSlices, mapped, type Sliced } from '../../shared/async/slices.ts';
+import { inSlices, mapped, ownTurn, type Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isContainerTask } from '../../shared/model/task.ts';
@@ -44,6 +44,8 @@ export class Overview implements OverviewService {
 
   async *watch({ signal }: CallContext): AsyncGenerator<OverviewPart> {
     const { store, clock, hasLeader } = this.dependencies;
+    // All open pages connect together when a manager is back.
+    await ownTurn(clock);
     const unsent = new Unsent(store);
     const limit = store.view.count('task') + MAX_BACKLOG;
     let isLost = false;
@@ -74,7 +76,7 @@ export class Overview implements OverviewService {
         serial = line.Moments.at(-1)?.Serial ?? serial;
         hadLeader = line.HasLeader;
         yield { json: JSON.stringify(line) };
-        await clock.sleep(line.More ? 0 : GATHER_MS, signal).catch(() => undefined);
+        await (line.More ? ownTurn(clock) : clock.sleep(GATHER_MS, signal).catch(() => undefined));
       }
     } finally {
       unwatch();
