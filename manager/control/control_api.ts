@@ -1,6 +1,5 @@
 // The control API of a manager: the operators' calls, in one group for each noun. The RPC server has checked the caller's
 // role and forwarded the call to the leader before.
-import { begunInFreeTurn } from '../../shared/async/slices.ts';
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -11,7 +10,6 @@ import { watchEvents } from './events.ts';
 import { MoveCalls } from './moves.ts';
 import { NetworkCalls } from './networks.ts';
 import { NodeCalls } from './nodes.ts';
-import { resolve } from './reference.ts';
 import { ServiceCalls } from './services.ts';
 import { TaskCalls } from './tasks.ts';
 import { promote } from './rollouts.ts';
@@ -99,19 +97,11 @@ export class ControlApi implements ControlService {
     this.rebalanceService = (request, context) => advised(context, () => moves.rebalance(request, context));
     this.cancelRebalance = (request, context) => moves.cancelRebalance(request, context);
 
-    const tasks = new TaskCalls(runner, dependencies.volumes);
+    const tasks = new TaskCalls(runner, dependencies.volumes, advisor);
     this.streamTasks = (request, context) => tasks.stream(request, context);
     this.listTasks = (request, context) => tasks.list(request, context);
     this.getTask = (request, context) => tasks.get(request, context);
-    this.explainTask = ({ ref }, context) =>
-      advised(
-        context,
-        async () =>
-          await runner.read(context, (view) =>
-            // An explanation weighs all nodes, and many calls may share one read barrier.
-            begunInFreeTurn(runner.clock, async () => advisor.explain(resolve(view, 'task', ref), view)),
-          ),
-      );
+    this.explainTask = (request, context) => advised(context, () => tasks.explain(request, context));
 
     const networks = new NetworkCalls(runner);
     this.listNetworks = async (request, context) => networks.list(request, context);

@@ -1,15 +1,17 @@
 // The calls on tasks. They only read, because the orchestrator creates and ends tasks.
+import { begunInFreeTurn, inSlices } from '../../shared/async/slices.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import { isContainerTask, type Task, type TaskState } from '../../shared/model/task.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
+import type { TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { Filters, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ListedTask } from '../../shared/protocol/task_stream.ts';
 import type { Range, ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { taskWeight } from '../store/weight.ts';
-import type { CallRunner } from './call_runner.ts';
+import type { CallRunner, PlacementAdvisor } from './call_runner.ts';
 import { dataNoter } from './data_notes.ts';
 import { invalid, listTooLong } from './errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from './filters.ts';
@@ -29,10 +31,12 @@ const SHORT_LIST_WEIGHT = 8 * 1024 * 1024;
 export class TaskCalls {
   private readonly calls: CallRunner;
   private readonly volumes: VolumePlaces;
+  private readonly advisor: PlacementAdvisor;
 
-  constructor(calls: CallRunner, volumes: VolumePlaces) {
+  constructor(calls: CallRunner, volumes: VolumePlaces, advisor: PlacementAdvisor) {
     this.calls = calls;
     this.volumes = volumes;
+    this.advisor = advisor;
   }
 
   async list(
@@ -75,6 +79,15 @@ export class TaskCalls {
     for await (const slice of slices) {
       yield slice.map(withNote);
     }
+  }
+
+  async explain({ ref }: Reference, context: CallContext): Promise<TaskExplanation> {
+    const { clock } = this.calls;
+    const work = await this.calls.read(context, (view) =>
+      this.advisor.explain(resolve(view, 'task', ref), view),
+    );
+    // The calls of many clients may begin together.
+    return begunInFreeTurn(clock, () => inSlices(clock, work, context.signal));
   }
 
   get(request: Reference, context: CallContext): Promise<Task> {

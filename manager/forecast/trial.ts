@@ -122,7 +122,7 @@ export class Trial {
     this.waiting.push(...places);
   }
 
-  result(): Omit<Forecast, 'notes'> {
+  *result(): Sliced<Omit<Forecast, 'notes'>> {
     const entries = [...this.sources.resources.nodes()];
     const nodes = entries.flatMap(({ node }) => {
       const count = this.counts.get(node.id);
@@ -136,11 +136,11 @@ export class Trial {
     }
     const demand = demandOf(this.taskFor(first));
     const own = new Set(this.waiting.map(({ nodeId }) => nodeId));
-    const weighed = weigh(
+    const weighed = yield* weigh(
       demand,
       entries.filter(({ node }) => first.slot > 0 || own.has(node.id)),
     );
-    const refusals = verdicts(weighed, demand, this.now);
+    const refusals = yield* verdicts(weighed, demand, this.now);
     return {
       nodes,
       waiting: this.waiting.length,

@@ -1,6 +1,7 @@
 // Explains why a task waits, or why it is on its node. No decision is recorded, so the task is weighed against the
 // cluster as it is now, as if it held nothing. Pure.
 import { counted } from '../../shared/amount_text.ts';
+import { mapped, type Sliced } from '../../shared/async/slices.ts';
 import { nodeProperty } from '../../shared/model/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';
@@ -10,9 +11,10 @@ import { beginningOf } from '../../shared/text.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
-import { Heap } from './heap.ts';
+import { lowest } from './heap.ts';
 import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
 import { objections } from './objections.ts';
+import { ServiceLoads } from './service_loads.ts';
 
 /** Nodes in one answer. The others have more against them. */
 export const MAX_EXPLAINED_NODES = 200;
@@ -32,7 +34,7 @@ interface Question extends DataSources {
   readonly now: number;
 }
 
-export function explainTask(task: Task, sources: DataSources, now: number): TaskExplanation {
+export function* explainTask(task: Task, sources: DataSources, now: number): Sliced<TaskExplanation> {
   const brief = { taskId: task.id, nodes: [], omittedNodes: 0 };
   const own = sources.resources.get(task.nodeId);
   const { state, error } = task.status;
@@ -52,62 +54,60 @@ export function explainTask(task: Task, sources: DataSources, now: number): Task
   if (task.nodeId !== '' && own === undefined) {
     return { ...brief, state: 'ended', summary: 'Its node was removed from the cluster.' };
   }
-  const explain = (): TaskExplanation => {
-    const demand = demandOf(task);
-    const weighed = weigh(demand, task.slot === 0 && own !== undefined ? [own] : sources.resources.nodes());
-    const question = { ...sources, task, demand, weighed, now };
-    const chosen = state === 'pending' ? undefined : own;
-    return {
-      taskId: task.id,
-      state: chosen === undefined ? 'waiting' : 'placed',
-      summary: chosen === undefined ? whyWaiting(question) : whyThere(question, chosen),
-      nodes: verdicts(weighed, demand, now, chosen),
-      omittedNodes: Math.max(0, weighed.length - MAX_EXPLAINED_NODES),
-    };
+  // The scheduler's own bookings must not change, because it runs between the slices.
+  const freed = own?.copy(new ServiceLoads());
+  freed?.release(task.id);
+  const entries = task.slot === 0 && own !== undefined ? [own] : [...sources.resources.nodes()];
+  const demand = demandOf(task);
+  const weighed = yield* weigh(
+    demand,
+    entries.map((entry) => (entry === own ? (freed ?? entry) : entry)),
+  );
+  const question = { ...sources, task, demand, weighed, now };
+  const chosen = state === 'pending' ? undefined : freed;
+  return {
+    taskId: task.id,
+    state: chosen === undefined ? 'waiting' : 'placed',
+    summary: chosen === undefined ? whyWaiting(question) : whyThere(question, chosen),
+    nodes: yield* verdicts(weighed, demand, now, chosen),
+    omittedNodes: Math.max(0, weighed.length - MAX_EXPLAINED_NODES),
   };
-  return own === undefined ? explain() : own.without(task.id, explain);
 }
 
 export function hostnameOf(node: Node): string {
   return node.description?.hostname || node.id;
 }
 
-export function weigh(demand: Demand, entries: Iterable<NodeEntry>): readonly Weighed[] {
+export function weigh(demand: Demand, entries: readonly NodeEntry[]): Sliced<readonly Weighed[]> {
   const filters = filtersFor(demand);
-  return Array.from(entries, (entry) => ({ entry, against: objections(filters, demand, entry) }));
+  return mapped(entries, (entry) => ({ entry, against: objections(filters, demand, entry) }));
 }
 
-export function verdicts(
+export function* verdicts(
   weighed: readonly Weighed[],
   demand: Demand,
   now: number,
   chosen?: NodeEntry,
-): readonly NodeVerdict[] {
+): Sliced<readonly NodeVerdict[]> {
   const { compare } = new Intl.Collator('en', { numeric: true });
-  const ranked = weighed.map(({ entry, against }) => {
+  const ranked = yield* mapped(weighed, ({ entry, against }) => {
     const verdict: NodeVerdict['verdict'] =
       entry === chosen ? 'chosen' : against.length === 0 ? 'possible' : 'refused';
     const flaws = against.length || Math.min(entry.penalty(demand, now), 1);
     return { entry, against, verdict, flaws, hostname: hostnameOf(entry.node) };
   });
-  return lowest(
+  const shown = yield* lowest(
     ranked,
     MAX_EXPLAINED_NODES,
     (a, b) =>
       VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] ||
       a.flaws - b.flaws ||
       compare(a.hostname, b.hostname),
-  ).map(({ entry, against, verdict, hostname }) => {
+  );
+  return shown.map(({ entry, against, verdict, hostname }) => {
     const reasons = against.length > 0 ? against : standing(entry, demand, now);
     return { nodeId: entry.node.id, hostname, verdict, reasons };
   });
-}
-
-/** The beginning of the sorted list. Sorting all of it would be slow, because it compares names. Equal items keep their order. */
-function lowest<T>(items: readonly T[], count: number, compare: (a: T, b: T) => number): T[] {
-  const numbered = items.map((item, at) => ({ item, at }));
-  const heap = new Heap(numbered, (a, b) => compare(a.item, b.item) || a.at - b.at);
-  return Array.from({ length: count }, () => heap.pop()?.item).filter((item) => item !== undefined);
 }
 
 /** The facts by which suitable nodes are ordered. */

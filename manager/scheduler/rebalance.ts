@@ -9,7 +9,7 @@ import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts
 import { absence, dataVolumes } from '../../shared/task_volumes.ts';
 import { filtersFor, refusal } from './filters.ts';
 import { demandOf } from './group.ts';
-import { Heap } from './heap.ts';
+import { lowest } from './heap.ts';
 import type { NodeEntry } from './node_entry.ts';
 import type { NodeResources } from './node_resources.ts';
 import { ServiceLoads } from './service_loads.ts';
@@ -96,19 +96,15 @@ function* tasksByNode(tasks: readonly Task[]): Sliced<ReadonlyMap<Id, Task[]>> {
   return onNode;
 }
 
-/** The emptiest node first, then by id. A heap sorts in small steps. Each load is read once, because it may change between them. */
-function* byLoad(resources: NodeResources): Sliced<Iterable<NodeEntry>> {
-  const heap = new Heap<{ readonly entry: NodeEntry; readonly load: number }>(
-    [],
+/** The emptiest node first, then by id. Each load is read once, because it may change between two slices. */
+function* byLoad(resources: NodeResources): Sliced<readonly NodeEntry[]> {
+  const loads = Array.from(resources.nodes(), (entry) => ({ entry, load: entry.load }));
+  const sorted = yield* lowest(
+    loads,
+    loads.length,
     (a, b) => a.load - b.load || (a.entry.node.id < b.entry.node.id ? -1 : 1),
   );
-  yield* visited([...resources.nodes()], (entry) => heap.push({ entry, load: entry.load }));
-  const entries: NodeEntry[] = [];
-  for (let least = heap.pop(); least !== undefined; least = heap.pop()) {
-    entries.push(least.entry);
-    yield;
-  }
-  return entries;
+  return sorted.map(({ entry }) => entry);
 }
 
 function* unrest(
