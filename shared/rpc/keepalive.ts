@@ -5,26 +5,44 @@ import type { Clock, Timer } from '../clock.ts';
 
 /** More than a turn of the event loop. */
 const LAST_LOOK_MS = 100;
+/** A check that comes this late is put off once. */
+const STALL_MS = 500;
 
 /** Asked before each ping. */
 export type PingTimes = () => { readonly periodMs: number; readonly timeoutMs: number };
 
 /** Ends with the connection. */
-export function keepAlive(clock: Clock, session: Http2Session, times: PingTimes): void {
+export function keepAlive(
+  clock: Clock,
+  session: Http2Session,
+  times: PingTimes,
+  onAnswer?: () => void,
+): void {
   let timer: Timer;
   // Checks for new bytes twice a period. So a silent peer is pinged at most one period after its last byte.
   const pingLater = (bytesBefore?: number): void => {
-    timer = clock.after(times().periodMs / 2, () => {
-      if (session.destroyed) {
-        return;
-      }
-      const { bytesRead } = session.socket;
-      if (bytesRead === bytesBefore) {
-        ping();
+    const gapMs = times().periodMs / 2;
+    const dueAt = clock.monotonic() + gapMs;
+    timer = clock.after(gapMs, () => {
+      const lateMs = clock.monotonic() - dueAt;
+      if (lateMs > STALL_MS) {
+        // The peer's bytes may be unread. Each connection keeps its rhythm, because thousands are due together now.
+        timer = clock.after(Math.ceil(gapMs - (lateMs % gapMs)), () => check(bytesBefore));
       } else {
-        pingLater(bytesRead);
+        check(bytesBefore);
       }
     });
+  };
+  const check = (bytesBefore: number | undefined): void => {
+    if (session.destroyed) {
+      return;
+    }
+    const { bytesRead } = session.socket;
+    if (bytesRead === bytesBefore) {
+      ping();
+    } else {
+      pingLater(bytesRead);
+    }
   };
   const ping = (): void => {
     const { timeoutMs } = times();
@@ -41,6 +59,7 @@ export function keepAlive(clock: Clock, session: Http2Session, times: PingTimes)
     const sent = session.ping((error) => {
       timer.cancel();
       if (error === null) {
+        onAnswer?.();
         pingLater();
       } else {
         session.destroy();

@@ -1,7 +1,7 @@
 // How a server takes a peer for dead, and when it does not.
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { type AddressInfo, connect as connectTcp, createServer, type Server } from 'node:net';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type Clock, systemClock, type Timer } from '../clock.ts';
 import { KEEPALIVE_PERIOD_MS, KEEPALIVE_TIMEOUT_MS } from './limits.ts';
 import { ServerConnection } from './server_connection.ts';
@@ -12,7 +12,7 @@ class HandClock implements Clock {
 
   stalledMs = 0;
   now = () => systemClock.now();
-  monotonic = () => systemClock.monotonic() + this.stalledMs;
+  monotonic = () => this.stalledMs;
   sleep = (delayMs: number, signal?: AbortSignal) => systemClock.sleep(delayMs, signal);
 
   get delays(): readonly number[] {
@@ -35,6 +35,7 @@ class HandClock implements Clock {
 let clock: HandClock;
 let connections: number;
 let patienceMs: number;
+let onHeard: () => void;
 let server: Server;
 let client: ClientHttp2Session;
 
@@ -42,9 +43,10 @@ beforeEach(async () => {
   clock = new HandClock();
   connections = 1;
   patienceMs = 0;
+  onHeard = vi.fn();
   const accepted = new Promise<void>((resolve) => {
     server = createServer((socket) => {
-      const hooks = { onCall: () => undefined, onClosed: () => undefined };
+      const hooks = { onCall: () => undefined, onClosed: () => undefined, onHeard };
       new ServerConnection(
         { clock, connectionCount: () => connections, patienceMs: () => patienceMs },
         { socket, maxCalls: 1 },
@@ -95,6 +97,23 @@ it('a peer gets its time again after this process stood still', () => {
   clock.stalledMs = 10_000;
   clock.fire();
   expect(clock.delays).toEqual([KEEPALIVE_TIMEOUT_MS]);
+});
+
+it('a stall of this process puts a ping off once, and keeps its rhythm', () => {
+  clock.fire();
+  clock.stalledMs = 10_400;
+  clock.fire();
+  expect(clock.delays).toEqual([600]);
+  clock.stalledMs = 20_000;
+  clock.fire();
+  expect(clock.delays).toEqual([KEEPALIVE_TIMEOUT_MS]);
+});
+
+it('pings and their answers count as reads', async () => {
+  await new Promise((resolve) => client.ping(resolve));
+  expect(onHeard).toHaveBeenCalledTimes(1);
+  passSilentPeriod();
+  await expect.poll(() => onHeard).toHaveBeenCalledTimes(2);
 });
 
 it('a server with many connections is more patient', () => {

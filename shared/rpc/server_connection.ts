@@ -13,7 +13,7 @@ import {
 } from './limits.ts';
 
 export interface ServerConnectionHooks extends ConnectionHooks {
-  /** Called when the peer begins, feeds or cancels a call, or announces its end. */
+  /** Called when the peer begins, feeds or cancels a call, sends or answers a ping, or announces its end. */
   readonly onHeard?: (() => void) | undefined;
 }
 
@@ -54,17 +54,19 @@ export class ServerConnection implements ServedConnection {
     });
     const { onHeard } = hooks;
     if (onHeard !== undefined) {
-      this.session.on('goaway', onHeard).on('stream', (stream) => {
+      this.session.on('goaway', onHeard).on('ping', onHeard);
+      this.session.on('stream', (stream) => {
         // Unlike `on`, `prependListener` does not make the stream flow.
         stream.prependListener('data', onHeard).on('aborted', onHeard);
         onHeard();
       });
     }
     this.session.once('close', () => hooks.onClosed());
-    keepAlive(dependencies.clock, this.session, () => ({
+    const times = () => ({
       periodMs: this.stretched(KEEPALIVE_PERIOD_MS),
       timeoutMs: Math.max(this.stretched(KEEPALIVE_TIMEOUT_MS), dependencies.patienceMs?.() ?? 0),
-    }));
+    });
+    keepAlive(dependencies.clock, this.session, times, onHeard);
   }
 
   widen(): void {
