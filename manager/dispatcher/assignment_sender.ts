@@ -1,6 +1,6 @@
 // Sends sessions their assignments, in slices. It knows which sessions have changes and which of them may wait, but not
 // why they changed.
-import type { Slice } from '../../shared/async/slices.ts';
+import { atOnce, type Slice, type Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
@@ -9,6 +9,7 @@ import type { Store } from '../store/api.ts';
 import type { Drains } from './drains.ts';
 import { Marks } from './node_assignments.ts';
 import type { Session } from './session.ts';
+import { prepareViews } from './view_preparation.ts';
 import type { Views } from './views.ts';
 
 /**
@@ -77,14 +78,12 @@ export class AssignmentSender {
    * @param newcomers as before the views were built. A full set for a later one could lack a view.
    * @returns true when sessions wait for the next round
    */
-  async sendAll(newcomers: ReadonlySet<Session>, slice: Slice): Promise<boolean> {
+  *sendAll(newcomers: ReadonlySet<Session>, slice: Slice): Sliced<boolean> {
     this.freePlaces();
     let areLeft = false;
     for (const session of [...this.urgent]) {
-      areLeft = (this.urgent.has(session) && !this.serve(session, newcomers, slice)) || areLeft;
-      if (slice.isOver) {
-        await slice.next();
-      }
+      areLeft = (this.urgent.has(session) && !(yield* this.serve(session, newcomers, slice))) || areLeft;
+      yield;
     }
     let starts = 0;
     // Sessions that come between two slices must not make the round endless.
@@ -94,26 +93,31 @@ export class AssignmentSender {
         return true;
       }
       const before = session.sequence;
-      areLeft = !this.serve(session, newcomers, slice) || areLeft;
+      areLeft = !(yield* this.serve(session, newcomers, slice)) || areLeft;
       looks -= 1;
       starts += Number(session.sequence > before);
-      if (slice.isOver) {
-        await slice.next();
-      }
+      yield;
     }
     return areLeft;
   }
 
   /** False when the session must wait for the next round. */
-  private serve(session: Session, newcomers: ReadonlySet<Session>, slice: Slice): boolean {
-    if (!session.isReady) {
+  private *serve(session: Session, newcomers: ReadonlySet<Session>, slice: Slice): Sliced<boolean> {
+    if (!session.isReady || session.hasBacklog) {
       return true;
     }
-    if (
-      (session.needsFull && !newcomers.has(session)) ||
-      (this.loaded.size >= LARGE_AT_ONCE && (session.needsFull || session.marks.views.size > 0)) ||
-      this.awaitsView(session)
-    ) {
+    const { needsFull } = session;
+    if (needsFull || session.marks.views.size > 0) {
+      if ((needsFull && !newcomers.has(session)) || this.loaded.size >= LARGE_AT_ONCE) {
+        return false;
+      }
+      yield* prepareViews(session, this.dependencies.views);
+      // The session may have ended meanwhile, or asked for a full set.
+      if (!this.urgent.has(session) || session.needsFull !== needsFull) {
+        return false;
+      }
+    }
+    if (this.awaitsView(session)) {
       return false;
     }
     const before = session.sequence;
@@ -153,8 +157,8 @@ export class AssignmentSender {
     const sources = {
       view: store.view,
       viewFor: (networkId: Id) => views.viewFor(nodeId, networkId),
-      recognise: (held: HeldView) => views.recognise(held),
-      revisionOf: (known: NetworkView) => (takesRevisions ? views.revisionOf(known) : undefined),
+      recognise: (held: HeldView) => atOnce(views.recognise(held)),
+      revisionOf: (known: NetworkView) => (takesRevisions ? atOnce(views.revisionOf(known)) : undefined),
     };
     const isSent = session.flush(sources, () => this.allOf(nodeId), slice);
     if (isSent && needsFull) {

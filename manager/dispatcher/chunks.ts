@@ -1,17 +1,16 @@
 // Splits a node's changes into messages of bounded size. A full set that is too large for one message continues in
 // increments. The agent applies it when it is complete (see `more` in shared/protocol/dispatcher.ts).
+import { atOnce } from '../../shared/async/slices.ts';
 import { isTerminal } from '../../shared/model/task.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
 import type { AssignmentChange } from '../../shared/protocol/dispatcher.ts';
+import { revisionToBytes } from '../../shared/wire/assignment.ts';
 import { taskBytes } from '../../shared/wire/task_bytes.ts';
+import { networkViewToBytes } from '../../shared/wire/view.ts';
 
 /** Changes in one increment (Swarm's batch). */
 const MAX_CHANGES_PER_MESSAGE = 100;
 /** Estimated bytes in one message. Half of the limit, because the estimate is rough. */
 const MAX_BYTES_PER_MESSAGE = 2 * 1024 * 1024;
-/** Estimates for the parts of a view, in bytes on the wire. */
-const BYTES_PER_ENDPOINT = 160;
-const BYTES_PER_VIEW_NODE = 64;
 
 export interface Chunks {
   /** Never empty. */
@@ -19,8 +18,6 @@ export interface Chunks {
   /** The estimate for all parts. */
   readonly bytes: number;
 }
-
-const viewBytes = new WeakMap<NetworkView, number>();
 
 export function chunks(changes: readonly AssignmentChange[], mode: 'full' | 'increment'): Chunks {
   const first: AssignmentChange[] = [];
@@ -53,16 +50,12 @@ function place(change: AssignmentChange): number {
   return isTerminal(change.item.task.status.state) ? 1 : 0;
 }
 
-function lengthOf(texts: readonly string[]): number {
-  return texts.reduce((sum, text) => sum + text.length, 0);
-}
-
 function bytesOf(change: AssignmentChange): number {
   if (change.action === 'remove') {
     return 0;
   }
   if (change.action === 'revise') {
-    return bytesOfView(change.revision.view) + change.revision.goneEndpoints.length * BYTES_PER_ENDPOINT;
+    return atOnce(revisionToBytes(change.revision)).length;
   }
   switch (change.item.kind) {
     case 'secret':
@@ -70,24 +63,8 @@ function bytesOf(change: AssignmentChange): number {
     case 'config':
       return change.item.config.spec.data.length;
     case 'view':
-      return bytesOfView(change.item.view);
+      return atOnce(networkViewToBytes(change.item.view)).length;
     case 'task':
       return taskBytes.encode(change.item.task).length;
   }
-}
-
-/** Counted once, although many nodes get the view. */
-function bytesOfView(view: NetworkView): number {
-  const bytes = viewBytes.get(view) ?? countView(view);
-  viewBytes.set(view, bytes);
-  return bytes;
-}
-
-function countView({ nodes, services }: NetworkView): number {
-  return services.reduce(
-    (sum, { endpoints }) =>
-      endpoints.reduce((bytes, { aliases }) => bytes + BYTES_PER_ENDPOINT + lengthOf(aliases), sum) +
-      BYTES_PER_ENDPOINT,
-    nodes.length * BYTES_PER_VIEW_NODE,
-  );
 }

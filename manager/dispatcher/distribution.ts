@@ -278,7 +278,7 @@ export class Distribution {
     }
     await this.inform(slice);
     const mostNodes = mayBuild ? await slice.run(this.buildViews()) : 0;
-    if (await this.sender.sendAll(this.newcomers, slice)) {
+    if (await slice.run(this.sender.sendAll(this.newcomers, slice))) {
       this.loop.rest(FLUSH_GAP_MS);
       this.loop.wake();
     }

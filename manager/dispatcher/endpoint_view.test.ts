@@ -21,7 +21,7 @@ import { endpointState } from './task_endpoint.ts';
 
 function built(view: ReadView, networkId: string) {
   const found = view.get('network', networkId) ?? network({ id: networkId });
-  const members = new NetworkMembers(view, found).refresh(view);
+  const members = new NetworkMembers(found).refresh(view);
   const recipients = recipientsOf(view, found, members);
   return { recipients, content: buildView(view, found, members, recipients) };
 }

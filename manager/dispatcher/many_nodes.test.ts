@@ -37,7 +37,7 @@ it('a large view goes to a few nodes at a time, and nodes that do not read give 
       tx.update('node', { ...node, vtepAddress: `10.99.0.${node.overlayIndex}` });
     }
     for (let number = 0; number < 500; number += 1) {
-      tx.create('task', placed(`t${number}`, `n${(number % 33) + 1}`));
+      tx.create('task', placed(`t${number}`, `n${(number % 33) + 1}`, { name: 'long'.repeat(32) }));
     }
   });
   for (let number = 1; number <= 32; number += 1) {

@@ -1,6 +1,6 @@
 // The tasks that are placed on one network, with their endpoints by service. It reads only the tasks that it is told of, so
 // a change costs the same among ten thousand replicas as among ten. views.ts knows which changes concern a task.
-import type { Sliced } from '../../shared/async/slices.ts';
+import { atOnce, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network } from '../../shared/model/network.ts';
 import { same } from '../../shared/model/same.ts';
@@ -19,7 +19,10 @@ type Edits = Map<Id, ViewEndpoint | undefined>;
 export class NetworkMembers {
   private readonly network: Network;
   /** Tasks that must be read from the store. */
-  private readonly stale: Set<Id>;
+  private readonly stale = new Set<Id>();
+  /** Services whose tasks must all be read. */
+  private readonly staleServices = new Set<Id>();
+  private isNew = true;
   private readonly placed = new Map<Id, Task>();
   private readonly countByNode = new Map<Id, number>();
   private readonly claims = new Map<Id, PlainContainer>();
@@ -27,9 +30,12 @@ export class NetworkMembers {
   private readonly edits = new Map<Id, Edits>();
 
   /** @param network only its id and whether it is the ingress network count, and these never change */
-  constructor(view: ReadView, network: Network) {
+  constructor(network: Network) {
     this.network = network;
-    this.stale = new Set(view.tasksByNetwork(network.id).map(({ id }) => id));
+  }
+
+  get isIngress(): boolean {
+    return this.network.spec.ingress;
   }
 
   /** The nodes that have a placed task. */
@@ -51,8 +57,13 @@ export class NetworkMembers {
     this.stale.add(taskId);
   }
 
+  markService(serviceId: Id): void {
+    this.staleServices.add(serviceId);
+  }
+
   /** Does most of the work of the next `refresh`. Commits may come in between. */
   *readAhead(view: ReadView): Sliced<void> {
+    yield* this.findStale(view);
     for (const [at, taskId] of [...this.stale].entries()) {
       this.read(view, taskId);
       if ((at + 1) % EDITS_AT_ONCE === 0) {
@@ -64,11 +75,24 @@ export class NetworkMembers {
 
   /** The getters are true only after this, until the next commit. */
   refresh(view: ReadView): this {
+    atOnce(this.findStale(view));
     for (const taskId of this.stale) {
       this.read(view, taskId);
     }
     this.applyEdits();
     return this;
+  }
+
+  private *findStale(view: ReadView): Sliced<void> {
+    const mark = ({ id }: Task) => this.mark(id);
+    if (this.isNew) {
+      yield* visited(view.tasksByNetwork(this.network.id), mark);
+      this.isNew = false;
+    }
+    for (const serviceId of [...this.staleServices]) {
+      yield* visited(view.tasksByService(serviceId), mark);
+      this.staleServices.delete(serviceId);
+    }
   }
 
   private applyEdits(): void {

@@ -75,8 +75,8 @@ export class NodeAssignments {
     this.nodeId = nodeId;
   }
 
-  hasView(networkId: Id): boolean {
-    return this.views.has(networkId);
+  sentView(networkId: Id): NetworkView | undefined {
+    return this.views.get(networkId);
   }
 
   /** Notes the views that the node has from an earlier session. The next changes must mark all its views. */

@@ -5,6 +5,7 @@ import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
+import type { NetworkView } from '../../shared/model/view.ts';
 import type { AgentMessage, DispatcherMessage, HeldView } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Slice } from '../../shared/async/slices.ts';
@@ -57,14 +58,14 @@ export class Session {
   periodMs = 0;
   /** The number of the last message with assignments. */
   sequence = 0;
+  /** Only for the first full set. An agent that asks for another one gets whole views. */
+  heldViews: readonly HeldView[];
   private readonly clock: Clock;
   private readonly takesRareAnswers: boolean;
   /** So many of the next heartbeats get no answer. */
   private unanswered = 0;
   private set: NodeAssignments;
   private wantsFull = true;
-  /** Only for the first full set. An agent that asks for another one gets whole views. */
-  private heldViews: readonly HeldView[];
   private told: DispatcherMessage | undefined;
   /** Estimated bytes of the assignments since the queue was last found empty. */
   private queuedBytes = 0;
@@ -117,6 +118,16 @@ export class Session {
     return this.queue.isAwaited ? 0 : this.queuedBytes;
   }
 
+  /** True while the agent reads too slowly to get more assignments. */
+  get hasBacklog(): boolean {
+    const { size } = this.queue;
+    return size >= BACKLOG_MESSAGES || (size > 0 && this.queuedBytes >= BACKLOG_BYTES);
+  }
+
+  sentView(networkId: Id): NetworkView | undefined {
+    return this.set.sentView(networkId);
+  }
+
   /** See `NodeAssignments.absorb`. */
   absorb(previous: Task, task: Task): boolean {
     return this.set.absorb(previous, task);
@@ -161,7 +172,7 @@ export class Session {
     if (this.queue.size === 0) {
       this.queuedBytes = 0;
     }
-    if (this.queue.size >= BACKLOG_MESSAGES || this.queuedBytes >= BACKLOG_BYTES) {
+    if (this.hasBacklog) {
       return false;
     }
     const isFull = this.wantsFull;
@@ -184,7 +195,7 @@ export class Session {
 
   private forgetLeftNetworks(networkIds: Iterable<Id>): void {
     for (const networkId of networkIds) {
-      if (!this.set.hasView(networkId)) {
+      if (this.sentView(networkId) === undefined) {
         this.applied.delete(networkId);
       }
     }

@@ -111,21 +111,24 @@ export class Views {
   }
 
   /** The difference between this earlier view and the newest. Computed once for all nodes that have the earlier one. */
-  revisionOf(known: NetworkView): ViewRevision | undefined {
+  *revisionOf(known: NetworkView): Sliced<ViewRevision | undefined> {
     const { view, revisions } = this.entries.get(known.networkId) ?? NOTHING;
     if (view === undefined) {
       return undefined;
     }
-    const revision = revisions.get(known.version) ?? reviseView(known, view);
+    const revision = revisions.get(known.version) ?? (yield* reviseView(known, view));
     revisions.set(known.version, revision);
     return revision;
   }
 
   /** The inherited or the newest view, if it has the content of the node's. */
-  recognise({ networkId, digest }: HeldView): NetworkView | undefined {
-    return [this.inherited.get(networkId), this.entries.get(networkId)?.view].find(
-      (view) => view !== undefined && networkViewDigest(view) === digest,
-    );
+  *recognise({ networkId, digest }: HeldView): Sliced<NetworkView | undefined> {
+    for (const view of [this.inherited.get(networkId), this.entries.get(networkId)?.view]) {
+      if (view !== undefined && (yield* networkViewDigest(view)) === digest) {
+        return view;
+      }
+    }
+    return undefined;
   }
 
   forgetInherited(): void {
@@ -232,7 +235,7 @@ export class Views {
   }
 
   private membersOf(network: Network): NetworkMembers {
-    const members = this.members.get(network.id) ?? new NetworkMembers(this.store.view, network);
+    const members = this.members.get(network.id) ?? new NetworkMembers(network);
     this.members.set(network.id, members);
     return members;
   }
@@ -267,8 +270,11 @@ export class Views {
     }
     // Without `previous` the service is new or removed.
     if (!same(meshPorts(previous?.endpoint), meshPorts(service.endpoint))) {
-      for (const task of this.store.view.tasksByService(service.id)) {
-        this.markTask(task);
+      for (const [networkId, members] of this.members) {
+        if (members.isIngress) {
+          this.dirty.add(networkId);
+          members.markService(service.id);
+        }
       }
     }
     for (const version of previous === undefined ? [service] : [service, previous]) {

@@ -176,6 +176,15 @@ export function inSlices<Result>(clock: Clock, work: Sliced<Result>, signal?: Ab
   return new Slice(clock).run(work, signal);
 }
 
+/** Does the work without a pause. */
+export function atOnce<Result>(work: Sliced<Result>): Result {
+  let step = work.next();
+  while (step.done !== true) {
+    step = work.next();
+  }
+  return step.value;
+}
+
 /** `Array.filter` for long lists. */
 export function* filtered<T>(items: Iterable<T>, holds: (item: T) => boolean): Sliced<T[]> {
   const found: T[] = [];

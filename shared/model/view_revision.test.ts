@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { atOnce } from '../async/slices.ts';
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from './view.ts';
 import { revisedView, reviseView } from './view_revision.ts';
 
@@ -45,7 +46,7 @@ const anyView = (version: number): fc.Arbitrary<NetworkView> => {
 it('a revision turns one version into exactly the other', () => {
   fc.assert(
     fc.property(anyView(1), anyView(2), (before, after) => {
-      expect(revisedView(before, reviseView(before, after))).toEqual(after);
+      expect(revisedView(before, atOnce(reviseView(before, after)))).toEqual(after);
     }),
   );
 });
@@ -56,7 +57,7 @@ it('a revision has only the endpoint that changed', () => {
   const db = service('s1', 'db', [endpoint('t9', 'serving')]);
   const before = view(1, nodes, [db, service('s2', 'web', [endpoint('t1', 'serving'), ...others])]);
   const after = view(2, nodes, [db, service('s2', 'web', [endpoint('t1', 'draining'), ...others])]);
-  expect(reviseView(before, after)).toEqual({
+  expect(atOnce(reviseView(before, after))).toEqual({
     base: 1,
     view: view(2, [], [service('s2', 'web', [endpoint('t1', 'draining')])]),
     ...{ goneNodes: [], goneServices: [], goneEndpoints: [] },
@@ -65,5 +66,5 @@ it('a revision has only the endpoint that changed', () => {
 
 it('a revision does not apply to another version', () => {
   const [one, two, three] = [1, 2, 3].map((version) => view(version, [], []));
-  expect(one && two && three && revisedView(three, reviseView(one, two))).toBeUndefined();
+  expect(one && two && three && revisedView(three, atOnce(reviseView(one, two)))).toBeUndefined();
 });

@@ -19,17 +19,25 @@ const nodeId = (node: { readonly nodeId: Id }): Id => node.nodeId;
 const serviceId = (service: { readonly serviceId: Id }): Id => service.serviceId;
 const taskId = (endpoint: { readonly taskId: Id }): Id => endpoint.taskId;
 
-/** The revision that turns `before` into `after`, another version of the same view. */
-export function reviseView(before: NetworkView, after: NetworkView): ViewRevision {
-  const nodes = difference(before.nodes, after.nodes, nodeId);
-  const services = difference(before.services, after.services, serviceId);
+/** Objects that are compared in one step. */
+const OBJECTS_AT_ONCE = 256;
+
+/** The revision that turns `before` into `after`, another version of the same view. It may be interrupted at each `yield`. */
+export function* reviseView(before: NetworkView, after: NetworkView): Generator<void, ViewRevision, void> {
+  const nodes = yield* difference(before.nodes, after.nodes, nodeId);
+  const services = yield* difference(before.services, after.services, serviceId);
   const known = new Map(before.services.map((service) => [service.serviceId, service]));
   const goneEndpoints: Id[] = [];
-  const changed = services.changed.map((service) => {
-    const endpoints = difference(known.get(service.serviceId)?.endpoints ?? [], service.endpoints, taskId);
-    goneEndpoints.push(...endpoints.gone);
-    return { ...service, endpoints: endpoints.changed };
-  });
+  const changed: ViewService[] = [];
+  for (const service of services.changed) {
+    const earlier = known.get(service.serviceId)?.endpoints ?? [];
+    const endpoints = yield* difference(earlier, service.endpoints, taskId);
+    for (const id of endpoints.gone) {
+      goneEndpoints.push(id);
+    }
+    changed.push({ ...service, endpoints: endpoints.changed });
+    yield;
+  }
   return {
     base: before.version,
     view: { ...after, nodes: nodes.changed, services: changed },
@@ -66,27 +74,36 @@ export function revisedHeldView(known: NetworkView, revision: ViewRevision): Net
 }
 
 /** Walks both lists side by side, because they are in the order of ids and most of their objects are identical. */
-function difference<T>(
+function* difference<T>(
   before: readonly T[],
   after: readonly T[],
   idOf: (one: T) => Id,
-): { readonly changed: readonly T[]; readonly gone: readonly Id[] } {
+): Generator<void, { readonly changed: readonly T[]; readonly gone: readonly Id[] }, void> {
   const changed: T[] = [];
   const gone: Id[] = [];
-  let at = 0;
-  for (const one of after) {
-    let known = before[at];
-    for (; known !== undefined && known !== one && idOf(known) < idOf(one); known = before[at]) {
+  let [beforeAt, afterAt] = [0, 0];
+  for (let count = 1; beforeAt < before.length || afterAt < after.length; count += 1) {
+    const known = before[beforeAt];
+    const one = after[afterAt];
+    if (known === one) {
+      beforeAt += 1;
+      afterAt += 1;
+    } else if (known !== undefined && (one === undefined || idOf(known) < idOf(one))) {
       gone.push(idOf(known));
-      at += 1;
+      beforeAt += 1;
+    } else if (one !== undefined) {
+      const isKnown = known !== undefined && idOf(known) === idOf(one);
+      if (!isKnown || !same(known, one)) {
+        changed.push(one);
+      }
+      beforeAt += Number(isKnown);
+      afterAt += 1;
     }
-    const isKnown = known !== undefined && (known === one || idOf(known) === idOf(one));
-    if (!isKnown || !same(known, one)) {
-      changed.push(one);
+    if (count % OBJECTS_AT_ONCE === 0) {
+      yield;
     }
-    at += Number(isKnown);
   }
-  return { changed, gone: gone.concat(before.slice(at).map(idOf)) };
+  return { changed, gone };
 }
 
 /** In the order of ids, as views have them. */

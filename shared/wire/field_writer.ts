@@ -1,4 +1,5 @@
 // Writes Protocol Buffers fields straight into a buffer. It knows no schema.
+import type { Sliced } from '../async/slices.ts';
 
 const FIRST_BYTES = 1_024;
 /** A tag and a varint of 64 bits. */
@@ -26,19 +27,35 @@ interface Range {
 const INT64: Range = { least: -(2n ** 63n), most: 2n ** 63n - 1n };
 const UINT64: Range = { least: 0n, most: 2n ** 64n - 1n };
 
-/** One for each depth of nested calls of `written`. */
+type Parts = readonly [Buffer, ...Uint8Array[]];
+
+/** As many as were in use at one time. */
 const spare: FieldWriter[] = [];
 
 /** The bytes of one message. `write` must not keep the writer. */
 export function written(write: (writer: FieldWriter) => void): Buffer {
-  const parts = writtenParts(write);
-  return parts.length === 1 ? parts[0] : Buffer.concat(parts);
+  return joined(writtenParts(write));
+}
+
+/** As `written`, for a message that takes long to write. */
+export function* writtenInSlices(write: (writer: FieldWriter) => Sliced<void>): Sliced<Buffer> {
+  const writer = spare.pop() ?? new FieldWriter();
+  yield* write(writer);
+  return joined(release(writer));
 }
 
 /** As `written`, but large fields of bytes are not copied. They are among the parts themselves. */
-export function writtenParts(write: (writer: FieldWriter) => void): readonly [Buffer, ...Uint8Array[]] {
+export function writtenParts(write: (writer: FieldWriter) => void): Parts {
   const writer = spare.pop() ?? new FieldWriter();
   write(writer);
+  return release(writer);
+}
+
+function joined(parts: Parts): Buffer {
+  return parts.length === 1 ? parts[0] : Buffer.concat(parts);
+}
+
+function release(writer: FieldWriter): Parts {
   const parts = writer.take();
   if (writer.capacity <= MAX_KEPT_BYTES) {
     spare.push(writer);
@@ -154,7 +171,7 @@ export class FieldWriter {
   }
 
   /** A copy of the buffer, cut apart where large bytes belong. It empties the writer. */
-  take(): readonly [Buffer, ...Uint8Array[]] {
+  take(): Parts {
     const copy = Buffer.allocUnsafe(this.at);
     this.buffer.copy(copy, 0, 0, this.at);
     this.at = 0;

@@ -1,8 +1,9 @@
 // Codec of endpoint views: what a node is told of a network it takes part in.
 import { createHash } from 'node:crypto';
+import { type Sliced, visited } from '../async/slices.ts';
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from '../model/view.ts';
 import { decodePort, encodePort, endpointMode } from './endpoint.ts';
-import { type FieldWriter, written } from './field_writer.ts';
+import { type FieldWriter, written, writtenInSlices } from './field_writer.ts';
 import { enumCodec, integer, nonEmpty } from './fields.ts';
 import type { EndpointState__Output } from './generated/skein/v1/EndpointState.ts';
 import type { NetworkView__Output } from './generated/skein/v1/NetworkView.ts';
@@ -27,6 +28,8 @@ const ENDPOINT: Record<Exclude<keyof ViewEndpoint, 'ports'>, number> = {
   aliases: 7,
 };
 const STATE_NUMBERS: Record<EndpointState, number> = { starting: 1, serving: 2, draining: 3 };
+/** Takes under a millisecond. */
+const HASHED_AT_ONCE_BYTES = 256 * 1024;
 
 const endpointState = enumCodec<EndpointState__Output, EndpointState>()({
   ENDPOINT_STATE_UNSPECIFIED: undefined,
@@ -144,38 +147,43 @@ const known = new WeakMap<NetworkView, Buffer>();
 const digests = new WeakMap<NetworkView, string>();
 
 /** Encodes a view once, although many nodes get it. */
-export function networkViewToBytes(view: NetworkView): Buffer {
-  const bytes = known.get(view) ?? written((writer) => writeView(writer, view));
+export function* networkViewToBytes(view: NetworkView): Sliced<Buffer> {
+  const bytes = known.get(view) ?? (yield* writtenInSlices((writer) => writeView(writer, view)));
   known.set(view, bytes);
   return bytes;
 }
 
 /** The same for two views of a network that differ only in their versions. */
-export function networkViewDigest(view: NetworkView): string {
-  const digest = digests.get(view) ?? createHash('sha256').update(contentOf(view)).digest('hex');
+export function* networkViewDigest(view: NetworkView): Sliced<string> {
+  const digest = digests.get(view) ?? (yield* hashContent(view));
   digests.set(view, digest);
   return digest;
 }
 
-/** The bytes after the id and the version. A second encoding without them would take too long for a large view. */
-function contentOf(view: NetworkView): Buffer {
+/** Hashes the bytes after the id and the version. A second encoding without them would take too long for a large view. */
+function* hashContent(view: NetworkView): Sliced<string> {
   const head = written((writer) => {
     writer.text(VIEW.networkId, view.networkId);
     writer.unsigned(VIEW.version, view.version);
   });
-  return networkViewToBytes(view).subarray(head.length);
+  const bytes = yield* networkViewToBytes(view);
+  const hash = createHash('sha256');
+  for (let at = head.length; at < bytes.length; at += HASHED_AT_ONCE_BYTES) {
+    hash.update(bytes.subarray(at, at + HASHED_AT_ONCE_BYTES));
+    yield;
+  }
+  return hash.digest('hex');
 }
 
 /** Endpoints are written by hand, because a view may have thousands. */
-function writeView(writer: FieldWriter, view: NetworkView): void {
+function* writeView(writer: FieldWriter, view: NetworkView): Sliced<void> {
   writer.fields(codec.encode(encodeView(view)));
   for (const service of view.services) {
     const start = writer.open(VIEW.services);
     writer.fields(serviceCodec.encode(encodeService(service)));
-    for (const endpoint of service.endpoints) {
-      writeEndpoint(writer, endpoint);
-    }
+    yield* visited(service.endpoints, (endpoint) => writeEndpoint(writer, endpoint));
     writer.close(start);
+    yield;
   }
 }
 

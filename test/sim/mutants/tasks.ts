@@ -112,7 +112,11 @@ export const TASK_MUTANTS: readonly Mutant[] = [
     seed: 1,
     breakIt: () =>
       patch(Views.prototype, 'recognise', () => {
-        return function recognise(this: Views, { networkId }: HeldView): NetworkView | undefined {
+        return function* recognise(
+          this: Views,
+          { networkId }: HeldView,
+        ): Generator<void, NetworkView | undefined> {
+          yield;
           const [nodeId = ''] = this.recipients(networkId);
           return this.viewFor(nodeId, networkId);
         } as Method;
