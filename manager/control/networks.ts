@@ -147,7 +147,7 @@ function checkUnused(view: ReadView, network: Network): void {
   if (service !== undefined) {
     throw inUse(`network ${name} is in use by service ${service.spec.name}`);
   }
-  const task = view.tasksByNetwork(network.id).find((one) => goesOn(view, one));
+  const [task] = view.tasksByNetwork(network.id, goesOn(view));
   if (task !== undefined) {
     throw inUse(`network ${name} is in use by task ${describe(view, task)}`);
   }
@@ -157,13 +157,19 @@ function checkUnused(view: ReadView, network: Network): void {
  * False for a task that is ending, or whose service was just removed. `stack rm` removes the networks right after the
  * services, before the orchestrator has stopped the tasks. Their nodes keep the network until the last task has ended.
  */
-function goesOn(view: ReadView, task: Task): boolean {
+function goesOn(view: ReadView): (task: Task) => boolean {
   const running = taskStateRank('running');
-  return (
-    taskStateRank(task.desiredState) <= running &&
-    taskStateRank(task.status.state) <= running &&
-    (task.work === 'address-claim' || view.get('service', task.serviceId) !== undefined)
-  );
+  const hasService = new Map<string, boolean>();
+  return ({ work, serviceId, desiredState, status }) => {
+    if (!hasService.has(serviceId)) {
+      hasService.set(serviceId, view.get('service', serviceId) !== undefined);
+    }
+    return (
+      (work === 'address-claim' || hasService.get(serviceId) === true) &&
+      taskStateRank(desiredState) <= running &&
+      taskStateRank(status.state) <= running
+    );
+  };
 }
 
 /** No command shows the tasks of plain containers, so the text names the container. */

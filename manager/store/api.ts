@@ -33,8 +33,11 @@ export interface ReadView {
   tasksByNode(nodeId: Id): readonly Task[];
   /** @param slot its number, or the node for a service with a task on each node (`slotOf`) */
   tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[];
-  /** Tasks with a network attachment to this network, in any state. */
-  tasksByNetwork(networkId: Id): readonly Task[];
+  /**
+   * Tasks with a network attachment to this network, in any state.
+   * @param holds filters them. If few pass, a transaction then need not compare all with the uncommitted writes.
+   */
+  tasksByNetwork(networkId: Id, holds?: (task: Task) => boolean): readonly Task[];
   tasksBySecret(secretId: Id): readonly Task[];
   tasksByConfig(configId: Id): readonly Task[];
   servicesByNetwork(networkId: Id): readonly Service[];

@@ -161,6 +161,9 @@ function expectEqual(view: ReadView, model: Model): void {
     expect(bare(view.tasksByNetwork(k))).toEqual(
       bare(tasks.filter((t) => t.networks.some((n) => n.networkId === k))),
     );
+    expect(view.tasksByNetwork(k, (t) => t.nodeId === k)).toEqual(
+      view.tasksByNetwork(k).filter((t) => t.nodeId === k),
+    );
     expect(bare(view.tasksBySecret(k))).toEqual(
       bare(tasks.filter((t) => containerSpecOf(t).secrets.some((s) => s.secretId === k))),
     );

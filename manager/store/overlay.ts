@@ -120,12 +120,18 @@ export class Overlay implements Source {
     );
   }
 
-  lookup<T extends TableName>(table: T, index: IdIndexName, key: string): readonly Tables[T][] {
-    return this.select(
+  lookup<T extends TableName>(
+    table: T,
+    index: IdIndexName,
+    key: string,
+    holds?: (object: Tables[T]) => boolean,
+  ): readonly Tables[T][] {
+    const found = this.select(
       table,
-      this.parent.lookup(table, index, key),
+      this.parent.lookup(table, index, key, holds),
       () => this.indexOf(table, index, (object) => keysOf(table, index, object)).get(key) ?? [],
     );
+    return holds === undefined ? found : found.filter(holds);
   }
 
   inSlot(serviceId: Id, slot: number | Id): readonly Task[] {

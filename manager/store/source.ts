@@ -10,6 +10,11 @@ export interface Source {
   count(table: TableName): number;
   taskCounts(serviceId: Id): TaskCounts;
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][];
-  lookup<T extends TableName>(table: T, index: IdIndexName, key: string): readonly Tables[T][];
+  lookup<T extends TableName>(
+    table: T,
+    index: IdIndexName,
+    key: string,
+    holds?: (object: Tables[T]) => boolean,
+  ): readonly Tables[T][];
   inSlot(serviceId: Id, slot: number | Id): readonly Tables['task'][];
 }

@@ -64,9 +64,15 @@ export class State implements Source {
     return rows.withPrefix(prefix);
   }
 
-  lookup<T extends TableName>(table: T, index: IdIndexName, key: string): readonly Tables[T][] {
+  lookup<T extends TableName>(
+    table: T,
+    index: IdIndexName,
+    key: string,
+    holds?: (object: Tables[T]) => boolean,
+  ): readonly Tables[T][] {
     const rows: Table<T> = this.tables[table];
-    return rows.lookup(index, key);
+    const found = rows.lookup(index, key);
+    return holds === undefined ? found : found.filter(holds);
   }
 
   inSlot(serviceId: Id, slot: number | Id): readonly Task[] {

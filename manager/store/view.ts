@@ -68,8 +68,8 @@ export class View implements ReadView {
     return this.source.inSlot(serviceId, slot);
   }
 
-  tasksByNetwork(networkId: Id): readonly Task[] {
-    return this.source.lookup('task', 'network', networkId);
+  tasksByNetwork(networkId: Id, holds?: (task: Task) => boolean): readonly Task[] {
+    return this.source.lookup('task', 'network', networkId, holds);
   }
 
   tasksBySecret(secretId: Id): readonly Task[] {
