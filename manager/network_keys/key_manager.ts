@@ -1,8 +1,10 @@
 // Makes and rotates the keys of encrypted networks. Runs on the leader. The keys are in the cluster object, and
 // each node object has the newest key of that node. No log line contains a key.
+import { inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { isEncrypted, type Network } from '../../shared/model/network.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
@@ -64,13 +66,17 @@ export class KeyManager implements Startable {
     const { store, clock, random, log } = this.dependencies;
     this.changed = false;
     this.timer?.cancel();
-    const decision = decide(store.view, store.now());
+    const now = store.now();
+    const isDue = decide(store.view, [], now).action === 'rotate';
+    // A node that gets its first task after this also gets the next key with its first view.
+    const nodeIds = isDue ? await inSlices(clock, nodesWithKeys(store)) : [];
+    const decision = decide(store.view, nodeIds, now);
     if (decision.action === 'create' || decision.action === 'rotate') {
       const epoch = await store.update((tx) => {
         const cluster = clusterOf(tx);
         // Decide again on the newest state, because another leader may have been first.
-        const again = decide(tx, tx.now);
-        if (cluster === undefined || (again.action !== 'create' && again.action !== 'rotate')) {
+        const again = decide(tx, nodeIds, tx.now);
+        if (cluster === undefined || again.action !== decision.action) {
           return undefined;
         }
         const networkKeys =
@@ -97,33 +103,40 @@ export class KeyManager implements Startable {
   }
 }
 
-function decide(view: ReadView, now: number): KeyDecision {
+function decide(view: ReadView, nodeIds: readonly Id[], now: number): KeyDecision {
   const cluster = clusterOf(view);
   if (cluster === undefined) {
     return { action: 'wait', dueAt: Number.POSITIVE_INFINITY };
   }
-  const encrypted = [...view.all('network')].filter(({ spec }) => isEncrypted(spec.driverOptions));
-  const holders = () => holdersOf(view, encrypted);
-  return decideKeys(cluster.networkKeys, encrypted.length > 0, holders, now);
+  const holders = () => holdersOf(view, nodeIds);
+  return decideKeys(cluster.networkKeys, encryptedNetworks(view).length > 0, holders, now);
 }
 
-/**
- * Nodes with a live task on one of the networks, or all nodes for the ingress network. Leaves out nodes that are
- * down or cannot encrypt.
- */
-function holdersOf(view: ReadView, networks: readonly Network[]): readonly KeyHolder[] {
-  const nodeIds = new Set<string>();
-  for (const { id, spec } of networks) {
+function encryptedNetworks(view: ReadView): readonly Network[] {
+  return [...view.all('network')].filter(({ spec }) => isEncrypted(spec.driverOptions));
+}
+
+/** Nodes with a live task on an encrypted network, or all nodes for the ingress network. */
+function* nodesWithKeys(store: Store): Sliced<readonly Id[]> {
+  const nodeIds = new Set<Id>();
+  for (const { id, spec } of encryptedNetworks(store.view)) {
+    const { view } = store;
     for (const node of spec.ingress ? view.all('node') : []) {
       nodeIds.add(node.id);
     }
-    for (const task of view.tasksByNetwork(id)) {
-      if (task.nodeId !== '' && !isTerminal(task.status.state)) {
-        nodeIds.add(task.nodeId);
+    yield* visited(view.tasksByNetwork(id), ({ nodeId, status }) => {
+      if (nodeId !== '' && !isTerminal(status.state)) {
+        nodeIds.add(nodeId);
       }
-    }
+    });
+    yield;
   }
-  return [...nodeIds].sort().flatMap((nodeId) => {
+  return [...nodeIds].sort();
+}
+
+/** Leaves out nodes that are down or cannot encrypt. */
+function holdersOf(view: ReadView, nodeIds: readonly Id[]): readonly KeyHolder[] {
+  return nodeIds.flatMap((nodeId) => {
     const node = view.get('node', nodeId);
     return node?.encryption === undefined || node.status.state === 'down'
       ? []
