@@ -68,3 +68,13 @@ it('a revision does not apply to another version', () => {
   const [one, two, three] = [1, 2, 3].map((version) => view(version, [], []));
   expect(one && two && three && revisedView(three, atOnce(reviseView(one, two)))).toBeUndefined();
 });
+
+it('the comparison of thousands of endpoints can be interrupted', () => {
+  const endpoints = Array.from({ length: 3_000 }, (_, at) => endpoint(`t${1_000 + at}`, 'serving'));
+  const [many, none] = [
+    view(1, [], [service('s1', 'web', endpoints)]),
+    view(2, [], [service('s1', 'web', [])]),
+  ];
+  expect([...reviseView(many, none)].length).toBeGreaterThan(10);
+  expect([...reviseView(none, many)].length).toBeGreaterThan(10);
+});
