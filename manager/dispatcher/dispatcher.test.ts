@@ -38,6 +38,26 @@ describe('a session', () => {
     expect(agent.transcript()).toEqual(['full: +task t2, +task t1, +view net']);
   });
 
+  it('sends a changed secret of many tasks only to their nodes', async () => {
+    const { connect, write, clock } = await setUpCluster(2);
+    await write((tx) => {
+      tx.create('secret', secret({ id: 's1' }));
+      for (const id of ['t1', 't2', 't3']) {
+        tx.create('task', placed(id, 'n1', { spec: withSecret('s1') }));
+      }
+    });
+    const agents = [await connect('n1'), await connect('n2')];
+    const news = () => agents.map((agent) => agent.transcript());
+    news();
+    await write((tx) => {
+      for (const one of tx.all('secret')) {
+        tx.update('secret', { ...one, spec: { ...one.spec, labels: { a: 'b' } } });
+      }
+    });
+    await clock.advance(50);
+    expect(news()).toEqual([['increment: +secret s1'], []]);
+  });
+
   it('sends whole views to an agent that does not support revisions', async () => {
     const { dispatcher, write, clock } = await setUpCluster(1);
     await write((tx) => tx.create('task', placed('t1', 'n1')));

@@ -6,7 +6,7 @@ import type { Logger } from '../../shared/log.ts';
 import { type Cluster, isRevoked } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { isTerminal, TASK_STATES } from '../../shared/model/task.ts';
+import { isTerminal, TASK_STATES, type Task } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
 import { inSlices, Slice, type Sliced, visited } from '../../shared/async/slices.ts';
@@ -191,14 +191,14 @@ export class Distribution {
         return;
       }
       case 'secret':
-        for (const task of this.store.view.tasksBySecret(change.object.id)) {
-          this.mark(task.nodeId, (marks) => marks.secrets.add(change.object.id));
-        }
+        this.markNodesOf(this.store.view.tasksBySecret(change.object.id), (marks) =>
+          marks.secrets.add(change.object.id),
+        );
         return;
       case 'config':
-        for (const task of this.store.view.tasksByConfig(change.object.id)) {
-          this.mark(task.nodeId, (marks) => marks.configs.add(change.object.id));
-        }
+        this.markNodesOf(this.store.view.tasksByConfig(change.object.id), (marks) =>
+          marks.configs.add(change.object.id),
+        );
         return;
       case 'node':
         this.followNode(change);
@@ -263,6 +263,14 @@ export class Distribution {
     if (session !== undefined) {
       set(session.marks);
       this.sender.add(session, mayWait);
+    }
+  }
+
+  /** Marks all nodes if that is less work. A node gets only the marked files that its tasks need. */
+  private markNodesOf(tasks: readonly Task[], set: (marks: Marks) => void): void {
+    const areMany = tasks.length > this.sessions.size;
+    for (const { nodeId } of areMany ? this.sessions.values() : tasks) {
+      this.mark(nodeId, set);
     }
   }
 

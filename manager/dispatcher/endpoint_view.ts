@@ -147,25 +147,12 @@ function withoutTakenIps(
   present: readonly ViewService[],
   members: NetworkMembers,
 ): readonly ViewService[] {
-  const free = new Set(remainders.flatMap(({ virtualIps }) => virtualIps));
-  if (free.size === 0) {
+  if (remainders.length === 0) {
     return remainders;
   }
-  const take = (addresses: readonly string[]): void => {
-    for (const address of addresses) {
-      free.delete(address);
-    }
-  };
-  for (const { virtualIps } of present) {
-    take(virtualIps);
-  }
-  const ofContainers = members.containers.map(({ endpoint }) => endpoint);
-  for (const endpoints of [...members.endpointsByService.values(), ofContainers]) {
-    for (const { addresses } of endpoints) {
-      take(addresses);
-    }
-  }
-  return remainders.map((one) => ({ ...one, virtualIps: one.virtualIps.filter((ip) => free.has(ip)) }));
+  const taken = new Set(present.flatMap(({ virtualIps }) => virtualIps));
+  const isFree = (address: string) => !taken.has(address) && !members.uses(address);
+  return remainders.map((one) => ({ ...one, virtualIps: one.virtualIps.filter(isFree) }));
 }
 
 function virtualIpsOn(

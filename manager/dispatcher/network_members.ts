@@ -8,7 +8,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { ViewEndpoint } from '../../shared/model/view.ts';
 import type { ReadView } from '../store/api.ts';
 import type { PlainContainer } from './container_endpoints.ts';
-import { endpointOf, isPlaced } from './task_endpoint.ts';
+import { endpointOf, isPlaced, withoutLength } from './task_endpoint.ts';
 
 /** Sorting so many into their lists takes about a slice. */
 const EDITS_AT_ONCE = 1_000;
@@ -25,6 +25,7 @@ export class NetworkMembers {
   private isNew = true;
   private readonly placed = new Map<Id, Task>();
   private readonly countByNode = new Map<Id, number>();
+  private readonly countByAddress = new Map<string, number>();
   private readonly claims = new Map<Id, PlainContainer>();
   private readonly byService = new Map<Id, readonly ViewEndpoint[]>();
   private readonly edits = new Map<Id, Edits>();
@@ -51,6 +52,11 @@ export class NetworkMembers {
   /** The plain containers that have an endpoint. */
   get containers(): readonly PlainContainer[] {
     return [...this.claims.values()];
+  }
+
+  /** True when a placed task has the address. */
+  uses(address: string): boolean {
+    return this.countByAddress.has(address);
   }
 
   mark(taskId: Id): void {
@@ -112,24 +118,22 @@ export class NetworkMembers {
     const before = this.placed.get(taskId);
     if (before !== undefined) {
       this.placed.delete(taskId);
-      this.count(before.nodeId, -1);
+      this.count(before, -1);
       this.put(before, undefined);
     }
     const task = view.get('task', taskId);
     const isOn = task?.networks.some(({ networkId }) => networkId === this.network.id);
     if (task !== undefined && isOn && isPlaced(task)) {
       this.placed.set(taskId, task);
-      this.count(task.nodeId, 1);
+      this.count(task, 1);
       this.put(task, endpointOf(view, this.network, task));
     }
   }
 
-  private count(nodeId: Id, step: number): void {
-    const count = (this.countByNode.get(nodeId) ?? 0) + step;
-    if (count > 0) {
-      this.countByNode.set(nodeId, count);
-    } else {
-      this.countByNode.delete(nodeId);
+  private count({ nodeId, networks }: Task, step: number): void {
+    addTo(this.countByNode, nodeId, step);
+    for (const address of networks.find(({ networkId }) => networkId === this.network.id)?.addresses ?? []) {
+      addTo(this.countByAddress, withoutLength(address), step);
     }
   }
 
@@ -142,6 +146,15 @@ export class NetworkMembers {
     } else {
       this.claims.set(task.id, { task, endpoint });
     }
+  }
+}
+
+function addTo(counts: Map<string, number>, key: string, step: number): void {
+  const count = (counts.get(key) ?? 0) + step;
+  if (count > 0) {
+    counts.set(key, count);
+  } else {
+    counts.delete(key);
   }
 }
 
