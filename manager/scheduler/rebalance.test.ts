@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../shared/random.ts';
 import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
-import { finished } from '../../test/support/sliced.ts';
+import { atOnce } from '../../shared/async/slices.ts';
 import { NodeResources } from './node_resources.ts';
 import { planRebalance } from './rebalance.ts';
 
@@ -20,9 +20,7 @@ function crowded(maxReplicas: number) {
   const web = service({ id: 'web', spec: serviceSpec({ name: 'web', task: spec }) });
   const loads = () => [...resources.nodes()].map((entry) => `${entry.load}/${entry.serviceLoad('web')}`);
   const loadsInPauses: string[] = [];
-  const moves = finished(planRebalance(web, tasks, resources, 0), () =>
-    loadsInPauses.push(loads().join(' ')),
-  );
+  const moves = atOnce(planRebalance(web, tasks, resources, 0), () => loadsInPauses.push(loads().join(' ')));
   const targets = typeof moves === 'string' ? moves : moves.map(({ toNodeId }) => toNodeId).sort();
   return { targets, loadsInPauses };
 }

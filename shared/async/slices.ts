@@ -176,10 +176,14 @@ export function inSlices<Result>(clock: Clock, work: Sliced<Result>, signal?: Ab
   return new Slice(clock).run(work, signal);
 }
 
-/** Does the work without a pause. */
-export function atOnce<Result>(work: Sliced<Result>): Result {
+/**
+ * Does the work without a pause.
+ * @param between called wherever the work may be interrupted
+ */
+export function atOnce<Result>(work: Sliced<Result>, between?: () => void): Result {
   let step = work.next();
   while (step.done !== true) {
+    between?.();
     step = work.next();
   }
   return step.value;

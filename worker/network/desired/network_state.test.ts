@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NetworkView } from '../../../shared/model/view.ts';
-import { finished } from '../../../test/support/sliced.ts';
+import { atOnce } from '../../../shared/async/slices.ts';
 import { desiredIpvs } from '../balance/ipvs_table.ts';
 import { nftBalanceRules } from '../table/nft_balance.ts';
 import { type TestTask, serviceOf, viewOf } from '../test/views.ts';
@@ -11,8 +11,7 @@ import type { DesiredNetwork, NetworkInput } from './network_state.ts';
 import { NetworkStateCache } from './state_cache.ts';
 
 /** Computed from nothing. */
-const desiredOf = (from: NetworkInput): DesiredNetwork =>
-  finished(new NetworkStateCache().next(from)).desired;
+const desiredOf = (from: NetworkInput): DesiredNetwork => atOnce(new NetworkStateCache().next(from)).desired;
 
 const hosts = [1, 2, 300].map((index, position) => ({
   ...{ name: `h${position + 1}`, index, address: `192.0.2.${position + 1}` },
@@ -188,19 +187,19 @@ describe('the difference', () => {
   ])('%s', (_, now, expected) => {
     const after = desiredOf(input(viewOf(hosts, 'net1', '10.5.0.0/24', [serviceOf('web', '10.5.0.2', now)])));
     expect(
-      finished(diff(before, after.state)).map(({ action, object }) => `${action} ${describeObject(object)}`),
+      atOnce(diff(before, after.state)).map(({ action, object }) => `${action} ${describeObject(object)}`),
     ).toEqual(expected);
   });
 
   it('another MTU: links are resized, and everything on them stays', () => {
     const after = desiredOf(input(view, { mtu: 1350 })).state;
-    const changes = finished(diff(before, after)).map(({ action, object }) => `${action} ${keyOf(object)}`);
+    const changes = atOnce(diff(before, after)).map(({ action, object }) => `${action} ${keyOf(object)}`);
     expect(changes).toEqual(['resize link vxlan0', 'resize link t-taska0000001']);
   });
 
   it('an MTU too small for IPv6: links are made again, with everything on them', () => {
     const after = desiredOf(input(view, { mtu: 1250 })).state;
-    const changes = finished(diff(before, after)).map(({ action, object }) => `${action} ${keyOf(object)}`);
+    const changes = atOnce(diff(before, after)).map(({ action, object }) => `${action} ${keyOf(object)}`);
     expect(changes.slice(0, 4)).toEqual([
       'remove link vxlan0',
       'remove link t-taska0000001',
@@ -237,7 +236,7 @@ describe('the difference', () => {
     fc.assert(
       fc.property(state, state, (from, to) => {
         const kernel = new Map<string, KernelObject>(from);
-        for (const { action, object: item } of finished(diff(from, to))) {
+        for (const { action, object: item } of atOnce(diff(from, to))) {
           if (action !== 'remove') {
             expect(kernel.has(keyOf(item)) || action === 'put').toBe(true);
             kernel.set(keyOf(item), item);

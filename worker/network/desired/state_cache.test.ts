@@ -4,15 +4,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PortConfig } from '../../../shared/model/endpoint.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
-import { finished } from '../../../test/support/sliced.ts';
+import { atOnce } from '../../../shared/async/slices.ts';
 import { type TestTask, serviceOf, viewOf } from '../test/views.ts';
 import { type KernelObject, appliedTo, describeObject } from './kernel_state.ts';
 import type { DesiredNetwork, LocalAttachment, NetworkInput } from './network_state.ts';
 import { NetworkStateCache, changesOf } from './state_cache.ts';
 
 /** Computed from nothing. */
-const desiredOf = (from: NetworkInput): DesiredNetwork =>
-  finished(new NetworkStateCache().next(from)).desired;
+const desiredOf = (from: NetworkInput): DesiredNetwork => atOnce(new NetworkStateCache().next(from)).desired;
 
 const hosts = [1, 2, 3].map((index) => ({ name: `h${index}`, index, address: `192.0.2.${index}` }));
 
@@ -85,10 +84,10 @@ describe('step by step', () => {
           );
           const view = viewOf(one.hosts, 'net1', '10.5.0.0/24', services, { ingress: one.ingress });
           const wanted = desiredOf(input(view, one.locals));
-          const step = finished(memory.next(input(view, one.locals)));
+          const step = atOnce(memory.next(input(view, one.locals)));
           expect(lines(step.desired.state)).toEqual(lines(wanted.state));
           expect(step.desired.balance).toEqual(wanted.balance);
-          kernel = appliedTo(kernel, finished(changesOf(kernel, step, number > 0)));
+          kernel = appliedTo(kernel, atOnce(changesOf(kernel, step, number > 0)));
           expect(lines(kernel)).toEqual(lines(wanted.state));
           const now = new Set(
             [...wanted.balance.vips, ...wanted.balance.ports].flatMap(({ backends }) =>
@@ -112,8 +111,8 @@ describe('step by step', () => {
         serviceOf('one', '10.5.0.2', [{ id: 'a', host: 2, address: '10.5.0.11' }]),
         serviceOf('two', '10.5.0.3', [{ id: 'b', host: 3, address: `10.5.0.${last}` }]),
       ]);
-    const [before] = finished(memory.next(input(of(20), []))).desired.balance.vips;
-    const step = finished(memory.next(input(of(21), [])));
+    const [before] = atOnce(memory.next(input(of(20), []))).desired.balance.vips;
+    const step = atOnce(memory.next(input(of(21), [])));
     expect(step.desired.balance.vips[0]).toBe(before);
     expect([...(step.touched ?? [])]).toEqual([
       'address 10.5.0.3/32 lo',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../shared/log.ts';
-import { finished } from '../../../test/support/sliced.ts';
+import { atOnce } from '../../../shared/async/slices.ts';
 import { createNamespace, openNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { addVeth, addVxlan } from '../../kernel/rtnetlink.ts';
 import { taskLinkName } from '../desired/addressing.ts';
@@ -48,8 +48,8 @@ describe.runIf(process.getuid?.() === 0)('tasks that come and go between slices'
         ]);
       },
     });
-    finished(applied.open(path));
-    finished(applied.follow(step(1)));
+    atOnce(applied.open(path));
+    atOnce(applied.follow(step(1)));
   });
 
   afterAll(() => {
@@ -100,23 +100,23 @@ describe.runIf(process.getuid?.() === 0)('tasks that come and go between slices'
   ])('keep their routes while %s', (_, prepare) => {
     const before = made;
     prepare();
-    finished(applied.follow(step(hosts.length)), churn);
+    atOnce(applied.follow(step(hosts.length)), churn);
     expect(made - before).toBeGreaterThan(2);
     expectOwnRoutes();
   });
 
   it('are no drift', () => {
     const before = made;
-    expect(finished(applied.compare(step(hosts.length)), churn).changes).toEqual([]);
+    expect(atOnce(applied.compare(step(hosts.length)), churn).changes).toEqual([]);
     expect(made - before).toBeGreaterThan(2);
-    expect(finished(applied.compare(step(hosts.length))).changes).toEqual([]);
+    expect(atOnce(applied.compare(step(hosts.length))).changes).toEqual([]);
   });
 
   it('keep an address whose old route waits for its removal', () => {
     const remote = Array.from({ length: 100 }, (_, at) => `10.5.2.${at + 1}`);
-    finished(applied.follow(step(hosts.length, remote)));
+    atOnce(applied.follow(step(hosts.length, remote)));
     const free = remote.slice(-1);
-    finished(applied.follow(step(hosts.length)), () => free.splice(0).map(add));
+    atOnce(applied.follow(step(hosts.length)), () => free.splice(0).map(add));
     expect(free).toEqual([]);
     expectOwnRoutes();
   });

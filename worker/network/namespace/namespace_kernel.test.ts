@@ -5,7 +5,7 @@ import { closeSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { finished } from '../../../test/support/sliced.ts';
+import { atOnce } from '../../../shared/async/slices.ts';
 import { createNamespace, openNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { addVeth } from '../../kernel/rtnetlink.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
@@ -31,7 +31,7 @@ describe.runIf(root)('a namespace and its links', () => {
     // As on every network without IPv6: else the kernel gives addresses.
     writeSysctls(path, { 'net/ipv6/conf/default/disable_ipv6': '1' });
     kernel = new NamespaceKernel(path);
-    finished(kernel.read());
+    atOnce(kernel.read());
   });
 
   afterAll(() => {
@@ -63,11 +63,11 @@ describe.runIf(root)('a namespace and its links', () => {
     ip(path, 'link', 'set', 't-one', 'mtu', '1400');
     expect(kernel.wasTouched()).toBe(true);
     ip(path, 'link', 'set', 't-one', 'mtu', '1450');
-    finished(kernel.read());
+    atOnce(kernel.read());
     expect(kernel.wasTouched()).toBe(false);
     ip(path, 'link', 'set', 't-one', 'down');
     expect(kernel.wasTouched()).toBe(true);
-    finished(kernel.read());
+    atOnce(kernel.read());
   });
 
   it("does not count the expected end of a task's link as a change", async () => {
@@ -97,13 +97,13 @@ describe.runIf(root)('a namespace and its links', () => {
     expect(ip(path, 'neighbour', 'show')).toContain('10.9.0.2 dev t-good');
     expect(kernel.wasTouched()).toBe(true);
     ip(path, 'link', 'delete', 't-good');
-    finished(kernel.read());
+    atOnce(kernel.read());
   });
 
   it('counts an added or removed link as a change', () => {
     ip(path, 'link', 'add', 'odd', 'type', 'veth');
     expect(kernel.wasTouched()).toBe(true);
-    finished(kernel.read());
+    atOnce(kernel.read());
     ip(path, 'link', 'delete', 'odd');
     expect(kernel.wasTouched()).toBe(true);
   });
