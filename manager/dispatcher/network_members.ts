@@ -1,6 +1,7 @@
 // The tasks that are placed on one network, with their endpoints by service. It reads only the tasks that it is told of, so
 // a change costs the same among ten thousand replicas as among ten. views.ts knows which changes concern a task.
 import { atOnce, type Sliced, visited } from '../../shared/async/slices.ts';
+import { adjust } from '../../shared/model/counts.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network } from '../../shared/model/network.ts';
 import { same } from '../../shared/model/same.ts';
@@ -22,6 +23,7 @@ export class NetworkMembers {
   private readonly stale = new Set<Id>();
   /** Services whose tasks must all be read. */
   private readonly staleServices = new Set<Id>();
+  /** True until all tasks of the network have been marked once. */
   private isNew = true;
   private readonly placed = new Map<Id, Task>();
   private readonly countByNode = new Map<Id, number>();
@@ -131,9 +133,9 @@ export class NetworkMembers {
   }
 
   private count({ nodeId, networks }: Task, step: number): void {
-    addTo(this.countByNode, nodeId, step);
+    adjust(this.countByNode, nodeId, step);
     for (const address of networks.find(({ networkId }) => networkId === this.network.id)?.addresses ?? []) {
-      addTo(this.countByAddress, withoutLength(address), step);
+      adjust(this.countByAddress, withoutLength(address), step);
     }
   }
 
@@ -146,15 +148,6 @@ export class NetworkMembers {
     } else {
       this.claims.set(task.id, { task, endpoint });
     }
-  }
-}
-
-function addTo(counts: Map<string, number>, key: string, step: number): void {
-  const count = (counts.get(key) ?? 0) + step;
-  if (count > 0) {
-    counts.set(key, count);
-  } else {
-    counts.delete(key);
   }
 }
 

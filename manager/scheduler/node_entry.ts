@@ -1,6 +1,7 @@
 // Records the bookings and recent failures of one node. A booking is made when a placement is planned, and corrected from
 // the store later.
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { adjust } from '../../shared/model/counts.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import {
@@ -13,7 +14,7 @@ import type { ResourceSet } from '../../shared/model/resources.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { type Demand, hostPortsOf } from './group.ts';
-import { adjust, type ServiceLoads } from './service_loads.ts';
+import type { ServiceLoads } from './service_loads.ts';
 
 /** Failures older than this do not count, ms (Swarm's value). */
 export const FAILURE_MEMORY_MS = 5 * 60_000;

@@ -1,5 +1,6 @@
 // Counts the wanted tasks of each service on each node. A plan asks all nodes about one service, so the counts are kept by
 // service. A table in each node would cost a plan thousands of reads from cold memory.
+import { adjust } from '../../shared/model/counts.ts';
 import type { Id } from '../../shared/model/meta.ts';
 
 export class ServiceLoads {
@@ -17,15 +18,5 @@ export class ServiceLoads {
     } else {
       this.byService.set(serviceId, byNode);
     }
-  }
-}
-
-/** A count of 0 is not kept. */
-export function adjust<Key>(counts: Map<Key, number>, key: Key, by: number): void {
-  const next = (counts.get(key) ?? 0) + by;
-  if (next === 0) {
-    counts.delete(key);
-  } else {
-    counts.set(key, next);
   }
 }

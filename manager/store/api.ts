@@ -35,7 +35,7 @@ export interface ReadView {
   tasksBySlot(serviceId: Id, slot: number | Id): readonly Task[];
   /**
    * Tasks with a network attachment to this network, in any state.
-   * @param holds filters them. If few pass, a transaction then need not compare all with the uncommitted writes.
+   * @param holds a filter. In a transaction it is faster than filtering the result.
    */
   tasksByNetwork(networkId: Id, holds?: (task: Task) => boolean): readonly Task[];
   tasksBySecret(secretId: Id): readonly Task[];

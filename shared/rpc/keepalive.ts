@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../clock.ts';
 
 /** More than a turn of the event loop. */
 const LAST_LOOK_MS = 100;
-/** A check that comes this late is put off once. */
+/** A timer that fires this late shows that this process stood still. */
 const STALL_MS = 500;
 
 /** Asked before each ping. */
@@ -26,7 +26,8 @@ export function keepAlive(
     timer = clock.after(gapMs, () => {
       const lateMs = clock.monotonic() - dueAt;
       if (lateMs > STALL_MS) {
-        // The peer's bytes may be unread. Each connection keeps its rhythm, because thousands are due together now.
+        // The peer's bytes may still be unread, so skip this check.
+        // The next one stays on the old schedule, because otherwise all connections would check together.
         timer = clock.after(Math.ceil(gapMs - (lateMs % gapMs)), () => check(bytesBefore));
       } else {
         check(bytesBefore);

@@ -68,7 +68,7 @@ function decodeItem(wire: AssignmentItem__Output): AssignmentItem {
   throw malformed('AssignmentItem.variant', 'is missing');
 }
 
-/** The numbers of its fields in the schema. */
+/** The field numbers of the message `ViewRevision`. */
 const REVISION: Record<keyof ViewRevision, number> = {
   base: 1,
   view: 2,
@@ -79,7 +79,7 @@ const REVISION: Record<keyof ViewRevision, number> = {
 const revisionCodec = messages.message('ViewRevision');
 const revisionBytes = new WeakMap<ViewRevision, Buffer>();
 
-/** Once, although many nodes get it. */
+/** Encodes a revision once, although many nodes get it. */
 export function* revisionToBytes(revision: ViewRevision): Sliced<Buffer> {
   const bytes =
     revisionBytes.get(revision) ?? (yield* writtenInSlices((writer) => writeRevision(writer, revision)));

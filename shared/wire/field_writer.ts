@@ -29,7 +29,7 @@ const UINT64: Range = { least: 0n, most: 2n ** 64n - 1n };
 
 type Parts = readonly [Buffer, ...Uint8Array[]];
 
-/** As many as were in use at one time. */
+/** Idle writers. Nested and sliced calls each need their own. */
 const spare: FieldWriter[] = [];
 
 /** The bytes of one message. `write` must not keep the writer. */

@@ -28,7 +28,7 @@ const ENDPOINT: Record<Exclude<keyof ViewEndpoint, 'ports'>, number> = {
   aliases: 7,
 };
 const STATE_NUMBERS: Record<EndpointState, number> = { starting: 1, serving: 2, draining: 3 };
-/** Takes under a millisecond. */
+/** Hashing this much takes under a millisecond. */
 const HASHED_AT_ONCE_BYTES = 256 * 1024;
 
 const endpointState = enumCodec<EndpointState__Output, EndpointState>()({
