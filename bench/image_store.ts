@@ -29,7 +29,9 @@ function archiveOf(program: number): Buffer {
   const configs = Array.from({ length: PER_LAYER }, (_, version): [string, Buffer] => [
     `${version}.json`,
     json({
-      ...{ os: 'linux', architecture: 'amd64', history: Array(STEPS).fill(step) },
+      os: 'linux',
+      architecture: 'amd64',
+      history: Array(STEPS).fill(step),
       config: { Env: ['PATH=/bin', `VERSION=${version}`], Cmd: ['/program'], Labels: { team: 'web' } },
       rootfs: { type: 'layers', diff_ids: [digestOf(layer)] },
     }),

@@ -66,7 +66,10 @@ export class PlainVxlan {
     }
     await this.tunnel('a', 'b', { link: 'vxlan0', network: '10.91.0', vni: VNI, port: VXLAN_PORT });
     await this.tunnel('forwarder', 'b', {
-      ...{ link: 'vxlan1', network: '10.95.0', vni: VNI + 1, port: VXLAN_PORT + 1 },
+      link: 'vxlan1',
+      network: '10.95.0',
+      vni: VNI + 1,
+      port: VXLAN_PORT + 1,
     });
     await this.container('a', 'b');
     await this.container('b', 'a');
@@ -77,13 +80,19 @@ export class PlainVxlan {
       { name: 'plain VXLAN', client: path('a'), server: path('b'), address: '10.91.0.2', ports: OWN_PORTS },
       // Each application in a namespace of its own behind a virtual Ethernet pair: no table, nothing tracked.
       {
-        ...{ name: 'containers', client: path('inside-a'), server: path('inside-b') },
-        ...{ address: '10.93.2.2', ports: OWN_PORTS },
+        name: 'containers',
+        client: path('inside-a'),
+        server: path('inside-b'),
+        address: '10.93.2.2',
+        ports: OWN_PORTS,
       },
       // A node leads its port over VXLAN to a container of another: one translation, nothing else tracked.
       {
-        ...{ name: 'forwarded', client: path('client'), server: path('inside-b') },
-        ...{ address: `10.92.0.${NODES.forwarder}`, ports: forwardedPorts },
+        name: 'forwarded',
+        client: path('client'),
+        server: path('inside-b'),
+        address: `10.92.0.${NODES.forwarder}`,
+        ports: forwardedPorts,
       },
     ];
   }

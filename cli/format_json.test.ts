@@ -127,7 +127,13 @@ const report = { NetworkID: 'n1', Name: 'net', Version: 1, Differences: ['one'] 
 const step = { Id: 'sha256:1', Created: 1, CreatedBy: 'sh', Size: 2, Comment: '', Tags: null };
 
 const container = {
-  ...{ Id: 'c1', Names: ['/x'], Image: 'a:1', Command: 'sh', Created: 1, State: 'running', Status: 'Up' },
+  Id: 'c1',
+  Names: ['/x'],
+  Image: 'a:1',
+  Command: 'sh',
+  Created: 1,
+  State: 'running',
+  Status: 'Up',
 };
 const cpu = { cpu_usage: { total_usage: 1 } };
 const stats = { id: 'c1', name: '/x', cpu_stats: cpu, precpu_stats: cpu, memory_stats: {} };

@@ -30,7 +30,13 @@ export async function createApiBackend(
   const { root, insecureRegistries, defaultRegistry, registryMirrors } = options;
   const { missingParts, ...summary } = await readHostSummary({ clock, host, network }, options);
   return {
-    ...{ node, images, volumes, userNetworks, containers, taskContainers, events: parts.events },
+    node,
+    images,
+    volumes,
+    userNetworks,
+    containers,
+    taskContainers,
+    events: parts.events,
     execs: parts.runtime.execs,
     builder: parts.builder,
     living: parts.runtime.living,

@@ -71,7 +71,11 @@ export class Daemon implements Startable {
     this.started.push(socket);
     const parts = createParts(
       {
-        ...{ clock, random, log, host, socketPath: socket.path },
+        clock,
+        random,
+        log,
+        host,
+        socketPath: socket.path,
         acceptChannel: (stream, manager) => api.accept(stream, manager),
       },
       options,

@@ -112,9 +112,13 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const confinement = confinementOf(dependencies, options);
   const runtime: ContainerRuntime = new ContainerRuntime(
     {
-      ...{ clock, random, log: log.child({ part: 'runtime' }), ...confinement },
+      clock,
+      random,
+      log: log.child({ part: 'runtime' }),
+      ...confinement,
       emit: containerEvents({
-        ...{ emit: events.emit, images },
+        emit: events.emit,
+        images,
         containers: () => containers,
         task: (id) => task(id),
       }),
@@ -125,7 +129,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const sampler = createSampler({ clock, log, runtime }, root);
   const claims = createClaims(dependencies, root);
   const userNetworks: UserNetworks = new UserNetworks({
-    ...{ clock, random, log: log.child({ part: 'network' }), emit: events.emit },
+    clock,
+    random,
+    log: log.child({ part: 'network' }),
+    emit: events.emit,
     file: new NetworkFile({ log }, { path: join(root, 'networks.json') }),
     around: () => [...readHostNetworks(homeNamespace()), ...clusterSubnets(network)],
     network: () => network.started(),
@@ -134,7 +141,9 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   });
   const network: NodeNetwork = new NodeNetwork(
     {
-      ...{ clock, log: log.child({ part: 'network' }), emit: events.emit },
+      clock,
+      log: log.child({ part: 'network' }),
+      emit: events.emit,
       remap: host.remap,
       survivors: () => containers.survivors(),
       ownViews: (survivors, isInKernel) => userNetworks.takeUp(survivors, isInKernel),
@@ -144,7 +153,11 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   );
   const containers: Containers = new Containers(
     {
-      ...{ clock, random, runtime, images, volumes },
+      clock,
+      random,
+      runtime,
+      images,
+      volumes,
       addresses: new AllNetworks({ networks: userNetworks, cluster: claims }),
       log: log.child({ part: 'container' }),
       network: () => network.started(),
@@ -155,18 +168,31 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   );
   const describe = (trustRootPem: string): NodeDescription =>
     describeHost(host.facts, {
-      ...{ version: SKEIN_VERSION, labels: options.labels, trustRootPem },
+      version: SKEIN_VERSION,
+      labels: options.labels,
+      trustRootPem,
       generic: options.genericResources,
       networks: readHostNetworks(homeNamespace()),
     });
   const agentParts: AgentParts = {
-    ...{ clock, random, log: log.child({ part: 'agent' }) },
-    ...{ images: clusterImages, volumes, runtime, sampler, claims, network, userNetworks, describe },
+    clock,
+    random,
+    log: log.child({ part: 'agent' }),
+    images: clusterImages,
+    volumes,
+    runtime,
+    sampler,
+    claims,
+    network,
+    userNetworks,
+    describe,
     acceptChannel: dependencies.acceptChannel,
   };
   const { node, directChannels, tasks, task, unsentStates } = createNode(agentParts, events, log, options);
   const taskContainers: TaskContainers = new TaskContainers({
-    ...{ runtime, images, tasks },
+    runtime,
+    images,
+    tasks,
     networkName: (networkId) => network.nameOf(networkId),
     addressesOn: (networkId) => network.addressesOn(networkId),
     describe: () => ({
@@ -177,8 +203,21 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const files = new ContainerFiles({ clock, runtime, images, volumes });
   const builder = new Builder({ clock, random, log, images, containers }, { root, execRoot });
   return {
-    ...{ events, images, volumes, runtime, measures, network, userNetworks, containers, taskContainers },
-    ...{ node, directChannels, sampler, unsentStates, balancer, describe },
+    events,
+    images,
+    volumes,
+    runtime,
+    measures,
+    network,
+    userNetworks,
+    containers,
+    taskContainers,
+    node,
+    directChannels,
+    sampler,
+    unsentStates,
+    balancer,
+    describe,
     clusterImages,
     files,
     builder,
@@ -189,7 +228,12 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       runtime,
       files,
       startOnly(() => volumes.takeUp(livingUsers(runtime))),
-      ...[claims, userNetworks, network, containers, builder, node],
+      claims,
+      userNetworks,
+      network,
+      containers,
+      builder,
+      node,
     ],
     afterApi: [layerRepair(images, log), diskKeeper, startOnly(async () => claims.settle())],
   };
@@ -234,7 +278,10 @@ function shareImages(
   options: DaemonOptions,
 ) {
   const dependencies = {
-    ...{ clock, random, store, log: log.child({ part: 'image' }) },
+    clock,
+    random,
+    store,
+    log: log.child({ part: 'image' }),
     ownManager: () => node().imageCatalog(),
     selfId: () => node().status().nodeId,
     isInCluster: () => node().status().state !== 'inactive',
@@ -248,7 +295,10 @@ function shareImages(
 function confinementOf({ host, socketPath }: PartsDependencies, options: DaemonOptions) {
   const { root, execRoot, dockerPaths } = options;
   return {
-    ...{ host: host.facts, appArmor: host.appArmor, programs: host.programs, remap: host.remap },
+    host: host.facts,
+    appArmor: host.appArmor,
+    programs: host.programs,
+    remap: host.remap,
     ...(dockerPaths !== 'none' && {
       dockerPaths: new DockerPaths({ socket: socketPath, root, execRoot }),
     }),
@@ -278,7 +328,9 @@ function createNode(
   let current: AgentView | undefined;
   let member: CurrentIdentity | undefined;
   const directChannels = new DirectChannels({
-    ...{ clock, random, open: (nodeId) => node.openChannel(nodeId) },
+    clock,
+    random,
+    open: (nodeId) => node.openChannel(nodeId),
     identity: () => {
       assert(member !== undefined, 'a node with channels is in a cluster');
       return member;
@@ -286,7 +338,9 @@ function createNode(
   });
   const node: SwarmNode = new SwarmNode(
     {
-      ...{ clock, random, log: log.child({ part: 'node' }) },
+      clock,
+      random,
+      log: log.child({ part: 'node' }),
       enrolment: new Enrolment({ clock, random, caMethods }),
       createAgent: (identity, state) => {
         const agent = createAgent(agentParts, { root, identity, state });

@@ -71,7 +71,10 @@ async function run(
       directory: join(own, 'manager'),
       certificates,
       socket: join(own, 'manager.sock'),
-      ...{ listenAddress: address, advertiseAddress: address, logLevel: 'error', start },
+      listenAddress: address,
+      advertiseAddress: address,
+      logLevel: 'error',
+      start,
     },
   );
   running.push(manager);

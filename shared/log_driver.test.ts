@@ -74,8 +74,12 @@ describe('log options', () => {
 
   it('sizes have units', () => {
     expect(['10k', '1.5M', '2 GiB', '7', '1x', ''].map(parseLogSize)).toEqual([
-      ...[10 * 1024, 1.5 * 1024 ** 2, 2 * 1024 ** 3, 7],
-      ...[undefined, undefined],
+      10 * 1024,
+      1.5 * 1024 ** 2,
+      2 * 1024 ** 3,
+      7,
+      undefined,
+      undefined,
     ]);
   });
 });

@@ -27,8 +27,18 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 /** Go's words for yes and no. */
 const BOOLEANS: Readonly<Record<string, boolean>> = {
-  ...{ '1': true, t: true, T: true, true: true, TRUE: true, True: true },
-  ...{ '0': false, f: false, F: false, false: false, FALSE: false, False: false },
+  '1': true,
+  t: true,
+  T: true,
+  true: true,
+  TRUE: true,
+  True: true,
+  '0': false,
+  f: false,
+  F: false,
+  false: false,
+  FALSE: false,
+  False: false,
 };
 /** These send the lines to a server. The node keeps them too, for `logs` and until the server has them. */
 const SERVER_DRIVERS = ['fluentd', 'gelf', 'journald', 'syslog'] as const;

@@ -23,7 +23,10 @@ const HOST_AND_PORT = /^(?:\[([\da-f:.]{2,45})\]|([\w.-]{0,253}))(?::(\d{1,5}))?
 /** By their numbers. 12 to 15 have no names. */
 const FACILITIES: readonly (string | undefined)[] = [
   ...'kern user mail daemon auth syslog lpr news uucp cron authpriv ftp'.split(' '),
-  ...[undefined, undefined, undefined, undefined],
+  undefined,
+  undefined,
+  undefined,
+  undefined,
   ...Array.from({ length: 8 }, (_, at) => `local${at}`),
 ];
 const UNITS_MS: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 36e5 };

@@ -36,7 +36,10 @@ it('fills placeholders wherever Swarm does, and leaves names of variables alone'
     env: ['{{.Node.ID}}={{.Node.ID}}', '{{.Node.ID}}'],
     mounts: [
       {
-        ...{ type: 'volume', source: 'v-{{.Node.ID}}', target: '/{{.Node.ID}}', readOnly: false },
+        type: 'volume',
+        source: 'v-{{.Node.ID}}',
+        target: '/{{.Node.ID}}',
+        readOnly: false,
         volume: { ...volume, driver },
       },
     ],
@@ -47,7 +50,10 @@ it('fills placeholders wherever Swarm does, and leaves names of variables alone'
     env: ['{{.Node.ID}}=n1', '{{.Node.ID}}'],
     mounts: [
       {
-        ...{ type: 'volume', source: 'v-n1', target: '/n1', readOnly: false },
+        type: 'volume',
+        source: 'v-n1',
+        target: '/n1',
+        readOnly: false,
         volume: {
           noCopy: false,
           labels: { on: 'n1' },

@@ -42,12 +42,27 @@ export class EtcdGroup implements Group {
     this.members = names.map(
       (name, at) =>
         new Member(`etcd ${name}`, this.directory, 'etcd', [
-          ...['--name', name, '--data-dir', join(this.directory, name)],
+          '--name',
+          name,
+          '--data-dir',
+          join(this.directory, name),
           // A socket in its working directory, of this very name.
-          ...['--listen-client-urls', `unix://localhost:${ports[at]}`, '--advertise-client-urls', url(at)],
-          ...['--listen-peer-urls', url(MEMBERS + at), '--initial-advertise-peer-urls', url(MEMBERS + at)],
-          ...['--initial-cluster', cluster, '--initial-cluster-state', 'new'],
-          ...['--logger', 'zap', '--log-level', 'error'],
+          '--listen-client-urls',
+          `unix://localhost:${ports[at]}`,
+          '--advertise-client-urls',
+          url(at),
+          '--listen-peer-urls',
+          url(MEMBERS + at),
+          '--initial-advertise-peer-urls',
+          url(MEMBERS + at),
+          '--initial-cluster',
+          cluster,
+          '--initial-cluster-state',
+          'new',
+          '--logger',
+          'zap',
+          '--log-level',
+          'error',
         ]),
     );
     const clients = names.map(

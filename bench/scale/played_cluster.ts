@@ -159,7 +159,9 @@ export class PlayedCluster {
     );
     for (let number = 0; number < count; number += 1) {
       await engine.call('POST', '/services/create', {
-        ...{ Name: `${batch}-${number}`, Labels: { batch }, Mode: { Replicated: { Replicas: replicas } } },
+        Name: `${batch}-${number}`,
+        Labels: { batch },
+        Mode: { Replicated: { Replicas: replicas } },
         TaskTemplate: {
           ...ON_WORKERS,
           ContainerSpec: { Image: IMAGE, Env },

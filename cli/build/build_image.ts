@@ -40,16 +40,17 @@ export async function buildImage(context: Context, source: string, flags: BuildF
       try {
         const answer = await context.api.stream('POST', '/build', {
           query: {
-            ...{
-              ...queryOf(flags),
-              dockerfile,
-              remote,
-              buildargs: JSON.stringify(args),
-              ssh: [...agents.keys()],
-            },
-            ...{ q: progress === 'quiet', running: progress === 'tty' },
+            ...queryOf(flags),
+            dockerfile,
+            remote,
+            buildargs: JSON.stringify(args),
+            ssh: [...agents.keys()],
+            q: progress === 'quiet',
+            running: progress === 'tty',
           },
-          ...{ headers, endless: true, signal },
+          headers,
+          endless: true,
+          signal,
           ...(upload !== undefined && { upload }),
         });
         return await follow(answer, context, { status, agents, isJson: progress === 'rawjson' });
@@ -113,16 +114,20 @@ function progressOf({ progress = 'auto', quiet }: BuildFlags, { stdout, env }: C
 
 function queryOf(flags: BuildFlags): Call['query'] {
   return {
-    ...{
-      t: flags.tag,
-      target: flags.target,
-      nocache: flags['no-cache'],
-      pull: flags.pull,
-      squash: flags.squash,
-    },
-    ...{ platform: flags.platform, networkmode: flags.network, extrahosts: flags['add-host'] },
-    ...{ memory: flags.memory, shmsize: flags['shm-size'], cpusetcpus: flags['cpuset-cpus'] },
-    ...{ cpuperiod: flags['cpu-period'], cpuquota: flags['cpu-quota'], cpushares: flags['cpu-shares'] },
+    t: flags.tag,
+    target: flags.target,
+    nocache: flags['no-cache'],
+    pull: flags.pull,
+    squash: flags.squash,
+    platform: flags.platform,
+    networkmode: flags.network,
+    extrahosts: flags['add-host'],
+    memory: flags.memory,
+    shmsize: flags['shm-size'],
+    cpusetcpus: flags['cpuset-cpus'],
+    cpuperiod: flags['cpu-period'],
+    cpuquota: flags['cpu-quota'],
+    cpushares: flags['cpu-shares'],
     labels: JSON.stringify(toMap(flags.label ?? [])),
     ulimits: JSON.stringify(flags.ulimit ?? []),
     cachefrom: flags['cache-from'] && JSON.stringify(flags['cache-from']),

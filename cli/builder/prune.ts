@@ -33,7 +33,10 @@ export const command = defineCommand({
     });
     const deleted = pruned?.CachesDeleted ?? [];
     printPruned(context.stdout, flags.format, {
-      ...{ field: 'CachesDeleted', title: 'Deleted build cache objects', deleted, lines: deleted },
+      field: 'CachesDeleted',
+      title: 'Deleted build cache objects',
+      deleted,
+      lines: deleted,
       reclaimedBytes: pruned?.SpaceReclaimed ?? 0,
     });
     return 0;

@@ -23,12 +23,17 @@ const SAID_MAX = 1_000;
 /** What ssh is called with. The host stands behind `--`, so it is never taken for an option. */
 export function sshArguments({ user, host, port, socket }: SshTarget): readonly string[] {
   return [
-    ...['-T', '-o', `ConnectTimeout=${CONNECT_TIMEOUT_SECONDS}`],
+    '-T',
+    '-o',
+    `ConnectTimeout=${CONNECT_TIMEOUT_SECONDS}`,
     ...(user === undefined ? [] : ['-l', user]),
     ...(port === undefined ? [] : ['-p', String(port)]),
-    ...['--', host, 'skein'],
+    '--',
+    host,
+    'skein',
     ...(socket === undefined ? [] : ['--host', `unix://${socket}`]),
-    ...['system', 'dial-stdio'],
+    'system',
+    'dial-stdio',
   ];
 }
 

@@ -45,8 +45,18 @@ describe('TLS', () => {
   it('by flags; a daemon of another authority is refused', async () => {
     const file = (name: string) => join(directory, name);
     const words = (ca: string) => [
-      ...['--tlsverify', '--tlscacert', file(ca), '--tlscert', file('cert.pem'), '--tlskey', file('key.pem')],
-      ...['-H', host, 'service', 'ls', '-q'],
+      '--tlsverify',
+      '--tlscacert',
+      file(ca),
+      '--tlscert',
+      file('cert.pem'),
+      '--tlskey',
+      file('key.pem'),
+      '-H',
+      host,
+      'service',
+      'ls',
+      '-q',
     ];
     expect((await skein(words('ca.pem'))).code).toBe(0);
     const refused = await skein(words('stranger-ca.pem'));

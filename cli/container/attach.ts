@@ -39,8 +39,11 @@ export const command = defineCommand({
     }
     const streams = { stdin, stdout: true, stderr: true };
     return runAttached(context, name, streams, {
-      ...{ tty, isRemoved: HostConfig?.AutoRemove === true, isStarted: true },
-      ...{ detachKeys: flags['detach-keys'], passesSignals: flags['sig-proxy'] && !tty },
+      tty,
+      isRemoved: HostConfig?.AutoRemove === true,
+      isStarted: true,
+      detachKeys: flags['detach-keys'],
+      passesSignals: flags['sig-proxy'] && !tty,
     });
   },
 });

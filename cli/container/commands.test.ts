@@ -100,10 +100,15 @@ describe('skein ps', () => {
 
 it('skein stats computes as docker does', async () => {
   const cpu = (used: number, all: number) => ({
-    ...{ cpu_usage: { total_usage: used }, system_cpu_usage: all, online_cpus: 2 },
+    cpu_usage: { total_usage: used },
+    system_cpu_usage: all,
+    online_cpus: 2,
   });
   const stats = {
-    ...{ id: WEB.Id, name: '/web', cpu_stats: cpu(150, 1100), precpu_stats: cpu(100, 1000) },
+    id: WEB.Id,
+    name: '/web',
+    cpu_stats: cpu(150, 1100),
+    precpu_stats: cpu(100, 1000),
     memory_stats: { usage: 3 << 20, limit: 4 << 20, stats: { inactive_file: 1 << 20 } },
     blkio_stats: {
       io_service_bytes_recursive: [
@@ -111,7 +116,8 @@ it('skein stats computes as docker does', async () => {
         { op: 'write', value: 5 },
       ],
     },
-    ...{ networks: { eth0: { rx_bytes: 1500, tx_bytes: 0 } }, pids_stats: { current: 3 } },
+    networks: { eth0: { rx_bytes: 1500, tx_bytes: 0 } },
+    pids_stats: { current: 3 },
   };
   const { stdout } = await run('stats --no-stream web', { 'GET /containers/web/stats': { json: stats } });
   expect(stdout.split('\n')[1]?.split(/ {2,}/)).toEqual([
@@ -132,7 +138,8 @@ it('skein port finds the address of a port', async () => {
   expect((await run('port web', answers)).stdout).toBe('80/tcp -> 0.0.0.0:8080\n');
   expect((await run('port web 80', answers)).stdout).toBe('0.0.0.0:8080\n');
   expect(await run('port web 443', answers)).toMatchObject({
-    ...{ code: 1, stderr: "Error: No public port '443/tcp' published for web\n" },
+    code: 1,
+    stderr: "Error: No public port '443/tcp' published for web\n",
   });
 });
 
@@ -141,7 +148,8 @@ it('skein update sends what is asked for, and nothing else', async () => {
   const ran = await run('update -m 64m --memory-swap -1 --restart on-failure:3 web', answers);
   expect(ran).toEqual({ code: 0, stdout: 'web\n', stderr: '' });
   expect(daemon.request('POST /containers/web/update').body).toEqual({
-    ...{ Memory: 64 << 20, MemorySwap: -1 },
+    Memory: 64 << 20,
+    MemorySwap: -1,
     RestartPolicy: { Name: 'on-failure', MaximumRetryCount: 3 },
   });
   expect((await run('update web')).stderr).toContain('you must provide one or more flags');
@@ -162,6 +170,9 @@ it('skein exec ends with the exit code of the command', async () => {
   });
   expect(ran).toEqual({ code: 7, stdout: 'hi\n', stderr: '' });
   expect(daemon.request('POST /containers/web/exec').body).toMatchObject({
-    ...{ Cmd: ['sh', '-c', 'x'], Env: ['A=1'], AttachStdin: false, AttachStdout: true },
+    Cmd: ['sh', '-c', 'x'],
+    Env: ['A=1'],
+    AttachStdin: false,
+    AttachStdout: true,
   });
 });

@@ -22,7 +22,11 @@ export const command = defineCommand({
     const { repository, tag } = splitReference(reference);
     const { Id } = await api.post<{ readonly Id: string }>('/commit', {
       query: {
-        ...{ container, repo: repository, tag, author: flags.author, comment: flags.message },
+        container,
+        repo: repository,
+        tag,
+        author: flags.author,
+        comment: flags.message,
         changes: flags.change,
         ...(!flags.pause && { pause: '0' }),
       },

@@ -54,7 +54,10 @@ export const command: Command = defineCommand({
     }
     const [from, to] = [splitArgument(source), splitArgument(destination)];
     const copy = {
-      ...{ from: from.path, to: to.path, followsLink: flags['follow-link'], toUser: flags.archive },
+      from: from.path,
+      to: to.path,
+      followsLink: flags['follow-link'],
+      toUser: flags.archive,
       isQuiet: flags.quiet || context.stdout.isTTY !== true,
     };
     if (from.container !== undefined && to.container !== undefined) {

@@ -34,8 +34,14 @@ export async function createContainer(
   ]);
   const { rows, columns } = stdout;
   const body = createBody(flags, {
-    ...{ image, command, env, streams, changed, securityOptions },
-    ...{ envLines: envLines.flat(), labelLines: labelLines.flat() },
+    image,
+    command,
+    env,
+    streams,
+    changed,
+    securityOptions,
+    envLines: envLines.flat(),
+    labelLines: labelLines.flat(),
     consoleSize: flags.tty && rows !== undefined && columns !== undefined ? [rows, columns] : undefined,
   });
   const create = () =>

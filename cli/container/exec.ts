@@ -39,9 +39,15 @@ export const command = defineCommand({
     const name = await chooseContainer(api, asked, stderr);
     const { Id } = await api.post<{ readonly Id: string }>(containerPath(name, 'exec'), {
       body: {
-        ...{ User: flags.user, Privileged: flags.privileged, Tty: tty, WorkingDir: flags.workdir },
-        ...{ AttachStdin: interactive && !detach, AttachStdout: !detach, AttachStderr: !detach },
-        ...{ DetachKeys: flags['detach-keys'], Cmd: words },
+        User: flags.user,
+        Privileged: flags.privileged,
+        Tty: tty,
+        WorkingDir: flags.workdir,
+        AttachStdin: interactive && !detach,
+        AttachStdout: !detach,
+        AttachStderr: !detach,
+        DetachKeys: flags['detach-keys'],
+        Cmd: words,
         Env: resolveEnvironment([...files.flat(), ...flags.env], env),
       },
     });

@@ -35,10 +35,17 @@ export const command = defineCommand({
       const { details, follow, timestamps, tail, since, until } = flags;
       const body = await api.stream('GET', containerPath(name, 'logs'), {
         query: {
-          ...{ stdout: true, stderr: true, details, follow, timestamps, tail },
-          ...{ since: time(since), until: time(until) },
+          stdout: true,
+          stderr: true,
+          details,
+          follow,
+          timestamps,
+          tail,
+          since: time(since),
+          until: time(until),
         },
-        ...{ signal, endless: true },
+        signal,
+        endless: true,
       });
       if (Config?.Tty === true) {
         for await (const chunk of body) {

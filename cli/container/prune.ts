@@ -26,7 +26,8 @@ export const command = defineCommand({
       return 0;
     }
     const pruned = await context.api.post<Pruned>('/containers/prune', {
-      ...{ filters: toFilters(flags.filter), endless: true },
+      filters: toFilters(flags.filter),
+      endless: true,
     });
     const deleted = pruned?.ContainersDeleted ?? [];
     printPruned(context.stdout, flags.format, {

@@ -90,7 +90,10 @@ describe('skein create', () => {
       ['--restart', 'on-failure:3', '-m', '64m', '--memory-swap', '-1', '-c', '512', '--cpus', '1.5'],
       {
         HostConfig: {
-          ...{ Memory: 67_108_864, MemorySwap: -1, CpuShares: 512, NanoCpus: 1.5e9 },
+          Memory: 67_108_864,
+          MemorySwap: -1,
+          CpuShares: 512,
+          NanoCpus: 1.5e9,
           RestartPolicy: { Name: 'on-failure', MaximumRetryCount: 3 },
         },
       },
@@ -105,8 +108,14 @@ describe('skein create', () => {
     [
       ['--no-healthcheck', '-i', '-t', '-e', 'A=1', '-l', 'x'],
       {
-        ...{ Healthcheck: { Test: ['NONE'] }, OpenStdin: true, StdinOnce: true, Tty: true },
-        ...{ Env: ['A=1'], Labels: { x: '' }, AttachStdin: true, AttachStdout: true },
+        Healthcheck: { Test: ['NONE'] },
+        OpenStdin: true,
+        StdinOnce: true,
+        Tty: true,
+        Env: ['A=1'],
+        Labels: { x: '' },
+        AttachStdin: true,
+        AttachStdout: true,
       },
     ],
   ])('%j', async (flags, expected) => {
@@ -125,7 +134,8 @@ describe('skein create', () => {
     const line = ['create', ...flags, '--security-opt', `seccomp=${path('profile')}`, 'web:1'];
     expect((await run(line)).code).toBe(0);
     expect(body()).toMatchObject({
-      ...{ Env: ['A=1'], Labels: { tier: 'front' } },
+      Env: ['A=1'],
+      Labels: { tier: 'front' },
       HostConfig: { SecurityOpt: ['seccomp={"defaultAction":"SCMP_ACT_ALLOW"}'] },
     });
     expect(await readFile(path('id'), 'utf8')).toBe('c1');
@@ -147,7 +157,8 @@ describe('skein create', () => {
     };
     const ran = await run(['create', 'web']);
     expect(ran).toEqual({
-      ...{ code: 0, stdout: 'c1\n' },
+      code: 0,
+      stdout: 'c1\n',
       stderr: "Unable to find image 'web:latest' locally\nPulled\n",
     });
     isHere = false;
@@ -168,7 +179,10 @@ describe('skein run', () => {
     expect(ran).toEqual({ code: 7, stdout: 'out\nmore\n', stderr: 'WARNING: slow\nerr\n' });
     expect(daemon.request('POST /containers/c1/wait').query.get('condition')).toBe('removed');
     expect(daemon.asked.map(({ path }) => path.replace('/containers/', ''))).toEqual([
-      ...['create', 'c1/attach', 'c1/wait', 'c1/start'],
+      'create',
+      'c1/attach',
+      'c1/wait',
+      'c1/start',
     ]);
   });
 
@@ -202,7 +216,9 @@ describe('skein run', () => {
 
   it('-it needs a terminal', async () => {
     expect(await run(['run', '-it', 'web:1'])).toEqual({
-      ...{ code: 1, stdout: '', stderr: 'the input device is not a TTY\n' },
+      code: 1,
+      stdout: '',
+      stderr: 'the input device is not a TTY\n',
     });
   });
 });

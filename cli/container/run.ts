@@ -40,7 +40,9 @@ export const command = defineCommand({
       return 0;
     }
     return runAttached(context, id, streams, {
-      ...{ tty: flags.tty, isRemoved: flags.rm, detachKeys: flags['detach-keys'] },
+      tty: flags.tty,
+      isRemoved: flags.rm,
+      detachKeys: flags['detach-keys'],
       passesSignals: flags['sig-proxy'],
     });
   },

@@ -33,8 +33,10 @@ export const command = defineCommand({
     const { Id, Config, HostConfig } = await api.get<InspectedContainer>(containerPath(name, 'json'));
     const streams = { stdin: flags.interactive && Config?.OpenStdin === true, stdout: true, stderr: true };
     return runAttached(context, Id, streams, {
-      ...{ tty: Config?.Tty === true, isRemoved: HostConfig?.AutoRemove === true },
-      ...{ detachKeys: flags['detach-keys'], passesSignals: true },
+      tty: Config?.Tty === true,
+      isRemoved: HostConfig?.AutoRemove === true,
+      detachKeys: flags['detach-keys'],
+      passesSignals: true,
     });
   },
 });

@@ -33,8 +33,13 @@ const COLUMNS = {
 
 const PEER_COLUMNS = {
   headers: {
-    ...{ Network: 'NETWORK', Node: 'NODE ID', Address: 'ADDRESS', Key: 'KEY', Packets: 'SENT/RECEIVED' },
-    ...{ Time: 'ROUND TRIP', State: 'ENCRYPTED' },
+    Network: 'NETWORK',
+    Node: 'NODE ID',
+    Address: 'ADDRESS',
+    Key: 'KEY',
+    Packets: 'SENT/RECEIVED',
+    Time: 'ROUND TRIP',
+    State: 'ENCRYPTED',
   },
   table: ['Network', 'Node', 'Address', 'Key', 'Packets', 'Time', 'State'],
   quiet: 'Node',

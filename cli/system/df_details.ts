@@ -16,7 +16,7 @@ export function printDetails(out: Output, usage: DiskUsage, now: number): void {
   };
   table(
     'Images space usage',
-    [...['REPOSITORY', 'TAG', 'IMAGE ID', 'CREATED', 'SIZE', 'SHARED SIZE', 'UNIQUE SIZE', 'CONTAINERS']],
+    ['REPOSITORY', 'TAG', 'IMAGE ID', 'CREATED', 'SIZE', 'SHARED SIZE', 'UNIQUE SIZE', 'CONTAINERS'],
     (usage.Images ?? []).map((image) => imageCells(image, now)),
   );
   table(
@@ -37,17 +37,28 @@ function imageCells(image: UsedImage, now: number): readonly string[] {
   const [name] = (image.RepoTags ?? []).filter((one) => one !== '<none>:<none>');
   const { repository, tag } = name === undefined ? { repository: NONE, tag: NONE } : splitReference(name);
   return [
-    ...[repository, tag, shortId(image.Id), ago(image.Created * 1000, now), humanSize(image.Size)],
-    ...[totalSize(image.SharedSize), totalSize(image.Size - image.SharedSize), String(image.Containers)],
+    repository,
+    tag,
+    shortId(image.Id),
+    ago(image.Created * 1000, now),
+    humanSize(image.Size),
+    totalSize(image.SharedSize),
+    totalSize(image.Size - image.SharedSize),
+    String(image.Containers),
   ];
 }
 
 function containerCells(container: UsedContainer, now: number): readonly string[] {
   const volumes = (container.Mounts ?? []).filter(({ Type }) => Type === 'volume').length;
   return [
-    ...[shortId(container.Id), container.Image, `"${truncateText(container.Command, COMMAND_LENGTH)}"`],
-    ...[String(volumes), humanSize(container.SizeRw ?? 0), ago(container.Created * 1000, now)],
-    ...[container.Status, container.Names.map((name) => name.replace(/^\//, '')).join(',')],
+    shortId(container.Id),
+    container.Image,
+    `"${truncateText(container.Command, COMMAND_LENGTH)}"`,
+    String(volumes),
+    humanSize(container.SizeRw ?? 0),
+    ago(container.Created * 1000, now),
+    container.Status,
+    container.Names.map((name) => name.replace(/^\//, '')).join(','),
   ];
 }
 

@@ -10,7 +10,10 @@ test.each<[string, Partial<TaskFacts>[], number[]]>([
   ['a replica that was scaled away does not count', [{ desiredState: 'remove' }], []],
 ])('%s', (_title, tasks, expected) => {
   const found = lastFailures([...tasks.keys()], (index) => ({
-    ...{ place: 'a', state: 'failed', desiredState: 'shutdown', at: 0 },
+    place: 'a',
+    state: 'failed',
+    desiredState: 'shutdown',
+    at: 0,
     ...tasks[index],
   }));
   expect(found).toEqual(expected);

@@ -40,7 +40,10 @@ export class FakeDaemon {
     this.server.on('upgrade', (request, socket) => {
       const path = (request.url ?? '').replace(/\?.*$/, '');
       this.asked.push({
-        ...{ method: request.method ?? '', path, headers: request.headers, body: '' },
+        method: request.method ?? '',
+        path,
+        headers: request.headers,
+        body: '',
         query: new URL(request.url ?? '/', 'http://skein').searchParams,
       });
       const made = this.answers[`UPGRADE ${path}`];

@@ -109,14 +109,12 @@ function taskRow(
   const Node = names.get(NodeID) ?? NodeID;
   const current = holdsResources(task) ? use : undefined;
   return {
-    ...{
-      Kind: 'task',
-      ID,
-      Name: `${names.get(ServiceID) ?? ServiceID}.${Slot || Node}`,
-      ServiceID,
-      NodeID,
-      Node,
-    },
+    Kind: 'task',
+    ID,
+    Name: `${names.get(ServiceID) ?? ServiceID}.${Slot || Node}`,
+    ServiceID,
+    NodeID,
+    Node,
     State: Status.State,
     NanoCPUs: current?.NanoCPUs ?? null,
     MemoryBytes: current?.MemoryBytes ?? null,
@@ -142,7 +140,11 @@ function serviceRow(
   const failure = tasks.find(({ Fault }) => Fault !== '')?.Fault;
   const shortage = isShort && !isUpdating ? `${Running} of ${Desired} replicas run` : '';
   return {
-    ...{ Kind: 'service', ID, Name: Spec.Name, Running, Desired: ReplicatedJob?.TotalCompletions ?? Desired },
+    Kind: 'service',
+    ID,
+    Name: Spec.Name,
+    Running,
+    Desired: ReplicatedJob?.TotalCompletions ?? Desired,
     Global: (Global ?? GlobalJob) !== undefined,
     TTY: Spec.TaskTemplate.ContainerSpec.TTY === true,
     NanoCPUs: measured.length === 0 ? null : sum(measured, ({ NanoCPUs }) => NanoCPUs),
@@ -156,7 +158,10 @@ function nodeRow(node: SwarmNode, held: readonly Task[], measured: NodeUse | und
   // The last reports of a lost node stay in the store, but say nothing about now.
   const [tasks, use] = node.Status.State === 'down' ? [[], undefined] : [held, measured];
   return {
-    ...{ Kind: 'node', ID: node.ID, Name: nameOf(node), State: stateOf(node) },
+    Kind: 'node',
+    ID: node.ID,
+    Name: nameOf(node),
+    State: stateOf(node),
     Availability: node.Spec.Availability,
     Running: tasks.filter(({ Status }) => Status.State === 'running').length,
     NanoCPUs: use?.NanoCPUs ?? null,

@@ -153,7 +153,10 @@ it('a session scales, survives a lost leader, and restores the terminal on a sig
   const ended = run(['top'], {
     ...streams,
     context: (endpoint) => ({
-      ...{ ...streams, stdin, api: new Client(endpoint), now: () => NOW },
+      ...streams,
+      stdin,
+      api: new Client(endpoint),
+      now: () => NOW,
       // Frames are drawn at once. Longer waits end only by their signal.
       sleep: (ms, signal) =>
         new Promise((resolve) =>

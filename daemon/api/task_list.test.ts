@@ -33,7 +33,9 @@ it('a streamed list shows siblings as its short pages do', async () => {
   ];
   const tasks = Array.from({ length: 1_200 }, (_, slot) => ({
     ...(slot % 3 === 0 ? web : db),
-    ...{ id: `t${10_000 + slot}`, slot, status: { ...web.status, message: `"é\\${slot}\n` } },
+    id: `t${10_000 + slot}`,
+    slot,
+    status: { ...web.status, message: `"é\\${slot}\n` },
   }));
   await Promise.all(tasks.map((one) => bed.store.update((tx) => tx.create('task', one))));
   const listed = async (url: string) => (await bed.app.inject(url)).json<unknown[]>();

@@ -11,8 +11,14 @@ import { checkNode } from './node_checks.ts';
 
 const GIB = 1024 ** 3;
 const WELL: NodeFacts = {
-  ...{ beganAt: 0, endedAt: 0, disk: { bytes: 100 * GIB, freeBytes: 50 * GIB, inodes: 0, freeInodes: 0 } },
-  ...{ missingParts: [], certificates: [], silentPeers: [], networkProblems: [], missingImages: [] },
+  beganAt: 0,
+  endedAt: 0,
+  disk: { bytes: 100 * GIB, freeBytes: 50 * GIB, inodes: 0, freeInodes: 0 },
+  missingParts: [],
+  certificates: [],
+  silentPeers: [],
+  networkProblems: [],
+  missingImages: [],
 };
 const brief = (findings: readonly Finding[]) =>
   findings.map(({ severity, check, node }) => `${severity} ${check} ${node}`.trim()).join(', ');

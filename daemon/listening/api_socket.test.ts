@@ -43,8 +43,12 @@ async function startDaemon(answer: string, options: Partial<ApiSocketOptions> = 
   const socket = new ApiSocket(
     { clock: systemClock, log: silentLogger },
     {
-      ...{ execRoot: at('run'), paths: [at('run/skein.sock')], dockerPath: at('docker.sock') },
-      ...{ groupId: undefined, restartLimitS: SOON_S, ...options },
+      execRoot: at('run'),
+      paths: [at('run/skein.sock')],
+      dockerPath: at('docker.sock'),
+      groupId: undefined,
+      restartLimitS: SOON_S,
+      ...options,
     },
   );
   await socket.start();

@@ -47,7 +47,8 @@ export class ApiSocket implements Startable {
     this.file = join(options.execRoot, FILE);
     const { execRoot: directory, restartLimitS } = options;
     this.holder = new SocketHolder(dependencies, {
-      ...{ directory, socket: FILE },
+      directory,
+      socket: FILE,
       ...(restartLimitS !== undefined && { restartLimitS }),
     });
   }

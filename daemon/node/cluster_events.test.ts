@@ -7,7 +7,10 @@ import { EventBus } from '../../worker/events/event_bus.ts';
 import { copyClusterEvents } from './cluster_events.ts';
 
 const event = (name: string): ClusterEvent => ({
-  ...{ type: 'service', action: 'create', time: 1_700_000_000_000, index: 1 },
+  type: 'service',
+  action: 'create',
+  time: 1_700_000_000_000,
+  index: 1,
   actor: { id: 's1', attributes: { name } },
 });
 

@@ -12,7 +12,9 @@ import { ManagerProcess } from './manager_process.ts';
 
 const MINUTE_MS = 60_000;
 const RESTORE: ManagerStart = {
-  ...{ kind: 'restore', file: '', availability: 'active' },
+  kind: 'restore',
+  file: '',
+  availability: 'active',
   secret: { kind: 'passphrase', text: '' },
 };
 const JOIN: ManagerStart = { kind: 'join', managers: [] };

@@ -22,8 +22,12 @@ function supervised() {
       connectLocal: () => ({ close: () => undefined }) as never,
     },
     {
-      ...{ directory: '', certificates: '', socket: '', logLevel: 'info' },
-      ...{ lockKey: () => undefined, onLock: () => undefined },
+      directory: '',
+      certificates: '',
+      socket: '',
+      logLevel: 'info',
+      lockKey: () => undefined,
+      onLock: () => undefined,
     },
   );
   return { clock, starts, supervisor };

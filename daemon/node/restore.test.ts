@@ -50,12 +50,18 @@ function nodeIn(directory: string): SwarmNode {
   const unused = () => Promise.reject(new Error('nobody joins or renews'));
   return new SwarmNode(
     {
-      ...{ clock: systemClock, random: systemRandom, log: silentLogger },
+      clock: systemClock,
+      random: systemRandom,
+      log: silentLogger,
       enrolment: { join: unused, renew: unused, renewAt: () => Number.MAX_SAFE_INTEGER },
       createManager: () => ({ running: false, start: playManager, stop: nothing }),
       connectLocal: () => ({ close: () => undefined }) as never,
       createAgent: () => ({
-        ...{ start: nothing, stop: nothing, shutDown: nothing, handOver: nothing, leave: nothing },
+        start: nothing,
+        stop: nothing,
+        shutDown: nothing,
+        handOver: nothing,
+        leave: nothing,
         connection: () => ({ state: 'disconnected', error: '' }),
         checkNetworks: async () => [],
         onSession: (listener) => {

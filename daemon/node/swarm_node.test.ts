@@ -20,12 +20,18 @@ import { SwarmNode } from './swarm_node.ts';
 const addresses = { listenAddr: '127.0.0.1:2377', advertiseAddr: '127.0.0.1', dataPathAddr: '' };
 const initRequest: InitRequest = {
   ...addresses,
-  ...{ dataPathPort: 0, defaultAddressPool: [], subnetSize: 0, forceNewCluster: false },
-  ...{ availability: 'active', spec: {} },
+  dataPathPort: 0,
+  defaultAddressPool: [],
+  subnetSize: 0,
+  forceNewCluster: false,
+  availability: 'active',
+  spec: {},
 };
 const joinRequest: JoinRequest = {
   ...addresses,
-  ...{ remoteAddrs: ['127.0.0.2:2377'], joinToken: 'token', availability: 'active' },
+  remoteAddrs: ['127.0.0.2:2377'],
+  joinToken: 'token',
+  availability: 'active',
 };
 
 let root = '';
@@ -65,7 +71,9 @@ beforeEach(async () => {
   };
   node = new SwarmNode(
     {
-      ...{ clock: systemClock, log: silentLogger, random: systemRandom },
+      clock: systemClock,
+      log: silentLogger,
+      random: systemRandom,
       enrolment: {
         join: (): Promise<Identity> => cluster.identity('worker'),
         renew: async (before) => before,

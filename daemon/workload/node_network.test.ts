@@ -15,7 +15,8 @@ describe.runIf(process.getuid?.() === 0)('the network of a node', () => {
     fabric = new Fabric(0);
     network = new NodeNetwork(
       {
-        ...{ clock: systemClock, log: silentLogger },
+        clock: systemClock,
+        log: silentLogger,
         survivors: () => [],
         ownViews: () => [],
         beforeLeave: async () => undefined,

@@ -36,8 +36,13 @@ async function buildScript(folder: string, options: BuildOptions = {}): Promise<
   const main = join(DIST, folder, 'main.js');
   const outfile = join(DIST, folder, 'bundle.js');
   await build({
-    ...{ entryPoints: [main], outfile, bundle: true },
-    ...{ platform: 'node', format: 'cjs', external: UNBUNDLED, logLevel: 'error' },
+    entryPoints: [main],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'cjs',
+    external: UNBUNDLED,
+    logLevel: 'error',
     banner: { js: "(function (require, __dirname) { 'use strict';" },
     footer: { js: '})' },
     define: { 'import.meta.dirname': '__dirname' },
@@ -61,8 +66,14 @@ await writeFile(
 );
 for (const entry of ENTRIES.map((name) => join(DIST, name))) {
   await build({
-    ...{ entryPoints: [entry], outfile: entry, allowOverwrite: true, bundle: true },
-    ...{ platform: 'node', format: 'esm', external: UNBUNDLED, logLevel: 'error' },
+    entryPoints: [entry],
+    outfile: entry,
+    allowOverwrite: true,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    external: UNBUNDLED,
+    logLevel: 'error',
     banner: { js: REQUIRE },
     plugins: [ownFolders(entry)],
   });

@@ -48,7 +48,10 @@ function managerOf(start: ManagerStart): Manager {
       directory: join(directory, 'manager'),
       certificates: join(directory, 'certificates'),
       socket: join(directory, 'run', 'manager.sock'),
-      ...{ listenAddress: '127.0.0.1:0', advertiseAddress: '127.0.0.1:0', logLevel: 'error', start },
+      listenAddress: '127.0.0.1:0',
+      advertiseAddress: '127.0.0.1:0',
+      logLevel: 'error',
+      start,
     },
   );
   made.push(manager);

@@ -21,7 +21,12 @@ async function bed() {
   let { service } = await api.createService({ spec }, context);
   const ref = { ref: 'site' };
   return {
-    ...{ api, store, context, configId, ref, service: () => service },
+    api,
+    store,
+    context,
+    configId,
+    ref,
+    service: () => service,
     async change(text: string) {
       await clock.advance(1);
       const [secret, config] = [await api.getSecret(ref, context), await api.getConfig(ref, context)];

@@ -64,7 +64,9 @@ const REFUSED: readonly (readonly [string, ServiceSpec])[] = [
   [
     'BindOptions.ReadOnlyForceRecursive needs this release on every node: upgrade',
     mounted({
-      ...{ type: 'bind', source: '/a', readOnly: true },
+      type: 'bind',
+      source: '/a',
+      readOnly: true,
       bind: { nonRecursive: false, createMountpoint: false, readOnlyForceRecursive: true },
     }),
   ],

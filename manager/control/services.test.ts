@@ -161,7 +161,7 @@ describe('create', () => {
     const at = await world();
     const owner = await made(at, { endpoint: publish(2377) });
     await at.store.update((tx) => {
-      const managerStatus = { ...{ raftId: 1, address: '10.0.0.1:2377' }, leader: false } as const;
+      const managerStatus = { raftId: 1, address: '10.0.0.1:2377', leader: false } as const;
       tx.create('node', node({ id: 'm1', managerStatus: { ...managerStatus, reachability: 'reachable' } }));
     });
     const spec = { ...owner.spec, labels: { a: 'b' } };

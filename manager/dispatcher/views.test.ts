@@ -48,7 +48,10 @@ const taskWrite = fc
     put(
       'task',
       placed(`t${slot}`, `n${on}`, {
-        ...{ serviceId: `s${(slot % 3) + 1}`, status: status(state), desiredState, endpoint: endpoint(port) },
+        serviceId: `s${(slot % 3) + 1}`,
+        status: status(state),
+        desiredState,
+        endpoint: endpoint(port),
         networks: networks.map((networkId) => ({ networkId, addresses: [`10.0.1.${slot}/24`], aliases: [] })),
       }),
     ),

@@ -91,7 +91,12 @@ export class Spools {
   private begin(key: string, transfer: Transfer): Spool {
     const over = new AbortController();
     const spool: Spool = {
-      ...{ key, over, bytes: 0, readers: 0, growing: undefined, lingering: undefined },
+      key,
+      over,
+      bytes: 0,
+      readers: 0,
+      growing: undefined,
+      lingering: undefined,
       file: open(this.options.directory, O_TMPFILE | constants.O_RDWR, 0o600).catch(() => this.rest()),
       source: transfer(over.signal)[Symbol.asyncIterator](),
     };

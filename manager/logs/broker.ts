@@ -203,7 +203,10 @@ export class LogBroker implements LogService, Startable {
         const { details: told = '', ...line } = message;
         const details = checkedDetails(told);
         accepted.push({
-          ...{ ...line, nodeId, serviceId: task.serviceId, data },
+          ...line,
+          nodeId,
+          serviceId: task.serviceId,
+          data,
           ...(details !== '' && { details }),
         });
       }

@@ -201,7 +201,11 @@ export class JobCensus implements Census {
     const { service } = this;
     const node = (id: Id) => view.get('node', id);
     return {
-      ...{ service, node, now, memory, historyLimit: historyLimit(view) },
+      service,
+      node,
+      now,
+      memory,
+      historyLimit: historyLimit(view),
       tasks: places.flatMap((place) => view.tasksBySlot(service.id, place)),
       allNodes: () => places.flatMap((place) => node(String(place)) ?? []),
     };

@@ -30,14 +30,16 @@ describe('values of a container that work on no node', () => {
 
   it('accepts values that work', () => {
     const spec = containerSpec({
-      ...{
-        hostname: '{{.Node.Hostname}}-{{.Task.Slot}} of {{.Service.Name}} in some long text',
-        env: ['A', 'B='],
-      },
-      ...{ capabilityAdd: ['ALL'], stopSignal: 'RTMIN+3', oomScoreAdj: -1000 },
-      ...{ ulimits: [{ name: 'core', soft: -1, hard: -1 }], sysctls: { 'net.core.somaxconn': '1' } },
+      hostname: '{{.Node.Hostname}}-{{.Task.Slot}} of {{.Service.Name}} in some long text',
+      env: ['A', 'B='],
+      capabilityAdd: ['ALL'],
+      stopSignal: 'RTMIN+3',
+      oomScoreAdj: -1000,
+      ulimits: [{ name: 'core', soft: -1, hard: -1 }],
+      sysctls: { 'net.core.somaxconn': '1' },
       ...custom('{"defaultAction":"SCMP_ACT_ALLOW"}'),
-      ...{ user: '2147483647:web-1_a', groups: ['video', '44'] },
+      user: '2147483647:web-1_a',
+      groups: ['video', '44'],
     });
     expect(valueProblems(spec, options)).toEqual([]);
     expect(valueProblems(spec, { ...options, ownNetwork: false })).toEqual([

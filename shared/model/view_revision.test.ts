@@ -11,11 +11,23 @@ const node = (nodeId: string, overlayIndex: number): ViewNode => ({
 });
 
 const endpoint = (taskId: string, state: EndpointState): ViewEndpoint => ({
-  ...{ taskId, state, taskName: taskId, slot: 1, nodeId: 'n1', addresses: ['10.0.1.3'], aliases: [] },
+  taskId,
+  state,
+  taskName: taskId,
+  slot: 1,
+  nodeId: 'n1',
+  addresses: ['10.0.1.3'],
+  aliases: [],
 });
 
 const service = (serviceId: string, name: string, endpoints: readonly ViewEndpoint[]): ViewService => ({
-  ...{ serviceId, name, mode: 'vip', virtualIps: [], aliases: [], ports: [], endpoints },
+  serviceId,
+  name,
+  mode: 'vip',
+  virtualIps: [],
+  aliases: [],
+  ports: [],
+  endpoints,
 });
 
 const view = (
@@ -23,8 +35,16 @@ const view = (
   nodes: readonly ViewNode[],
   services: readonly ViewService[],
 ): NetworkView => ({
-  ...{ networkId: 'net', version, name: 'net', vni: 4097, subnets: [], driverOptions: {} },
-  ...{ internal: false, ingress: false, nodes, services },
+  networkId: 'net',
+  version,
+  name: 'net',
+  vni: 4097,
+  subnets: [],
+  driverOptions: {},
+  internal: false,
+  ingress: false,
+  nodes,
+  services,
 });
 
 /** Some of few ids, so that two lists have many in common; in order, as views have them. */
@@ -60,7 +80,9 @@ it('a revision has only the endpoint that changed', () => {
   expect(atOnce(reviseView(before, after))).toEqual({
     base: 1,
     view: view(2, [], [service('s2', 'web', [endpoint('t1', 'draining')])]),
-    ...{ goneNodes: [], goneServices: [], goneEndpoints: [] },
+    goneNodes: [],
+    goneServices: [],
+    goneEndpoints: [],
   });
 });
 

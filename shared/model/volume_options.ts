@@ -24,8 +24,22 @@ export const LOCAL_DRIVER = 'local';
 const NAMES = ['type', 'device', 'o', 'size'];
 /** Options of one mount. They work for a bind too. */
 const MOUNT_FLAGS = [
-  ...['ro', 'rw', 'suid', 'nosuid', 'dev', 'nodev', 'exec', 'noexec'],
-  ...['atime', 'noatime', 'diratime', 'nodiratime', 'relatime', 'norelatime', 'strictatime', 'nostrictatime'],
+  'ro',
+  'rw',
+  'suid',
+  'nosuid',
+  'dev',
+  'nodev',
+  'exec',
+  'noexec',
+  'atime',
+  'noatime',
+  'diratime',
+  'nodiratime',
+  'relatime',
+  'norelatime',
+  'strictatime',
+  'nostrictatime',
 ];
 /** Options of a whole file system, whatever its type. */
 const FILE_SYSTEM_FLAGS = ['sync', 'async', 'dirsync', 'lazytime', 'nolazytime', 'mand', 'nomand'];

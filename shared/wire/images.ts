@@ -120,9 +120,12 @@ export const imageClaims = bytesCodec(
   ({ claims, silentManager, upgradeProblem }): ImageClaims => ({
     claims: claims.map(({ pin, hostname, isManager, isPulled }) => ({
       pin: decodeImagePin(required(pin, 'ImageClaim.pin')),
-      ...{ hostname, isManager, isPulled },
+      hostname,
+      isManager,
+      isPulled,
     })),
-    ...{ silentManager, upgradeProblem },
+    silentManager,
+    upgradeProblem,
   }),
 );
 

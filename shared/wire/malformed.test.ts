@@ -155,7 +155,7 @@ describe('a message with values that mean nothing', () => {
 describe('what a newer peer adds', () => {
   it('is ignored', () => {
     const bytes = encodeObject('task', task);
-    const added = append(bytes, ...[0xba, 0x3e, 3, 1, 2, 3], ...[0xc0, 0x3e, 7]);
+    const added = append(bytes, 0xba, 0x3e, 3, 1, 2, 3, 0xc0, 0x3e, 7);
     expect(decodeObject('task', added)).toStrictEqual(task);
   });
 });

@@ -253,7 +253,9 @@ async function casesOf([command, leaf]: readonly [string, Leaf]): Promise<readon
   const { flags } = await leaf.load();
   const listed = listedFlags(flags).map(([name]) => name);
   return Object.entries(flags).map(([name, flag]) => ({
-    ...{ command, name, flag },
+    command,
+    name,
+    flag,
     isListed: listed.includes(name),
   }));
 }

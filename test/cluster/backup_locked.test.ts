@@ -48,7 +48,11 @@ describe('a backup of a swarm under autolock', () => {
     expect([byKey.code, byKey.stderr]).toEqual([0, '']);
     const byPassphrase = await skein(
       'h1',
-      ...['swarm', 'backup', '--passphrase-file', path('passphrase'), path('by-passphrase')],
+      'swarm',
+      'backup',
+      '--passphrase-file',
+      path('passphrase'),
+      path('by-passphrase'),
     );
     expect([byPassphrase.code, byPassphrase.stderr]).toEqual([0, '']);
     for (const name of ['by-key', 'by-passphrase']) {

@@ -45,8 +45,14 @@ beforeAll(async () => {
     .on('h1')
     .createService(service('web', loadService({ publish: PORT, container: { Labels: { auth: 'hash' } } })));
   await skein(
-    ...['service', 'update', '--detach', `--replicas-max=${MOST}`, '--scale-cooldown=30s'],
-    ...['--scale-on=rate(requests_total)=10', '--scale-metrics=80', 'web'],
+    'service',
+    'update',
+    '--detach',
+    `--replicas-max=${MOST}`,
+    '--scale-cooldown=30s',
+    '--scale-on=rate(requests_total)=10',
+    '--scale-metrics=80',
+    'web',
   );
   await cluster.whole('web', 1);
   await eventually('the port answers', PATIENCE_MS, () => fetchText('h2', PORT).catch(() => false));

@@ -56,7 +56,13 @@ test('every host forwards to every replica, which sees the client', async () => 
   await skein('h2', 'network', 'create', '--driver', 'overlay', 'inner');
   await skein(
     ...(['h2', 'service', 'create', '--detach', '--name', 'web', '--replicas', '3'] as const),
-    ...['--network', 'inner', '--publish', `${PORT}:80`, ...slot, 'web:1', ...server],
+    '--network',
+    'inner',
+    '--publish',
+    `${PORT}:80`,
+    ...slot,
+    'web:1',
+    ...server,
   );
   await cluster.whole('web', 3);
   for (const host of cluster.hosts) {

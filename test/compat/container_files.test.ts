@@ -198,7 +198,9 @@ it('a daemon that is killed in the middle of a copy leaves nothing behind', asyn
   await docker.ok(['import', '--change', 'CMD ["sh"]', '--change', 'ENV PATH=/bin', ARCHIVE, 'box:1']);
   await docker.ok(['create', '--name', 'cut', 'box:1', 'echo', 'starts']);
   const upload = request({
-    ...{ socketPath: socketOf('h1'), method: 'PUT', path: '/containers/cut/archive?path=/' },
+    socketPath: socketOf('h1'),
+    method: 'PUT',
+    path: '/containers/cut/archive?path=/',
     headers: { 'content-type': 'application/x-tar' },
   });
   upload.on('error', () => undefined);

@@ -142,7 +142,10 @@ describe('skein run', () => {
   const skein = (words: readonly string[], input = '') => {
     const env = { ...process.env, SKEIN_HOST: `unix://${socketOf('h1')}` };
     const { status, stdout, stderr } = spawnSync(`${projectRoot}bin/skein`, words, {
-      ...{ env, input, encoding: 'utf8', timeout: 60_000 },
+      env,
+      input,
+      encoding: 'utf8',
+      timeout: 60_000,
     });
     return [status, stdout, stderr];
   };
@@ -162,7 +165,8 @@ describe('skein run', () => {
       ['-qec', `stty rows 33 cols 99; ${command}`, '/dev/null'],
       {
         env: { ...process.env, SKEIN_HOST: `unix://${socketOf('h1')}` },
-        ...{ encoding: 'utf8', timeout: 60_000 },
+        encoding: 'utf8',
+        timeout: 60_000,
       },
     );
     expect([status, stdout]).toEqual([3, expect.stringMatching(/\/dev\/pts\/0\r\n33 99\r\n$/)]);

@@ -14,7 +14,10 @@ const cluster = useCluster({ managers: 1, workers: 1 });
 const sockets = new Map<Host, string>();
 
 const bind = (Source: string, Target: string, ReadOnly: boolean) => ({
-  ...{ Type: 'bind', Source, Target, ReadOnly },
+  Type: 'bind',
+  Source,
+  Target,
+  ReadOnly,
 });
 
 beforeAll(async () => {

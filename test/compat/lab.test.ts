@@ -53,8 +53,13 @@ describe.each(dockerClients())('docker $version on a real swarm', (client) => {
   it('imports the image on each host', async () => {
     for (const host of Object.values(on)) {
       await host.ok([
-        ...['import', '--change', 'CMD ["/bin/busybox","httpd","-f","-p","0.0.0.0:80","-h","/www"]'],
-        ...['--change', 'ENV PATH=/bin', ARCHIVE, 'web:1'],
+        'import',
+        '--change',
+        'CMD ["/bin/busybox","httpd","-f","-p","0.0.0.0:80","-h","/www"]',
+        '--change',
+        'ENV PATH=/bin',
+        ARCHIVE,
+        'web:1',
       ]);
       expect(await host.ok(['images', '--format', '{{.Repository}}:{{.Tag}}', 'web'])).toBe('web:1');
     }
@@ -102,9 +107,26 @@ describe.each(dockerClients())('docker $version on a real swarm', (client) => {
 
   it('a service is created, its progress shown until it has converged, and answers on each host', async () => {
     const printed = await docker.ok([
-      ...['service', 'create', '--no-resolve-image', '--name', 'web', '--replicas', '3'],
-      ...['--publish', '8080:80', '--env', 'TASK_SLOT={{.Task.Slot}}', '--stop-grace-period', '1s'],
-      ...['--update-monitor', '1s', '--rollback-monitor', '1s', '--rollback-parallelism', '0', 'web:1'],
+      'service',
+      'create',
+      '--no-resolve-image',
+      '--name',
+      'web',
+      '--replicas',
+      '3',
+      '--publish',
+      '8080:80',
+      '--env',
+      'TASK_SLOT={{.Task.Slot}}',
+      '--stop-grace-period',
+      '1s',
+      '--update-monitor',
+      '1s',
+      '--rollback-monitor',
+      '1s',
+      '--rollback-parallelism',
+      '0',
+      'web:1',
     ]);
     expect(printed).toMatch(/overall progress: 3 out of 3 tasks/);
     expect(printed).toMatch(/verify: Service .*converged/);
@@ -131,8 +153,16 @@ describe.each(dockerClients())('docker $version on a real swarm', (client) => {
     }
     // With its digest resolved: no registry knows the image, and none is asked.
     await docker.ok([
-      ...['service', 'create', '--detach', '--name', 'renamed', '--constraint', 'node.hostname==h1'],
-      ...['docker.io/renamed:2', ...SHELL, 'sleep 600'],
+      'service',
+      'create',
+      '--detach',
+      '--name',
+      'renamed',
+      '--constraint',
+      'node.hostname==h1',
+      'docker.io/renamed:2',
+      ...SHELL,
+      'sleep 600',
     ]);
     await eventually('a running task', 15_000, async () => (await states('renamed')).startsWith('Running'));
     expect(await docker.fails(['rmi', 'renamed:2', 'web:1'])).toMatch(/\(must force\) - container/);

@@ -51,8 +51,12 @@ describe.each(dockerClients())('docker $version', (client) => {
       ['create', 'attach', 'start', 'die', 'destroy'].map((action) => `container ${action}`),
     );
     expect(events.filter((event) => !event.startsWith('container')).sort()).toEqual([
-      ...['network connect', 'network disconnect'],
-      ...['volume create', 'volume destroy', 'volume mount', 'volume unmount'],
+      'network connect',
+      'network disconnect',
+      'volume create',
+      'volume destroy',
+      'volume mount',
+      'volume unmount',
     ]);
     expect(await happened(since, 'container=one', 'event=die')).toEqual(['container die']);
     const [line = ''] = (

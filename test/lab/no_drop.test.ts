@@ -53,8 +53,11 @@ const RESTING = 3;
 const TEST_LIMIT_MS = 900_000;
 /** An exec in a container is much work for such a machine: asked often only until it is healthy. */
 const HEALTH = {
-  ...{ StartPeriod: 60 * SECOND, StartInterval: 3 * SECOND },
-  ...{ Interval: 30 * SECOND, Timeout: 30 * SECOND, Retries: 10 },
+  StartPeriod: 60 * SECOND,
+  StartInterval: 3 * SECOND,
+  Interval: 30 * SECOND,
+  Timeout: 30 * SECOND,
+  Retries: 10,
 };
 const GRACE_NS = 40 * SECOND;
 const HOSTS: readonly Host[] = ['h1', 'h2', 'h3'];

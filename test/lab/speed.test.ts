@@ -103,11 +103,16 @@ describe.runIf(isLong)('the cost of IPVS', { timeout: TEST_LIMIT_MS }, () => {
     await cluster.on('h1').createNetwork('shop');
     const client = await placed('client', 'h1');
     const port = (TargetPort: number, PublishedPort: number, PublishMode: string) => ({
-      ...{ Protocol: 'tcp', TargetPort, PublishedPort, PublishMode },
+      Protocol: 'tcp',
+      TargetPort,
+      PublishedPort,
+      PublishMode,
     });
     const server = await placed('server', 'h2', [
-      ...[port(IPERF, MESH.iperf, 'ingress'), port(HTTP, MESH.http, 'ingress')],
-      ...[port(IPERF, DIRECT.iperf, 'host'), port(HTTP, DIRECT.http, 'host')],
+      port(IPERF, MESH.iperf, 'ingress'),
+      port(HTTP, MESH.http, 'ingress'),
+      port(IPERF, DIRECT.iperf, 'host'),
+      port(HTTP, DIRECT.http, 'host'),
     ]);
     const enter = ['nsenter', `--net=${taskNamespaceOf('h2', server.ID)}`];
     servers.push(

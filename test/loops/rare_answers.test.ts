@@ -30,8 +30,13 @@ async function connectAgent(nodes: number) {
   const session = new DispatcherSession(
     { clock, random: seededRandom(1) },
     {
-      ...{ onRegistered: ignore, onSession: ignore, onAssignments: ignore, onDrained: ignore },
-      ...{ onRefused: ignore, onChannel: ignore, onStatusAck: ignore },
+      onRegistered: ignore,
+      onSession: ignore,
+      onAssignments: ignore,
+      onDrained: ignore,
+      onRefused: ignore,
+      onChannel: ignore,
+      onStatusAck: ignore,
     },
   );
   session

@@ -194,8 +194,10 @@ describe('an update that fails', () => {
 
   it('does not count one that is moved because its node changed', async () => {
     const placement = {
-      ...{ constraints: ['node.labels.zone != west'], preferences: [] },
-      ...{ maxReplicas: 0, platforms: [] },
+      constraints: ['node.labels.zone != west'],
+      preferences: [],
+      maxReplicas: 0,
+      platforms: [],
     };
     await web(2);
     const task = { ...Loops.version(2), placement };

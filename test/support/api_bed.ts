@@ -222,7 +222,9 @@ export async function apiBed(
   await images.start();
   const played = new PlayedNode(control.api);
   const emit = containerEvents({
-    ...{ emit: events.emit, images, task: () => undefined },
+    emit: events.emit,
+    images,
+    task: () => undefined,
     containers: () => backend.containers,
   });
   const runtime = await idleRuntime(directory, emit);
@@ -245,7 +247,9 @@ export async function apiBed(
 /** Networks of this node that no container joins. */
 function idleNetworks(): UserNetworks {
   return new UserNetworks({
-    ...{ clock: systemClock, log: silentLogger, random: seededRandom(5) },
+    clock: systemClock,
+    log: silentLogger,
+    random: seededRandom(5),
     file: { load: async () => [], save: async () => undefined },
     around: () => ['172.18.0.0/16'],
     network: () => Promise.reject(new Error('no network in this test')),
@@ -340,7 +344,11 @@ function backendOf(
       { root, execRoot: root },
     ),
     taskContainers: new TaskContainers({
-      ...{ runtime, images, tasks: () => [], addressesOn: () => new Map(), networkName: () => undefined },
+      runtime,
+      images,
+      tasks: () => [],
+      addressesOn: () => new Map(),
+      networkName: () => undefined,
       describe: () => ({ hostname: 'h1', platform: { os: 'linux', architecture: 'x86_64' } }),
     }),
     containerCounts: () => ({ running: 1, paused: 0, stopped: 2 }),

@@ -8,7 +8,10 @@ import type { LocalImageStore } from '../../worker/image/local_store.ts';
 export function loneImages(store: LocalImageStore): ClusterImages {
   return createClusterImages(
     {
-      ...{ clock: systemClock, random: seededRandom(1), log: silentLogger, store },
+      clock: systemClock,
+      random: seededRandom(1),
+      log: silentLogger,
+      store,
       ownManager: () => ({ find: async () => ({ claims: [], silentManager: '', upgradeProblem: '' }) }),
       selfId: () => 'self',
       isInCluster: () => false,

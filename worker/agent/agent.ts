@@ -122,8 +122,10 @@ export class Agent implements Startable {
     this.book = new ManagerBook(dependencies, options.managers);
     this.volumes = new VolumeTeller(dependencies);
     this.pace = new StatusPace({
-      ...{ clock: dependencies.clock, present: () => dependencies.tasks.statuses() },
-      ...{ unsent: () => this.statuses.unsent, send: () => this.sendStatuses() },
+      clock: dependencies.clock,
+      present: () => dependencies.tasks.statuses(),
+      unsent: () => this.statuses.unsent,
+      send: () => this.sendStatuses(),
     });
   }
 

@@ -12,7 +12,10 @@ it('a container finds its reserved resources in its environment, as with Docker'
     spec: { ...spec.container, env: ['A=1'] },
     image: await fakeImages([], []).ensure('busybox:latest', { signal: new AbortController().signal }),
     sandbox: { netnsPath: '', resolvConf: '', hostsLines: [], ports: [] },
-    ...{ lowerDirs: [], mounts: [], secrets: [], configs: [] },
+    lowerDirs: [],
+    mounts: [],
+    secrets: [],
+    configs: [],
   });
   expect(desired.spec.env).toEqual(['A=1', 'DOCKER_RESOURCE_GPU=2']);
 });

@@ -33,7 +33,11 @@ describe.runIf(canRunContainers)('the events of a task’s container', () => {
     second.assign({ ...task, desiredState: 'shutdown' });
     await second.until('shutdown');
     expect(host.events.map((event) => event.split(' ')[0])).toEqual([
-      ...['create', 'start', 'kill', 'die', 'stop'],
+      'create',
+      'start',
+      'kill',
+      'die',
+      'stop',
     ]);
   });
 });

@@ -123,8 +123,17 @@ export function endTermsOf({ networks, spec }: ContainerTask): EndTerms {
 
 export function newMachine(state: TaskState, desired: TaskState, terms: EndTerms): TaskMachine {
   return {
-    ...{ stage: 'idle', state, desired, terms, removed: false, outcome: undefined },
-    ...{ isHealthy: true, isReady: true },
-    ...{ isDrained: false, isShut: false, wasStopped: false, failedReleases: 0 },
+    stage: 'idle',
+    state,
+    desired,
+    terms,
+    removed: false,
+    outcome: undefined,
+    isHealthy: true,
+    isReady: true,
+    isDrained: false,
+    isShut: false,
+    wasStopped: false,
+    failedReleases: 0,
   };
 }

@@ -260,7 +260,11 @@ export class TaskRunner {
     const timestamp = runsOn ? before.timestamp : this.dependencies.clock.now();
     const info = this.dependencies.runtime.get(this.current.id);
     const status: TaskStatus = {
-      ...{ state, message, error, ports: this.ports, timestamp },
+      state,
+      message,
+      error,
+      ports: this.ports,
+      timestamp,
       ...(errorCode !== undefined && { errorCode }),
       ...(unhealthy && { unhealthy }),
       ...(unready && { unready }),

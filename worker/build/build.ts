@@ -78,7 +78,12 @@ async function buildStages(
   const results = new Map<number, Promise<LocalImage>>();
   const cleaning = new PendingWork();
   const dependencies: StageDependencies = {
-    ...{ ...tools, request, tell, signal, output, results },
+    ...tools,
+    request,
+    tell,
+    signal,
+    output,
+    results,
     cache: new StepCache(tools, request),
     bases: new BaseImages(tools, { request, signal }),
     slots: new Semaphore(STEPS_MAX),

@@ -117,8 +117,12 @@ export class Builder implements Startable {
   async usage(stepSizes: ReadonlyMap<string, number>): Promise<readonly CacheUsage[]> {
     const { images, steps, caches } = this.dependencies;
     const ofStep = (step: LocalImage): CacheUsage => ({
-      ...{ kind: 'step', id: step.id, sizeBytes: stepSizes.get(step.id) ?? 0 },
-      ...{ createdAt: step.createdAt, usedAt: steps.usedAt(step), isInUse: steps.isInUse(step) },
+      kind: 'step',
+      id: step.id,
+      sizeBytes: stepSizes.get(step.id) ?? 0,
+      createdAt: step.createdAt,
+      usedAt: steps.usedAt(step),
+      isInUse: steps.isInUse(step),
     });
     return [
       ...images
@@ -144,8 +148,12 @@ export class Builder implements Startable {
     try {
       await mkdir(directory, { recursive: true, mode: 0o700 });
       return await build(this.dependencies, {
-        ...{ request, tell, signal: ending.signal },
-        ...{ directory, runDirectory: join(this.runDirectory, id), holder: BUILDING + id },
+        request,
+        tell,
+        signal: ending.signal,
+        directory,
+        runDirectory: join(this.runDirectory, id),
+        holder: BUILDING + id,
       });
     } catch (error) {
       throw explainFullDisk(error);

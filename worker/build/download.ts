@@ -66,12 +66,10 @@ export async function download(
 export function fetchRepository(address: string, directory: string, options: Omit<GitOptions, 'env'>) {
   const env = {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => /^PATH$|_proxy$/i.test(name))),
-    ...{
-      HOME: '/nonexistent',
-      GIT_CONFIG_NOSYSTEM: '1',
-      GIT_TERMINAL_PROMPT: '0',
-      GIT_ALLOW_PROTOCOL: 'http:https:git',
-    },
+    HOME: '/nonexistent',
+    GIT_CONFIG_NOSYSTEM: '1',
+    GIT_TERMINAL_PROMPT: '0',
+    GIT_ALLOW_PROTOCOL: 'http:https:git',
   };
   return checkOut(address, directory, { ...options, env });
 }

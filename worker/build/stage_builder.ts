@@ -102,7 +102,9 @@ export class StageBuilder {
     const state = changeState(before, instruction, { ...request, ...plan });
     return withSpace(async (space) => {
       const step = await stepOf(state, instruction, plan.escapeSign, {
-        ...{ ...this.dependencies, space, imageId: state.image.id },
+        ...this.dependencies,
+        space,
+        imageId: state.image.id,
         say: (text) => this.say(text),
         imageFrom: (name) => this.imageFrom(name, instruction.line),
       });
@@ -125,7 +127,12 @@ export class StageBuilder {
     const commit = (performed?: Performed): Promise<LocalImage> => {
       isNew = true;
       return images.commit(state.image.id, performed && workers.read(performed.layer, signal), {
-        ...{ reference: '', author: state.author, comment: '', changes: [], config, signal },
+        reference: '',
+        author: state.author,
+        comment: '',
+        changes: [],
+        config,
+        signal,
         createdBy: withoutPasswords(original),
       });
     };

@@ -27,8 +27,15 @@ const PLAIN = { keepsKinds: false, toUser: false };
 
 function config(script: string, spec: Partial<ContainerConfig['spec']> = {}): ContainerConfig {
   return {
-    ...{ resources: undefined, stdinOnce: false, ports: [], publishAll: false, autoRemove: false, binds: [] },
-    ...{ logDriver: undefined, networking: { kind: 'none' }, restart: { name: 'no', maximumRetryCount: 0 } },
+    resources: undefined,
+    stdinOnce: false,
+    ports: [],
+    publishAll: false,
+    autoRemove: false,
+    binds: [],
+    logDriver: undefined,
+    networking: { kind: 'none' },
+    restart: { name: 'no', maximumRetryCount: 0 },
     attach: { stdin: false, stdout: true, stderr: true },
     spec: { ...EMPTY_SPEC, command: ['/bin/sh', '-c', script], ...spec },
   };
@@ -58,11 +65,19 @@ describe.runIf(able)('the files of a container', () => {
     const volumes = new LocalVolumes({ clock, log }, { root: host.root });
     containers = new Containers(
       {
-        ...{ clock, log, random: systemRandom, runtime, images, volumes },
+        clock,
+        log,
+        random: systemRandom,
+        runtime,
+        images,
+        volumes,
         network: async () => network,
         addresses: {
-          ...{ attach: async () => [], release: async () => undefined, retain: async () => undefined },
-          ...{ attached: () => [], onLost: () => () => undefined },
+          attach: async () => [],
+          release: async () => undefined,
+          retain: async () => undefined,
+          attached: () => [],
+          onLost: () => () => undefined,
         },
         check: async () => undefined,
       },
@@ -195,8 +210,12 @@ describe.runIf(able)('the files of a container', () => {
       return listed;
     };
     const expected = [
-      ...['modified /bin', 'deleted /bin/dd', 'modified /data/of-image'],
-      ...['modified /etc', 'added /etc/new', 'added /own'],
+      'modified /bin',
+      'deleted /bin/dd',
+      'modified /data/of-image',
+      'modified /etc',
+      'added /etc/new',
+      'added /own',
     ];
     await expect.poll(changes).toEqual(expected);
     await plain.stop({ graceSeconds: 0 });

@@ -246,7 +246,10 @@ export class ContainerFiles {
     const bare: StoppedPlace = {
       kind: 'stopped',
       staging: `${runtime.runDirectory(id)}-files`,
-      ...{ lowerDirs, writable, mounts: [], readOnly: false },
+      lowerDirs,
+      writable,
+      mounts: [],
+      readOnly: false,
     };
     if (task.kind === 'export') {
       await work(bare, signal);

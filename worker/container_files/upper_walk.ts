@@ -68,7 +68,12 @@ function* walk(
     const isOpaque = attributes.get(OPAQUE)?.toString() === 'y';
     const lower = lookBelow(lowers, name);
     const file: UpperFile = {
-      ...{ parent: directory, name, path, status, above, isTold: false },
+      parent: directory,
+      name,
+      path,
+      status,
+      above,
+      isTold: false,
       kind: isOurs ? 'same' : kindOf(path, status, isOpaque, lower.status),
       isReference: REFERENCES.some((one) => attributes.has(one)),
     };

@@ -28,15 +28,13 @@ describe('an image with a layer on top of another one', () => {
 
   const commit = (layer: Buffer, options: Partial<CommitOptions> = {}): Promise<LocalImage> =>
     store.commit(base.id, Readable.from([layer]), {
-      ...{
-        reference: 'made:1',
-        author: 'me',
-        comment: 'why',
-        createdBy: 'sh',
-        config: {},
-        changes: [],
-        signal,
-      },
+      reference: 'made:1',
+      author: 'me',
+      comment: 'why',
+      createdBy: 'sh',
+      config: {},
+      changes: [],
+      signal,
       ...options,
     });
 

@@ -37,7 +37,10 @@ export async function addLayer(
   const history = Array.isArray(document['history']) ? document['history'] : [];
   const changed = {
     ...document,
-    ...{ created, author, comment, config },
+    created,
+    author,
+    comment,
+    config,
     rootfs: { type: 'layers', diff_ids: diffIds },
     history: [...history, step],
   };

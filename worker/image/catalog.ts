@@ -173,7 +173,9 @@ export function usedParts(records: readonly ImageRecord[]): {
     blobs: new Set(
       records.flatMap(({ id, manifest, index, indexBlobs = [], layers }) => [
         ...indexBlobs,
-        ...[id, manifest, ...(index === undefined ? [] : [index])],
+        id,
+        manifest,
+        ...(index === undefined ? [] : [index]),
         ...layers.map((layer) => layer.blob),
       ]),
     ),

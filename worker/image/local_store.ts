@@ -231,7 +231,10 @@ export class LocalImageStore implements ImageStore {
     const { assembler, content, records, registries } = this;
     this.dependencies.log.info({ image: familiarName(reference) }, 'pushing an image');
     const { pushed, image } = await pushImage(reference, options, {
-      ...{ assembler, content, records, registries },
+      assembler,
+      content,
+      records,
+      registries,
     });
     this.emit(registryEvent('push', familiarName(reference), image));
     return pushed;
@@ -352,7 +355,9 @@ export class LocalImageStore implements ImageStore {
         ...localPlatform(),
         // The same image each time.
         created: new Date(0).toISOString(),
-        ...{ config: {}, rootfs: { type: 'layers', diff_ids: [] }, history: [] },
+        config: {},
+        rootfs: { type: 'layers', diff_ids: [] },
+        history: [],
       };
       return this.records.add(await this.assembler.fromConfig(document, [], signal), []);
     });

@@ -47,11 +47,16 @@ describe('a push', () => {
 
   const make = (name: string, content: string | Buffer = 'hello') =>
     store.import(Readable.from([tarOfFiles({ 'etc/motd': content })]), {
-      ...{ reference: `${registry.address}/${name}`, changes: [], message: '', signal },
+      reference: `${registry.address}/${name}`,
+      changes: [],
+      message: '',
+      signal,
     });
   const push = (name: string, options = {}) =>
     store.push(`${registry.address}/${name}`, {
-      ...{ signal, isOnePlatform: false, onProgress: (one) => progress.push(one) },
+      signal,
+      isOnePlatform: false,
+      onProgress: (one) => progress.push(one),
       ...options,
     });
   const requests = (method: string) => registry.asked.filter((one) => one.startsWith(method));

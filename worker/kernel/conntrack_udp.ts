@@ -104,9 +104,12 @@ function toFlow({ payload }: Message): DatagramFlow | undefined {
   const status = attributes.get(CTA.STATUS)?.readUInt32BE() ?? 0;
   const zone = attributes.get(CTA.ZONE);
   return {
-    ...{ family: payload.readUInt8(0), reply, target: addressText(source) },
+    family: payload.readUInt8(0),
+    reply,
+    target: addressText(source),
     ...(zone !== undefined && { zone }),
-    ...{ address: addressText(destination), port },
+    address: addressText(destination),
+    port,
     isTranslated: (status & IPS_DST_NAT) !== 0 || !source.equals(destination),
   };
 }

@@ -150,7 +150,12 @@ describe.runIf(root)('the kernel', () => {
       [10, 't-1', 'veth', true],
     ]);
     expect(findLink(here, 'vxlan0')).toEqual({
-      ...{ index: 3, name: 'vxlan0', kind: 'vxlan', mac: '02:73:6b:00:00:01', mtu: 1450, up: true },
+      index: 3,
+      name: 'vxlan0',
+      kind: 'vxlan',
+      mac: '02:73:6b:00:00:01',
+      mtu: 1450,
+      up: true,
       vxlan: { vni: 4097, local: '127.0.0.1', port: 4789 },
     });
     expect(findLink(here, 'nothing')).toBeUndefined();

@@ -114,7 +114,10 @@ export class NetlinkSocket {
    */
   transact(subsystem: number, requests: readonly Request[]): void {
     const edge = (type: number): Request => ({
-      ...{ type, flags: 0, attributes: [], label: `change of ${requests[0]?.label ?? 'nothing'}` },
+      type,
+      flags: 0,
+      attributes: [],
+      label: `change of ${requests[0]?.label ?? 'nothing'}`,
       // struct nfgenmsg; the subsystem is in network byte order.
       fixed: Uint8Array.of(0, 0, subsystem >> 8, subsystem & 0xff),
     });

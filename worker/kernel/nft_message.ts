@@ -27,7 +27,13 @@ const NFTA_CMP = { SREG: 1, OP: 2, DATA: 3 } as const;
 const NFT_CMP_EQ = 0;
 const NFTA_IMMEDIATE = { DREG: 1, DATA: 2 } as const;
 const NFTA_PAYLOAD = {
-  ...{ DREG: 1, BASE: 2, OFFSET: 3, LEN: 4, SREG: 5, CSUM_TYPE: 6, CSUM_OFFSET: 7 },
+  DREG: 1,
+  BASE: 2,
+  OFFSET: 3,
+  LEN: 4,
+  SREG: 5,
+  CSUM_TYPE: 6,
+  CSUM_OFFSET: 7,
 } as const;
 const NFT_PAYLOAD_CSUM_INET = 1;
 /** One register is enough, because each expression passes its value to the next one. */
@@ -56,7 +62,10 @@ function nest(type: number, items: readonly Attribute[]): Attribute {
 
 function request(message: number, flags: number, attributes: readonly Attribute[], label: string): Request {
   return {
-    ...{ type: (NFNL_SUBSYS_NFTABLES << 8) | message, flags, attributes, label },
+    type: (NFNL_SUBSYS_NFTABLES << 8) | message,
+    flags,
+    attributes,
+    label,
     // struct nfgenmsg: family, version, resource.
     fixed: Uint8Array.of(NFPROTO_IPV4, 0, 0, 0),
   };

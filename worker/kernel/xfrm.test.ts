@@ -10,8 +10,15 @@ import { addState, deletePolicy, deleteState, putPolicy, type XfrmPolicy, type X
 import { readPolicies, readStates } from './xfrm_read.ts';
 
 const state: XfrmState = {
-  ...{ src: '10.0.0.1', dst: '10.0.0.2', spi: 0x80000001, reqid: 77, port: 4790, replayWindow: 1024 },
-  ...{ algorithm: 'rfc4106(gcm(aes))', key: '000102030405060708090a0b0c0d0e0f10111213', tagBits: 128 },
+  src: '10.0.0.1',
+  dst: '10.0.0.2',
+  spi: 0x80000001,
+  reqid: 77,
+  port: 4790,
+  replayWindow: 1024,
+  algorithm: 'rfc4106(gcm(aes))',
+  key: '000102030405060708090a0b0c0d0e0f10111213',
+  tagBits: 128,
 };
 const selector = { src: '10.0.0.1/32', dst: '10.0.0.2/32', port: 4790 };
 const template = { src: '10.0.0.1', dst: '10.0.0.2', spi: 0x80000001, reqid: 77 };

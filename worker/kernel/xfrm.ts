@@ -31,8 +31,18 @@ export const SELECTOR = {
   PROTO: 44,
 };
 export const SA = {
-  ...{ BYTES: 224, DST: 56, SPI: 72, PROTO: 76, SRC: 80, LIMITS: 96, CURRENT: 160, STATS: 192 },
-  ...{ REQID: 208, FAMILY: 212, MODE: 214, FLAGS: 216 },
+  BYTES: 224,
+  DST: 56,
+  SPI: 72,
+  PROTO: 76,
+  SRC: 80,
+  LIMITS: 96,
+  CURRENT: 160,
+  STATS: 192,
+  REQID: 208,
+  FAMILY: 212,
+  MODE: 214,
+  FLAGS: 216,
 };
 export const POLICY = { BYTES: 168, LIMITS: 56, PRIORITY: 152, DIR: 160, ACTION: 161 };
 export const TEMPLATE = {

@@ -71,7 +71,10 @@ function toState({ payload }: Message): XfrmStateReport[] {
 export function readStates(socket: NetlinkSocket): XfrmStateReport[] {
   return socket
     .query({
-      ...{ type: XFRM_MSG.GETSA, flags: NLM_F.DUMP, fixed: NOTHING, attributes: [] },
+      type: XFRM_MSG.GETSA,
+      flags: NLM_F.DUMP,
+      fixed: NOTHING,
+      attributes: [],
       label: 'security associations',
     })
     .flatMap(toState);
@@ -116,7 +119,10 @@ function toTemplate(bytes: Buffer): NonNullable<XfrmPolicy['template']> {
 export function readPolicies(socket: NetlinkSocket): XfrmPolicy[] {
   return socket
     .query({
-      ...{ type: XFRM_MSG.GETPOLICY, flags: NLM_F.DUMP, fixed: NOTHING, attributes: [] },
+      type: XFRM_MSG.GETPOLICY,
+      flags: NLM_F.DUMP,
+      fixed: NOTHING,
+      attributes: [],
       label: 'ipsec policies',
     })
     .flatMap(toPolicy);

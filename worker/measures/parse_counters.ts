@@ -154,8 +154,10 @@ function diskOf(bytes: readonly DeviceCounter[], operations: readonly DeviceCoun
 /** Lines as `8:0 Read 4096`. The last one has the total of all devices. */
 function parseDeviceLines(text = ''): readonly DeviceCounter[] {
   return [...text.matchAll(/^(\d+):(\d+) (\w+) (\d+)$/gm)].map(([, major, minor, operation = '', value]) => ({
-    ...{ major: Number(major), minor: Number(minor) },
-    ...{ operation, value: Number(value) },
+    major: Number(major),
+    minor: Number(minor),
+    operation,
+    value: Number(value),
   }));
 }
 

@@ -31,7 +31,9 @@ export function emitMembership(
     const name = isBridge ? 'bridge' : (view?.name ?? networkId);
     const routed = isBridge || networks.isOwn(networkId) ? 'bridge' : 'overlay';
     emit({
-      ...{ type: 'network', action, id: isBridge ? 'bridge' : networkId },
+      type: 'network',
+      action,
+      id: isBridge ? 'bridge' : networkId,
       attributes: { container, name, type: view?.direct?.driver ?? routed },
     });
   }

@@ -20,7 +20,9 @@ function waitInVain(isStopped: () => boolean): { readonly clock: VirtualClock; r
   const network = { view: undefined, canApply: true, isApplied: false, ready };
   waitForNetworks(
     {
-      ...{ clock, isStopped, changes: new ChangeSignal({ clock }) },
+      clock,
+      isStopped,
+      changes: new ChangeSignal({ clock }),
       encryption: { refuseClearText: () => undefined },
       network: () => network,
     },

@@ -114,7 +114,11 @@ export class LinuxNetworkPlane implements NetworkPlane {
     );
     this.sandboxes = new SandboxKeeper(
       {
-        ...{ clock, log, host, remap, hostResolvConf: this.hostResolvConf },
+        clock,
+        log,
+        host,
+        remap,
+        hostResolvConf: this.hostResolvConf,
         upstream: new Upstream({ clock }, { hostNamespace: host.namespaceFd }),
         network: (networkId) => this.networkOf(networkId),
         networkFor: (networkId, isDirect) =>
@@ -301,7 +305,9 @@ export class LinuxNetworkPlane implements NetworkPlane {
     const { clock, encryption, changes } = this;
     await waitForNetworks(
       {
-        ...{ clock, encryption, changes },
+        clock,
+        encryption,
+        changes,
         network: (networkId) => this.networkOf(networkId),
         isStopped: () => this.stopped,
       },

@@ -350,7 +350,13 @@ export class Containers implements Startable {
   private add(record: ContainerRecord): PlainContainer {
     const { clock, log, runtime, images, volumes, network, addresses } = this.dependencies;
     const dependencies: PlainContainerDependencies = {
-      ...{ clock, log, runtime, images, volumes, network, addresses },
+      clock,
+      log,
+      runtime,
+      images,
+      volumes,
+      network,
+      addresses,
       neighbour: (reference) => this.neighbour(reference),
       save: (changed) => this.records.save(changed),
       dropping: (id, work) => this.records.dropping(id, work),

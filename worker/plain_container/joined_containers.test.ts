@@ -37,7 +37,8 @@ describe.runIf(able)('a container that joins another one', () => {
     await vi.waitFor(() => expect(host.existsIn(donor.view().pid, '/dev/shm/note')).toBe(true));
     const modes = { pidMode: 'container:donor', ipcMode: `container:${donor.id}` };
     const text = await run('joins', 'cat /proc/1/cmdline /dev/shm/note; hostname; cat /etc/hostname', {
-      ...{ host: modes, networking: { kind: 'container', container: 'donor' } },
+      host: modes,
+      networking: { kind: 'container', container: 'donor' },
     });
     const name = donor.id.slice(0, 12);
     expect(text.replaceAll('\0', ' ')).toBe(`sleep 1000 shared\n${name}\n${name}`);

@@ -82,7 +82,9 @@ function tellOf(on: LinkDependencies, own: string, { container, alias }: Contain
   const image = on.images.find(imageId)?.config;
   const prefix = alias.toUpperCase().replaceAll('-', '_');
   const ports = exposedPorts(config, image).map(({ protocol, target }) => ({
-    ...{ protocol, target, url: `${protocol}://${address}:${target}` },
+    protocol,
+    target,
+    url: `${protocol}://${address}:${target}`,
     key: `${prefix}_PORT_${target}_${protocol.toUpperCase()}`,
   }));
   const variables = [...(image?.env ?? []), ...config.spec.env].filter(

@@ -48,7 +48,9 @@ describe.runIf(able)('volumes of containers', () => {
 
   it('gives the volumes of another container, where the new one has none of its own', async () => {
     const donor = await create('donor', 'echo named > /named/a; echo own > /own/a', [
-      ...[volume('named', '/named'), volume('', '/own'), volume('hidden', '/mine')],
+      volume('named', '/named'),
+      volume('', '/own'),
+      volume('hidden', '/mine'),
     ]);
     await donor.start();
     await vi.waitFor(() => expect(donor.view().status).toBe('exited'), { timeout: 10_000 });

@@ -51,7 +51,12 @@ export async function checkContainer(
   signalNumber((desired.spec.stopSignal ?? '') || desired.image.stopSignal || 'TERM');
   logLimits(desired.logDriver);
   buildConfig({
-    ...{ desired, host, user: ANY_USER, files: containerFiles('/'), rootPath: '/', cgroupsPath: '/' },
+    desired,
+    host,
+    user: ANY_USER,
+    files: containerFiles('/'),
+    rootPath: '/',
+    cgroupsPath: '/',
     appArmorProfile: await appArmor.profileFor(desired),
     devices: await findDevices(desired.host ?? {}, desired.limits, host.cdiFolders),
   });

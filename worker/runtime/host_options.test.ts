@@ -93,7 +93,9 @@ describe.each(names)('containers of %s', (name) => {
 
   it('a domain name, masked and read-only paths are as asked', async () => {
     const text = await output('cat /proc/sys/kernel/domainname; grep -c " /proc/" /proc/self/mountinfo', {
-      ...{ domainname: 'example.com', maskedPaths: [], readonlyPaths: [] },
+      domainname: 'example.com',
+      maskedPaths: [],
+      readonlyPaths: [],
     });
     expect(text).toBe('example.com\n0');
   });
@@ -103,7 +105,11 @@ describe.each(names)('containers of %s', (name) => {
     async () => {
       const cgroupParent = `/${host.cgroupParent}/batch`;
       const limits: HostLimits = {
-        ...{ cpuShares: 512, cpuPeriodUs: 50_000, cpuQuotaUs: 25_000, cpuSet: '0', memoryNodes: '0' },
+        cpuShares: 512,
+        cpuPeriodUs: 50_000,
+        cpuQuotaUs: 25_000,
+        cpuSet: '0',
+        memoryNodes: '0',
         memoryReservationBytes: 8_388_608,
         memorySwapBytes: facts.memorySwapLimit ? 33_554_432 : 0,
         io: { readBytes: [{ path: '/dev/loop0', value: 1_048_576 }] },

@@ -81,13 +81,17 @@ export class ContainerRuntime implements Startable {
     );
     this.bundles = new ContainerBundles({ ...dependencies, oci: this.oci }, this.paths);
     this.execs = new ExecSessions({
-      ...{ ...dependencies, oci: this.oci, emit: this.emit },
+      ...dependencies,
+      oci: this.oci,
+      emit: this.emit,
       bundle: (id) => this.bundles.bundle(id),
       run: (id) => this.bundles.run(id),
     });
     this.states = new ContainerStates((id) => this.bundles.bundle(id));
     this.living = new LivingContainers({
-      ...{ ...dependencies, oci: this.oci, states: this.states },
+      ...dependencies,
+      oci: this.oci,
+      states: this.states,
       run: (id) => this.bundles.run(id),
     });
     this.logs = new LogRotation(dependencies, (id) => this.bundles.bundle(id));

@@ -131,7 +131,9 @@ async function volumeMount(
   const volume = await makeVolume(volumes, containerId, mount);
   const { name } = volume;
   await volumes.mount(volume, containerId, signal, {
-    ...{ destination: mount.target, 'read/write': String(!mount.readOnly), propagation: '' },
+    destination: mount.target,
+    'read/write': String(!mount.readOnly),
+    propagation: '',
   });
   const subpath = mount.volume?.subpath ?? '';
   const source =

@@ -31,7 +31,9 @@ afterEach(() => rm(directory, { recursive: true, force: true }));
 
 async function open(around: readonly string[] = []): Promise<UserNetworks> {
   const networks = new UserNetworks({
-    ...{ clock: systemClock, log: silentLogger, random: seededRandom(views.length + 1) },
+    clock: systemClock,
+    log: silentLogger,
+    random: seededRandom(views.length + 1),
     file: new NetworkFile({ log: silentLogger }, { path: join(directory, 'networks.json') }),
     around: () => around,
     network: async () => ({ addressesOn: () => new Map(), setView: (view) => void views.push(view) }),
@@ -44,14 +46,23 @@ async function open(around: readonly string[] = []): Promise<UserNetworks> {
 
 function spec(name: string, configs: readonly Partial<IpamConfig>[] = [], ipv6 = false): NetworkSpec {
   return {
-    ...{ name, labels: {}, driver: 'bridge', driverOptions: {}, ipv6 },
-    ...{ internal: false, attachable: false, ingress: false },
+    name,
+    labels: {},
+    driver: 'bridge',
+    driverOptions: {},
+    ipv6,
+    internal: false,
+    attachable: false,
+    ingress: false,
     ipam: { driver: 'default', options: {}, configs: configs.map((one) => ({ auxAddresses: {}, ...one })) },
   };
 }
 
 const joining = (letter: string, wish = {}) => ({
-  ...{ containerId: letter.repeat(64), containerName: letter, aliases: [], ...wish },
+  containerId: letter.repeat(64),
+  containerName: letter,
+  aliases: [],
+  ...wish,
 });
 
 describe('subnets', () => {

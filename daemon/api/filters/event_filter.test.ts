@@ -3,17 +3,28 @@ import type { DatedEvent } from '../../../worker/events/api.ts';
 import { eventFilter } from './event_filter.ts';
 
 const SERVICE: DatedEvent = {
-  ...{ type: 'service', action: 'update', id: 'k3x9w2m5q8r1t4y7u0p6a2s5d' },
-  ...{ attributes: { name: 'shop_web' }, scope: 'swarm', timeMicros: 0 },
+  type: 'service',
+  action: 'update',
+  id: 'k3x9w2m5q8r1t4y7u0p6a2s5d',
+  attributes: { name: 'shop_web' },
+  scope: 'swarm',
+  timeMicros: 0,
 };
 const CONTAINER: DatedEvent = {
-  ...{ type: 'container', action: 'exec_start: ls -l', id: 'c0ffee'.padEnd(64, '0') },
+  type: 'container',
+  action: 'exec_start: ls -l',
+  id: 'c0ffee'.padEnd(64, '0'),
   attributes: { name: 'web', image: 'localhost:5000/shop:1', tier: 'front' },
-  ...{ scope: 'local', timeMicros: 0 },
+  scope: 'local',
+  timeMicros: 0,
 };
 const PULL: DatedEvent = {
-  ...{ type: 'image', action: 'pull', id: 'busybox:1.36' },
-  ...{ attributes: { name: 'busybox' }, scope: 'local', timeMicros: 0 },
+  type: 'image',
+  action: 'pull',
+  id: 'busybox:1.36',
+  attributes: { name: 'busybox' },
+  scope: 'local',
+  timeMicros: 0,
 };
 
 it.each([

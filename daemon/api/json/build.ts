@@ -70,14 +70,19 @@ export function isGiven(query: Query, name: string): boolean {
 function stepContainer(query: Query): ContainerConfig {
   const value = (name: string): unknown => jsonOf(query, name);
   const HostConfig = {
-    ...{
-      NetworkMode: query.string('networkmode'),
-      ExtraHosts: query.strings('extrahosts').filter((one) => one !== ''),
-    },
-    ...{ Memory: value('memory'), MemorySwap: value('memswap'), ShmSize: value('shmsize') },
-    ...{ CpuShares: value('cpushares'), CpuQuota: value('cpuquota'), CpuPeriod: value('cpuperiod') },
-    ...{ CpusetCpus: query.string('cpusetcpus'), CpusetMems: query.string('cpusetmems') },
-    ...{ CgroupParent: query.string('cgroupparent'), Ulimits: value('ulimits'), PidsLimit: STEP_PIDS_MAX },
+    NetworkMode: query.string('networkmode'),
+    ExtraHosts: query.strings('extrahosts').filter((one) => one !== ''),
+    Memory: value('memory'),
+    MemorySwap: value('memswap'),
+    ShmSize: value('shmsize'),
+    CpuShares: value('cpushares'),
+    CpuQuota: value('cpuquota'),
+    CpuPeriod: value('cpuperiod'),
+    CpusetCpus: query.string('cpusetcpus'),
+    CpusetMems: query.string('cpusetmems'),
+    CgroupParent: query.string('cgroupparent'),
+    Ulimits: value('ulimits'),
+    PidsLimit: STEP_PIDS_MAX,
     LogConfig: { Type: 'none' },
   };
   const config = {
@@ -154,7 +159,9 @@ function credentials(header: string | string[] | undefined): BuildRequest['authF
     return found === undefined
       ? undefined
       : {
-          ...{ username: text('username'), password: text('password'), serverAddress: registry },
+          username: text('username'),
+          password: text('password'),
+          serverAddress: registry,
           ...(text('identitytoken') !== '' && { identityToken: text('identitytoken') }),
         };
   };

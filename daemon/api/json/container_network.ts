@@ -161,7 +161,11 @@ export function readPorts(bindings: Fields): readonly HostPortConfig[] {
         throw notImplemented(`publishing on [::1] with ${protocol}: take 127.0.0.1`);
       }
       ports.set(place, {
-        ...{ name: '', protocol, target, mode: 'host', ...range },
+        name: '',
+        protocol,
+        target,
+        mode: 'host',
+        ...range,
         ...(hostAddresses !== undefined && { hostAddresses }),
       });
     }

@@ -159,7 +159,8 @@ function writeHostConfig(
   const limits = resources?.limits;
   const short = new Set([
     ...config.binds.map((text) => text.split(':')[1]),
-    ...[...Object.keys(tmpfs ?? {}), ...(config.inheritedTargets ?? [])],
+    ...Object.keys(tmpfs ?? {}),
+    ...(config.inheritedTargets ?? []),
   ]);
   return compact({
     Binds: config.binds.length === 0 ? null : config.binds,

@@ -43,11 +43,12 @@ export function writeCacheUsage({
   isInUse,
 }: CacheUsage): Record<string, unknown> {
   return {
-    ...{
-      ID: id.replace('sha256:', ''),
-      Type: kind === 'step' ? 'regular' : 'exec.cachemount',
-      Size: sizeBytes,
-    },
-    ...{ InUse: isInUse, Shared: false, CreatedAt: timestamp(createdAt), LastUsedAt: timestamp(usedAt) },
+    ID: id.replace('sha256:', ''),
+    Type: kind === 'step' ? 'regular' : 'exec.cachemount',
+    Size: sizeBytes,
+    InUse: isInUse,
+    Shared: false,
+    CreatedAt: timestamp(createdAt),
+    LastUsedAt: timestamp(usedAt),
   };
 }

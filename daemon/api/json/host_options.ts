@@ -82,7 +82,10 @@ function readDeviceRequest(json: Fields): DeviceRequest {
     throw bad('invalid device request: cannot set both Count and DeviceIDs, and Count is at least -1');
   }
   return {
-    ...{ driver: json.string('Driver'), count, ids, options: json.stringMap('Options') },
+    driver: json.string('Driver'),
+    count,
+    ids,
+    options: json.stringMap('Options'),
     capabilities: lists.filter((list) => list !== undefined),
   };
 }
@@ -253,7 +256,9 @@ export function writeHostOptions(
   return {
     Privileged: privileged,
     Devices: (host.devices ?? []).map(({ source, target, access }) => ({
-      ...{ PathOnHost: source, PathInContainer: target, CgroupPermissions: access },
+      PathOnHost: source,
+      PathInContainer: target,
+      CgroupPermissions: access,
     })),
     DeviceCgroupRules: host.deviceRules ?? [],
     PidMode: host.pidMode ?? '',
@@ -269,7 +274,11 @@ export function writeHostOptions(
     ...(host.annotations !== undefined && { Annotations: host.annotations }),
     ...(host.rootLimit !== undefined && { StorageOpt: { size: host.rootLimit.asked } }),
     DeviceRequests: (host.deviceRequests ?? []).map(({ driver, count, ids, capabilities, options }) => ({
-      ...{ Driver: driver, Count: count, DeviceIDs: ids, Capabilities: capabilities, Options: options },
+      Driver: driver,
+      Count: count,
+      DeviceIDs: ids,
+      Capabilities: capabilities,
+      Options: options,
     })),
   };
 }

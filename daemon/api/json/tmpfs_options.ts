@@ -2,21 +2,26 @@
 import { SkeinError } from '../../../shared/errors.ts';
 
 const FLAGS: ReadonlySet<string> = new Set([
-  ...[
-    'exec',
-    'noexec',
-    'suid',
-    'nosuid',
-    'dev',
-    'nodev',
-    'sync',
-    'async',
-    'dirsync',
-    'noswap',
-    'inode32',
-    'inode64',
-  ],
-  ...['atime', 'noatime', 'diratime', 'nodiratime', 'relatime', 'norelatime', 'strictatime', 'nostrictatime'],
+  'exec',
+  'noexec',
+  'suid',
+  'nosuid',
+  'dev',
+  'nodev',
+  'sync',
+  'async',
+  'dirsync',
+  'noswap',
+  'inode32',
+  'inode64',
+  'atime',
+  'noatime',
+  'diratime',
+  'nodiratime',
+  'relatime',
+  'norelatime',
+  'strictatime',
+  'nostrictatime',
 ]);
 /** Values that the kernel takes for each option. */
 const VALUES: Readonly<Record<string, RegExp>> = {

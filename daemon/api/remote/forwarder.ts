@@ -178,7 +178,9 @@ export class Forwarder {
     return new Promise((resolve, reject) => {
       const headers = without(headersWithClient(raw), HOP_HEADERS);
       const there = httpRequest({
-        ...{ method: raw.method, path: url, setDefaultHeaders: false },
+        method: raw.method,
+        path: url,
+        setDefaultHeaders: false,
         headers: [...headers, 'Connection', 'keep-alive'],
         createConnection: () => channel,
       });

@@ -74,7 +74,8 @@ export function archiveRoutes(app: FastifyInstance, backend: ArchiveBackend, { l
 export function fileOwner(source: ContainerSource, reference: string): FileOwner {
   const container = findContainer(source, reference);
   return {
-    ...{ reference, view: container.view() },
+    reference,
+    view: container.view(),
     ...(container instanceof PlainContainer && { plain: container }),
   };
 }

@@ -29,7 +29,9 @@ export function attachRoutes(
   { log, upgrades }: RouteTools,
 ): void {
   const websockets = new WebSocketServer({
-    ...{ noServer: true, clientTracking: false, maxPayload: MESSAGE_MAX_BYTES },
+    noServer: true,
+    clientTracking: false,
+    maxPayload: MESSAGE_MAX_BYTES,
   });
   upgrades.add('POST', '/containers/:id/attach', (upgrade) => {
     const container = findContainer(backend, upgrade.id);

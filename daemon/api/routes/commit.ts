@@ -28,7 +28,9 @@ export function commitRoutes(app: FastifyInstance, backend: CommitBackend, { log
     const isPaused = query.string('pause') === '' || query.boolean('pause');
     const layer = await files.layer(owner, signal, { isPaused });
     const image = await images.commit(record.imageId, layer, {
-      ...{ config, signal, changes: query.strings('changes') },
+      config,
+      signal,
+      changes: query.strings('changes'),
       reference: readTarget(query),
       author: query.string('author'),
       comment: query.string('comment'),

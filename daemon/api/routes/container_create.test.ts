@@ -27,18 +27,23 @@ const port = fc.constantFrom('80/tcp', '81/tcp', '82', '80', '0/tcp', '53/udp', 
 const one = <T>(...values: T[]) => fc.oneof({ weight: 8, arbitrary: fc.constantFrom(...values) }, odd);
 
 const CONFIG: Fields = {
-  ...{
-    Hostname: text,
-    Domainname: text,
-    User: text,
-    WorkingDir: text,
-    Env: texts,
-    Labels: map,
-    OnBuild: texts,
-  },
-  ...{ Cmd: texts, Entrypoint: texts, Shell: texts, Tty: fc.boolean(), OpenStdin: fc.boolean() },
-  ...{ ExposedPorts: fc.dictionary(port, fc.constant({})), Volumes: fc.dictionary(text, fc.constant({})) },
-  ...{ StopSignal: one('SIGTERM', '9', 'RTMIN+3', '77'), StopTimeout: number, MacAddress: text },
+  Hostname: text,
+  Domainname: text,
+  User: text,
+  WorkingDir: text,
+  Env: texts,
+  Labels: map,
+  OnBuild: texts,
+  Cmd: texts,
+  Entrypoint: texts,
+  Shell: texts,
+  Tty: fc.boolean(),
+  OpenStdin: fc.boolean(),
+  ExposedPorts: fc.dictionary(port, fc.constant({})),
+  Volumes: fc.dictionary(text, fc.constant({})),
+  StopSignal: one('SIGTERM', '9', 'RTMIN+3', '77'),
+  StopTimeout: number,
+  MacAddress: text,
   Healthcheck: fc.record({ Test: fc.array(one('CMD', 'NONE')), Interval: number, Retries: number }),
 };
 
@@ -59,14 +64,20 @@ const mount = fc.record(
 );
 
 const HOST: Fields = {
-  ...{
-    Binds: fc.array(one('/tmp:/t:ro', 'v:/v', 'a:b:c', '/x')),
-    Tmpfs: fc.dictionary(one('/t'), one('size=1m')),
-  },
-  ...{ Mounts: fc.array(mount, { maxLength: 2 }), PortBindings: fc.dictionary(port, fc.array(map)) },
-  ...{ NetworkMode: one('host', 'none', 'bridge', 'default', 'container:x'), PublishAllPorts: fc.boolean() },
-  ...{ Memory: number, MemorySwap: number, MemorySwappiness: number, NanoCpus: number, PidsLimit: number },
-  ...{ OomScoreAdj: number, CapAdd: fc.array(one('ALL', 'NET_ADMIN')), CapDrop: fc.array(one('all')) },
+  Binds: fc.array(one('/tmp:/t:ro', 'v:/v', 'a:b:c', '/x')),
+  Tmpfs: fc.dictionary(one('/t'), one('size=1m')),
+  Mounts: fc.array(mount, { maxLength: 2 }),
+  PortBindings: fc.dictionary(port, fc.array(map)),
+  NetworkMode: one('host', 'none', 'bridge', 'default', 'container:x'),
+  PublishAllPorts: fc.boolean(),
+  Memory: number,
+  MemorySwap: number,
+  MemorySwappiness: number,
+  NanoCpus: number,
+  PidsLimit: number,
+  OomScoreAdj: number,
+  CapAdd: fc.array(one('ALL', 'NET_ADMIN')),
+  CapDrop: fc.array(one('all')),
   Ulimits: fc.array(fc.record({ Name: one('nofile', 'core'), Soft: number, Hard: number }), { maxLength: 2 }),
   Sysctls: fc.dictionary(one('net.core.somaxconn', 'kernel.shmmax', 'kernel.panic'), text),
   SecurityOpt: fc.array(
@@ -78,22 +89,16 @@ const HOST: Fields = {
       'label=x',
     ),
   ),
-  ...{
-    LogConfig: fc.record({ Type: one('json-file', 'syslog'), Config: map }),
-    ExtraHosts: texts,
-    Dns: texts,
-  },
-  ...{
-    RestartPolicy: fc.record({ Name: one('always'), MaximumRetryCount: number }),
-    AutoRemove: fc.boolean(),
-  },
-  ...{
-    Init: fc.boolean(),
-    ReadonlyRootfs: fc.boolean(),
-    GroupAdd: texts,
-    Privileged: fc.boolean(),
-    ShmSize: number,
-  },
+  LogConfig: fc.record({ Type: one('json-file', 'syslog'), Config: map }),
+  ExtraHosts: texts,
+  Dns: texts,
+  RestartPolicy: fc.record({ Name: one('always'), MaximumRetryCount: number }),
+  AutoRemove: fc.boolean(),
+  Init: fc.boolean(),
+  ReadonlyRootfs: fc.boolean(),
+  GroupAdd: texts,
+  Privileged: fc.boolean(),
+  ShmSize: number,
 };
 
 /** Few fields at a time, so that many pass; now and then one holds anything. */
@@ -190,7 +195,8 @@ describe('a new container', () => {
     await fc.assert(
       fc.asyncProperty(body, async ({ config, HostConfig, endpoints }) => {
         const payload = {
-          ...{ ...config, HostConfig },
+          ...config,
+          HostConfig,
           NetworkingConfig: { EndpointsConfig: endpoints },
         };
         const answer = await create(payload);

@@ -31,7 +31,8 @@ it('images that share a layer, an unused container, and volumes with their users
   await importImage('one');
   await importImage('two');
   await ask('POST', '/containers/create?name=box', {
-    ...{ Image: 'one:1', HostConfig: { Binds: ['data:/d'] } },
+    Image: 'one:1',
+    HostConfig: { Binds: ['data:/d'] },
   });
   const { Mountpoint } = await ask('GET', '/volumes/data');
   writeFileSync(join(Mountpoint, 'file'), Buffer.alloc(1234));

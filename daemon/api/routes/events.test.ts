@@ -35,7 +35,8 @@ it('images, volumes, containers and objects of the cluster: each event in Docker
   await importImage();
   await call('POST', '/images/web:1/tag?repo=shop&tag=2');
   const made = await call('POST', '/containers/create?name=box', {
-    ...{ Image: 'web:1', Labels: { zone: 'a' } },
+    Image: 'web:1',
+    Labels: { zone: 'a' },
     HostConfig: { Binds: ['data:/d'] },
   });
   await call('POST', '/secrets/create', { Name: 'pw', Data: 'YQ==' });
@@ -46,19 +47,33 @@ it('images, volumes, containers and objects of the cluster: each event in Docker
   await call('DELETE', '/images/web:1');
   const events = await past();
   expect(events.map(({ Type, Action }) => `${Type} ${Action}`)).toEqual([
-    ...['image import', 'image tag', 'volume create', 'container create', 'secret create'],
-    ...['container rename', 'container destroy', 'volume destroy'],
-    ...['image untag', 'image untag', 'image delete'],
+    'image import',
+    'image tag',
+    'volume create',
+    'container create',
+    'secret create',
+    'container rename',
+    'container destroy',
+    'volume destroy',
+    'image untag',
+    'image untag',
+    'image delete',
   ]);
   const id = JSON.parse(made).Id;
   const time = expect.any(Number);
   expect(events[5]).toEqual({
-    ...{ status: 'rename', id, from: 'web:1', Type: 'container', Action: 'rename' },
+    status: 'rename',
+    id,
+    from: 'web:1',
+    Type: 'container',
+    Action: 'rename',
     Actor: {
       ID: id,
       Attributes: { image: 'web:1', name: 'crate', oldName: '/box', tier: 'front', zone: 'a' },
     },
-    ...{ scope: 'local', time, timeNano: time },
+    scope: 'local',
+    time,
+    timeNano: time,
   });
   expect(events[1]).toMatchObject({ Actor: { Attributes: { name: 'shop:2', tier: 'front' } } });
   expect(events[2]).toMatchObject({ Actor: { ID: 'data', Attributes: { driver: 'local' } } });

@@ -114,7 +114,10 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
         throw new SkeinError('internal', 'no-console', 'the command has no streams');
       }
       const client = {
-        ...{ connection, isFramed, tty: spec.tty, leavesInput: false },
+        connection,
+        isFramed,
+        tty: spec.tty,
+        leavesInput: false,
         wants: { stdin: spec.attachStdin, stdout: spec.attachStdout, stderr: spec.attachStderr },
         detachKeys: requireDetachKeys(spec.detachKeys),
         input: (chunk: Buffer) => chunk,

@@ -96,8 +96,11 @@ describe('a search', () => {
 
   it('asks Docker Hub', async () => {
     expect((await bed.app.inject('/images/search?term=nginx&limit=7')).json()[0]).toEqual({
-      ...{ name: 'nginx', description: 'a web server', star_count: 20 },
-      ...{ is_official: true, is_automated: false },
+      name: 'nginx',
+      description: 'a web server',
+      star_count: 20,
+      is_official: true,
+      is_automated: false,
     });
     expect(hub.asked.at(-1)?.path).toBe('/v1/search?q=nginx&n=7');
   });

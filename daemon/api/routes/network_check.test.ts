@@ -27,7 +27,11 @@ it('tells network by network what differed', async () => {
 it('tells how an encrypted network reaches its nodes', async () => {
   const peer = { nodeId: 'n2', address: '192.0.2.2', epoch: 3, sent: 2, received: 1 };
   bed.node.networkReports.push({
-    ...{ networkId: 'net1', name: 'vault', version: 7, differences: [], problems: [] },
+    networkId: 'net1',
+    name: 'vault',
+    version: 7,
+    differences: [],
+    problems: [],
     peers: [
       { ...peer, roundTripMs: 0.5 },
       { ...peer, problem: 'nothing came back' },

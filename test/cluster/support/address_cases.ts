@@ -34,7 +34,10 @@ function calls(host: Host, family: Family, protocol: Protocol, port: number, cou
 
 function endpoint(PublishedPort: number, PublishMode: 'ingress' | 'host') {
   const ports = ['tcp', 'udp'].map((Protocol) => ({
-    ...{ Protocol, TargetPort: TARGET, PublishedPort, PublishMode },
+    Protocol,
+    TargetPort: TARGET,
+    PublishedPort,
+    PublishMode,
   }));
   return { Ports: ports };
 }

@@ -195,8 +195,18 @@ export async function importWebImage(host: Host): Promise<void> {
     ...changes.map((change): [string, string] => ['changes', change]),
   ]);
   await run('curl', [
-    ...['-fsS', '-m', '60', '--unix-socket', socketOf(host), '-H', 'content-type: application/x-tar'],
-    ...['-X', 'POST', '--data-binary', `@${IMAGE_FILE}`, `http://host/images/create?${query}`],
+    '-fsS',
+    '-m',
+    '60',
+    '--unix-socket',
+    socketOf(host),
+    '-H',
+    'content-type: application/x-tar',
+    '-X',
+    'POST',
+    '--data-binary',
+    `@${IMAGE_FILE}`,
+    `http://host/images/create?${query}`,
   ]);
 }
 

@@ -111,8 +111,14 @@ export function lifeCases(cluster: Cluster): void {
     const loads = await Promise.all(
       addresses.map((address) =>
         startTaskLoad({
-          ...{ host: 'h1', taskId: from.ID, address, path: PAGE },
-          ...{ keepAlive: false, connections: 2, pauseMs: PAUSE_MS, limitMs: ASK_SECONDS * 1_000 },
+          host: 'h1',
+          taskId: from.ID,
+          address,
+          path: PAGE,
+          keepAlive: false,
+          connections: 2,
+          pauseMs: PAUSE_MS,
+          limitMs: ASK_SECONDS * 1_000,
         }),
       ),
     );

@@ -109,14 +109,15 @@ COPY src/a.txt /tmp
 COPY ["$NAME", "/ü 2"]`,
     files: { 'größe 1': 'large' },
     tree: {
-      ...{ app: 'directory', 'app/a.txt': 'a', 'app/deep': 'directory', 'app/deep/b.txt': 'b' },
-      ...{
-        'app/run.sh': 'ran, mode 755',
-        made: 'directory',
-        followed: 'a',
-        'tmp/a.txt': 'a',
-        'ü 2': 'large',
-      },
+      app: 'directory',
+      'app/a.txt': 'a',
+      'app/deep': 'directory',
+      'app/deep/b.txt': 'b',
+      'app/run.sh': 'ran, mode 755',
+      made: 'directory',
+      followed: 'a',
+      'tmp/a.txt': 'a',
+      'ü 2': 'large',
     },
   },
   {
@@ -131,20 +132,23 @@ COPY --chown=5 src/a.txt /new/dir/
 COPY --chown=nobody:nogroup src/deep /named
 COPY --chown=5:6 src/deep /root`,
     tree: {
-      ...{ new: 'directory, owner 5:5', 'new/dir': 'directory, owner 5:5', 'new/dir/a.txt': 'a, owner 5:5' },
-      ...{
-        named: 'directory, owner 65534:65534',
-        'named/b.txt': 'b, owner 65534:65534',
-        'root/b.txt': 'b, owner 5:6',
-      },
+      new: 'directory, owner 5:5',
+      'new/dir': 'directory, owner 5:5',
+      'new/dir/a.txt': 'a, owner 5:5',
+      named: 'directory, owner 65534:65534',
+      'named/b.txt': 'b, owner 65534:65534',
+      'root/b.txt': 'b, owner 5:6',
     },
   },
   {
     name: 'ADD unpacks archives and nothing else',
     text: 'FROM box:1\nADD *.gz /added/\nCOPY packed.tar.gz /',
     tree: {
-      ...{ added: 'directory', 'added/deep': 'directory, owner 7:8', 'added/deep/b.txt': 'b, owner 7:8' },
-      ...{ 'added/plain.gz': 'binary', 'packed.tar.gz': 'binary' },
+      added: 'directory',
+      'added/deep': 'directory, owner 7:8',
+      'added/deep/b.txt': 'b, owner 7:8',
+      'added/plain.gz': 'binary',
+      'packed.tar.gz': 'binary',
     },
   },
   {
@@ -153,13 +157,13 @@ COPY --chown=5:6 src/deep /root`,
 RUN rm -r /www /etc/group && mkdir /www && echo x > /www/a && ln /www/a /www/b && chmod 4750 /www/a && ln -s /www /site
 COPY src/a.txt /site/`,
     tree: {
-      ...{
-        'etc/group': 'deleted',
-        'www/cgi-bin': 'deleted',
-        'www/cgi-bin/index.cgi': 'deleted',
-        site: 'symbolic-link /www',
-      },
-      ...{ 'www/a': 'x, mode 4750', 'www/b': 'hard-link www/a, mode 4750', 'www/a.txt': 'a' },
+      'etc/group': 'deleted',
+      'www/cgi-bin': 'deleted',
+      'www/cgi-bin/index.cgi': 'deleted',
+      site: 'symbolic-link /www',
+      'www/a': 'x, mode 4750',
+      'www/b': 'hard-link www/a, mode 4750',
+      'www/a.txt': 'a',
     },
   },
   {

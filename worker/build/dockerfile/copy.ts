@@ -48,14 +48,12 @@ export function readCopy(instruction: Instruction, state: StageState, escapeSign
     throw badDockerfile(line, "source can't be a URL for COPY: use ADD");
   }
   return {
-    ...{
-      keyword,
-      sources,
-      mode,
-      from: flag('from'),
-      owner: flag('chown') || undefined,
-      checksum: flag('checksum'),
-    },
+    keyword,
+    sources,
+    mode,
+    from: flag('from'),
+    owner: flag('chown') || undefined,
+    checksum: flag('checksum'),
     texts: heredocs.map(({ name, text: body, isExpanded }) => ({
       name,
       text: isExpanded ? expandText(body, options) : body,

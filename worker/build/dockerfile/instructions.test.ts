@@ -12,16 +12,14 @@ import { changeState, firstState } from './stage_state.ts';
 import { neededStages, planStages } from './stages.ts';
 
 const BASE: LocalImage = {
-  ...{
-    id: 'base',
-    repoTags: [],
-    repoDigests: [],
-    architecture: 'amd64',
-    os: 'linux',
-    createdAt: 0,
-    sizeBytes: 0,
-    diffIds: [],
-  },
+  id: 'base',
+  repoTags: [],
+  repoDigests: [],
+  architecture: 'amd64',
+  os: 'linux',
+  createdAt: 0,
+  sizeBytes: 0,
+  diffIds: [],
   config: {
     user: '',
     env: [],

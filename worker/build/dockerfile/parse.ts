@@ -103,7 +103,11 @@ export function parseDockerfile(text: string): ParsedFile {
       throw badDockerfile(first + 1, `${name} requires at least one argument`);
     }
     instructions.push({
-      ...{ keyword: name, text: content, flags, heredocs, line: first + 1 },
+      keyword: name,
+      text: content,
+      flags,
+      heredocs,
+      line: first + 1,
       original: `${name} ${rest.trimEnd()}`,
     });
   }

@@ -117,7 +117,10 @@ function readMount(fields: MountFields, index: number, state: StageState): RunMo
     }
     const file = variable === undefined ? `/run/secrets/${name}` : `/dev/build-secret.${index}`;
     return {
-      ...{ type, id: name, variable, isRequired: fields.isOn('required') ?? false },
+      type,
+      id: name,
+      variable,
+      isRequired: fields.isOn('required') ?? false,
       target: inWorkingDir(state, asked ?? (type === 'ssh' ? `/run/buildkit/ssh_agent.${index}` : file)),
       ...fields.access(type === 'ssh' ? '600' : variable === undefined ? '400' : '444'),
     };

@@ -64,7 +64,10 @@ export function planStages({ escapeSign, instructions }: ParsedFile, options: Pl
     instructions: [...found.instructions, ...labelSteps(options.labels, found.line)],
   };
   return {
-    ...{ stages: stages.with(target.index, target), target, globals, escapeSign },
+    stages: stages.with(target.index, target),
+    target,
+    globals,
+    escapeSign,
     preamble: preamble.map(({ original }) => original),
   };
 }
@@ -143,14 +146,12 @@ function readStage(
     .flatMap(sourcesOf)
     .map((source) => findStage(earlier, expandWord(source, options)));
   return {
-    ...{
-      index: earlier.length,
-      name: name.toLowerCase(),
-      base: parent?.index ?? asked,
-      instructions,
-      original,
-      line,
-    },
+    index: earlier.length,
+    name: name.toLowerCase(),
+    base: parent?.index ?? asked,
+    instructions,
+    original,
+    line,
     platform: expandWord(flags[0]?.value ?? '', options),
     uses: [...new Set([parent, ...sources].flatMap((stage) => stage?.index ?? []))],
   };
@@ -200,7 +201,11 @@ function labelSteps(labels: PlanOptions['labels'], line: number): readonly Instr
   return Object.entries(labels)
     .sort()
     .map((pair) => ({
-      ...{ keyword: 'LABEL', flags: [], heredocs: [], line },
-      ...{ text: pair.map(quoted).join('='), original: `LABEL ${pair.join('=')}` },
+      keyword: 'LABEL',
+      flags: [],
+      heredocs: [],
+      line,
+      text: pair.map(quoted).join('='),
+      original: `LABEL ${pair.join('=')}`,
     }));
 }

@@ -71,7 +71,9 @@ export class FileWorkers {
     const child = spawnProcess({
       file: process.execPath,
       args: [join(import.meta.dirname, 'file_process.js'), String(process.pid)],
-      ...{ env: {}, readFrom: [1], writeTo: [0] },
+      env: {},
+      readFrom: [1],
+      writeTo: [0],
     });
     for (const pipe of child.pipes.values()) {
       pipe.on('error', () => undefined);

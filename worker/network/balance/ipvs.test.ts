@@ -89,7 +89,10 @@ describe('the desired table', () => {
     ],
     ports: [
       {
-        ...{ protocol: 'tcp', published: 8080, target: 80, backends6: [] },
+        protocol: 'tcp',
+        published: 8080,
+        target: 80,
+        backends6: [],
         backends: [{ address: '10.5.0.11', draining: false }],
       },
     ],
@@ -154,14 +157,18 @@ describe('the desired table', () => {
     const workOfOneChange = (services: number): number => {
       let reads = 0;
       const balanced = (number: number, last: number) => ({
-        ...{ serviceId: `s${number}`, address: `10.5.${number}.2` },
+        serviceId: `s${number}`,
+        address: `10.5.${number}.2`,
         get backends() {
           reads += 1;
           return [{ address: `10.5.${number}.${last}`, draining: false }];
         },
       });
       const published = (number: number, last: number) => ({
-        ...{ protocol: 'tcp' as const, published: 8_000 + number, target: 80, backends6: [] },
+        protocol: 'tcp' as const,
+        published: 8_000 + number,
+        target: 80,
+        backends6: [],
         get backends() {
           return balanced(number, last).backends;
         },

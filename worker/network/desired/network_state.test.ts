@@ -14,7 +14,9 @@ import { NetworkStateCache } from './state_cache.ts';
 const desiredOf = (from: NetworkInput): DesiredNetwork => atOnce(new NetworkStateCache().next(from)).desired;
 
 const hosts = [1, 2, 300].map((index, position) => ({
-  ...{ name: `h${position + 1}`, index, address: `192.0.2.${position + 1}` },
+  name: `h${position + 1}`,
+  index,
+  address: `192.0.2.${position + 1}`,
 }));
 const tasks: TestTask[] = [
   { id: 'taska0000001', host: 1, address: '10.5.0.11' },
@@ -110,7 +112,9 @@ describe('the desired state of an overlay', () => {
   it('leads a published port to where each task listens, which an update may change', () => {
     const port = { name: '', protocol: 'tcp', target: 8080, published: 80, mode: 'ingress' } as const;
     const publishing = (id: string, last: number, ports: TestTask['ports']): TestTask => ({
-      ...{ id, host: 2, address: `10.5.0.${last}` },
+      id,
+      host: 2,
+      address: `10.5.0.${last}`,
       ...(ports === undefined ? {} : { ports }),
     });
     const service = serviceOf(
@@ -141,7 +145,9 @@ describe('the desired state of an overlay', () => {
       input(viewOf(hosts, 'net1', '10.5.0.0/24', [service], { ingress: true }), {
         locals: [
           {
-            ...{ taskId: 'own000000001', address: '10.5.0.21', otherSubnets: [] },
+            taskId: 'own000000001',
+            address: '10.5.0.21',
+            otherSubnets: [],
             hostPorts: [{ ...port, mode: 'host' }],
           },
         ],

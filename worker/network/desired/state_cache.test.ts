@@ -46,8 +46,11 @@ const local = (number: number): LocalAttachment => ({
 const locals = [0, 1, 2, 3].map(local);
 
 const portOf = (published: number, target: number): PortConfig => ({
-  ...{ name: '', protocol: 'tcp', mode: 'ingress' },
-  ...{ published, target },
+  name: '',
+  protocol: 'tcp',
+  mode: 'ingress',
+  published,
+  target,
 });
 const task: fc.Arbitrary<TestTask> = fc.record({
   id: fc.constantFrom('a', 'b', 'c', 'd'),

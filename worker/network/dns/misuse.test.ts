@@ -19,7 +19,9 @@ const [AF_INET, SOCK_RAW, IPPROTO_UDP] = [2, 3, 17];
 const UDP_HEADER_BYTES = 8;
 /** One answer takes 8 kB: some hundreds of them fill the buffers of a connection. */
 const crowd = Array.from({ length: 500 }, (_, index) => ({
-  ...{ id: `m${index}`, host: 1, address: `10.6.${1 + (index >> 8)}.${index & 255}` },
+  id: `m${index}`,
+  host: 1,
+  address: `10.6.${1 + (index >> 8)}.${index & 255}`,
 }));
 const view = viewOf([], 'back', '10.6.0.0/16', [serviceOf('web', '10.6.0.2', crowd)]);
 
@@ -47,7 +49,9 @@ describe('a name server that its container misuses', () => {
   }
 
   const question = (name: string) => ({
-    ...{ type: 'query' as const, id: 7, flags: 0x100 },
+    type: 'query' as const,
+    id: 7,
+    flags: 0x100,
     questions: [{ type: 'A' as const, name }],
   });
 

@@ -28,7 +28,10 @@ describe('the server', () => {
     isComplete = true;
     const answersOf = (name: string): Answer[] =>
       Array.from({ length: name === 'large.example' ? 100 : 1 }, (_, index) => ({
-        ...{ type: 'A' as const, name, ttl: 300, data: `192.0.2.${index + 1}` },
+        type: 'A' as const,
+        name,
+        ttl: 300,
+        data: `192.0.2.${index + 1}`,
       }));
     const reply = (query: Packet, truncated: boolean): Packet => ({
       type: 'response',
@@ -145,8 +148,14 @@ describe('the server', () => {
     const wide = await askUdp('tasks.crowd', {
       additionals: [
         {
-          ...{ type: 'OPT', name: '.', udpPayloadSize: 4_096, extendedRcode: 0, ednsVersion: 0 },
-          ...{ flags: 0, flag_do: false, options: [] },
+          type: 'OPT',
+          name: '.',
+          udpPayloadSize: 4_096,
+          extendedRcode: 0,
+          ednsVersion: 0,
+          flags: 0,
+          flag_do: false,
+          options: [],
         },
       ],
     });
@@ -202,7 +211,9 @@ describe('the server', () => {
     'queries wait for the next daemon in sockets that another process keeps',
     async () => {
       const keeper = spawnProcess({
-        ...{ file: 'sleep', args: ['60'], env: {} },
+        file: 'sleep',
+        args: ['60'],
+        env: {},
         give: new Map(resolver.descriptors.map((fd, at) => [7 + at, fd])),
       });
       try {
@@ -265,7 +276,9 @@ describe('the server', () => {
   it('a flood by tcp is answered at a limited rate to its end', async () => {
     const flood = connect(PORT, '127.0.0.1');
     const question = streamEncode({
-      ...{ type: 'query' as const, id: 3, flags: 0x100 },
+      type: 'query' as const,
+      id: 3,
+      flags: 0x100,
       questions: [{ type: 'A' as const, name: 'web' }],
     });
     const answerBytes = await new Promise<number>((resolve) => {

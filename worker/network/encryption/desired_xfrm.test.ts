@@ -15,13 +15,20 @@ import {
 } from './desired_xfrm.ts';
 
 const node = (index: number, incarnation = `${index}`.padStart(16, '0')): Node => ({
-  ...{ nodeId: `n${index}`, overlayIndex: index, address: `10.0.0.${index}`, incarnation },
+  nodeId: `n${index}`,
+  overlayIndex: index,
+  address: `10.0.0.${index}`,
+  incarnation,
 });
 const secrets = seededRandom(1);
 const key = (epoch: number) => ({ epoch, secret: secrets.bytes(32) });
 const keys = [key(1), key(2), key(3), key(4)];
 const input = (more: Partial<EncryptionInput> = {}): EncryptionInput => ({
-  ...{ self: node(1), peers: [node(2)], keys: keys.slice(0, 2), sending: 1, port: 4790 },
+  self: node(1),
+  peers: [node(2)],
+  keys: keys.slice(0, 2),
+  sending: 1,
+  port: 4790,
   ...more,
 });
 

@@ -198,7 +198,10 @@ export class Encryption {
     return {
       self: { nodeId, overlayIndex, address, incarnation: records.incarnation },
       peers: Array.from(peers.values(), ({ nodeId: id, overlayIndex: index, address: to, incarnation }) => ({
-        ...{ nodeId: id, overlayIndex: index, address: to, incarnation },
+        nodeId: id,
+        overlayIndex: index,
+        address: to,
+        incarnation,
       })).sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1)),
       keys: keys.keys,
       sending: keys.sending,

@@ -17,17 +17,18 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const open = (seed = 1) => new KeyRecords({ random: seededRandom(seed) }, { path });
 const node = (index: number) => ({
-  ...{
-    nodeId: `n${index}`,
-    overlayIndex: index,
-    address: `10.0.0.${index}`,
-    incarnation: `${index}`.repeat(16),
-  },
+  nodeId: `n${index}`,
+  overlayIndex: index,
+  address: `10.0.0.${index}`,
+  incarnation: `${index}`.repeat(16),
 });
 const wanted = (epochs: readonly number[]) => [
   ...new XfrmPlanner()
     .plan({
-      ...{ self: node(1), peers: [node(2)], sending: 1, port: 4790 },
+      self: node(1),
+      peers: [node(2)],
+      sending: 1,
+      port: 4790,
       keys: epochs.map((epoch) => ({ epoch, secret: new Uint8Array(32) })),
     })
     .states.values(),

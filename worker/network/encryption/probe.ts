@@ -10,8 +10,15 @@ import { REQID } from './desired_xfrm.ts';
 
 /** Between documentation addresses (RFC 5737), so no packet ever uses it. */
 const PROBE: XfrmState = {
-  ...{ src: '192.0.2.1', dst: '192.0.2.2', spi: 0x736b0001, reqid: REQID, port: 1, replayWindow: 32 },
-  ...{ algorithm: ALGORITHM, tagBits: TAG_BITS, key: '00'.repeat(20) },
+  src: '192.0.2.1',
+  dst: '192.0.2.2',
+  spi: 0x736b0001,
+  reqid: REQID,
+  port: 1,
+  replayWindow: 32,
+  algorithm: ALGORITHM,
+  tagBits: TAG_BITS,
+  key: '00'.repeat(20),
 };
 
 /** Why encrypted networks cannot work in this namespace, in the kernel's words; undefined if they can. */

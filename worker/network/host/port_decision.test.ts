@@ -4,11 +4,16 @@ import type { HostPort } from '../table/nft_host.ts';
 import { decidePorts } from './port_decision.ts';
 
 const mesh = (published: number): HostPort => ({
-  ...{ protocol: 'tcp', published, to: '198.18.0.1', to6: 'fd00::1' },
+  protocol: 'tcp',
+  published,
+  to: '198.18.0.1',
+  to6: 'fd00::1',
   isMesh: true,
 });
 const own = (published: number, protocol: 'tcp' | 'udp' = 'tcp'): HostPort => ({
-  ...{ protocol, published, to: '198.18.0.3' },
+  protocol,
+  published,
+  to: '198.18.0.3',
 });
 const cluster = new Set(['2377/tcp']);
 

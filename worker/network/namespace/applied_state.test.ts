@@ -68,7 +68,11 @@ describe.runIf(process.getuid?.() === 0)('tasks that come and go between slices'
         ingress: true,
       }),
       identity: { nodeId: 'h1', overlayIndex: 1, vtepAddress: '192.0.2.1', dataPathPort: 4789 },
-      ...{ locals, transfer: undefined, mtu: MTU, uplinkMtu: 1500, connectionsPerTask: undefined },
+      locals,
+      transfer: undefined,
+      mtu: MTU,
+      uplinkMtu: 1500,
+      connectionsPerTask: undefined,
     });
   }
 

@@ -83,7 +83,8 @@ export class CarriedView {
     return told === undefined || identity === undefined
       ? []
       : underlayProblems(told, {
-          ...{ identity, mtu: overlay },
+          identity,
+          mtu: overlay,
           hasRoute: (address) => host.hasRoute(address),
           around,
         });

@@ -20,7 +20,9 @@ export class HostPublication {
     const transfer = this.host.transferOf(networkId);
     const ports = balance.ports.map(
       ({ protocol, published, hostAddresses, hostPort, isMesh }): HostPort => ({
-        ...{ protocol, published, to: transfer.inside },
+        protocol,
+        published,
+        to: transfer.inside,
         ...(hostPort !== undefined && { published: hostPort, inner: published }),
         ...(balance.outbound6 !== undefined && { to6: balance.outbound6.source }),
         ...(hostAddresses !== undefined && { at: hostAddresses }),

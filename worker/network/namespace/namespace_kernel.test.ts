@@ -21,7 +21,11 @@ describe.runIf(root)('a namespace and its links', () => {
   const path = join(directory, 'network');
   const task = join(directory, 'task');
   const link: LinkObject = {
-    ...{ type: 'link', name: 't-one', kind: 'task', mac: '02:00:00:00:00:01', mtu: 1450 },
+    type: 'link',
+    name: 't-one',
+    kind: 'task',
+    mac: '02:00:00:00:00:01',
+    mtu: 1450,
   };
   let kernel: NamespaceKernel;
 

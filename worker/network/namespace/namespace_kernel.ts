@@ -41,8 +41,15 @@ import { keyOf, linkOf, sameObject, stateOf } from '../desired/kernel_state.ts';
 const FIRST_OWN_INDEX = 16;
 /** Made by tunnel modules in every namespace; they cannot be removed. */
 const FALLBACK_LINKS: ReadonlySet<string> = new Set([
-  ...['tunl0', 'gre0', 'gretap0', 'erspan0', 'ip_vti0'],
-  ...['sit0', 'ip6tnl0', 'ip6gre0', 'ip6_vti0'],
+  'tunl0',
+  'gre0',
+  'gretap0',
+  'erspan0',
+  'ip_vti0',
+  'sit0',
+  'ip6tnl0',
+  'ip6gre0',
+  'ip6_vti0',
 ]);
 const LOOPBACK_INDEX = 1;
 /** The kernel removed the object together with its link. */

@@ -346,11 +346,17 @@ export class SandboxKeeper {
     const views = (): NetworkView[] => this.viewsOf(networkIdsOf(present())).map(linked);
     const resolver = new Resolver(
       {
-        ...{ clock, log, upstream, views },
+        clock,
+        log,
+        upstream,
+        views,
         isComplete: () => views().length === present().interfaces.length,
       },
       {
-        ...{ namespace: path, address: RESOLVER_ADDRESS, servers, kept },
+        namespace: path,
+        address: RESOLVER_ADDRESS,
+        servers,
+        kept,
         port: () => listeningPort(log, path, RESOLVER_ADDRESS),
       },
     );

@@ -37,8 +37,13 @@ function tableOf(endpoints: number): NftTable {
     draining: false,
   }));
   const rules = nftBalanceRules({
-    ...{ vips: [{ serviceId: 's', address: VIP, backends }], ports: [], peers: [] },
-    ...{ hairpin: undefined, hairpin6: undefined, outbound: undefined, outbound6: undefined },
+    vips: [{ serviceId: 's', address: VIP, backends }],
+    ports: [],
+    peers: [],
+    hairpin: undefined,
+    hairpin6: undefined,
+    outbound: undefined,
+    outbound6: undefined,
     limited: { links: [], connections: undefined, shut: [] },
   });
   return { name: TABLE_NAME, ...rules };

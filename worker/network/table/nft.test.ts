@@ -258,12 +258,18 @@ describe.runIf(root)('the kernel accepts', () => {
       vips: [{ serviceId: 's1', address: 'fd00:4::2', backends: serving('fd00:4::11', 'fd00:4::12') }],
       ports: [
         {
-          ...{ protocol: 'tcp', published: 8080, target: 80 },
-          ...{ backends: serving('10.4.0.11'), backends6: serving('fd00:4::11', 'fd00:4::12') },
+          protocol: 'tcp',
+          published: 8080,
+          target: 80,
+          backends: serving('10.4.0.11'),
+          backends6: serving('fd00:4::11', 'fd00:4::12'),
         },
         {
-          ...{ protocol: 'sctp', published: 8081, target: 80 },
-          ...{ backends: serving('10.4.0.11'), backends6: serving('fd00:4::11') },
+          protocol: 'sctp',
+          published: 8081,
+          target: 80,
+          backends: serving('10.4.0.11'),
+          backends6: serving('fd00:4::11'),
         },
       ],
       hairpin6: { gateway: 'fd00:4::1', callers: [['fd00:5::/64', 'fd00:4::11']] },

@@ -59,15 +59,23 @@ export function hostTable(
 ): NftTable {
   const shares: Share[] = [
     {
-      ...{ ip: 'ip', type: 'ipv4_addr', suffix: '', range: TRANSFER_RANGE },
-      ...{ callers: hairpinCallers(networks, 4), ports: portMap(ports, ({ to }) => to) },
+      ip: 'ip',
+      type: 'ipv4_addr',
+      suffix: '',
+      range: TRANSFER_RANGE,
+      callers: hairpinCallers(networks, 4),
+      ports: portMap(ports, ({ to }) => to),
       at: addressMap(ports, false),
     },
   ];
   if (hasIpv6) {
     shares.push({
-      ...{ ip: 'ip6', type: 'ipv6_addr', suffix: '6', range: TRANSFER_RANGE6 },
-      ...{ callers: hairpinCallers(networks, 6), ports: portMap(ports, ({ to6 }) => to6) },
+      ip: 'ip6',
+      type: 'ipv6_addr',
+      suffix: '6',
+      range: TRANSFER_RANGE6,
+      callers: hairpinCallers(networks, 6),
+      ports: portMap(ports, ({ to6 }) => to6),
       at: addressMap(ports, true),
     });
   }

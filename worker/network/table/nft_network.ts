@@ -12,7 +12,9 @@ export const TABLE_NAME = 'skein';
 /** Pairs of caller and called task for which the source address is replaced. */
 export function hairpinSet(type: 'ipv4_addr' | 'ipv6_addr', callers: readonly HairpinCaller[]): NftSet {
   return {
-    ...{ kind: 'set', type: `${type} . ${type}`, hasSubnets: true },
+    kind: 'set',
+    type: `${type} . ${type}`,
+    hasSubnets: true,
     elements: new Map(callers.map(([from, to]) => [`${from} . ${to}`, ''])),
   };
 }
@@ -27,14 +29,16 @@ export function networkTable(balance: DesiredBalance, balancer: BalanceRules): N
       [
         'tasks',
         {
-          ...{ kind: 'map', type: 'ifname : verdict' },
+          kind: 'map',
+          type: 'ifname : verdict',
           elements: new Map(countedLinks(balance).map((link) => [`"${link}"`, `jump ${link}`])),
         },
       ],
       [
         'shut',
         {
-          ...{ kind: 'set', type: 'ifname' },
+          kind: 'set',
+          type: 'ifname',
           elements: new Map(limited.shut.map((link) => [`"${link}"`, ''])),
         },
       ],

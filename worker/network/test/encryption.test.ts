@@ -16,7 +16,9 @@ const never = new AbortController().signal;
 const NET = 'netsecret001';
 const PLAIN = 'netplain0001';
 const tasks: readonly TestTask[] = [1, 2, 3].map((host) => ({
-  ...{ id: `task${host}0000000`, host, address: `10.5.0.1${host}` },
+  id: `task${host}0000000`,
+  host,
+  address: `10.5.0.1${host}`,
 }));
 const keysFrom = seededRandom(3);
 const keys: readonly NetworkKey[] = [1, 2, 3, 4].map((epoch) => ({ epoch, secret: keysFrom.bytes(32) }));
@@ -71,7 +73,8 @@ describe.skipIf(why !== '')(
       version += 1;
       const others = tasks.map((task) => ({ ...task, address: task.address.replace('10.5', '10.6') }));
       const view = viewOf(fabric.hosts, PLAIN, '10.6.0.0/24', [serviceOf('plain', '10.6.0.2', others)], {
-        ...{ version, vni: 4098 },
+        version,
+        vni: 4098,
       });
       await Promise.all(fabric.hosts.map((host) => applied(host, PLAIN, () => host.plane.setView(view))));
     }
@@ -229,7 +232,8 @@ describe.skipIf(why !== '')(
       const blocked = stat(3, 'XfrmOutPolBlock');
       fabric.host(3).plane.setView({
         ...viewOf(fabric.hosts, NET, '10.5.0.0/24', [serviceOf('web', '10.5.0.2', tasks)], {
-          ...{ version, driverOptions: { encrypted: '' } },
+          version,
+          driverOptions: { encrypted: '' },
           encryption: { keys: keys.slice(0, 2), sending: 1 },
         }),
       });

@@ -36,7 +36,9 @@ describe.runIf(process.getuid?.() === 0)(`a mesh of ${NODES} nodes`, () => {
   function view(first: number, end: number): NetworkView {
     version += 1;
     const others = Array.from({ length: end - first }, (_, at) => first + at).map((index) => ({
-      ...{ name: `h${index}`, index, address: `10.78.${index >> 8}.${index & 0xff}` },
+      name: `h${index}`,
+      index,
+      address: `10.78.${index >> 8}.${index & 0xff}`,
     }));
     const services = [serviceOf('web', '10.4.0.2', [replica], { ports })];
     const more = { version, vni: 4096, ingress: true, subnets };

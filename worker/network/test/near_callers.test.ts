@@ -34,7 +34,8 @@ describe.runIf(process.getuid?.() === 0)('callers with an address of an overlay'
       addresses: [...endpoint.addresses, 'fd00:4::11'],
     }));
     return viewOf(fabric.hosts, networkId, `10.${number}.0.0/24`, [{ ...service, endpoints }], {
-      ...{ vni: 4096 + number, ingress: networkId === INGRESS },
+      vni: 4096 + number,
+      ingress: networkId === INGRESS,
       subnets: [
         { subnet: `10.${number}.0.0/24`, gateway: `10.${number}.0.1` },
         { subnet: `10.${number}.1.0/24`, gateway: `10.${number}.1.1` },

@@ -20,7 +20,11 @@ const root = process.getuid?.() === 0;
 const never = new AbortController().signal;
 const NET = 'netn00000001';
 const port = (published: number, protocol: 'tcp' | 'udp' = 'tcp') => ({
-  ...{ name: '', protocol, target: 80, published, mode: 'host' as const },
+  name: '',
+  protocol,
+  target: 80,
+  published,
+  mode: 'host' as const,
 });
 
 describe.runIf(root)('one host', () => {
@@ -320,7 +324,9 @@ describe.runIf(root)('one host', () => {
 
   it('attaches fifty tasks quickly', async () => {
     const tasks = Array.from({ length: 50 }, (_, index) => ({
-      ...{ id: `fast${String(index).padStart(8, '0')}`, host: 1, address: `10.5.1.${index + 10}` },
+      id: `fast${String(index).padStart(8, '0')}`,
+      host: 1,
+      address: `10.5.1.${index + 10}`,
       state: 'starting' as const,
     }));
     const view = (state: TestTask['state'], version: number) =>

@@ -16,10 +16,14 @@ const NET = 'netd53000001';
 const SERVER = '127.0.0.11';
 /** So many addresses do not fit into a datagram, and take several segments of a stream. */
 const crowd = Array.from({ length: 5_000 }, (_, index) => ({
-  ...{ id: `m${index}`, host: 1, address: `10.9.${1 + (index >> 8)}.${index & 255}` },
+  id: `m${index}`,
+  host: 1,
+  address: `10.9.${1 + (index >> 8)}.${index & 255}`,
 }));
 const question = (name: string) => ({
-  ...{ type: 'query' as const, id: 7, flags: 0x100 },
+  type: 'query' as const,
+  id: 7,
+  flags: 0x100,
   questions: [{ type: 'A' as const, name }],
 });
 
@@ -116,7 +120,9 @@ describe.runIf(process.getuid?.() === 0)('a container with a name server of its 
     sh(path, 'nft delete table ip skein-dns');
     const sockets = (['udp', 'tcp'] as const).map((kind) => openSocket(path, kind, SERVER, 53));
     const keeper = spawnProcess({
-      ...{ file: 'sleep', args: ['60'], env: {} },
+      file: 'sleep',
+      args: ['60'],
+      env: {},
       give: new Map(sockets.map((fd, at) => [7 + at, fd])),
     });
     try {

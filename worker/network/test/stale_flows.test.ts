@@ -13,7 +13,11 @@ const VIP = '10.9.1.2';
 const server: TestTask = { id: 'cons00000001', host: 1, address: '10.9.1.10' };
 const caller: TestTask = { id: 'cons00000002', host: 1, address: '10.9.1.11' };
 const port = (published: number, mode: 'host' | 'ingress') => ({
-  ...{ name: '', protocol: 'udp' as const, target: 80, published, mode },
+  name: '',
+  protocol: 'udp' as const,
+  target: 80,
+  published,
+  mode,
 });
 
 describe.runIf(root)('a program that sends datagrams from one port all the time', () => {

@@ -9,8 +9,11 @@ const INGRESS = 'ingress00001';
 const never = new AbortController().signal;
 const TURNS = 6;
 const portTo = (target: number): PortConfig => ({
-  ...{ name: '', protocol: 'tcp', mode: 'ingress' },
-  ...{ published: 8080, target },
+  name: '',
+  protocol: 'tcp',
+  mode: 'ingress',
+  published: 8080,
+  target,
 });
 const old: TestTask = { id: 'taska0000001', host: 1, address: '10.4.0.11', ports: [portTo(80)] };
 const young: TestTask = { id: 'taskb0000002', host: 2, address: '10.4.0.12' };

@@ -42,7 +42,8 @@ describe.runIf(process.getuid?.() === 0)('a network of two subnets', () => {
     });
     const service = serviceOf('web', `10.${number}.0.2`, [], { endpoints });
     return viewOf(fabric.hosts, networkId, `10.${number}.0.0/24`, [service], {
-      ...{ vni: 4096 + number, internal: networkId === BACK },
+      vni: 4096 + number,
+      internal: networkId === BACK,
       subnets: [
         { subnet: `10.${number}.0.0/24`, gateway: `10.${number}.0.1` },
         { subnet: `10.${number}.1.0/24`, gateway: `10.${number}.1.1` },

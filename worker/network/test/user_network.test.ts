@@ -20,11 +20,21 @@ function own(
   version = 1,
 ): NetworkView {
   const services = Object.entries(members).map(([taskId, address]) => ({
-    ...{ serviceId: taskId, name: '', mode: 'dnsrr' as const, virtualIps: [], aliases: [], ports: [] },
+    serviceId: taskId,
+    name: '',
+    mode: 'dnsrr' as const,
+    virtualIps: [],
+    aliases: [],
+    ports: [],
     endpoints: [
       {
-        ...{ taskId, taskName: `c${taskId.slice(1, 2)}`, slot: 0, nodeId: '', addresses: [address] },
-        ...{ state: 'serving' as const, aliases: [] },
+        taskId,
+        taskName: `c${taskId.slice(1, 2)}`,
+        slot: 0,
+        nodeId: '',
+        addresses: [address],
+        state: 'serving' as const,
+        aliases: [],
       },
     ],
   }));
@@ -106,7 +116,8 @@ describe.runIf(process.getuid?.() === 0)('networks of one host', () => {
     const { namespace, address } = fabric.host(1);
     const on = (target: number, ...hostAddresses: string[]) => ({
       ...({ name: '', protocol: 'tcp', mode: 'host', published: 8070 } as const),
-      ...{ target, hostAddresses },
+      target,
+      hostAddresses,
     });
     const other = '04'.repeat(32);
     const attach = (id: string, ...hostPorts: ReturnType<typeof on>[]) =>

@@ -10,8 +10,11 @@ const never = new AbortController().signal;
 const INGRESS = 'ingress00001';
 const replica = { id: 'taskmesh0001', host: 1, address: '10.4.0.11' };
 const port = (published: number, mode: PublishMode = 'host'): PortConfig => ({
-  ...{ name: '', protocol: 'tcp', target: 80 },
-  ...{ published, mode },
+  name: '',
+  protocol: 'tcp',
+  target: 80,
+  published,
+  mode,
 });
 
 describe.runIf(process.getuid?.() === 0)('a port of a host that two want', () => {

@@ -44,7 +44,9 @@ export class Node {
     const network = fakeNetwork(this.log);
     this.containers = new Containers(
       {
-        ...{ clock: systemClock, random: seededRandom(host.root.length + this.log.length), runtime },
+        clock: systemClock,
+        random: seededRandom(host.root.length + this.log.length),
+        runtime,
         log: silentLogger,
         images: fakeImages([host.layer], this.log),
         volumes: this.volumes,

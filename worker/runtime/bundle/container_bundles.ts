@@ -166,7 +166,11 @@ export class ContainerBundles {
       ...accounts,
     );
     const { spec, warnings } = buildConfig({
-      ...{ desired, user, files, rootPath, host: this.host },
+      desired,
+      user,
+      files,
+      rootPath,
+      host: this.host,
       cgroupsPath: state.cgroupsPath,
       appArmorProfile: await this.appArmor.profileFor(desired),
       devices: await findDevices(desired.host ?? {}, desired.limits, this.host.cdiFolders),

@@ -48,16 +48,17 @@ function runFilter(filter: readonly Instruction[], call: readonly number[]): num
 /** As libseccomp writes it. Call 56 is allowed only without the bit 0x100 in its first argument. */
 function listOf(allowed: readonly number[]): Instruction[] {
   return [
-    ...[op(OPCODE.load, FIELD.architecture), op(OPCODE.equal, X86_64, 1, 0), op(OPCODE.return, KILL)],
+    op(OPCODE.load, FIELD.architecture),
+    op(OPCODE.equal, X86_64, 1, 0),
+    op(OPCODE.return, KILL),
     op(OPCODE.load, FIELD.number),
     ...allowed.flatMap((number) => [op(OPCODE.equal, number, 0, 1), op(OPCODE.return, ALLOW)]),
-    ...[
-      op(OPCODE.equal, 56, 0, 4),
-      op(OPCODE.load, ARGUMENT),
-      op(OPCODE.and, 0x100),
-      op(OPCODE.equal, 0, 0, 1),
-    ],
-    ...[op(OPCODE.return, ALLOW), op(OPCODE.return, DENY)],
+    op(OPCODE.equal, 56, 0, 4),
+    op(OPCODE.load, ARGUMENT),
+    op(OPCODE.and, 0x100),
+    op(OPCODE.equal, 0, 0, 1),
+    op(OPCODE.return, ALLOW),
+    op(OPCODE.return, DENY),
   ];
 }
 

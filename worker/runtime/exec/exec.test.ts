@@ -64,7 +64,10 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('a command in a contai
 
   it('returns its output as two streams, and its exit code', async () => {
     expect(await run(shell('echo out; echo err >&2; exit 7'))).toMatchObject({
-      ...{ stdout: 'out\n', stderr: 'err\n', state: 'exited', exitCode: 7 },
+      stdout: 'out\n',
+      stderr: 'err\n',
+      state: 'exited',
+      exitCode: 7,
     });
   });
 

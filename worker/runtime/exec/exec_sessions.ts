@@ -90,8 +90,14 @@ export class ExecSessions {
       if (record !== undefined) {
         const { spec, process, attached } = record;
         this.sessions.set(id, {
-          ...{ id, containerId, spec, process, pid: process.pid, state: 'running' },
-          ...{ exitCode: undefined, endedAt: 0 },
+          id,
+          containerId,
+          spec,
+          process,
+          pid: process.pid,
+          state: 'running',
+          exitCode: undefined,
+          endedAt: 0,
           ended: Promise.resolve(),
           lostOutput: attached === true ? 'skeind restarted' : undefined,
         });
@@ -119,7 +125,13 @@ export class ExecSessions {
     }
     const id = Buffer.from(this.dependencies.random.bytes(ID_BYTES)).toString('hex');
     this.sessions.set(id, {
-      ...{ id, containerId, spec, state: 'created', pid: 0, exitCode: undefined, endedAt: 0 },
+      id,
+      containerId,
+      spec,
+      state: 'created',
+      pid: 0,
+      exitCode: undefined,
+      endedAt: 0,
       ended: Promise.resolve(),
     });
     this.dependencies.emit(containerId, `exec_create: ${spec.command.join(' ')}`, { execID: id });
@@ -192,13 +204,11 @@ export class ExecSessions {
       const started = await startExec(
         { clock, conmon: programs.conmon },
         {
-          ...{
-            containerId,
-            execId: id,
-            directory,
-            runtime: oci.program(containerId),
-            attached: options.attached,
-          },
+          containerId,
+          execId: id,
+          directory,
+          runtime: oci.program(containerId),
+          attached: options.attached,
           terminal: spec.tty,
           isOtherUser: spec.user !== '',
           stdin: spec.attachStdin && options.attached,

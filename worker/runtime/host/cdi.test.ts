@@ -21,7 +21,9 @@ describe('CDI devices', () => {
       containerEdits: { deviceNodes: [{ path: `/dev/card${name}` }] },
     });
     const file = {
-      ...{ cdiVersion: '0.6.0', kind: 'nvidia.com/gpu', devices: ['0', '1', 'all'].map(card) },
+      cdiVersion: '0.6.0',
+      kind: 'nvidia.com/gpu',
+      devices: ['0', '1', 'all'].map(card),
       containerEdits: {
         env: ['CARDS=yes'],
         mounts: [{ hostPath: '/usr/lib/gl', containerPath: '/gl', options: ['ro', 'bind'] }],

@@ -12,8 +12,12 @@ import type { OciHook, OciMount } from '../spec/oci_spec.ts';
 export const CDI_FOLDERS: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
 const NVIDIA = 'nvidia.com/gpu';
 const HOOKS = [
-  ...['prestart', 'createRuntime', 'createContainer'],
-  ...['startContainer', 'poststart', 'poststop'],
+  'prestart',
+  'createRuntime',
+  'createContainer',
+  'startContainer',
+  'poststart',
+  'poststop',
 ] as const;
 
 export type HookName =

@@ -12,8 +12,21 @@ import type { OciDevice } from '../spec/oci_spec.ts';
 const DEV = '/dev';
 /** Parts of /dev that each container has of its own (Docker's list, with the runtime's own devices). */
 const NOT_PASSED: ReadonlySet<string> = new Set([
-  ...['pts', 'shm', 'fd', 'mqueue', '.lxc', '.lxd-mounts', '.udev', 'console', 'ptmx'],
-  ...['null', 'zero', 'full', 'random', 'urandom', 'tty'],
+  'pts',
+  'shm',
+  'fd',
+  'mqueue',
+  '.lxc',
+  '.lxd-mounts',
+  '.udev',
+  'console',
+  'ptmx',
+  'null',
+  'zero',
+  'full',
+  'random',
+  'urandom',
+  'tty',
 ]);
 /** A host has some hundred devices. More would make config.json too long for the runtime. */
 const NODES_MAX = 10_000;

@@ -15,8 +15,10 @@ beforeEach(() => {
   symlinkSync('/dev/shm', join(host, 'run/shm'));
   writeFileSync(join(host, 'skein/api.sock'), '');
   paths = new DockerPaths({
-    ...{ host, socket: join(host, 'skein/api.sock') },
-    ...{ root: join(host, 'root'), execRoot: join(host, 'skein') },
+    host,
+    socket: join(host, 'skein/api.sock'),
+    root: join(host, 'root'),
+    execRoot: join(host, 'skein'),
   });
 });
 afterEach(() => rmSync(host, { recursive: true, force: true }));
@@ -24,8 +26,11 @@ afterEach(() => rmSync(host, { recursive: true, force: true }));
 /** The mounts that replace one of `source` on /x, as `source -> target` without the temporary folder. */
 async function located(source: string): Promise<readonly string[]> {
   const mount: HostMount = {
-    ...{ source, target: '/x', readOnly: true },
-    ...{ propagation: 'rprivate', recursive: true },
+    source,
+    target: '/x',
+    readOnly: true,
+    propagation: 'rprivate',
+    recursive: true,
   };
   const found = await paths.locate(mount);
   expect(found.every(({ readOnly }) => readOnly)).toBe(true);

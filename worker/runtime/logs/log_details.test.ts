@@ -5,8 +5,15 @@ const subject = {
   labels: { 'com.shop.tier': 'front end', other: 'x' },
   env: ['REGION=eu=1', 'PATH=/bin'],
   tag: {
-    ...{ ID: 'abc', FullID: 'abcdef', Name: 'web.1.x', Command: 'sh', Hostname: 'h1', DaemonName: 'docker' },
-    ...{ ImageID: '123', ImageFullID: 'sha256:123', ImageName: 'web:1' },
+    ID: 'abc',
+    FullID: 'abcdef',
+    Name: 'web.1.x',
+    Command: 'sh',
+    Hostname: 'h1',
+    DaemonName: 'docker',
+    ImageID: '123',
+    ImageFullID: 'sha256:123',
+    ImageName: 'web:1',
   },
 };
 

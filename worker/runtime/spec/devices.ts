@@ -32,7 +32,11 @@ export function deviceRules(
     return [{ allow: true, access: 'rwm' }];
   }
   const ofDevices = allowed.map(({ type, major, minor, access }) => ({
-    ...{ allow: true, type, major, minor, access },
+    allow: true,
+    type,
+    major,
+    minor,
+    access,
   }));
   return [...DEFAULT_RULES, ...ofDevices, ...own];
 }
@@ -45,7 +49,9 @@ function readRule(text: string): OciDeviceRule {
     );
   }
   return {
-    ...{ allow: true, type, access },
+    allow: true,
+    type,
+    access,
     ...(major !== '*' && { major: Number(major) }),
     ...(minor !== '*' && { minor: Number(minor) }),
   };

@@ -10,7 +10,9 @@ const DEFAULT_STOP_SIGNAL = 'SIGTERM';
 export const EXIT_KILLED = 137;
 /** The exit of a container that was being created again when skeind ended. */
 export const HALF_CREATED = {
-  ...{ code: EXIT_KILLED, oomKilled: false, at: 0 },
+  code: EXIT_KILLED,
+  oomKilled: false,
+  at: 0,
   error: 'skeind ended while the container started',
 };
 
@@ -27,7 +29,11 @@ export function newState(
   const stopSignal = (spec.stopSignal ?? '') || image.stopSignal || DEFAULT_STOP_SIGNAL;
   signalNumber(stopSignal);
   return {
-    ...{ id, stopSignal, cgroupsPath, mounts, runtime },
+    id,
+    stopSignal,
+    cgroupsPath,
+    mounts,
+    runtime,
     phase: 'creating',
     init: undefined,
     monitor: undefined,

@@ -97,7 +97,12 @@ export class BusyboxHost {
     await appArmor.start();
     const runtime = new ContainerRuntime(
       {
-        ...{ clock: systemClock, random: systemRandom, log: silentLogger, host, programs, appArmor },
+        clock: systemClock,
+        random: systemRandom,
+        log: silentLogger,
+        host,
+        programs,
+        appArmor,
         ...more,
         emit: (_id, action, attributes = {}) => {
           const event = [action, ...Object.values(attributes)].join(' ');

@@ -70,7 +70,10 @@ export async function readWorld(hosts: readonly Host[], from: Host): Promise<Wor
     ),
   });
   const ofContainers = containers.flat().map(({ host, Id, Name, NetworkSettings }) => ({
-    ...{ id: Id, host, serviceId: '', name: Name.replace('/', '') },
+    id: Id,
+    host,
+    serviceId: '',
+    name: Name.replace('/', ''),
     addresses: new Map(
       networks.flatMap((network) => {
         const { IPAddress = '', GlobalIPv6Address = '' } = NetworkSettings.Networks[network.Name] ?? {};

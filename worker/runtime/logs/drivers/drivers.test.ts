@@ -70,8 +70,11 @@ it('syslog over TLS checks the server, shows its own certificate and counts byte
     return { [`syslog-tls-${name}`]: join(directory, name) };
   };
   const options = {
-    ...{ 'syslog-address': `tcp+tls://localhost:${server.port}`, 'syslog-format': 'rfc5424' },
-    ...{ ...file('cert', pair.cert), ...file('key', pair.key), 'syslog-tls-skip-verify': 'false' },
+    'syslog-address': `tcp+tls://localhost:${server.port}`,
+    'syslog-format': 'rfc5424',
+    ...file('cert', pair.cert),
+    ...file('key', pair.key),
+    'syslog-tls-skip-verify': 'false',
   };
   await expect(send(syslog.openSink(tools, originOf('syslog', options)), 'no')).rejects.toThrow(
     'certificate',
@@ -94,10 +97,19 @@ it('journald gets one datagram for each line, and a label cannot add a field', a
   await send(journald.openSink(tools, originOf('journald', {}), path), 'one', 'two');
   const buffer = Buffer.alloc(4096);
   expect(buffer.toString('utf8', 0, raw.recv(fd, buffer, buffer.length, MSG_DONTWAIT)).split('\n')).toEqual([
-    ...['PRIORITY=3', 'SYSLOG_TIMESTAMP=2030-01-05T12:00:00.123456789Z', 'MESSAGE=one'],
-    ...['CONTAINER_ID=cccccccccccc', `CONTAINER_ID_FULL=${'c'.repeat(64)}`, 'CONTAINER_NAME=web.1'],
-    ...['CONTAINER_TAG=shop', 'IMAGE_NAME=web:1', 'SYSLOG_IDENTIFIER=shop'],
-    ...['COM_TIER', '\x05\0\0\0\0\0\0\0a', 'B=c', ''],
+    'PRIORITY=3',
+    'SYSLOG_TIMESTAMP=2030-01-05T12:00:00.123456789Z',
+    'MESSAGE=one',
+    'CONTAINER_ID=cccccccccccc',
+    `CONTAINER_ID_FULL=${'c'.repeat(64)}`,
+    'CONTAINER_NAME=web.1',
+    'CONTAINER_TAG=shop',
+    'IMAGE_NAME=web:1',
+    'SYSLOG_IDENTIFIER=shop',
+    'COM_TIER',
+    '\x05\0\0\0\0\0\0\0a',
+    'B=c',
+    '',
   ]);
 });
 
@@ -118,8 +130,14 @@ it.each(['gzip', 'zlib'])('gelf over UDP cuts a long %s message into chunks', as
   expect(
     JSON.parse(unzipSync(Buffer.concat(chunks.map((chunk) => chunk.subarray(12)))).toString()),
   ).toMatchObject({
-    ...{ version: '1.1', host: 'h1', short_message: text, timestamp: 1_893_844_800.123, level: 3 },
-    ...{ _container_name: 'web.1', _tag: 'shop', '_com.tier': 'a\nB=c' },
+    version: '1.1',
+    host: 'h1',
+    short_message: text,
+    timestamp: 1_893_844_800.123,
+    level: 3,
+    _container_name: 'web.1',
+    _tag: 'shop',
+    '_com.tier': 'a\nB=c',
   });
 });
 

@@ -30,7 +30,14 @@ export async function receiver(place: { readonly path?: string; readonly tls?: T
 export function originOf(name: string, options: Readonly<Record<string, string>>): LogOrigin {
   return {
     driver: { name, options },
-    ...{ id: 'c'.repeat(64), name: 'web.1', imageId: 'sha256:1', imageName: 'web:1', command: 'httpd -f' },
-    ...{ hostname: 'h1', createdAt: 0, tag: 'shop', attributes: { 'com.tier': 'a\nB=c' } },
+    id: 'c'.repeat(64),
+    name: 'web.1',
+    imageId: 'sha256:1',
+    imageName: 'web:1',
+    command: 'httpd -f',
+    hostname: 'h1',
+    createdAt: 0,
+    tag: 'shop',
+    attributes: { 'com.tier': 'a\nB=c' },
   };
 }
