@@ -1,11 +1,11 @@
-// What many nodes and large services cost the leader. The managers are real, the workers are played and run no containers.
+// What many nodes and large services cost the leader. The managers are real, the workers are simulated and run no containers.
 // Build, then as root: node dist/bench/scale.js [--nodes 500] [--at-once 500] [--replicas 10000,300x500] [--overlay]
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
 //   [--requests] [--change] [--trouble] [--env-bytes 0] [--beside COMMIT|SKEIND] [--format json]
 import { errorMessage } from '../shared/errors.ts';
 import { say } from './contender.ts';
 import { table } from './numbers.ts';
-import { type Cost, PlayedCluster } from './scale/played_cluster.ts';
+import { type Cost, SimulatedCluster } from './scale/simulated_cluster.ts';
 import { requestSteps, type Step } from './scale/requests.ts';
 import { readOptions } from './options.ts';
 import { OTHER_BUILD, otherSkeind } from './other_build.ts';
@@ -45,7 +45,7 @@ const { values } = readOptions({
   },
 });
 
-function* steps(on: PlayedCluster): Generator<Step> {
+function* steps(on: SimulatedCluster): Generator<Step> {
   yield [`${values.nodes} nodes are ready`, () => on.connect(Number(values['at-once']))];
   if (values.streams || values.figures) {
     yield ['they open streams for logs and figures', () => on.openStreams()];
@@ -111,7 +111,7 @@ for (const program of [
   undefined,
   ...(values.beside === undefined ? [] : [await otherSkeind(values.beside)]),
 ]) {
-  const cluster = new PlayedCluster(Number(values.managers));
+  const cluster = new SimulatedCluster(Number(values.managers));
   const end = () => void cluster.stop().finally(() => process.exit(1));
   process.once('SIGINT', end).once('SIGTERM', end);
   try {

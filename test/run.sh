@@ -93,7 +93,7 @@ reported() {
 }
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
-# start_simulator N plays N histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
+# start_simulator N runs N histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   set -m
   chrt --idle 0 timeout --kill-after=30 3000 sh -c '

@@ -1,4 +1,4 @@
-// Runs a client as a process of its own, so that the played nodes go on. Node's own spawn would fork their large process,
+// Runs a client as a process of its own, so that the simulated nodes go on. Node's own spawn would fork their large process,
 // and the time of the fork would count as the client's.
 import { systemClock as clock } from '../../shared/clock.ts';
 import { childResult } from '../../worker/kernel/child_result.ts';

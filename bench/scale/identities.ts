@@ -1,4 +1,4 @@
-// Gets certificates for played nodes from the real manager. They share a key and connections, because thousands of whole
+// Gets certificates for simulated nodes from the real manager. They share a key and connections, because thousands of whole
 // joins would take longer than the bench.
 import { eachOf } from '../../shared/async/each_of.ts';
 import { systemClock as clock } from '../../shared/clock.ts';

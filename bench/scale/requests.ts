@@ -1,7 +1,7 @@
 // Everyday requests for which the leader reads all nodes or all tasks.
 import { assert } from '../../shared/errors.ts';
 import { filters, type ServiceJson } from '../engine.ts';
-import type { PlayedCluster } from './played_cluster.ts';
+import type { SimulatedCluster } from './simulated_cluster.ts';
 import { createService, ON_WORKERS } from './services.ts';
 
 const CLIENTS = 20;
@@ -11,7 +11,7 @@ const BUSY_REPLICAS_PER_NODE = 4;
 
 export type Step = readonly [what: string, run: () => Promise<unknown>];
 
-export function* requestSteps(on: PlayedCluster, nodes: number): Generator<Step> {
+export function* requestSteps(on: SimulatedCluster, nodes: number): Generator<Step> {
   const Placement = {
     ...ON_WORKERS.Placement,
     Preferences: [{ Spread: { SpreadDescriptor: 'node.labels.zone' } }],
@@ -42,7 +42,7 @@ function replicated(replicas: number, template: object = {}): object {
 }
 
 async function runService(
-  on: PlayedCluster,
+  on: SimulatedCluster,
   name: string,
   replicas: number,
   template: object,
@@ -51,16 +51,16 @@ async function runService(
   await on.untilRunning(name, 1, replicas);
 }
 
-async function askTogether(on: PlayedCluster, path: string): Promise<void> {
+async function askTogether(on: SimulatedCluster, path: string): Promise<void> {
   await Promise.all(Array.from({ length: CLIENTS }, () => on.get(path)));
 }
 
-async function explainTogether(on: PlayedCluster): Promise<void> {
+async function explainTogether(on: SimulatedCluster): Promise<void> {
   const [task] = await on.engine.call<{ ID: string }[]>('GET', '/tasks?limit=1');
   await askTogether(on, `/skein/tasks/${task?.ID}/explain`);
 }
 
-async function createNetworks({ engine }: PlayedCluster): Promise<void> {
+async function createNetworks({ engine }: SimulatedCluster): Promise<void> {
   for (let number = 0; number < NETWORKS; number += 1) {
     const IPAM = { Config: number % 2 === 0 ? [{ Subnet: `10.199.${number}.0/24` }] : [] };
     await engine.call('POST', '/networks/create', { Name: `net${number}`, Driver: 'overlay', IPAM });
@@ -68,10 +68,10 @@ async function createNetworks({ engine }: PlayedCluster): Promise<void> {
 }
 
 /** All replicas begin on one node, and may then run anywhere. */
-async function planRebalance(on: PlayedCluster): Promise<void> {
+async function planRebalance(on: SimulatedCluster): Promise<void> {
   const { engine } = on;
   await runService(on, 'crowded', CROWDED_REPLICAS, {
-    Placement: { Constraints: ['node.hostname==played0'] },
+    Placement: { Constraints: ['node.hostname==simulated0'] },
   });
   const { Version, Spec } = await engine.call<ServiceJson>('GET', '/services/crowded');
   const TaskTemplate = { ...(Spec['TaskTemplate'] as object), Placement: ON_WORKERS.Placement };

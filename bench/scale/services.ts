@@ -1,4 +1,4 @@
-// The services that the bench puts on played workers.
+// The services that the bench puts on simulated workers.
 import { IMAGE } from '../contender.ts';
 import type { Engine } from '../engine.ts';
 

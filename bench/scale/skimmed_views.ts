@@ -1,4 +1,4 @@
-// The views of the played nodes. A real node decodes each view once. The one process that plays all nodes would decode it
+// The views of the simulated nodes. A real node decodes each view once. The one process that simulates all nodes would decode it
 // for each of them, and the bench would measure that process. So a session reads only the name and version of a view. The
 // nodes share the rest, which is decoded when it is needed.
 import { BoundedMap } from '../../shared/bounded_map.ts';
@@ -44,7 +44,7 @@ export function lazyView(view: NetworkView): LazyView {
 export function lazyRevised(known: LazyView | undefined, revision: ViewRevision): LazyView {
   const changes = unskimmed(revision.view, revision.base);
   return share(revision.view, () => {
-    assert(known !== undefined, 'a played node has the view that a revision changes');
+    assert(known !== undefined, 'a simulated node has the view that a revision changes');
     return revisedHeldView(known(), { ...revision, view: changes() });
   });
 }

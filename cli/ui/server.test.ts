@@ -1,4 +1,4 @@
-// The guards of the page's server, against a played daemon. test/cluster/ui.test.ts has the page itself.
+// The guards of the page's server, against a simulated daemon. test/cluster/ui.test.ts has the page itself.
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';

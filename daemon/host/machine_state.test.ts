@@ -1,4 +1,4 @@
-// systemctl is played by a script.
+// systemctl is simulated by a script.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

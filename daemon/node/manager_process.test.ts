@@ -1,4 +1,4 @@
-// The manager as a process, played by a few lines of JavaScript: how its first report reaches the daemon, and how long
+// The manager as a process, simulated by a few lines of JavaScript: how its first report reaches the daemon, and how long
 // the daemon waits for it.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -29,12 +29,12 @@ async function processOf(script: string) {
   const entry = join(directory, 'main.mjs');
   await writeFile(entry, `process.stdin.resume().once('end', () => process.exit()); ${script}`);
   const clock = new VirtualClock();
-  const played = new ManagerProcess(
+  const simulated = new ManagerProcess(
     { clock, log: silentLogger, takeDirect: () => undefined },
     { entry, onCrash: () => undefined, onLock: () => undefined },
   );
-  const start = (how: ManagerStart) => played.start({ start: how } as ManagerConfig);
-  return { clock, start, stop: () => played.stop() };
+  const start = (how: ManagerStart) => simulated.start({ start: how } as ManagerConfig);
+  return { clock, start, stop: () => simulated.stop() };
 }
 
 /** While `begin` runs there is no program to start. */

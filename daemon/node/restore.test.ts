@@ -1,5 +1,5 @@
 // A node that restores a backup: one attempt at a time, and nothing left of a failed one. The manager process is
-// played. manager/backup tests what a manager makes of the file.
+// simulated. manager/backup tests what a manager makes of the file.
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -36,7 +36,7 @@ afterEach(async () => {
 });
 
 /** Takes `GOOD` for a backup, and nothing else. */
-async function playManager({ start, certificates }: ManagerConfig): Promise<string> {
+async function simulateManager({ start, certificates }: ManagerConfig): Promise<string> {
   if (start.kind !== 'restore' || (await readFile(start.file, 'utf8')) !== GOOD) {
     throw new SkeinError('invalid', 'backup-damaged', 'this is not a complete backup of a swarm');
   }
@@ -54,7 +54,7 @@ function nodeIn(directory: string): SwarmNode {
       random: systemRandom,
       log: silentLogger,
       enrolment: { join: unused, renew: unused, renewAt: () => Number.MAX_SAFE_INTEGER },
-      createManager: () => ({ running: false, start: playManager, stop: nothing }),
+      createManager: () => ({ running: false, start: simulateManager, stop: nothing }),
       connectLocal: () => ({ close: () => undefined }) as never,
       createAgent: () => ({
         start: nothing,

@@ -50,7 +50,7 @@ beforeEach(async () => {
   const cluster = await testCluster();
   const agent: AgentHandle = {
     onSession: (listener) => {
-      // Another role would make the node renew its certificate while the played manager writes it.
+      // Another role would make the node renew its certificate while the simulated manager writes it.
       listener({ desiredRole: role, managers: [], rootCertPem: '' });
       return () => undefined;
     },

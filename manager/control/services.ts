@@ -114,24 +114,26 @@ export class ServiceCalls {
 
   async tryCreate(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun> {
     validateServiceSpec(request.spec);
-    return this.play(context, (view, now) => decideCreation(view, request, newId(this.calls.random), now));
+    return this.simulate(context, (view, now) =>
+      decideCreation(view, request, newId(this.calls.random), now),
+    );
   }
 
   async tryUpdate(request: UpdateRequest, context: CallContext): Promise<DryRun> {
     if (request.rollback === 'none') {
       validateServiceSpec(request.spec);
     }
-    return this.play(context, (view, now) => decideUpdate(view, request, now));
+    return this.simulate(context, (view, now) => decideUpdate(view, request, now));
   }
 
-  private async play(
+  private async simulate(
     context: CallContext,
     decide: (view: ReadView, now: number) => ServiceResult,
   ): Promise<DryRun> {
     const { clock, store } = this.calls;
     const { service, warnings } = await this.calls.read(context, (view) => decide(view, clock.now()));
-    const played = this.forecast(service, scanService(store, service.id), store.view);
-    return { spec: service.spec, warnings, ...(await inSlices(clock, played, context.signal)) };
+    const simulated = this.forecast(service, scanService(store, service.id), store.view);
+    return { spec: service.spec, warnings, ...(await inSlices(clock, simulated, context.signal)) };
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {

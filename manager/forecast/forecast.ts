@@ -1,4 +1,4 @@
-// Plays a change of a service on a copy of the scheduler's bookings, for `--dry-run`. The orchestrator's own functions choose
+// Simulates a change of a service on a copy of the scheduler's bookings, for `--dry-run`. The orchestrator's own functions choose
 // the tasks, and the scheduler's place them. It assumes that every placed task starts. Pure.
 import { counted } from '../../shared/amount_text.ts';
 import { filtered, type Sliced } from '../../shared/async/slices.ts';
@@ -16,7 +16,7 @@ import type { DataSources } from '../scheduler/data_placement.ts';
 import { unmetDependency } from '../scheduler/start_order.ts';
 import { type Place, type Replaced, Trial } from './trial.ts';
 
-/** New tasks that are played, and looks at a node in the rounds of an update. Both keep the answer quick. */
+/** New tasks that are simulated, and looks at a node in the rounds of an update. Both keep the answer quick. */
 const MAX_NEW_TASKS = MAX_NEW_SLOTS;
 const MAX_NODE_LOOKS = 100_000;
 const MAX_ROUNDS = 1_000;
@@ -30,7 +30,7 @@ export function* forecast(
 ): Sliced<Forecast> {
   const instances = yield* instancesOf(tasks, isPerNode(service.spec.mode));
   const trial = new Trial(service, { ...sources, resources: yield* sources.resources.copy() }, now);
-  const { keep, drop, missing, unplayed } = choose(service, instances, sources);
+  const { keep, drop, missing, untried } = choose(service, instances, sources);
   for (const instance of drop) {
     trial.stop(liveTasks(instance));
     yield;
@@ -56,7 +56,7 @@ export function* forecast(
   const rounds = Math.min(MAX_ROUNDS, MAX_NODE_LOOKS / [...sources.resources.nodes()].length);
   const notes = [
     ...(isJob(service.spec.mode) ? ["These are the first tasks of the job's next run."] : []),
-    ...(unplayed > 0 ? [`${counted(unplayed, 'more new task')} would follow. They were not tried.`] : []),
+    ...(untried > 0 ? [`${counted(untried, 'more new task')} would follow. They were not tried.`] : []),
     ...(yield* update(trial, service, outdated, rounds)),
     ...canaryNotes(service, current.length + missing.length, outdated.length),
   ];
@@ -131,7 +131,7 @@ function choose(service: Service, all: ReadonlyMap<string, Instance>, { resource
       keep: keep.filter(({ mayCreate }) => mayCreate).map(({ instance }) => instance),
       drop: [...drop, ...replaced],
       missing: missing.map((nodeId): Place => ({ slot: 0, nodeId })),
-      unplayed: 0,
+      untried: 0,
     };
   }
   const { keep, drop, missing } = chooseSlots(present.values(), slotsOf(mode));
@@ -139,7 +139,7 @@ function choose(service: Service, all: ReadonlyMap<string, Instance>, { resource
     keep,
     drop: [...drop, ...replaced],
     missing: missing.map((slot): Place => ({ slot, nodeId: '' })),
-    unplayed: slotsOf(mode) - keep.length - missing.length,
+    untried: slotsOf(mode) - keep.length - missing.length,
   };
 }
 
@@ -163,7 +163,7 @@ function* update(
   const { parallelism, order } = updateConfig(service);
   const idle = yield* filtered(outdated, (one) => !isServing(one));
   const queue = idle.concat(yield* filtered(outdated, isServing));
-  const unplayed = queue.splice(MAX_NEW_TASKS).length;
+  const untried = queue.splice(MAX_NEW_TASKS).length;
   const atOnce = parallelism || Infinity;
   let stuck: readonly Replaced[] = [];
   for (let round = 0; round < rounds && stuck.length < atOnce && queue.length > 0; round += 1) {
@@ -173,7 +173,7 @@ function* update(
   const stalls = stuck.length >= atOnce;
   trial.giveUp([...stuck, ...(stalls ? queue.filter((one) => liveTasks(one).some(isUnassigned)) : [])]);
   const pace = `The update replaces ${counted(outdated.length, 'task')}, ${parallelism || 'all'} at a time, ${order}.`;
-  const left = queue.length + unplayed;
+  const left = queue.length + untried;
   if (left === 0) {
     return [pace];
   }

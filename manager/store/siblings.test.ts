@@ -36,7 +36,7 @@ function write(tx: WriteTransaction, steps: readonly Step[]): void {
 }
 
 /** The transactions of a group share an entry. */
-async function played(
+async function committed(
   isCompact: boolean,
   groups: readonly (readonly (readonly Step[])[])[],
   codec: StoreCodec = storeCodec,
@@ -60,8 +60,8 @@ test('leader, follower and restored member have the tasks that a plain log gives
   const step = fc.tuple(fc.constantFrom(...'abcde'), fc.nat(9), fc.constantFrom(undefined, ...KINDS));
   const history = fc.array(fc.array(fc.array(step), { maxLength: 3 }), { maxLength: 4 });
   const property = fc.asyncProperty(history, async (groups) => {
-    const wanted = tasksOf((await played(false, groups)).leader);
-    const { leader, log } = await played(true, groups);
+    const wanted = tasksOf((await committed(false, groups)).leader);
+    const { leader, log } = await committed(true, groups);
     const [follower, restored] = [memoryStore(), memoryStore()];
     for (const entry of log) {
       follower.apply(entry);
@@ -80,7 +80,7 @@ test.each([
 ])(
   'two writes of three siblings put their spec $inLog times into the log',
   async ({ isCompact, ...wanted }) => {
-    const { leader, log } = await played(isCompact, [three(1), three(2)]);
+    const { leader, log } = await committed(isCompact, [three(1), three(2)]);
     const snapshot = Buffer.concat([...leader.snapshot()]).toString();
     expect({
       inLog:
@@ -94,7 +94,7 @@ test.each([
 );
 
 test('a snapshot that lacks the whole task of its siblings is refused', async () => {
-  const { leader } = await played(true, [three(1)], {
+  const { leader } = await committed(true, [three(1)], {
     ...storeCodec,
     encodeRecord: (record) =>
       storeCodec.encodeRecord(

@@ -1,6 +1,6 @@
 // The short form of the scale bench: the leader's work must grow no faster than the number of tasks.
 import { afterAll, expect, test } from 'vitest';
-import type { Cost } from '../../bench/scale/played_cluster.ts';
+import type { Cost } from '../../bench/scale/simulated_cluster.ts';
 import { run } from './support/command.ts';
 import { lab, labName, projectRoot, subnet } from './support/lab.ts';
 

@@ -1,5 +1,5 @@
 // Stack files as people write them run on skeind's default settings, with images by their public names. Only Docker Hub
-// itself is played, by a mirror.
+// itself is simulated, by a mirror.
 import { afterAll, beforeAll, it } from 'vitest';
 import { anyImageMirror, AnyImageRegistry } from '../cluster/support/any_image.ts';
 import { useCluster } from '../cluster/support/cluster.ts';

@@ -46,8 +46,8 @@ import { loneImages } from './lone_images.ts';
 
 export const SELF = 'node00000000000000000self';
 
-/** Plays the node: what it was asked is kept for the test to see. */
-export class PlayedNode implements NodeBackend {
+/** Simulates the node: what it was asked is kept for the test to see. */
+export class SimulatedNode implements NodeBackend {
   /** Where a channel to another node leads. */
   channelTo: (nodeId: string) => Duplex = () => fail();
   readonly asked: (InitRequest | JoinRequest | RestoreRequest | { readonly force: boolean })[] = [];
@@ -185,7 +185,7 @@ function alreadyPart(): SkeinError {
 
 export interface ApiBed extends Harness {
   readonly app: FastifyInstance;
-  readonly node: PlayedNode;
+  readonly node: SimulatedNode;
   readonly images: LocalImageStore;
   readonly backend: Backend;
   close(): Promise<void>;
@@ -220,7 +220,7 @@ export async function apiBed(
     { directory, insecure: [], defaultRegistry: '', dockerHub },
   );
   await images.start();
-  const played = new PlayedNode(control.api);
+  const simulated = new SimulatedNode(control.api);
   const emit = containerEvents({
     emit: events.emit,
     images,
@@ -228,12 +228,12 @@ export async function apiBed(
     containers: () => backend.containers,
   });
   const runtime = await idleRuntime(directory, emit);
-  const backend: Backend = backendOf(played, images, runtime, directory, events);
+  const backend: Backend = backendOf(simulated, images, runtime, directory, events);
   const app = await buildApi({ backend, log: silentLogger, random: seededRandom(7) });
   return {
     ...control,
     app,
-    node: played,
+    node: simulated,
     images,
     backend,
     close: async () => {
@@ -281,7 +281,7 @@ function fail(): never {
 }
 
 function backendOf(
-  played: PlayedNode,
+  simulated: SimulatedNode,
   images: LocalImageStore,
   runtime: ContainerRuntime,
   root: string,
@@ -291,7 +291,7 @@ function backendOf(
   const containers = idleContainers(images, runtime, root, volumes);
   const files = new ContainerFiles({ clock: systemClock, runtime, images, volumes });
   return {
-    node: played,
+    node: simulated,
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
     volumes,

@@ -1,4 +1,4 @@
-// Plain containers on a node with real containers of the kernel; images, network and cluster are played. Needs root.
+// Plain containers on a node with real containers of the kernel; images, network and cluster are simulated. Needs root.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

@@ -1,4 +1,4 @@
-// Containers that share namespaces with another one. Real containers, whose network is played; needs root.
+// Containers that share namespaces with another one. Real containers, whose network is simulated; needs root.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import { BusyboxHost } from '../runtime/test/busybox.ts';

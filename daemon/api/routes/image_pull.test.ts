@@ -1,4 +1,4 @@
-// `docker pull` as the API answers it, from a registry on this machine that plays Docker Hub.
+// `docker pull` as the API answers it, from a registry on this machine that simulates Docker Hub.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
 import { type ImageRegistry, imageRegistry } from '../../../test/support/image_registry.ts';

@@ -4,15 +4,15 @@ import { Search, type SeedResult, type Share, type Thread } from './search.ts';
 
 const NO_STATS = { restMs: 5, events: 2 } as SeedResult['stats'];
 
-class PlayedThread extends EventEmitter implements Thread {
+class SimulatedThread extends EventEmitter implements Thread {
   async terminate(): Promise<number> {
     return 1;
   }
 }
 
 /** Runs the share like a worker. `fate` says what happens at each seed: nothing, a violation, or a crash. */
-function play(share: Share, fate: (seed: number) => SeedResult['violation'] | Error): Thread {
-  const thread = new PlayedThread();
+function simulate(share: Share, fate: (seed: number) => SeedResult['violation'] | Error): Thread {
+  const thread = new SimulatedThread();
   setImmediate(() => {
     for (let seed = share.from; seed < share.end; seed += 1) {
       const violation = fate(seed);
@@ -34,7 +34,7 @@ it('a search names every failing seed, and continues after a crash', async () =>
   const search = new Search({
     print: (text) => lines.push(text),
     startThread: (share) =>
-      play(share, (seed) => {
+      simulate(share, (seed) => {
         if (seed === 13 || seed === 16) {
           return { rule: 'linearizable', message: 'linearizable: no order explains it' };
         }
@@ -52,7 +52,7 @@ it('a search names every failing seed, and continues after a crash', async () =>
 });
 
 it('a search ends early when nearly every seed fails', async () => {
-  const startThread = (share: Share) => play(share, () => new Error('broken'));
+  const startThread = (share: Share) => simulate(share, () => new Error('broken'));
   const search = new Search({ print: () => undefined, startThread });
   await search.run(1, 1_000, 2);
   expect(search.failures.length).toBeLessThan(25);

@@ -1,4 +1,4 @@
-// A node with plain containers for tests: real containers of the kernel. Images, network and cluster are played.
+// A node with plain containers for tests: real containers of the kernel. Images, network and cluster are simulated.
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { seededRandom } from '../../../shared/random.ts';

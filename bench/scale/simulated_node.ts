@@ -52,7 +52,7 @@ const reads = new ReadPace(
  */
 const beginnings = new Semaphore(100);
 
-export class PlayedNode {
+export class SimulatedNode {
   /** It has got its assignments. */
   isReady = false;
   lostSessions = 0;
@@ -84,7 +84,7 @@ export class PlayedNode {
   }
 
   /** Looks for the leader as an agent does. @param turns each try holds one until the node is ready */
-  async play(turns: Semaphore): Promise<void> {
+  async simulate(turns: Semaphore): Promise<void> {
     const { signal } = this.ending;
     const pause = new RetryPause({ random });
     while (!signal.aborted) {
@@ -273,7 +273,7 @@ export class PlayedNode {
 
   private description(): NodeDescription {
     return {
-      hostname: `played${this.number}`,
+      hostname: `simulated${this.number}`,
       platform: { architecture: 'x86_64', os: 'linux' },
       resources: {
         nanoCpus: 16e9,

@@ -1,4 +1,4 @@
-// Real managers with played workers, and what the bench does with them.
+// Real managers with simulated workers, and what the bench does with them.
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { connect } from 'node:net';
@@ -15,7 +15,7 @@ import { Lab, labOptions } from '../lab.ts';
 import { memoryOf, peakKib, processorMs } from '../processes.ts';
 import { runClient } from './client.ts';
 import { joinMany } from './identities.ts';
-import { PlayedNode } from './played_node.ts';
+import { SimulatedNode } from './simulated_node.ts';
 import { createService, ON_WORKERS } from './services.ts';
 import { servingOn } from './skimmed_views.ts';
 
@@ -61,14 +61,14 @@ export interface Cost {
   readonly downMarks: number;
 }
 
-export class PlayedCluster {
+export class SimulatedCluster {
   private readonly lab = new Lab(labOptions());
   private readonly hosts: readonly string[];
   /** Of the last host, which leads at first only if it is alone. */
   readonly engine: Engine;
   private readonly turnSocket = `/run/${this.lab.options.name}-lab/turns.`;
   private readonly ending = new AbortController();
-  private nodes: readonly PlayedNode[] = [];
+  private nodes: readonly SimulatedNode[] = [];
   private leader = 0;
   private downMarks = 0;
   /** The services that `runServices` made last. */
@@ -93,7 +93,7 @@ export class PlayedCluster {
     const { JoinTokens } = await this.engine.call<{ JoinTokens: { Worker: string } }>('GET', '/swarm');
     const address = `${this.lab.address('h1')}:2377`;
     const identities = await joinMany(nodeCount, address, JoinTokens.Worker, this.ending.signal);
-    this.nodes = identities.map((identity, number) => new PlayedNode(number, identity, address));
+    this.nodes = identities.map((identity, number) => new SimulatedNode(number, identity, address));
     await this.countDownMarks();
   }
 
@@ -135,11 +135,11 @@ export class PlayedCluster {
     };
   }
 
-  /** @param atOnce one process plays all nodes, so its own handshakes would time out if all began together */
+  /** @param atOnce one process simulates all nodes, so its own handshakes would time out if all began together */
   async connect(atOnce: number): Promise<void> {
     const turns = new Semaphore(atOnce);
     for (const node of this.nodes) {
-      void node.play(turns);
+      void node.simulate(turns);
     }
     await until(STEP_LIMIT_MS, 'all nodes are ready', async () => this.nodes.every((node) => node.isReady));
   }
@@ -204,7 +204,7 @@ export class PlayedCluster {
   }
 
   async removeInUpdate(): Promise<void> {
-    const running = this.playedTasks();
+    const running = this.simulatedTasks();
     await this.changeBatch(({ TaskTemplate }) => ({
       TaskTemplate: { ...(TaskTemplate as object), ForceUpdate: 2 },
       UpdateConfig: { Parallelism: 1, Delay: HOUR_NS },
@@ -226,22 +226,22 @@ export class PlayedCluster {
 
   async halve(): Promise<void> {
     const replicas = Math.floor(this.batch.replicas / 2);
-    const left = this.playedTasks() - this.batch.count * (this.batch.replicas - replicas);
+    const left = this.simulatedTasks() - this.batch.count * (this.batch.replicas - replicas);
     await this.changeBatch(() => ({ Mode: { Replicated: { Replicas: replicas } } }));
     this.batch = { ...this.batch, replicas };
-    await until(STEP_LIMIT_MS, 'half the replicas have stopped', async () => this.playedTasks() === left);
+    await until(STEP_LIMIT_MS, 'half the replicas have stopped', async () => this.simulatedTasks() === left);
   }
 
   /** @param running all tasks at a moment when no update was under way */
-  async remove(running = this.playedTasks()): Promise<void> {
+  async remove(running = this.simulatedTasks()): Promise<void> {
     const left = running - this.batch.count * this.batch.replicas;
     for (const { ID } of await this.listed(this.batch.name)) {
       await this.engine.call('DELETE', `/services/${ID}`);
     }
-    await until(STEP_LIMIT_MS, 'all replicas have stopped', async () => this.playedTasks() === left);
+    await until(STEP_LIMIT_MS, 'all replicas have stopped', async () => this.simulatedTasks() === left);
   }
 
-  private playedTasks(): number {
+  private simulatedTasks(): number {
     return this.nodes.reduce((sum, node) => sum + node.taskIds.size, 0);
   }
 
@@ -328,13 +328,13 @@ export class PlayedCluster {
 
   /** A quarter of the nodes end together. */
   async loseNodes(): Promise<void> {
-    const running = this.playedTasks();
+    const running = this.simulatedTasks();
     const lost = this.nodes.slice(0, this.nodes.length / 4);
     this.nodes = this.nodes.slice(lost.length);
     for (const node of lost) {
       node.end();
     }
-    await until(STEP_LIMIT_MS, 'their replicas run elsewhere', async () => this.playedTasks() === running);
+    await until(STEP_LIMIT_MS, 'their replicas run elsewhere', async () => this.simulatedTasks() === running);
     this.downMarks -= lost.length;
   }
 
