@@ -6,7 +6,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import type { HeldView } from '../../shared/protocol/dispatcher.ts';
 import type { Store } from '../store/api.ts';
-import type { Drains } from './drains.ts';
+import type { StoppingTasks } from './stopping_tasks.ts';
 import { Marks } from './node_assignments.ts';
 import type { Session } from './session.ts';
 import { prepareViews } from './view_preparation.ts';
@@ -34,7 +34,7 @@ export interface AssignmentSenderDependencies {
   readonly clock: Clock;
   readonly store: Store;
   readonly views: Views;
-  readonly drains: Drains;
+  readonly stopping: StoppingTasks;
 }
 
 export class AssignmentSender {
@@ -152,7 +152,7 @@ export class AssignmentSender {
   }
 
   private send(session: Session, slice: Slice): boolean {
-    const { store, views, drains } = this.dependencies;
+    const { store, views, stopping } = this.dependencies;
     const { nodeId, needsFull, takesRevisions } = session;
     const sources = {
       view: store.view,
@@ -162,7 +162,7 @@ export class AssignmentSender {
     };
     const isSent = session.flush(sources, () => this.allOf(nodeId), slice);
     if (isSent && needsFull) {
-      const taskIds = drains.drainedOn(nodeId);
+      const taskIds = stopping.drainedOn(nodeId);
       if (taskIds.length > 0) {
         session.queue.push({ kind: 'drained', taskIds });
       }

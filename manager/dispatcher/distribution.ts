@@ -15,7 +15,7 @@ import { clusterOf } from '../store/the_cluster.ts';
 import { presentTasks } from '../store/task_scans.ts';
 import { rejectionOf } from './address_claims.ts';
 import { AssignmentSender } from './assignment_sender.ts';
-import { Drains } from './drains.ts';
+import { StoppingTasks } from './stopping_tasks.ts';
 import type { Marks } from './node_assignments.ts';
 import { RootPace } from './root_pace.ts';
 import type { Session } from './session.ts';
@@ -53,7 +53,7 @@ export class Distribution {
   private readonly store: Store;
   private readonly sessions: ReadonlyMap<Id, Session>;
   private readonly views: Views;
-  private readonly drains: Drains;
+  private readonly stopping: StoppingTasks;
   private readonly sender: AssignmentSender;
   private readonly roots: RootPace;
   private readonly loop: PassLoop;
@@ -83,12 +83,12 @@ export class Distribution {
     this.sessions = sessions;
     this.views = new Views(store);
     this.inheritedTimer = clock.after(INHERITED_VIEWS_MS, () => this.views.forgetInherited());
-    this.drains = new Drains({
+    this.stopping = new StoppingTasks({
       covers: (networkId, version) => this.views.covers(networkId, version),
       versionOf: (networkId) => this.views.versionOf(networkId),
       lowestApplied: (networkId) => this.lowestApplied(networkId),
     });
-    this.sender = new AssignmentSender({ clock, store, views: this.views, drains: this.drains });
+    this.sender = new AssignmentSender({ clock, store, views: this.views, stopping: this.stopping });
     this.roots = new RootPace(clock);
     this.loop = new PassLoop(
       { clock, log, pass: () => this.flush() },
@@ -147,7 +147,7 @@ export class Distribution {
         session.applied.set(networkId, version);
       }
     }
-    if (this.drains.isWaiting) {
+    if (this.stopping.isWaiting) {
       this.drainsTouched = true;
       this.loop.wake();
     }
@@ -176,7 +176,7 @@ export class Distribution {
     switch (change.table) {
       case 'task': {
         const { object: task } = change;
-        this.drains.follow(task.id, change.action === 'remove' ? undefined : task, this.storeVersion);
+        this.stopping.follow(task.id, change.action === 'remove' ? undefined : task, this.storeVersion);
         this.drainsTouched ||= isTerminal(task.desiredState);
         this.refuse(change);
         const staysOnNode = change.action === 'update' && change.previous.nodeId === task.nodeId;
@@ -334,7 +334,7 @@ export class Distribution {
         if (this.loop.stopped) {
           return;
         }
-        this.drains.follow(task.id, task, this.storeVersion);
+        this.stopping.follow(task.id, task, this.storeVersion);
         yield;
       }
     }
@@ -364,7 +364,7 @@ export class Distribution {
       return;
     }
     this.drainsTouched = false;
-    for (const [nodeId, taskIds] of await inSlices(this.dependencies.clock, this.drains.settle())) {
+    for (const [nodeId, taskIds] of await inSlices(this.dependencies.clock, this.stopping.settle())) {
       this.sessions.get(nodeId)?.push({ kind: 'drained', taskIds }, slice);
       if (slice.isOver) {
         await slice.next();

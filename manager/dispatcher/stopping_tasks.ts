@@ -22,7 +22,7 @@ interface Drain {
   readonly needs: Map<Id, number | undefined>;
 }
 
-export class Drains {
+export class StoppingTasks {
   private readonly questions: DrainQuestions;
   private readonly waiting = new Map<Id, Drain>();
   /** Drained tasks that still run, with their nodes. A new session is told again. */
