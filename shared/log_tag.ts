@@ -6,8 +6,15 @@ import { parseTemplate } from './template/parser.ts';
 import { TemplateError } from './template/template_error.ts';
 
 const BASIC_FIELDS = [
-  ...(['ID', 'FullID', 'Name', 'Command', 'Hostname', 'DaemonName'] as const),
-  ...(['ImageID', 'ImageFullID', 'ImageName'] as const),
+  'ID',
+  'FullID',
+  'Name',
+  'Command',
+  'Hostname',
+  'DaemonName',
+  'ImageID',
+  'ImageFullID',
+  'ImageName',
 ] as const;
 const BASIC: Readonly<Record<string, Shape>> = Object.fromEntries(BASIC_FIELDS.map((name) => [name, 'text']));
 const FIELDS: Readonly<Record<string, Shape>> = {

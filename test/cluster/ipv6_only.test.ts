@@ -55,7 +55,14 @@ test('every host forwards to every replica, which sees the client', async () => 
   const slot = ['--env', 'TASK_SLOT={{.Task.Slot}}', '--stop-grace-period', '300ms'];
   await skein('h2', 'network', 'create', '--driver', 'overlay', 'inner');
   await skein(
-    ...(['h2', 'service', 'create', '--detach', '--name', 'web', '--replicas', '3'] as const),
+    'h2',
+    'service',
+    'create',
+    '--detach',
+    '--name',
+    'web',
+    '--replicas',
+    '3',
     '--network',
     'inner',
     '--publish',

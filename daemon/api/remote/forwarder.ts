@@ -177,13 +177,15 @@ export class Forwarder {
     const channel = direct ?? this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
       const headers = without(headersWithClient(raw), HOP_HEADERS);
-      const there = httpRequest({
+      // The types of Node 20 lack `setDefaultHeaders`, so a literal argument would be refused.
+      const options = {
         method: raw.method,
         path: url,
         setDefaultHeaders: false,
         headers: [...headers, 'Connection', 'keep-alive'],
         createConnection: () => channel,
-      });
+      };
+      const there = httpRequest(options);
       there.shouldKeepAlive = true;
       there.once('response', resolve);
       there.on('error', reject);

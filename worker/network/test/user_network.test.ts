@@ -115,7 +115,10 @@ describe.runIf(process.getuid?.() === 0)('networks of one host', () => {
   it('publish the same port on different addresses of the host', async () => {
     const { namespace, address } = fabric.host(1);
     const on = (target: number, ...hostAddresses: string[]) => ({
-      ...({ name: '', protocol: 'tcp', mode: 'host', published: 8070 } as const),
+      name: '',
+      protocol: 'tcp' as const,
+      mode: 'host' as const,
+      published: 8070,
       target,
       hostAddresses,
     });
