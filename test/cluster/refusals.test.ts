@@ -37,12 +37,14 @@ describe('the daemon at its start', () => {
   });
 
   test('without conmon or an OCI runtime it exits with 1 and says what to install', async () => {
+    // A null device with execute bits, as /dev/null is on some machines.
+    const mask = `/tmp/${labName}-refused/null`;
+    await run('sh', ['-c', 'mkdir -p "$(dirname "$0")" && rm -f "$0" && mknod -m 777 "$0" c 1 3', mask]);
     for (const programs of [['conmon'], ['runc', 'crun']]) {
-      // Hidden in a mount namespace of its own; PATH alone would not do, for the usual places are looked at too.
-      const hide = programs
-        .map((name) => `p=$(command -v ${name}) && mount --bind /dev/null "$p";`)
-        .join(' ');
-      const result = await refused(ELSEWHERE, ['unshare', '-m', 'sh', '-c', `${hide} exec "$@"`, 'sh']);
+      // Every copy is masked in a mount namespace, because skeind also looks in the usual places outside PATH.
+      const copies = `PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin type -aP ${programs.join(' ')}`;
+      const hide = `for copy in $(${copies}); do mount --bind "$0" "$copy"; done; exec "$@"`;
+      const result = await refused(ELSEWHERE, ['unshare', '-m', 'bash', '-c', hide, mask]);
       expect(result.code).toBe(1);
       expect(result.stderr + result.stdout).toContain(programs[0]);
       expect(result.stderr + result.stdout).toMatch(/install/i);

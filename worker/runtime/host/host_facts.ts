@@ -1,8 +1,8 @@
 // What this host can do for containers: its cgroups, programs, capabilities and sizes. skeind reads them once, when it
 // starts.
-import { access, constants, readFile, readdir, statfs } from 'node:fs/promises';
+import { access, constants, readFile, readdir, stat, statfs } from 'node:fs/promises';
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { CAPABILITIES } from '../../../shared/container/capabilities.ts';
 import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
@@ -219,7 +219,7 @@ async function firstProgram(names: readonly string[]): Promise<string | undefine
 export async function findProgram(name: string): Promise<string | undefined> {
   const path = `${process.env['PATH'] ?? ''}${delimiter}${DEFAULT_PATH}`;
   for (const directory of path.split(delimiter)) {
-    const candidate = join(directory, name);
+    const candidate = resolve(directory, name);
     if (directory !== '' && (await executable(candidate))) {
       return candidate;
     }
@@ -227,11 +227,15 @@ export async function findProgram(name: string): Promise<string | undefined> {
   return undefined;
 }
 
+/** Execute bits alone do not tell: folders have them, and on some machines so has a /dev/null that masks a program. */
 async function executable(path: string): Promise<boolean> {
-  return access(path, constants.X_OK).then(
-    () => true,
-    () => false,
-  );
+  try {
+    await access(path, constants.X_OK);
+    const found = await stat(path);
+    return found.isFile() && found.size > 0;
+  } catch {
+    return false;
+  }
 }
 
 async function exists(path: string): Promise<boolean> {
