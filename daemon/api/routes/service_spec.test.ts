@@ -277,5 +277,8 @@ describe('service specs', () => {
     expect(kept(id)).toBe(auth('ann')['x-registry-auth']);
     await update(small('secured'), {}, '&rollback=previous');
     expect((await specOf(id)).Labels).toEqual({ a: '2' });
+    // docker 29 says so in every plain update.
+    await update(small('secured', { Labels: { a: '4' } }), {}, '&rollback=none');
+    expect((await specOf(id)).Labels).toEqual({ a: '4' });
   });
 });

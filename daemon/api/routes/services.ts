@@ -92,10 +92,10 @@ export function readCreation(request: FastifyRequest, backend: ServiceBackend, c
 export async function readUpdate(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
   const query = new Query(request);
   const ref = parameter(request, 'id');
-  const rollback = query.string('rollback');
+  const rollback = query.string('rollback') || 'none';
   // A number is skein's own: a version of the service's history.
   const isNumber = /^\d+$/.test(rollback);
-  if (rollback !== '' && rollback !== 'previous' && !isNumber) {
+  if (rollback !== 'none' && rollback !== 'previous' && !isNumber) {
     throw new SkeinError('invalid', 'bad-rollback', `unrecognized rollback option ${rollback}`);
   }
   const control = backend.node.control();
@@ -110,7 +110,7 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
   // `resolveImage` is skein's own parameter. A rollback returns to the pin of the previous spec.
   const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
   const pinned =
-    rollback === '' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+    rollback === 'none' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
   const update = {
     ref,
     version,
