@@ -2,11 +2,15 @@
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { SELF } from '../support/api_bed.ts';
-import { dockerClients, linesOf } from '../support/docker_client.ts';
+import { docker29, dockerClients, linesOf } from '../support/docker_client.ts';
 import { table, useDockerFace } from '../support/docker_face.ts';
 
 it('a docker command is there to test with', () => {
   expect(dockerClients().map(({ version, path }) => `${version} ${path}`)).not.toEqual([]);
+});
+
+it.runIf(docker29())('the compatibility tests use docker 29 or later', () => {
+  expect(Number.parseInt(dockerClients()[0]?.version ?? '', 10)).toBeGreaterThanOrEqual(29);
 });
 
 describe.each(dockerClients())('docker $version', (client) => {

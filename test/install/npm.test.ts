@@ -1,7 +1,6 @@
 // Installs skein with npm into an empty folder, checks its files, and runs a swarm of three hosts on it. The usual run installs
 // an archive of the present build. SKEIN_LONG_TESTS=1 installs the last commit from a git URL, which builds it anew.
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -9,12 +8,12 @@ import { MANAGER_NODE_ARGUMENTS } from '../../shared/protocol/manager_process.ts
 import { Cluster } from '../cluster/support/cluster.ts';
 import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { lab, projectRoot } from '../cluster/support/lab.ts';
+import { condaTool } from '../support/conda_tools.ts';
 
 /** npm asks its registry for what is not in its cache, on a machine at work. */
 const NPM_LIMIT_MS = 600_000;
 /** The newest release line that skein does not support. */
-const OLD_NODE = { major: 18, folder: '/var/cache/skein-test/node-18' };
-const hasMicromamba = spawnSync('micromamba', ['--version']).status === 0;
+const oldNode = condaTool('node-18');
 
 /** All that the package may hold. */
 const MAY_HOLD = [
@@ -118,12 +117,8 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
     expect(stderr).toBe(`cannot read env file ${file}: no such file or directory\n`);
   });
 
-  it.runIf(hasMicromamba)('ends with one line on an old Node.js', { timeout: NPM_LIMIT_MS }, async () => {
-    const node = join(OLD_NODE.folder, 'bin/node');
-    if (!existsSync(node)) {
-      const words = ['create', '--yes', '--prefix', OLD_NODE.folder, '--channel', 'conda-forge'];
-      await run('micromamba', [...words, `nodejs=${OLD_NODE.major}`], { timeoutMs: NPM_LIMIT_MS });
-    }
+  it.runIf(oldNode)('ends with one line on an old Node.js', async () => {
+    const node = oldNode ?? expect.unreachable();
     const { stdout: version } = await run(node, ['--version']);
     for (const program of ['skein', 'skeind']) {
       expect(await run(node, [join(folder, 'bin', program), '--help'], { mayFail: true })).toEqual({

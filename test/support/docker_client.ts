@@ -1,12 +1,13 @@
-// Runs this machine's unmodified docker commands against a socket: the one in PATH, and those that deploy/prepare.sh --test
-// unpacked (the client of Debian's docker.io).
+// Runs unmodified docker commands against a socket: the one in PATH, and those that deploy/prepare.sh --test installed
+// (Debian's, and conda-forge's docker 29).
 import { type ChildProcessByStdio, execFile, execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { condaTool } from './conda_tools.ts';
 
-/** Where deploy/prepare.sh --test keeps clients: docker-<version>/docker. */
+/** Where deploy/prepare.sh --test keeps clients. */
 const CACHE = '/var/cache/skein-test';
 /** No command of the tests takes longer, in ms. */
 const COMMAND_MS = 90_000;
@@ -28,23 +29,28 @@ export interface Outcome {
   readonly bytes: Buffer;
 }
 
-/** Every docker command found, each version once. */
-export function dockerClients(): readonly DockerClient[] {
-  const inPath = (process.env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, 'docker'));
-  const cached = existsSync(CACHE)
-    ? readdirSync(CACHE)
-        .filter((name) => name.startsWith('docker-'))
-        .map((name) => join(CACHE, name, 'docker'))
-    : [];
-  const found = new Map<string, DockerClient>();
-  for (const path of [...inPath, ...cached].filter((candidate) => existsSync(candidate))) {
-    const told = execFileSync(path, ['--version'], { encoding: 'utf8', timeout: COMMAND_MS });
-    const version = /version ([\d.]+)/.exec(told)?.[1];
-    if (version !== undefined && !found.has(version)) {
-      found.set(version, { path, version });
-    }
+function clientAt(path: string | undefined): DockerClient | undefined {
+  if (path === undefined || !existsSync(path)) {
+    return undefined;
   }
-  return [...found.values()];
+  const told = execFileSync(path, ['--version'], { encoding: 'utf8', timeout: COMMAND_MS });
+  const version = /version v?([\d.]+)/.exec(told)?.[1];
+  return version === undefined ? undefined : { path, version };
+}
+
+/** Undefined on a machine without micromamba. */
+export function docker29(): DockerClient | undefined {
+  return clientAt(condaTool('docker-29'));
+}
+
+/** The newest docker command of this machine, then the oldest. Versions between them would only add time. */
+export function dockerClients(): readonly DockerClient[] {
+  const folders = [...(process.env['PATH'] ?? '').split(delimiter), join(CACHE, 'docker-debian')];
+  const found = [docker29(), ...folders.map((folder) => clientAt(join(folder, 'docker')))]
+    .filter((client) => client !== undefined)
+    .sort((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }));
+  const older = found.filter(({ version }) => version !== found[0]?.version);
+  return [...found.slice(0, 1), ...older.slice(-1)];
 }
 
 /** Debian 13's docker command with `compose` and `buildx`; undefined until deploy/docker-tools.sh has unpacked it. */
