@@ -1,39 +1,11 @@
 // skein system df: what images, containers and volumes take on the disk.
-import type { ImageSummary } from '../client/types.ts';
+import type { DiskUsage } from '../client/disk_usage.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
 import { totalSize } from '../format/units.ts';
 import { printDetails } from './df_details.ts';
-
-/** What the API answers, as far as the command reads it. */
-export interface DiskUsage {
-  readonly LayersSize?: number;
-  readonly Images?: readonly UsedImage[] | null;
-  readonly Containers?: readonly UsedContainer[] | null;
-  readonly Volumes?: readonly UsedVolume[] | null;
-  readonly BuildCache?: readonly { readonly Size: number; readonly InUse: boolean }[] | null;
-}
-
-export type UsedImage = ImageSummary & { readonly SharedSize: number; readonly Containers: number };
-
-export interface UsedContainer {
-  readonly Id: string;
-  readonly Names: readonly string[];
-  readonly Image: string;
-  readonly Command: string;
-  readonly Created: number;
-  readonly State: string;
-  readonly Status: string;
-  readonly Mounts?: readonly { readonly Type?: string }[];
-  readonly SizeRw?: number;
-}
-
-export interface UsedVolume {
-  readonly Name: string;
-  readonly UsageData?: { readonly RefCount: number; readonly Size: number } | null;
-}
 
 const HEADERS = {
   Type: 'TYPE',

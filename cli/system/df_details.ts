@@ -1,9 +1,9 @@
 // `skein system df --verbose`: a table of images, one of containers and one of volumes, as docker prints them.
+import type { DiskUsage, UsedContainer, UsedImage, UsedVolume } from '../client/disk_usage.ts';
 import type { Output } from '../context.ts';
 import { alignColumns } from '../format/table.ts';
 import { ago, humanSize, shortId, totalSize, truncateText } from '../format/units.ts';
 import { splitReference } from '../image/reference.ts';
-import type { DiskUsage, UsedContainer, UsedImage, UsedVolume } from './df.ts';
 
 const NONE = '<none>';
 /** Characters of a container's command that docker shows. */

@@ -1,6 +1,7 @@
 // Runs the reads and writes of all control calls. Reads see everything committed before the call, and writes have a deadline.
 import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
+import type { Move } from '../../shared/model/service_progress.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Cluster, ClusterSpec, SigningCa } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -14,7 +15,6 @@ import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../st
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { deadlineExceeded, notFound } from './errors.ts';
-import type { Move } from '../../shared/model/move.ts';
 
 /** The part of raft that the control API needs. */
 export interface Membership {

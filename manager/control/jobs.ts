@@ -1,7 +1,8 @@
 // What the calls on services do for jobs: which specs are refused, and which requests start a run.
 import { upgradeProblem } from '../../shared/model/features.ts';
-import { isJob, MAX_OPEN_RUNS, openRuns, type ScheduleStatus, withNewRun } from '../../shared/model/job.ts';
+import { isJob, MAX_OPEN_RUNS, openRuns, withNewRun } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import type { ScheduleStatus } from '../../shared/model/service_progress.ts';
 import { hasOwnLabels, readSchedule, type Schedule } from '../../shared/schedule/labels.ts';
 import { nextTime } from '../../shared/schedule/times.ts';
 import type { ReadView } from '../store/api.ts';

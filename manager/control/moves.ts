@@ -1,14 +1,9 @@
 // The calls that ask for moves: the drain of a node, and the rebalance of a service. The orchestrator carries them out.
 import { inSlices } from '../../shared/async/slices.ts';
-import {
-  immobility,
-  movesProblem,
-  REBALANCE_LABEL,
-  type Rebalance,
-  runningRebalance,
-} from '../../shared/model/move.ts';
+import { immobility, movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import type { Rebalance } from '../../shared/model/service_progress.ts';
 import type { Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';

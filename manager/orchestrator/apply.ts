@@ -1,8 +1,8 @@
 // Writes the steps of a plan into a transaction, as many as fit.
 import type { Cluster } from '../../shared/model/cluster.ts';
-import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
+import type { JobRun } from '../../shared/model/service_progress.ts';
 import { isTerminal, type Task, type TaskState, taskStateRank } from '../../shared/model/task.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';

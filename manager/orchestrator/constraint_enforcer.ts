@@ -14,8 +14,8 @@ import { WatchLoop } from '../store/watch_loop.ts';
 import { raiseDesiredState } from './apply.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
 import { compareNewestFirst, isUnassigned, isWanted, mustLeave } from './instance.ts';
+import type { LoopDependencies } from './loop_dependencies.ts';
 import { matters } from './node_change.ts';
-import type { LoopDependencies } from './service_loop.ts';
 
 export interface Eviction {
   readonly taskId: Id;

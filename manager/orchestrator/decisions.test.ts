@@ -9,8 +9,9 @@ import { printStep } from './plan.ts';
 import { isRemovable, surplusHistory } from './obsolete_tasks.ts';
 import { chooseSlots } from './replicated.ts';
 import { promotion, shouldRestart } from './restart.ts';
-import { NO_MEMORY, planService } from './service_plan.ts';
+import { planService } from './service_plan.ts';
 import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
+import { NO_MEMORY } from './service_snapshot.ts';
 
 const PENDING: TaskStatus = { state: 'pending', timestamp: 0, message: '', error: 'no node', ports: [] };
 const N1 = node({ id: 'n1' });

@@ -7,7 +7,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import type { DueWork } from '../store/due_loop.ts';
 import { isStopped } from './instance.ts';
-import type { LoopDependencies } from './service_loop.ts';
+import type { LoopDependencies } from './loop_dependencies.ts';
 
 /** The node after its drain; undefined while the drain goes on, or when there is none. Pure. */
 function drained(node: Node, tasks: readonly Task[], now: number): Node | undefined {

@@ -8,10 +8,16 @@ import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
-import { jobFactsOf, type JobPart, planJob } from './job_plan.ts';
+import { jobFactsOf, planJob } from './job_plan.ts';
 import { earlier, removalSteps } from './plan.ts';
 import { RevisedRejections } from './revised_rejections.ts';
-import { NO_MEMORY, type ServiceMemory, type ServicePlan, type ServiceSnapshot } from './service_plan.ts';
+import {
+  type JobPart,
+  NO_MEMORY,
+  type ServiceMemory,
+  type ServicePlan,
+  type ServiceSnapshot,
+} from './service_snapshot.ts';
 import { type Census, readChanged } from './slot_census.ts';
 import { firstSlice } from './slot_choice.ts';
 import { historyLimit } from './task_reaper.ts';

@@ -1,7 +1,8 @@
 // Plans the runs of a job. Every place of a run gets tasks until one completes or the restart policy gives up. The stored
 // tasks and runs are the only record, so a new leader repeats no completed work. Pure.
-import { isPerNode, type JobRun } from '../../shared/model/job.ts';
+import { isPerNode } from '../../shared/model/job.ts';
 import type { Service } from '../../shared/model/service.ts';
+import type { JobRun } from '../../shared/model/service_progress.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { chooseNodes } from './global.ts';
@@ -20,20 +21,10 @@ import { type Decision, merge, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { MAX_NEW_SLOTS } from './replicated.ts';
 import { shouldRestart, stopLimitMs } from './restart.ts';
-import type { ServicePlan, ServiceSnapshot } from './service_plan.ts';
+import type { JobPart, ServicePlan, ServiceSnapshot } from './service_snapshot.ts';
 
 /** Characters of a task's error that a run keeps, because the service carries the errors of many runs. */
 const MAX_ERROR_LENGTH = 200;
-
-/** What a plan of some places must know about the rest of a job. */
-export interface JobPart {
-  /** How long the tasks of earlier runs may take to stop. */
-  readonly stopMs: number;
-  /** Counts the places of a run that have tasks and that the plan does not look at. */
-  unseen(iteration: number): { readonly all: number; readonly working: number };
-  /** The next places of a run that lack a task. */
-  missing(iteration: number): readonly string[];
-}
 
 /** What one place adds to the plans of its job. `runs` has the open runs, by iteration. */
 interface JobFacts extends ServicePlan {

@@ -1,14 +1,9 @@
 // Moves healthy replicas to other nodes, few at a time. The new task names the one that it replaces, so a new leader finds every
 // move in the store. The old task serves until the new one has proved itself, or with stop-first until it is prepared. Pure.
 import type { Id } from '../../shared/model/meta.ts';
-import {
-  immobility,
-  isDraining,
-  moveOrder,
-  type Rebalance,
-  runningRebalance,
-} from '../../shared/model/move.ts';
+import { immobility, isDraining, moveOrder, runningRebalance } from '../../shared/model/move.ts';
 import type { Service, UpdateConfig } from '../../shared/model/service.ts';
+import type { Rebalance } from '../../shared/model/service_progress.ts';
 import { isServing, isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import { proofMs } from './handover.ts';
 import { type HealContext, type Healed, isLost, shutDown } from './heal.ts';

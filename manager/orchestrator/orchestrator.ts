@@ -4,8 +4,9 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import { DueLoop } from '../store/due_loop.ts';
 import { ConstraintEnforcer } from './constraint_enforcer.ts';
 import { Drains } from './drains.ts';
+import type { LoopDependencies } from './loop_dependencies.ts';
 import { Schedules } from './schedules.ts';
-import { type LoopDependencies, ServiceLoop } from './service_loop.ts';
+import { ServiceLoop } from './service_loop.ts';
 import { TaskReaper } from './task_reaper.ts';
 
 export class Orchestrator implements Startable {

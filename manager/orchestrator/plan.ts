@@ -1,9 +1,8 @@
 // The printable steps that the orchestrator's decisions return. The changes of one step are applied in one transaction. If
 // a plan is cut off after a step, the next plan has the rest.
-import type { JobRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Rebalance } from '../../shared/model/move.ts';
 import type { UpdateStatus } from '../../shared/model/service.ts';
+import type { JobRun, Rebalance } from '../../shared/model/service_progress.ts';
 import { isTerminal, type Task, type TaskState } from '../../shared/model/task.ts';
 
 export type Change =

@@ -1,7 +1,8 @@
 // Decides what the time means for a service with a schedule: wait, start a run, or let this time pass. The run and the next
 // time are one write, so a change of the leader neither repeats nor loses a run. Pure.
-import { isJob, MAX_OPEN_RUNS, openRuns, type RunCause, withNewRun } from '../../shared/model/job.ts';
+import { isJob, MAX_OPEN_RUNS, openRuns, withNewRun } from '../../shared/model/job.ts';
 import type { Service } from '../../shared/model/service.ts';
+import type { RunCause } from '../../shared/model/service_progress.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { Schedule } from '../../shared/schedule/labels.ts';
 import { nextTime } from '../../shared/schedule/times.ts';

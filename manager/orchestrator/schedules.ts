@@ -10,10 +10,10 @@ import {
 } from '../store/api.ts';
 import type { DueWork } from '../store/due_loop.ts';
 import { applySteps } from './apply.ts';
+import type { LoopDependencies } from './loop_dependencies.ts';
 import { matters } from './node_change.ts';
 import { removalSteps } from './plan.ts';
 import { decideSchedule, type ScheduleDecision } from './schedule_plan.ts';
-import type { LoopDependencies } from './service_loop.ts';
 import { followsCronjobLabels, isSwarmCronjob } from './swarm_cronjob.ts';
 
 export class Schedules implements DueWork {

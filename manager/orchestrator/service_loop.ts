@@ -1,35 +1,26 @@
 // The shell around `planService`. It remembers which services may differ from their desired state, plans each inside a
 // transaction and applies the steps. It decides nothing by itself.
 import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
-import type { Clock, Timer } from '../../shared/clock.ts';
+import type { Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
-import type { Logger } from '../../shared/log.ts';
 import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
-import type { Random } from '../../shared/random.ts';
-import type { ReadView, Store, StoreChange } from '../store/api.ts';
+import type { ReadView, StoreChange } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { applySteps } from './apply.ts';
 import { isUnassigned } from './instance.ts';
 import { JobCensus } from './job_census.ts';
 import { applyLasting } from './lasting_steps.ts';
+import type { LoopDependencies } from './loop_dependencies.ts';
 import { matters, mattersToReplicas } from './node_change.ts';
 import { printStep } from './plan.ts';
 import { replicasOf } from './replicated.ts';
-import { NO_MEMORY, planService, type ServiceMemory, type ServicePlan } from './service_plan.ts';
+import { planService } from './service_plan.ts';
+import { NO_MEMORY, type ServiceMemory, type ServicePlan } from './service_snapshot.ts';
 import { type Census, SlotCensus } from './slot_census.ts';
 import { historyLimit } from './task_reaper.ts';
-
-export interface LoopDependencies {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  /** Tests lower it, so that small services get a census too. */
-  readonly wholePlanReplicas?: number | undefined;
-}
 
 /** Rest between two passes, ms, so that one pass handles the status reports of a whole batch. */
 const PASS_GAP_MS = 5;

@@ -1,59 +1,19 @@
 // Plans everything that one service needs, from one consistent view of the store: scale, heal, move, update.
 import { isJob } from '../../shared/model/job.ts';
-import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { chooseNodes, leaveSteps } from './global.ts';
 import { decideHandovers } from './handover.ts';
 import { type HealContext, healInstance, replacement } from './heal.ts';
 import { emptyInstance, groupInstances, type Instance, type NodeLookup } from './instance.ts';
-import { type JobPart, planJob } from './job_plan.ts';
-import { decideMoves, type UnseenMoves, withoutMove } from './moves.ts';
+import { planJob } from './job_plan.ts';
+import { decideMoves, withoutMove } from './moves.ts';
 import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
-import { decideUpdate, type Unseen } from './update.ts';
+import { NO_MEMORY, type Part, type ServicePlan, type ServiceSnapshot } from './service_snapshot.ts';
+import { decideUpdate } from './update.ts';
 import { updateConfig } from '../../shared/model/update_config.ts';
-import type { UpdateRun } from './update_run.ts';
-
-/** What a plan of some slots must know about the rest of its service. The service has no surplus slot. */
-export interface Part {
-  /** The free slots to fill. */
-  readonly missing: readonly number[];
-  readonly unseen: Unseen;
-  readonly unseenMoves: UnseenMoves;
-}
-
-export interface ServiceSnapshot {
-  /** Undefined when the service was removed. */
-  readonly service: Service | undefined;
-  /** All tasks of the service, or with `part` all tasks of some slots. */
-  readonly tasks: readonly Task[];
-  readonly part?: Part;
-  /** As `part`, for a job. */
-  readonly jobPart?: JobPart;
-  readonly node: NodeLookup;
-  /** All nodes, or with `part` those of its slots; walked for global services only. */
-  readonly allNodes: () => Iterable<Node>;
-  readonly now: number;
-  /** The cluster's `--task-history-limit`. A job keeps the tasks of this many runs. */
-  readonly historyLimit?: number;
-  /** From the plan before. */
-  readonly memory: ServiceMemory;
-}
-
-/** What the leader knows of a service beside the store. A new leader can work without it. */
-export interface ServiceMemory {
-  readonly run: UpdateRun | undefined;
-  readonly rejections: Rejections;
-}
-
-export const NO_MEMORY: ServiceMemory = { run: undefined, rejections: new Map() };
-
-export interface ServicePlan extends Decision {
-  readonly memory: ServiceMemory;
-}
 
 /** Pure: the same snapshot gives the same plan. An empty plan means that the service is in its desired state. */
 export function planService(snapshot: ServiceSnapshot): ServicePlan {

@@ -5,7 +5,7 @@ import { DEFAULT_UPDATE, updateConfig } from '../../shared/model/update_config.t
 import { MAX_CHANGES_PER_TRANSACTION } from '../store/api.ts';
 import { earlier } from './plan.ts';
 import { rank, replicasOf } from './replicated.ts';
-import type { Part } from './service_plan.ts';
+import type { Part } from './service_snapshot.ts';
 import type { SlotMark, SlotTable } from './slot_table.ts';
 
 /** The steps of more slots would not fit into the plan's transaction. */

@@ -12,8 +12,8 @@ import {
 import { clusterOf } from '../store/the_cluster.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { groupInstances, isWanted } from './instance.ts';
+import type { LoopDependencies } from './loop_dependencies.ts';
 import { DEFAULT_HISTORY_LIMIT, isRemovable, surplusHistory } from './obsolete_tasks.ts';
-import type { LoopDependencies } from './service_loop.ts';
 
 /** Rest between passes, ms, as in Swarm. Deleting history is never urgent, and batches need fewer raft entries. */
 const PASS_GAP_MS = 250;

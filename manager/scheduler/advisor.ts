@@ -2,6 +2,7 @@
 // answer costs one pass over the nodes and none over the tasks.
 import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
+import type { Move } from '../../shared/model/service_progress.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { Random } from '../../shared/random.ts';
@@ -12,7 +13,6 @@ import type { DataSources } from './data_placement.ts';
 import { explainTask } from './explanation.ts';
 import { NodeResources } from './node_resources.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Move } from '../../shared/model/move.ts';
 import { planRebalance } from './rebalance.ts';
 import { holdOf } from './start_order.ts';
 import { isWaiting } from './waiting.ts';

@@ -3,8 +3,9 @@
 import { inSlices, ownTurn } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { type Move, movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
+import { movesProblem, REBALANCE_LABEL, runningRebalance } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
+import type { Move } from '../../shared/model/service_progress.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
 import type { DueWork } from '../store/due_loop.ts';

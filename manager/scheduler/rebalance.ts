@@ -3,8 +3,9 @@
 import { filtered, type Sliced, visited } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { immobility, type Move } from '../../shared/model/move.ts';
+import { immobility } from '../../shared/model/move.ts';
 import type { Service } from '../../shared/model/service.ts';
+import type { Move } from '../../shared/model/service_progress.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
 import { absence, dataVolumes } from '../../shared/task_volumes.ts';
 import { filtersFor, refusal } from './filters.ts';

@@ -6,7 +6,7 @@ import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { IdIndexName } from './indexes.ts';
+import type { IdIndexName } from './index_names.ts';
 import type { TaskCounts } from './task_counts.ts';
 
 export type Tables = ModelObjects;

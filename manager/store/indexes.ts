@@ -7,24 +7,7 @@ import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { TableName, Tables } from './api.ts';
-
-export const INDEX_NAMES = [
-  'name',
-  'foldedName',
-  'port',
-  'service',
-  'node',
-  'slot',
-  'desiredState',
-  'network',
-  'secret',
-  'config',
-  'role',
-] as const;
-export type IndexName = (typeof INDEX_NAMES)[number];
-
-/** The indexes whose objects are in the order of ids. */
-export type IdIndexName = Exclude<IndexName, 'slot'>;
+import type { IndexName } from './index_names.ts';
 
 export type KeysOf<T extends TableName> = (object: Tables[T]) => readonly string[];
 

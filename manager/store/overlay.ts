@@ -4,7 +4,8 @@ import type { Id } from '../../shared/model/meta.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { TableName, Tables } from './api.ts';
 import { withVersion } from './freeze.ts';
-import { type IdIndexName, keysOf } from './indexes.ts';
+import type { IdIndexName } from './index_names.ts';
+import { keysOf } from './indexes.ts';
 import type { Source } from './source.ts';
 import { counted, NO_TASKS, type TaskCounts } from './task_counts.ts';
 

@@ -1,7 +1,7 @@
 // The data behind a read view: the committed state, or an overlay. Results are in the order of ids.
 import type { Id } from '../../shared/model/meta.ts';
 import type { TableName, Tables } from './api.ts';
-import type { IdIndexName } from './indexes.ts';
+import type { IdIndexName } from './index_names.ts';
 import type { TaskCounts } from './task_counts.ts';
 
 export interface Source {

@@ -2,7 +2,7 @@
 import type { Id } from '../../shared/model/meta.ts';
 import { slotOf, type Task, type TaskState } from '../../shared/model/task.ts';
 import type { Range, TableName, Tables } from './api.ts';
-import type { IdIndexName } from './indexes.ts';
+import type { IdIndexName } from './index_names.ts';
 import type { Source } from './source.ts';
 import { Table } from './table.ts';
 import { counted, NO_TASKS, type TaskCounts } from './task_counts.ts';

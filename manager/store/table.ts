@@ -3,7 +3,8 @@
 import type { Id } from '../../shared/model/meta.ts';
 import { slotOf } from '../../shared/model/task.ts';
 import type { Range, TableName, Tables } from './api.ts';
-import { INDEXES, INDEX_NAMES, type IndexName, keepsKeys, keysOf } from './indexes.ts';
+import { INDEX_NAMES, type IndexName } from './index_names.ts';
+import { INDEXES, keepsKeys, keysOf } from './indexes.ts';
 import { prefetched } from './prefetch.ts';
 import { RANKS, rankOfText, SortedRows } from './sorted_rows.ts';
 import { SplitMap } from './split_map.ts';

@@ -1,34 +1,7 @@
-// A job is a service whose tasks run to their end. Each start of the job is a run. This file has what the store keeps of the
-// runs, and how a new one begins.
+// A job is a service whose tasks run to their end. Each start of the job is a run. This file says how a new one begins.
 import type { Service, ServiceMode } from './service.ts';
+import type { JobRun, RunCause } from './service_progress.ts';
 import type { Task } from './task.ts';
-
-/** `catch-up`: the scheduled time passed while no manager led. */
-export type RunCause = 'request' | 'schedule' | 'catch-up';
-/** `replaced`: the next run began before this one had ended. */
-export type RunState = 'running' | 'complete' | 'failed' | 'replaced';
-
-export interface JobRun {
-  /** Counts from 1. The tasks of the run carry it. */
-  readonly iteration: number;
-  readonly cause: RunCause;
-  readonly state: RunState;
-  readonly startedAt: number;
-  readonly endedAt?: number;
-  /** 0, or that of the first task that was given up. Absent if that task's process did not end by itself. */
-  readonly exitCode?: number;
-  /** Why the run failed. Empty otherwise. */
-  readonly error: string;
-}
-
-export interface ScheduleStatus {
-  /** The next scheduled time, epoch ms. It moves on in the transaction that starts the run, so no time is used twice. */
-  readonly nextAt: number;
-  /** The last time that started nothing because an earlier run had not ended. */
-  readonly skippedAt?: number;
-  /** The first time that the last outage of the managers left without a run. */
-  readonly missedAt?: number;
-}
 
 /** Runs that a service remembers. Every write of the service carries them. */
 export const RUNS_KEPT = 20;

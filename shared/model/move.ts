@@ -1,27 +1,12 @@
 // A move gives a healthy replica another node. A drain asks for the moves off a node, and a rebalance lists moves one by one.
-// This file has what the store keeps of both, and the rules that say how a service's replicas may move.
+// This file has the rules that say how a service's replicas may move.
 import { managerUpgradeProblem } from './features.ts';
-import type { Id } from './meta.ts';
 import type { Node } from './node.ts';
 import type { Service, ServiceSpec, UpdateOrder } from './service.ts';
+import type { Rebalance } from './service_progress.ts';
 
 /** `auto` rebalances the service when a node has joined or returned. */
 export const REBALANCE_LABEL = 'skein.rebalance';
-
-export interface Move {
-  readonly taskId: Id;
-  readonly slot: number;
-  readonly fromNodeId: Id;
-  readonly toNodeId: Id;
-}
-
-export interface Rebalance {
-  /** A move is done when its task is told to stop. */
-  readonly moves: readonly Move[];
-  readonly endedAt?: number;
-  /** Why it ended before all moves were done. Empty otherwise. */
-  readonly error: string;
-}
 
 /** A node is paused while it is drained in order, so that it gets no tasks and loses none unasked. */
 export function isDraining(node: Node | undefined): boolean {

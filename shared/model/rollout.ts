@@ -2,22 +2,13 @@
 import { SkeinError } from '../errors.ts';
 import { durationMs } from './duration_text.ts';
 import { same } from './same.ts';
-import type { Service, ServiceSpec } from './service.ts';
+import type { Service, ServiceSpec, ServiceVersion, VersionContent } from './service.ts';
 import { withExactData } from './secret.ts';
 
 export const CANARY_LABEL = 'skein.update.canary';
 export const DEADLINE_LABEL = 'skein.update.deadline';
 /** A day. No task takes longer to start. */
 const MAX_DEADLINE_MS = 86_400_000;
-
-/** What decides how the tasks of a service run. Its scale, labels and policies are no part of it. */
-export type VersionContent = Pick<ServiceSpec, 'task' | 'endpoint'>;
-
-export interface ServiceVersion extends VersionContent {
-  /** Counts from 1. */
-  readonly number: number;
-  readonly createdAt: number;
-}
 
 /** Replicas that an update replaces before it waits to be promoted. 0 means no wait; undefined when the label is malformed. */
 export function canariesOf({ labels }: ServiceSpec): number | undefined {

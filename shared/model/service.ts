@@ -5,9 +5,7 @@ import type { Annotations, Id, Meta } from './meta.ts';
 import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from './endpoint.ts';
 import type { Platform } from './node.ts';
 import type { ResourceRequirements } from './resources.ts';
-import type { JobRun, ScheduleStatus } from './job.ts';
-import type { Rebalance } from './move.ts';
-import type { ServiceVersion } from './rollout.ts';
+import type { JobRun, Rebalance, ScheduleStatus } from './service_progress.ts';
 
 /** Tasks that one cluster is built for. A greater number is a typing error. */
 export const MAX_REPLICAS = 100_000;
@@ -141,4 +139,13 @@ export interface Service {
   readonly promotedVersion?: number;
   /** Newest first. Absent before the first change, and in lists of services. */
   readonly history?: readonly ServiceVersion[];
+}
+
+/** What decides how the tasks of a service run. Its scale, labels and policies are no part of it. */
+export type VersionContent = Pick<ServiceSpec, 'task' | 'endpoint'>;
+
+export interface ServiceVersion extends VersionContent {
+  /** Counts from 1. */
+  readonly number: number;
+  readonly createdAt: number;
 }

@@ -5,11 +5,11 @@ import type { Network, NetworkSpec } from '../model/network.ts';
 import type { Node, NodeCounts, NodeSpec } from '../model/node.ts';
 import type { Config, ConfigSpec, Secret, SecretSpec } from '../model/secret.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';
+import type { Rebalance } from '../model/service_progress.ts';
 import type { Task } from '../model/task.ts';
 import type { DryRun, TaskExplanation } from './advice.ts';
 import type { CallContext } from './peer.ts';
 import type { ListedTask } from './task_stream.ts';
-import type { Rebalance } from '../model/move.ts';
 
 /**
  * Docker's filters, for example `{ label: ['a=b'], 'desired-state': ['running'] }`. Names are joined by AND, values

@@ -1,5 +1,5 @@
 // Codec of the runs of a job, and of the state of its schedule.
-import type { JobRun, RunCause, RunState, ScheduleStatus } from '../model/job.ts';
+import type { JobRun, RunCause, RunState, ScheduleStatus } from '../model/service_progress.ts';
 import { decodeTime, encodeTime, enumCodec, integer } from './fields.ts';
 import type { JobRun__Output } from './generated/skein/v1/JobRun.ts';
 import type { RunCause__Output } from './generated/skein/v1/RunCause.ts';

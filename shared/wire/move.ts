@@ -1,5 +1,5 @@
 // Codec of a rebalance and its moves.
-import type { Rebalance } from '../model/move.ts';
+import type { Rebalance } from '../model/service_progress.ts';
 import { decodeTime, encodeTime, integer } from './fields.ts';
 import type { Rebalance__Output } from './generated/skein/v1/Rebalance.ts';
 import type { Encoded } from './schema.ts';

@@ -1,5 +1,5 @@
 // Codec of the versions that a service remembers.
-import type { ServiceVersion } from '../model/rollout.ts';
+import type { ServiceVersion } from '../model/service.ts';
 import { decodeEndpointSpec, encodeEndpointSpec } from './endpoint.ts';
 import { decodeTime, encodeTime, integer, required } from './fields.ts';
 import type { ServiceVersion__Output } from './generated/skein/v1/ServiceVersion.ts';

@@ -3,11 +3,8 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { GrowingMap } from '../../manager/orchestrator/growing_map.ts';
 import { printStep } from '../../manager/orchestrator/plan.ts';
-import {
-  planService,
-  type ServiceMemory,
-  type ServicePlan,
-} from '../../manager/orchestrator/service_plan.ts';
+import { planService } from '../../manager/orchestrator/service_plan.ts';
+import type { ServiceMemory, ServicePlan } from '../../manager/orchestrator/service_snapshot.ts';
 import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
 import { CANARY_LABEL, DEADLINE_LABEL } from '../../shared/model/rollout.ts';
 import type { Service, ServiceMode } from '../../shared/model/service.ts';

@@ -1,7 +1,7 @@
 // For tests: the real scheduler and orchestrator with a store in memory and a virtual clock. The allocator and the agents
 // are simulated. They do at once what the store asks.
+import type { LoopDependencies } from '../../manager/orchestrator/loop_dependencies.ts';
 import { Orchestrator } from '../../manager/orchestrator/orchestrator.ts';
-import type { LoopDependencies } from '../../manager/orchestrator/service_loop.ts';
 import { Scheduler } from '../../manager/scheduler/scheduler.ts';
 import type { ReplicatedStore } from '../../manager/store/store.ts';
 import { VolumePlaces } from '../../manager/store/volume_places.ts';

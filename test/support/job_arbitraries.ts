@@ -1,10 +1,8 @@
 // fast-check arbitraries for the modes of services, and for what the store keeps of jobs, moves and updates.
 import fc from 'fast-check';
-import type { JobRun, ScheduleStatus } from '../../shared/model/job.ts';
-import type { Move, Rebalance } from '../../shared/model/move.ts';
-import type { ServiceMode, TaskSpec, UpdateStatus } from '../../shared/model/service.ts';
+import type { ServiceMode, ServiceVersion, TaskSpec, UpdateStatus } from '../../shared/model/service.ts';
+import type { JobRun, Move, Rebalance, ScheduleStatus } from '../../shared/model/service_progress.ts';
 import { type Arbitrary, amount, count, id, list, record, text, time } from './value_arbitraries.ts';
-import type { ServiceVersion } from '../../shared/model/rollout.ts';
 import { endpointSpec } from './container_arbitraries.ts';
 
 export const serviceMode: Arbitrary<ServiceMode> = fc.oneof(

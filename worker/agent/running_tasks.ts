@@ -2,9 +2,12 @@
 import { untilTrue } from '../../shared/async/until_true.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { isTerminal } from '../../shared/model/task.ts';
-import type { TaskManager } from './task_manager.ts';
+import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 
-type Tasks = Pick<TaskManager, 'statuses' | 'onStatus'>;
+interface Tasks {
+  statuses(): readonly StatusUpdate[];
+  onStatus(listener: (update: StatusUpdate) => void): () => void;
+}
 
 export function anyRuns(tasks: Tasks): boolean {
   return tasks.statuses().some(({ status }) => !isTerminal(status.state));

@@ -1,8 +1,6 @@
 // The images of this node, as the agent and the API see them.
 import type { Readable } from 'node:stream';
 import type { ImagePin } from '../../shared/model/image.ts';
-import type { Platform } from './platform.ts';
-import type { FoundRepository } from './registry/search.ts';
 
 export interface RegistryAuth {
   readonly username: string;
@@ -234,4 +232,18 @@ export interface EnsureOptions {
 export interface AgentImages extends Pick<ImageStore, 'hold' | 'release' | 'heldBy' | 'retainHolders'> {
   /** Returns the image. Gets it first if it is not on this node. @throws SkeinError `image-not-found`, `registry-unreachable` … */
   ensure(reference: string, options: EnsureOptions): Promise<LocalImage>;
+}
+
+export interface FoundRepository {
+  readonly name: string;
+  readonly description: string;
+  readonly stars: number;
+  readonly isOfficial: boolean;
+}
+
+export interface Platform {
+  readonly os: string;
+  readonly architecture: string;
+  /** E.g. `v7` for arm. Absent for the usual variant. */
+  readonly variant?: string;
 }

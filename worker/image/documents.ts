@@ -1,8 +1,7 @@
 // Parses manifests, indexes and image configs (OCI image spec 1.1 and Docker's schema 2). The JSON may be hostile.
 import { errorMessage } from '../../shared/errors.ts';
 import { damaged, unsupported } from './errors.ts';
-import type { ImageConfig } from './api.ts';
-import type { Platform } from './platform.ts';
+import type { ImageConfig, Platform } from './api.ts';
 
 export const MEDIA = {
   ociIndex: 'application/vnd.oci.image.index.v1+json',

@@ -1,14 +1,8 @@
 // Chooses the image for this node's platform. Platforms have the names that Go and Docker use: `os/architecture[/variant]`.
 import { arch } from 'node:os';
+import type { Platform } from './api.ts';
 import type { Descriptor } from './documents.ts';
 import { wrongPlatform } from './errors.ts';
-
-export interface Platform {
-  readonly os: string;
-  readonly architecture: string;
-  /** E.g. `v7` for arm. Absent for the usual variant. */
-  readonly variant?: string;
-}
 
 const GO_NAMES: Readonly<Record<string, string>> = {
   x64: 'amd64',

@@ -1,5 +1,5 @@
 // A rebalance in the API's JSON. Docker has none.
-import type { Rebalance } from '../../../shared/model/move.ts';
+import type { Rebalance } from '../../../shared/model/service_progress.ts';
 import { compact, textOrNothing, timestamp } from './fields.ts';
 
 export function writeRebalance({ moves, endedAt, error }: Rebalance): object {

@@ -1,7 +1,8 @@
 // The mode of a service in the Engine API's JSON, with the status that the modes of jobs have.
 import { SkeinError } from '../../../shared/errors.ts';
-import { isJob, type ScheduleStatus } from '../../../shared/model/job.ts';
+import { isJob } from '../../../shared/model/job.ts';
 import type { Service, ServiceMode } from '../../../shared/model/service.ts';
+import type { ScheduleStatus } from '../../../shared/model/service_progress.ts';
 import { compact, type Fields, textOrNothing, timestamp } from './fields.ts';
 
 export function readMode(json: Fields): ServiceMode {

@@ -1,7 +1,7 @@
 // Makes a client for each pull. All clients share this node's proxies, certificates, tokens and insecure hosts.
 import type { Clock } from '../../../shared/clock.ts';
 import type { Logger } from '../../../shared/log.ts';
-import type { RegistryAuth } from '../api.ts';
+import type { FoundRepository, RegistryAuth } from '../api.ts';
 import { familiarName, type Reference } from '../../../shared/image_reference.ts';
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { Authorizer } from './authorization.ts';
@@ -12,7 +12,7 @@ import { explainLogin } from './failures.ts';
 import { HttpClient } from './http.ts';
 import { HurriedNetwork } from './hurried_network.ts';
 import { PushClient } from './push_client.ts';
-import { type FoundRepository, searchCatalog, searchDockerHub, type SearchOptions } from './search.ts';
+import { searchCatalog, searchDockerHub, type SearchOptions } from './search.ts';
 import { InsecureHosts } from './insecure.ts';
 import { type Network, systemNetwork } from './network.ts';
 import { isLoopback, ProxyRules, type ProxySettings } from './proxy.ts';

@@ -2,20 +2,13 @@
 // that other registries may have.
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import type { RegistryAuth } from '../api.ts';
+import type { FoundRepository, RegistryAuth } from '../api.ts';
 import { parseJson } from '../documents.ts';
 import { nextPage } from './client.ts';
 import { explain, nameOf } from './failures.ts';
 import { type Answer, readDocument } from './http.ts';
 import { Refusal } from './refusal.ts';
 import type { Source } from './source.ts';
-
-export interface FoundRepository {
-  readonly name: string;
-  readonly description: string;
-  readonly stars: number;
-  readonly isOfficial: boolean;
-}
 
 export interface SearchOptions {
   readonly term: string;
