@@ -67,6 +67,8 @@ function taskRow(task: Task, name: string, node: string, noTrunc: boolean, now: 
   const { Status: status } = task;
   const image = task.Spec.ContainerSpec.Image;
   const error = status.Err ?? '';
+  // Docker's width would cut off all that a health check said. The node has bounded that line.
+  const isWhole = noTrunc || error.includes('unhealthy container: ');
   const when = ago(status.Timestamp, now).toLowerCase();
   return {
     ID: noTrunc ? task.ID : shortId(task.ID),
@@ -75,7 +77,7 @@ function taskRow(task: Task, name: string, node: string, noTrunc: boolean, now: 
     Node: node,
     DesiredState: capital(task.DesiredState),
     CurrentState: `${capital(status.State)} ${when}${progressOf(task)}`,
-    Error: error === '' ? '' : `"${noTrunc ? error : truncateText(error, ERROR_COLUMNS)}"`,
+    Error: error === '' ? '' : `"${isWhole ? error : truncateText(error, ERROR_COLUMNS)}"`,
     Ports: taskPorts(status.PortStatus?.Ports),
   };
 }

@@ -78,7 +78,7 @@ export type TaskEvent =
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
   | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)
   | { readonly kind: 'healthy' }
-  | { readonly kind: 'unhealthy' }
+  | { readonly kind: 'unhealthy'; readonly lastLine?: string }
   | { readonly kind: 'readiness'; readonly isReady: boolean }
   | { readonly kind: 'exited'; readonly code: number; readonly oomKilled: boolean; readonly error: string }
   /** The leader says that every node has confirmed the drain. It may say so at any time. */

@@ -232,6 +232,24 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     await node.shutDown();
   });
 
+  it('fails with the last line of its health check, as short plain text', async () => {
+    const node = await TestNode.boot(host);
+    const task = shellTask(taskId(1), 'sleep 100');
+    const healthcheck = {
+      test: ['CMD-SHELL', String.raw`printf '%09000d\n\033[31mno\010database %0300d\n\n' 0 0; exit 1`],
+      intervalMs: 30,
+      timeoutMs: 5_000,
+      startPeriodMs: 0,
+      startIntervalMs: 0,
+      retries: 1,
+    };
+    const container = { ...task.spec.container, healthcheck, stopGracePeriodMs: 1 };
+    node.assign({ ...task, spec: { ...task.spec, container } });
+    await node.until('failed');
+    await node.shutDown();
+    expect(node.states).toContain(`task1 failed: unhealthy container: ${'no database '.padEnd(200, '0')}`);
+  });
+
   it('is unhealthy at once and failed when it has ended, even across a restart', async () => {
     const first = await TestNode.boot(host);
     const deaf = shellTask(taskId(1), 'trap "" TERM; while true; do sleep 0.05; done');

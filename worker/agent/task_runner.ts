@@ -209,16 +209,16 @@ export class TaskRunner {
   }
 
   private beginChecks(): void {
-    this.probe(this.health, 'container is unhealthy', (passes) => ({
-      kind: passes ? 'healthy' : 'unhealthy',
-    }));
+    this.probe(this.health, 'container is unhealthy', (passes, lastLine) =>
+      passes ? { kind: 'healthy' } : { kind: 'unhealthy', lastLine },
+    );
     this.probe(this.findReadiness(), 'container is not ready', (isReady) => ({ kind: 'readiness', isReady }));
   }
 
   private probe(
     settings: HealthSettings | undefined,
     warning: string,
-    eventOf: (passes: boolean) => TaskEvent,
+    eventOf: (passes: boolean, lastLine: string) => TaskEvent,
   ): void {
     if (settings === undefined) {
       return;
@@ -226,11 +226,11 @@ export class TaskRunner {
     const { runtime, clock, log } = this.dependencies;
     const { id } = this.current;
     const startedAt = runtime.get(id)?.startedAt ?? clock.now();
-    const onChange = (status: string, output: string): void => {
+    const onChange = (status: string, lastLine: string): void => {
       if (status === 'unhealthy') {
-        log.warn({ task: id, output: output.trim() }, warning);
+        log.warn({ task: id, output: lastLine }, warning);
       }
-      this.dispatch(eventOf(status !== 'unhealthy'));
+      this.dispatch(eventOf(status !== 'unhealthy', lastLine));
     };
     const paced = { ...settings, isUrgent: this.isUrgent };
     this.background(monitorHealth(this.dependencies, id, paced, startedAt, onChange, this.probing.signal));

@@ -95,7 +95,7 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'readiness':
       return afterReadiness(machine, event.isReady);
     case 'unhealthy':
-      return failUnhealthy(machine);
+      return failUnhealthy(machine, event.lastLine);
     case 'exited':
       return afterExit(machine, event);
     case 'drained':
@@ -241,8 +241,10 @@ function failed(machine: TaskMachine, outcome: Report): Step {
  * The managers hear of it at once, so that no new connection comes. It has failed only when it has ended: its replacement
  * must find volumes and ports free.
  */
-function failUnhealthy(machine: TaskMachine): Step {
-  const next = stop(machine, UNHEALTHY);
+function failUnhealthy(machine: TaskMachine, lastLine = ''): Step {
+  // Only the last report has the line, because a leader of the first release knows a running unhealthy task by the exact text.
+  const error = lastLine === '' ? UNHEALTHY_ERROR : `${UNHEALTHY_ERROR}: ${lastLine}`;
+  const next = stop(machine, { ...UNHEALTHY, error });
   return { ...next, actions: [{ kind: 'report', ...UNHEALTHY, state: machine.state }, ...next.actions] };
 }
 

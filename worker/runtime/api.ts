@@ -151,6 +151,8 @@ export interface ExecResult {
   readonly exitCode: number;
   /** First `EXEC_OUTPUT_MAX_BYTES` of both streams. */
   readonly output: string;
+  /** The last `EXEC_OUTPUT_MAX_BYTES`, if `output` is not all. */
+  readonly tail?: string;
   /** skeind killed it, because its time was over or the caller aborted. */
   readonly timedOut: boolean;
 }

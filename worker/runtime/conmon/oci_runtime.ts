@@ -217,16 +217,23 @@ async function run(line: CommandLine, signal: AbortSignal): Promise<ExecResult> 
   const child = begin(line);
   const pipes = [...child.pipes.values()];
   let output = '';
+  let tail = '';
   for (const pipe of pipes) {
     pipe.on('data', (chunk: Buffer) => {
       output = (output + chunk.toString('utf8')).slice(0, EXEC_OUTPUT_MAX_BYTES);
+      tail = (tail + chunk.toString('utf8')).slice(-EXEC_OUTPUT_MAX_BYTES);
     });
   }
   const ended = Promise.all([child.exited, ...pipes.map(closed)]);
   killWhenAborted(child, signal);
   try {
     const [status] = await ended;
-    return { exitCode: status.code ?? -1, output, timedOut: signal.aborted };
+    return {
+      exitCode: status.code ?? -1,
+      output,
+      ...(tail !== output && { tail }),
+      timedOut: signal.aborted,
+    };
   } catch (error) {
     throw runtimeFailed(`${line.file}'s output`, errorMessage(error), error);
   }

@@ -5,6 +5,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { parseLongJson, writeLongJson } from '../../../shared/long_json.ts';
+import { lastLineOf } from '../../../shared/text.ts';
 import {
   type HealthSettings,
   type HealthStatus,
@@ -19,6 +20,8 @@ import type { ContainerRuntime } from '../runtime.ts';
 
 /** As many as Docker keeps. */
 const PROBES_KEPT = 5;
+/** The managers store this much of a failed probe with the task. */
+const MAX_LINE_LENGTH = 200;
 
 export interface HealthDependencies {
   readonly clock: Clock;
@@ -29,14 +32,14 @@ export interface HealthDependencies {
 /**
  * Probes until `signal` is aborted, which also kills a running probe. The first probe comes one interval after the start, as
  * in Docker, unless the container is urgent. A probe that cannot run counts as failed.
- * @param onChange gets each new status, with the output of the last probe
+ * @param onChange gets each new status, with the last line that the probe printed
  */
 export async function monitorHealth(
   dependencies: HealthDependencies,
   id: string,
   settings: HealthSettings,
   startedAt: number,
-  onChange: (status: HealthStatus, output: string) => void,
+  onChange: (status: HealthStatus, lastLine: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, log, runtime } = dependencies;
@@ -66,6 +69,7 @@ export async function monitorHealth(
     const began = clock.now();
     let exitCode = -1;
     let output = '';
+    let tail: string | undefined;
     try {
       if (!isWritten) {
         await writeProbe(runtime.bundleDirectory(id), processFile, settings.command);
@@ -74,6 +78,7 @@ export async function monitorHealth(
       const result = await runtime.exec(id, { processFile, pidFile, timeoutMs: settings.timeoutMs }, signal);
       exitCode = result.timedOut ? -1 : result.exitCode;
       output = result.timedOut ? `Health check exceeded timeout (${settings.timeoutMs} ms)` : result.output;
+      tail = result.timedOut ? undefined : result.tail;
       if (result.timedOut) {
         await endProbe(pidFile);
       }
@@ -99,7 +104,7 @@ export async function monitorHealth(
     note();
     if (state.status !== before) {
       shown?.emit(id, `health_status: ${state.status}`);
-      onChange(state.status, output);
+      onChange(state.status, lastLineOf(tail ?? output, MAX_LINE_LENGTH));
     }
   }
 }
