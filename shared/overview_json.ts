@@ -41,6 +41,8 @@ export interface ServiceSummary {
   readonly Wanted: number;
   readonly Running: number;
   readonly Completed: number;
+  /** Its restart condition lets a replica end with 0 for good. */
+  readonly MayEnd?: true;
   readonly Update?: { readonly State: string; readonly Message: string };
   /** `Note` says why it cannot follow its load now, or is empty. */
   readonly Autoscale?: { readonly Min: number; readonly Max: number; readonly Note: string };
@@ -64,6 +66,8 @@ export interface TaskSummary {
   readonly ExitCode?: number;
   readonly Unhealthy?: true;
   readonly Unready?: true;
+  /** It waits for the end of the task that it replaces. */
+  readonly Blocked?: true;
   /** An update has to replace it. */
   readonly Outdated?: true;
   readonly Reserved?: Amounts;

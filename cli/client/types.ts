@@ -241,6 +241,7 @@ export interface Task extends ObjectMeta {
   };
   readonly DesiredState: string;
   readonly Replaces?: string;
+  readonly BlockedBy?: string;
 }
 
 export interface Network {

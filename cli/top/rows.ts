@@ -1,13 +1,13 @@
 // Turns the API's lists into the rows of `skein top`: use and reservations added up, and what is wrong with each. Pure.
+import { isNodeFaulty, RECENT_MS } from '../../shared/faults.ts';
 import type { ClusterFigures, NodeUse, TaskUse } from '../client/figures.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import { ago } from '../format/units.ts';
 import { familiarImage } from '../image/reference.ts';
+import { serviceFault } from './service_fault.ts';
 
 /** A node's memory or disk is a fault from this share on. */
 const NEARLY_FULL = 0.9;
-/** A failed task marks its service for this long, ms. A service in a crash loop runs in between. */
-const RECENT_MS = 60_000;
 const ENDED: readonly string[] = ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'];
 
 export interface Snapshot {
@@ -79,10 +79,22 @@ export function rowsOf({ nodes, services, tasks, figures }: Snapshot, now: numbe
     .filter((task) => !['shutdown', 'remove'].includes(task.DesiredState) || hasJustFailed(task, now))
     .map((task) => taskRow(task, names, taskUse.get(task.ID), now));
   const ofService = grouped(Tasks, ({ ServiceID }) => ServiceID);
+  const histories = grouped(tasks, ({ ServiceID }) => ServiceID);
+  const active = new Set(
+    nodes
+      .filter(({ Status, Spec }) => Status.State === 'ready' && Spec.Availability === 'active')
+      .map(({ ID }) => ID),
+  );
   const onNode = grouped(tasks.filter(holdsResources), ({ NodeID = '' }) => NodeID);
   return {
     Nodes: nodes.map((node) => nodeRow(node, onNode.get(node.ID) ?? [], nodeUse.get(node.ID))),
-    Services: services.map((service) => serviceRow(service, ofService.get(service.ID) ?? [])),
+    Services: services.map((service) =>
+      serviceRow(
+        service,
+        ofService.get(service.ID) ?? [],
+        serviceFault(service, histories.get(service.ID) ?? [], active, now),
+      ),
+    ),
     Tasks,
   };
 }
@@ -126,19 +138,17 @@ function taskRow(
 function serviceRow(
   { ID, Spec, ServiceStatus, UpdateStatus }: Service,
   tasks: readonly TaskRow[],
+  fault: string,
 ): ServiceRow {
   const { RunningTasks: Running = 0, DesiredTasks: Desired = 0 } = ServiceStatus ?? {};
   const { Global, GlobalJob, ReplicatedJob } = Spec.Mode ?? {};
   const { State: update = '', Message = update } = UpdateStatus ?? {};
   const isJob = (GlobalJob ?? ReplicatedJob) !== undefined;
-  const isShort = Running < Desired && !isJob;
   const usual = isJob
     ? `job, ${ServiceStatus?.CompletedTasks ?? 0} completed`
     : familiarImage(Spec.TaskTemplate.ContainerSpec.Image);
   const isUpdating = update === 'updating' || update === 'rollback_started';
   const measured = tasks.filter(({ NanoCPUs }) => NanoCPUs !== null);
-  const failure = tasks.find(({ Fault }) => Fault !== '')?.Fault;
-  const shortage = isShort && !isUpdating ? `${Running} of ${Desired} replicas run` : '';
   return {
     Kind: 'service',
     ID,
@@ -149,7 +159,7 @@ function serviceRow(
     TTY: Spec.TaskTemplate.ContainerSpec.TTY === true,
     NanoCPUs: measured.length === 0 ? null : sum(measured, ({ NanoCPUs }) => NanoCPUs),
     MemoryBytes: measured.length === 0 ? null : sum(measured, ({ MemoryBytes }) => MemoryBytes),
-    Fault: update.endsWith('paused') ? Message : (failure ?? shortage),
+    Fault: fault,
     Note: isUpdating ? Message : usual,
   };
 }
@@ -188,12 +198,15 @@ function stateOf({ Status, Spec, ManagerStatus, DrainDeadline }: SwarmNode): str
   return ManagerStatus?.Leader ? 'leader' : Spec.Role;
 }
 
-function faultOf({ Status, ManagerStatus }: SwarmNode, use: NodeUse | undefined): string {
-  if (Status.State !== 'ready') {
-    return [Status.State, Status.Message].filter(Boolean).join(': ');
+function faultOf({ Status, Spec, ManagerStatus }: SwarmNode, use: NodeUse | undefined): string {
+  const { State: state = 'unknown', Message } = Status;
+  const isUnreachable = ManagerStatus?.Reachability === 'unreachable';
+  if (isNodeFaulty({ state, availability: Spec.Availability, isUnreachable })) {
+    return state === 'ready'
+      ? 'the leader cannot reach this manager'
+      : [state, Message].filter(Boolean).join(': ');
   }
   return [
-    ManagerStatus?.Reachability === 'unreachable' && 'the leader cannot reach this manager',
     use && use.DiskBytes > use.TotalDiskBytes * NEARLY_FULL && 'the disk is nearly full',
     use && use.MemoryBytes > use.TotalMemoryBytes * NEARLY_FULL && 'the memory is nearly full',
   ]

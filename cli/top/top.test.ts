@@ -23,7 +23,11 @@ const totals = { TotalNanoCPUs: 2e9, TotalMemoryBytes: 2 * GIB, TotalDiskBytes: 
 const snapshot = {
   nodes: [h1, { ...node('h2'), Status: { State: 'down' } }],
   services: [web, db],
-  tasks: [replica, task(db, 1, 'pending', { error: 'no \u001b[2Jnode' })],
+  tasks: [
+    replica,
+    task(web, 2, 'running', { NodeID: node('h2').ID }),
+    task(db, 1, 'pending', { error: 'no \u001b[2Jnode' }),
+  ],
   figures: {
     Nodes: [{ ID: h1.ID, Read: '', Load: 0, DiskBytes: 4, ...use, ...totals }],
     Tasks: [{ ID: replica.ID, NodeID: h1.ID, ServiceID: web.ID, ...use }],

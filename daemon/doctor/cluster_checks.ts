@@ -1,15 +1,16 @@
 // Judges what the managers know: their own number, lost nodes, reserved memory, services and images. Pure.
 import { bytesText, counted } from '../../shared/amount_text.ts';
+import { isNodeFaulty } from '../../shared/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
 import { reservationsOf } from '../../shared/model/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, shellWord } from './finding.ts';
+import { checkServices } from './service_checks.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
 const ABSENT_NOTICE_MS = 14 * DAY_MS;
@@ -17,7 +18,7 @@ const ABSENT_NOTICE_MS = 14 * DAY_MS;
 export interface ClusterState {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
-  /** Those that are meant to run. */
+  /** With those that have ended. */
   readonly tasks: readonly Task[];
 }
 
@@ -30,7 +31,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkManagers(cluster.nodes),
     ...cluster.nodes.flatMap((node) => checkPresence(node, now)),
     ...checkMemory(cluster),
-    ...checkServices(cluster),
+    ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now),
   ];
 }
 
@@ -90,10 +91,15 @@ function checkPresence(node: Node, now: number): readonly Finding[] {
   }
   const left = certificate.expiresAt - now;
   const there = { node: nameOf(node), command: 'systemctl start skeind && skein doctor' };
+  // An unreachable manager has a finding of its own.
+  const isFault = isNodeFaulty({
+    state: status.state,
+    availability: spec.availability,
+    isUnreachable: false,
+  });
   const absent: Finding = {
     ...there,
-    // A drained node is usually down on purpose.
-    severity: spec.availability === 'drain' ? 'note' : status.state === 'down' ? 'critical' : 'warning',
+    severity: !isFault ? 'note' : status.state === 'down' ? 'critical' : 'warning',
     check: 'nodes',
     problem: `The node is ${status.state}${status.message && ` (${status.message})`}. If it is gone for good, remove it: skein node rm --force ${id}`,
   };
@@ -109,7 +115,10 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
     .filter((node) => absence(node) === undefined)
     .sort((a, b) => memoryOf(b) - memoryOf(a));
   const places = new Set(['', ...active.map(({ id }) => id)]);
-  const counting = tasks.filter(({ nodeId, status }) => places.has(nodeId) && !isTerminal(status.state));
+  const counting = tasks.filter(
+    ({ nodeId, status, desiredState }) =>
+      desiredState === 'running' && places.has(nodeId) && !isTerminal(status.state),
+  );
   const reservedBy = (task: Task) => reservationsOf(taskSpecOf(task)).memoryBytes;
   const reservedByAll = (some: readonly Task[]) => some.reduce((sum, task) => sum + reservedBy(task), 0);
   const [largest] = active;
@@ -147,56 +156,6 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
         },
       ]
     : [];
-}
-
-function checkServices({ nodes, services, tasks }: ClusterState): readonly Finding[] {
-  const current = new Map<string, number>();
-  const waiting = new Map<string, { readonly count: number; readonly reason: string }>();
-  for (const {
-    serviceId,
-    status: { state, error, blockedBy },
-  } of tasks) {
-    current.set(serviceId, (current.get(serviceId) ?? 0) + Number(!isTerminal(state)));
-    if ((state === 'new' || state === 'pending') && error !== '' && blockedBy === undefined) {
-      waiting.set(serviceId, { count: (waiting.get(serviceId)?.count ?? 0) + 1, reason: error });
-    }
-  }
-  return services.flatMap((service): readonly Finding[] => {
-    const { id, updateStatus } = service;
-    const { name } = service.spec;
-    const found = (problem: string, verb: string): Finding => ({
-      severity: 'warning',
-      check: 'services',
-      node: '',
-      problem,
-      command: `skein service ${verb} ${shellWord(name)}`,
-    });
-    const waits = waiting.get(id);
-    const ended = mustStayWhole(service) ? wantedReplicas(service, nodes) - (current.get(id) ?? 0) : 0;
-    return [
-      ...(ended > 0
-        ? [
-            found(
-              `${name} has ${counted(ended, 'replica')} that ended and did not start again yet.`,
-              'ps --no-trunc',
-            ),
-          ]
-        : []),
-      ...(waits === undefined
-        ? []
-        : [found(`${name} has ${counted(waits.count, 'task')} waiting: ${waits.reason}.`, 'ps --explain')]),
-      ...(updateStatus?.state === 'paused' ? [found(`${name}: ${updateStatus.message}.`, 'rollback')] : []),
-      ...(updateStatus?.state === 'rollback_paused'
-        ? [found(`${name}: ${updateStatus.message}.`, 'ps --no-trunc')]
-        : []),
-    ];
-  });
-}
-
-/** An update has findings of its own, and other restart conditions let a replica end for good. */
-function mustStayWhole({ spec, updateStatus }: Service): boolean {
-  const isSettled = updateStatus === undefined || updateStatus.state.endsWith('completed');
-  return isSettled && (spec.task.restart?.condition ?? 'any') === 'any';
 }
 
 /** The images that a drained node may need when it is active again. It has missed every update since its drain. */

@@ -58,7 +58,7 @@ export class Doctor {
       const [nodes, listed, tasks] = await Promise.all([
         allNodes(control, {}, context, (one) => one),
         allServices(control, { filters: {}, status: false }, context, (one) => one),
-        allTasks(control, { 'desired-state': ['running'] }, context),
+        allTasks(control, {}, context),
       ]);
       return { nodes, services: listed.map(({ service }) => service), tasks };
     });

@@ -75,6 +75,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     Wanted: Math.max(counts.desiredTasks, wantedReplicas(service, view.all('node'))),
     Running: counts.runningTasks,
     Completed: counts.completedTasks,
+    ...((spec.task.restart?.condition ?? 'any') !== 'any' && { MayEnd: true }),
     ...(updateStatus !== undefined && {
       Update: { State: updateStatus.state, Message: updateStatus.message },
     }),
@@ -103,6 +104,7 @@ export function summarizeTask(view: ReadView, task: ContainerTask): TaskSummary 
     ...(status.error !== '' && { Error: status.error.slice(0, MAX_TEXT_CHARACTERS) }),
     ...(hasEnded && status.container !== undefined && { ExitCode: status.container.exitCode }),
     ...(isUnhealthy(status) && { Unhealthy: true }),
+    ...(status.blockedBy !== undefined && { Blocked: true }),
     ...(status.unready && { Unready: true }),
     ...(!hasEnded && !isUpToDate(view, task) && { Outdated: true }),
     ...(nanoCpus + memoryBytes > 0 && { Reserved: { NanoCPUs: nanoCpus, MemoryBytes: memoryBytes } }),

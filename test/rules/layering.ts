@@ -110,6 +110,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   daemon: ['shared', 'worker'],
   cli: [
     'shared/template',
+    'shared/faults.ts',
     'shared/typed_text.ts',
     'shared/pipe_to_file.ts',
     'shared/once.ts',
@@ -117,6 +118,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'worker/file_tree',
   ],
   ui: [
+    'shared/faults.ts',
     'shared/overview_json.ts',
     'cli/ui/messages.ts',
     'cli/client/figures.ts',

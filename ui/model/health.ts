@@ -1,5 +1,6 @@
 // Judges nodes, services and tasks: one word and one tone each. Pure.
 import { lastFailures } from '../../cli/task/last_failures.ts';
+import { isNodeFaulty, type JudgedTask, serviceFaults } from '../../shared/faults.ts';
 import type { NodeSummary, ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
 import { type Cluster, groupBy } from './cluster.ts';
 
@@ -33,12 +34,18 @@ export function present(tasks: readonly TaskSummary[] = []): readonly TaskSummar
 /** The last tasks of the replicas that have none now, as between two tries of a crash loop. */
 export function unreplaced(cluster: Cluster, service: ServiceSummary): readonly TaskSummary[] {
   const isShort = !isJob(service) && service.Running < service.Wanted;
-  return lastFailures((isShort && cluster.tasksByService.get(service.ID)) || [], (task) => ({
+  return lastFailures((isShort && cluster.tasksByService.get(service.ID)) || [], judged);
+}
+
+function judged(task: TaskSummary): JudgedTask {
+  return {
     place: String(task.Slot || task.NodeID),
     state: task.State,
     desiredState: task.DesiredState,
     at: task.Since,
-  }));
+    error: task.Error ?? '',
+    isBlocked: task.Blocked === true,
+  };
 }
 
 export function unreplacedByNode(cluster: Cluster): ReadonlyMap<string, readonly TaskSummary[]> {
@@ -51,13 +58,17 @@ export function isLost(node: NodeSummary | undefined): boolean {
 }
 
 export function nodeHealth(node: NodeSummary): Health {
-  if (isLost(node)) {
-    return { tone: 'bad', word: node.State === 'down' ? 'down' : 'unreachable' };
+  const isUnreachable = isLost(node) && node.Role !== 'worker';
+  if (isNodeFaulty({ state: node.State, availability: node.Availability, isUnreachable })) {
+    return { tone: 'bad', word: isLost(node) && node.State !== 'down' ? 'unreachable' : node.State };
+  }
+  if (node.State !== 'ready') {
+    return { tone: 'idle', word: node.State };
   }
   if (node.Availability !== 'active') {
     return { tone: 'idle', word: node.Availability === 'drain' ? 'drained' : 'paused' };
   }
-  return { tone: node.State === 'ready' ? 'good' : 'busy', word: node.State };
+  return { tone: 'good', word: node.State };
 }
 
 export function taskHealth(task: TaskSummary, node: NodeSummary | undefined): Health {
@@ -77,7 +88,7 @@ export function taskHealth(task: TaskSummary, node: NodeSummary | undefined): He
     return task.Unready ? { tone: 'busy', word: 'not ready' } : { tone: 'good', word: 'running' };
   }
   if (task.State === 'new' || task.State === 'pending') {
-    return { tone: task.Error === undefined ? 'busy' : 'bad', word: 'waiting' };
+    return { tone: task.Error === undefined || task.Blocked ? 'busy' : 'bad', word: 'waiting' };
   }
   return { tone: 'busy', word: task.DesiredState === 'ready' ? 'restarting' : 'starting' };
 }
@@ -109,27 +120,26 @@ export function updateHealth({ Update }: ServiceSummary): Health | undefined {
   }
 }
 
-export function serviceHealth(cluster: Cluster, service: ServiceSummary): Health {
-  return updateHealth(service) ?? replicaHealth(service, cluster.tasksByService.get(service.ID) ?? []);
+export function serviceHealth(cluster: Cluster, service: ServiceSummary, now: number): Health {
+  const { ID, Wanted, MayEnd = false, Update } = service;
+  const tasks = cluster.tasksByService.get(ID) ?? [];
+  const update = Update && { state: Update.State, message: Update.Message };
+  const [fault] = serviceFaults(
+    { isJob: isJob(service), wanted: Wanted, mayEnd: MayEnd, update },
+    tasks.map(judged),
+    now,
+  );
+  return fault === undefined
+    ? (updateHealth(service) ?? replicaHealth(service, tasks))
+    : { tone: 'bad', word: fault.kind, reason: fault.reason };
 }
 
 function replicaHealth(service: ServiceSummary, tasks: readonly TaskSummary[]): Health {
   if (!isJob(service) && service.Running >= service.Wanted) {
     return service.Wanted === 0 ? { tone: 'idle', word: 'stopped' } : { tone: 'good', word: 'running' };
   }
-  const wanted = tasks.filter(isWanted);
-  const obstacle = wanted.find((task) => task.State !== 'running' && task.Error !== undefined)?.Error;
-  if (obstacle !== undefined) {
-    return { tone: 'bad', word: 'waiting', reason: obstacle };
-  }
-  // An old failure says nothing about a place where a task runs now.
-  const placeOf = (task: TaskSummary) => task.Slot || task.NodeID;
-  const filled = new Set(wanted.filter((task) => task.State === 'running').map(placeOf));
-  const [last] = lastEnds(tasks.filter((task) => !filled.has(placeOf(task))));
-  if (last !== undefined && hasFailed(last)) {
-    return { tone: 'bad', word: 'failing', reason: last.Error ?? 'a task failed' };
-  }
-  if (wanted.length === 0) {
+  if (!tasks.some(isWanted)) {
+    const [last] = lastEnds(tasks);
     return { tone: 'idle', word: last?.State === 'complete' ? 'complete' : 'idle' };
   }
   return { tone: 'busy', word: isJob(service) ? 'working' : 'starting' };

@@ -69,17 +69,19 @@ test('a change on one node leaves the other columns and the colours as they are'
 });
 
 test.each<[string, Partial<ServiceSummary>, Partial<TaskSummary>[]]>([
-  ['running', { Running: 2 }, [{ State: 'failed' }]],
+  ['running', { Running: 2 }, [{ State: 'failed' }, {}, { Slot: 2 }]],
   ['stopped', { Wanted: 0, Running: 0 }, []],
   ['waiting', {}, [{ State: 'pending', Error: 'no suitable node' }]],
   ['failing', {}, [{ State: 'failed' }, { State: 'ready', DesiredState: 'ready' }]],
+  ['failing', { Wanted: 1, Running: 0 }, [{ State: 'complete' }, { State: 'ready', DesiredState: 'ready' }]],
+  ['complete', { Wanted: 1, Running: 0, MayEnd: true }, [{ State: 'complete' }]],
   ['starting', {}, [{ State: 'failed' }, {}, { Slot: 2, State: 'preparing' }]],
   ['update stopped', { Running: 2, Update: { State: 'paused', Message: '' } }, []],
   ['working', { Mode: 'global-job' }, [{ DesiredState: 'complete' }]],
   ['complete', { Mode: 'replicated-job' }, [{ State: 'failed' }, { State: 'complete', Since: 1 }]],
 ])('a service is called %s', (word, service, tasks) => {
   const Tasks = tasks.map((task, at) => ({ ...TASK, ID: `t${at}`, ...task }));
-  expect(serviceHealth(applyLine(NO_CLUSTER, { ...LINE, Tasks }), { ...WEB, ...service }).word).toBe(word);
+  expect(serviceHealth(applyLine(NO_CLUSTER, { ...LINE, Tasks }), { ...WEB, ...service }, 0).word).toBe(word);
 });
 
 test('a replica between two tries keeps its last task, while the service lacks replicas', () => {

@@ -1,5 +1,6 @@
 // The first page: the cluster in four numbers, what needs attention, and a column for each node.
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useFaultTime } from '../live/clock.ts';
 import { useWorld } from '../live/world.ts';
 import { byName, sum } from '../model/cluster.ts';
 import { isJob, isLost, nodeHealth, present, serviceHealth, unreplacedByNode } from '../model/health.ts';
@@ -20,17 +21,18 @@ const COLUMNS_PER_FRAME = 25;
 
 export function MapPage() {
   const { cluster } = useWorld();
+  const now = useFaultTime();
   const { controls, ...filter } = useFilter('Filter by service or node');
   const faults = [
-    ...byName([...cluster.nodes.values()].filter(isLost)).map((node) => (
+    ...byName([...cluster.nodes.values()].filter((node) => nodeHealth(node).tone === 'bad')).map((node) => (
       <li key={node.ID}>
         <NodeLink id={node.ID} />
         <Status health={nodeHealth(node)} />
-        <LostSince time={node.LostSince ?? 0} />
+        {isLost(node) && <LostSince time={node.LostSince ?? 0} />}
       </li>
     )),
     ...byName(cluster.services.values()).flatMap((service) => {
-      const health = serviceHealth(cluster, service);
+      const health = serviceHealth(cluster, service, now);
       return health.tone === 'bad' ? (
         <li key={service.ID}>
           <ServiceLink id={service.ID} />

@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks';
 import { capital } from '../../cli/format/units.ts';
 import type { ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
+import { useFaultTime } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
 import { taskName } from '../model/cluster.ts';
@@ -32,6 +33,7 @@ interface OfService {
 
 export function ServicePage({ service, taskId }: OfService & { readonly taskId: string }) {
   const { cluster, figures } = useWorld();
+  const now = useFaultTime();
   const { ID, Name, Running, Wanted } = service;
   const tasks = cluster.tasksByService.get(ID) ?? [];
   return (
@@ -41,7 +43,7 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
         above={<a href={href('services')}>Services</a>}
         beside={
           <span role="status">
-            <Status health={serviceHealth(cluster, service)} />
+            <Status health={serviceHealth(cluster, service, now)} />
           </span>
         }
       >

@@ -1,5 +1,6 @@
 // The list of all services, and the same by stack.
 import type { ServiceSummary } from '../../shared/overview_json.ts';
+import { useFaultTime } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
 import { byName, groupBy } from '../model/cluster.ts';
@@ -13,11 +14,12 @@ import { cpuOf, memoryOf } from '../parts/usage.tsx';
 
 function useServices() {
   const { cluster } = useWorld();
+  const now = useFaultTime();
   const { text, faultsOnly, controls } = useFilter('Filter by name or image');
   const services = byName(cluster.services.values()).filter(
     (service) =>
       contains(`${service.Name} ${service.Stack} ${service.Image}`, text) &&
-      (!faultsOnly || serviceHealth(cluster, service).tone === 'bad'),
+      (!faultsOnly || serviceHealth(cluster, service, now).tone === 'bad'),
   );
   return { services, controls };
 }
@@ -65,6 +67,7 @@ export function StacksPage() {
 
 function ServiceTable({ services }: { readonly services: readonly ServiceSummary[] }) {
   const { cluster, figures } = useWorld();
+  const now = useFaultTime();
   return (
     <div class="services">
       <Table
@@ -79,7 +82,7 @@ function ServiceTable({ services }: { readonly services: readonly ServiceSummary
               </>
             ),
           ],
-          ['State', (service) => <Status health={serviceHealth(cluster, service)} />],
+          ['State', (service) => <Status health={serviceHealth(cluster, service, now)} />],
           [
             'Replicas',
             (service) =>

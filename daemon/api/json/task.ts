@@ -91,6 +91,8 @@ function textAfterSpec(task: Task, resources: string, networks: ReadonlyMap<Id, 
     member('JobIteration', jobIteration === undefined ? undefined : { Index: jobIteration }) +
     // Not in Docker: the task that this one moves to another node.
     member('Replaces', task.replaces) +
+    // Not in Docker: the task whose end this one waits for.
+    member('BlockedBy', task.status.blockedBy) +
     `${attachmentsMember(task, networks)}}`
   );
 }

@@ -1,0 +1,60 @@
+// Words the faults of services as the doctor's findings. `shared/faults.ts` decides what a fault is. Pure.
+import { counted } from '../../shared/amount_text.ts';
+import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/faults.ts';
+import type { Node } from '../../shared/model/node.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
+import { type Finding, shellWord } from './finding.ts';
+
+export function checkServices(
+  services: readonly Service[],
+  tasks: readonly Task[],
+  nodes: readonly Node[],
+  now: number,
+): readonly Finding[] {
+  const tasksOf = new Map<string, JudgedTask[]>(services.map(({ id }) => [id, []]));
+  for (const { serviceId, slot, nodeId, desiredState, status } of tasks) {
+    tasksOf.get(serviceId)?.push({
+      place: String(slot || nodeId),
+      state: status.state,
+      desiredState,
+      at: status.timestamp,
+      error: status.error,
+      isBlocked: status.blockedBy !== undefined,
+    });
+  }
+  return services.flatMap((service) => {
+    const { id, spec, updateStatus } = service;
+    const judged = {
+      isJob: spec.mode.kind.endsWith('-job'),
+      wanted: wantedReplicas(service, nodes),
+      mayEnd: (spec.task.restart?.condition ?? 'any') !== 'any',
+      update: updateStatus,
+    };
+    return serviceFaults(judged, tasksOf.get(id) ?? [], now).map((fault) => findingOf(spec.name, fault));
+  });
+}
+
+function findingOf(name: string, { kind, count, reason }: ServiceFault): Finding {
+  const found = (problem: string, verb = 'ps --no-trunc'): Finding => ({
+    severity: 'warning',
+    check: 'services',
+    node: '',
+    problem,
+    command: `skein service ${verb} ${shellWord(name)}`,
+  });
+  switch (kind) {
+    case 'update stopped':
+      return found(`${name}: ${reason}.`, 'rollback');
+    case 'rollback stopped':
+      return found(`${name}: ${reason}.`);
+    case 'waiting':
+      return found(`${name} has ${counted(count, 'task')} waiting: ${reason}.`, 'ps --explain');
+    case 'unhealthy':
+    case 'failing':
+      return found(`${name} has ${counted(count, `${kind} replica`)}: ${reason}.`);
+    case 'incomplete':
+      return found(`${name} has ${counted(count, 'replica')} that ended and did not start again yet.`);
+  }
+}
