@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the TypeScript types and the table of fields of proto/*.proto in shared/wire/generated. With --check it makes them in a
+# Makes the TypeScript types and the descriptor of proto/*.proto in shared/wire/generated. With --check it makes them in a
 # temporary folder instead and fails when the committed ones (or those of the folder that follows) differ.
 # Run it from the project's root (`npm run generate`, `npm run generate:check`).
 set -eu
@@ -7,7 +7,7 @@ set -eu
 out=${2:-shared/wire/generated}
 
 generate() {
-  # With these options the types say what shared/wire/message_decoder.ts returns.
+  # These options must agree with LOADER_OPTIONS of shared/wire/schema.ts.
   PATH="$PWD/node_modules/.bin:$PATH" proto-loader-gen-types \
     --longs=Number --enums=String --defaults --oneofs \
     --grpcLib=@grpc/grpc-js --importFileExtension=.ts \
@@ -20,7 +20,7 @@ generate() {
       sed -i -e '/^import type \* as grpc/d' -e '/^type SubtypeConstructor/,/^};/d' "$file"
     fi
   done
-  node proto/layouts.mjs proto/*.proto >"$1/layouts.ts"
+  node proto/descriptor.mjs proto/*.proto >"$1/descriptor.ts"
 }
 
 if [ "${1:-}" = --check ]; then

@@ -6,8 +6,7 @@ import { assert } from '../../shared/errors.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import { revisedHeldView, type ViewRevision } from '../../shared/model/view_revision.ts';
 import { once } from '../../shared/once.ts';
-import { FieldReader } from '../../shared/wire/field_reader.ts';
-import { written } from '../../shared/wire/field_writer.ts';
+import { partitioned } from '../../shared/wire/framing.ts';
 import { messages } from '../../shared/wire/messages.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
 import { networkViewFromBytes } from '../../shared/wire/view.ts';
@@ -15,14 +14,15 @@ import { networkViewFromBytes } from '../../shared/wire/view.ts';
 export type LazyView = () => NetworkView;
 type Head = Pick<NetworkView, 'networkId' | 'version'>;
 
-/** Field numbers of objects.proto. */
-const VIEW = { networkId: 1, version: 2 };
+/** A view begins with its network and its version. */
+const HEAD_FIELDS = 2;
 /** Shorter messages are not worth a second pass. */
 const LARGE_BYTES = 4_096;
 /** Far more versions than lie between the fastest and the slowest node. */
 const VERSIONS_MAX = 256;
 
 const toAgent = messages.message('DispatcherMessage');
+const views = messages.message('NetworkView');
 const revisions = messages.message('ViewRevision');
 const { session } = dispatcherMethods;
 /** The bytes that a session left out. */
@@ -96,13 +96,10 @@ function skimmed(bytes: Buffer): Buffer {
 }
 
 function headOf(view: Buffer, base?: number): Buffer {
-  const reader = new FieldReader(view);
-  const head = { networkId: reader.text(VIEW.networkId), version: reader.integer(VIEW.version) };
+  const { chosen } = partitioned('NetworkView', view, (id) => id <= HEAD_FIELDS);
+  const head = views.decode(chosen);
   if (!shared.has(keyOf(head))) {
     skipped.set(keyOf(head, base), view);
   }
-  return written((writer) => {
-    writer.text(VIEW.networkId, head.networkId);
-    writer.unsigned(VIEW.version, head.version);
-  });
+  return chosen;
 }

@@ -1,6 +1,6 @@
 // Sends sessions their assignments, in slices. It knows which sessions have changes and which of them may wait, but not
 // why they changed.
-import { atOnce, type Slice, type Sliced } from '../../shared/async/slices.ts';
+import type { Slice, Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
@@ -9,7 +9,6 @@ import type { Store } from '../store/api.ts';
 import type { StoppingTasks } from './stopping_tasks.ts';
 import { Marks } from './node_assignments.ts';
 import type { Session } from './session.ts';
-import { prepareViews } from './view_preparation.ts';
 import type { Views } from './views.ts';
 
 /**
@@ -82,7 +81,9 @@ export class AssignmentSender {
     this.freePlaces();
     let areLeft = false;
     for (const session of [...this.urgent]) {
-      areLeft = (this.urgent.has(session) && !(yield* this.serve(session, newcomers, slice))) || areLeft;
+      if (this.urgent.has(session) && !this.serve(session, newcomers, slice)) {
+        areLeft = true;
+      }
       yield;
     }
     let starts = 0;
@@ -93,7 +94,9 @@ export class AssignmentSender {
         return true;
       }
       const before = session.sequence;
-      areLeft = !(yield* this.serve(session, newcomers, slice)) || areLeft;
+      if (!this.serve(session, newcomers, slice)) {
+        areLeft = true;
+      }
       looks -= 1;
       starts += Number(session.sequence > before);
       yield;
@@ -102,22 +105,14 @@ export class AssignmentSender {
   }
 
   /** False when the session must wait for the next round. */
-  private *serve(session: Session, newcomers: ReadonlySet<Session>, slice: Slice): Sliced<boolean> {
+  private serve(session: Session, newcomers: ReadonlySet<Session>, slice: Slice): boolean {
     if (!session.isReady || session.hasBacklog) {
       return true;
     }
-    const { needsFull } = session;
-    if (needsFull || session.marks.views.size > 0) {
-      if ((needsFull && !newcomers.has(session)) || this.loaded.size >= LARGE_AT_ONCE) {
-        return false;
-      }
-      yield* prepareViews(session, this.dependencies.views);
-      // The session may have ended meanwhile, or asked for a full set.
-      if (!this.urgent.has(session) || session.needsFull !== needsFull) {
-        return false;
-      }
-    }
-    if (this.awaitsView(session)) {
+    const isTooNew = session.needsFull && !newcomers.has(session);
+    const mayBeLarge = session.needsFull || session.marks.views.size > 0;
+    const lacksPlace = mayBeLarge && this.loaded.size >= LARGE_AT_ONCE;
+    if (isTooNew || lacksPlace || this.awaitsView(session)) {
       return false;
     }
     const before = session.sequence;
@@ -157,8 +152,8 @@ export class AssignmentSender {
     const sources = {
       view: store.view,
       viewFor: (networkId: Id) => views.viewFor(nodeId, networkId),
-      recognise: (held: HeldView) => atOnce(views.recognise(held)),
-      revisionOf: (known: NetworkView) => (takesRevisions ? atOnce(views.revisionOf(known)) : undefined),
+      recognise: (held: HeldView) => views.recognise(held),
+      revisionOf: (known: NetworkView) => (takesRevisions ? views.revisionOf(known) : undefined),
     };
     const isSent = session.flush(sources, () => this.allOf(nodeId), slice);
     if (isSent && needsFull) {

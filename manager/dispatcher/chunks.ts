@@ -1,6 +1,5 @@
 // Splits a node's changes into messages of bounded size. A full set that is too large for one message continues in
 // increments. The agent applies it when it is complete (see `more` in shared/protocol/dispatcher.ts).
-import { atOnce } from '../../shared/async/slices.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { AssignmentChange } from '../../shared/protocol/dispatcher.ts';
 import { revisionToBytes } from '../../shared/wire/assignment.ts';
@@ -55,7 +54,7 @@ function bytesOf(change: AssignmentChange): number {
     return 0;
   }
   if (change.action === 'revise') {
-    return atOnce(revisionToBytes(change.revision)).length;
+    return revisionToBytes(change.revision).length;
   }
   switch (change.item.kind) {
     case 'secret':
@@ -63,7 +62,7 @@ function bytesOf(change: AssignmentChange): number {
     case 'config':
       return change.item.config.spec.data.length;
     case 'view':
-      return atOnce(networkViewToBytes(change.item.view)).length;
+      return networkViewToBytes(change.item.view).length;
     case 'task':
       return taskBytes.encode(change.item.task).length;
   }

@@ -1,7 +1,6 @@
 // Views that follow the commits are the same as views that are built from all tasks.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { atOnce } from '../../shared/async/slices.ts';
 import type { Endpoint } from '../../shared/model/service.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import { revisedView } from '../../shared/model/view_revision.ts';
@@ -121,7 +120,7 @@ it('a followed view equals a new one, and its revisions lead to it', async () =>
         if (builds) {
           expect(built(views, store.version)).toEqual(built(new Views(store), store.version));
           const view = views.viewFor('n1', 'ingress');
-          const revision = known && view && atOnce(views.revisionOf(known));
+          const revision = known && view && views.revisionOf(known);
           expect(known && revision ? revisedView(known, revision) : view).toEqual(view);
           known = view;
         }

@@ -111,20 +111,20 @@ export class Views {
   }
 
   /** The difference between this earlier view and the newest. Computed once for all nodes that have the earlier one. */
-  *revisionOf(known: NetworkView): Sliced<ViewRevision | undefined> {
+  revisionOf(known: NetworkView): ViewRevision | undefined {
     const { view, revisions } = this.entries.get(known.networkId) ?? NOTHING;
     if (view === undefined) {
       return undefined;
     }
-    const revision = revisions.get(known.version) ?? (yield* reviseView(known, view));
+    const revision = revisions.get(known.version) ?? reviseView(known, view);
     revisions.set(known.version, revision);
     return revision;
   }
 
   /** The inherited or the newest view, if it has the content of the node's. */
-  *recognise({ networkId, digest }: HeldView): Sliced<NetworkView | undefined> {
+  recognise({ networkId, digest }: HeldView): NetworkView | undefined {
     for (const view of [this.inherited.get(networkId), this.entries.get(networkId)?.view]) {
-      if (view !== undefined && (yield* networkViewDigest(view)) === digest) {
+      if (view !== undefined && networkViewDigest(view) === digest) {
         return view;
       }
     }

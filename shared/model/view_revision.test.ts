@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { atOnce } from '../async/slices.ts';
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from './view.ts';
 import { revisedView, reviseView } from './view_revision.ts';
 
@@ -66,7 +65,7 @@ const anyView = (version: number): fc.Arbitrary<NetworkView> => {
 it('a revision turns one version into exactly the other', () => {
   fc.assert(
     fc.property(anyView(1), anyView(2), (before, after) => {
-      expect(revisedView(before, atOnce(reviseView(before, after)))).toEqual(after);
+      expect(revisedView(before, reviseView(before, after))).toEqual(after);
     }),
   );
 });
@@ -77,7 +76,7 @@ it('a revision has only the endpoint that changed', () => {
   const db = service('s1', 'db', [endpoint('t9', 'serving')]);
   const before = view(1, nodes, [db, service('s2', 'web', [endpoint('t1', 'serving'), ...others])]);
   const after = view(2, nodes, [db, service('s2', 'web', [endpoint('t1', 'draining'), ...others])]);
-  expect(atOnce(reviseView(before, after))).toEqual({
+  expect(reviseView(before, after)).toEqual({
     base: 1,
     view: view(2, [], [service('s2', 'web', [endpoint('t1', 'draining')])]),
     goneNodes: [],
@@ -88,15 +87,5 @@ it('a revision has only the endpoint that changed', () => {
 
 it('a revision does not apply to another version', () => {
   const [one, two, three] = [1, 2, 3].map((version) => view(version, [], []));
-  expect(one && two && three && revisedView(three, atOnce(reviseView(one, two)))).toBeUndefined();
-});
-
-it('the comparison of thousands of endpoints can be interrupted', () => {
-  const endpoints = Array.from({ length: 3_000 }, (_, at) => endpoint(`t${1_000 + at}`, 'serving'));
-  const [many, none] = [
-    view(1, [], [service('s1', 'web', endpoints)]),
-    view(2, [], [service('s1', 'web', [])]),
-  ];
-  expect([...reviseView(many, none)].length).toBeGreaterThan(10);
-  expect([...reviseView(none, many)].length).toBeGreaterThan(10);
+  expect(one && two && three && revisedView(three, reviseView(one, two))).toBeUndefined();
 });

@@ -19,24 +19,20 @@ const nodeId = (node: { readonly nodeId: Id }): Id => node.nodeId;
 const serviceId = (service: { readonly serviceId: Id }): Id => service.serviceId;
 const taskId = (endpoint: { readonly taskId: Id }): Id => endpoint.taskId;
 
-/** Objects that are compared in one step. */
-const OBJECTS_AT_ONCE = 256;
-
-/** The revision that turns `before` into `after`, another version of the same view. It may be interrupted at each `yield`. */
-export function* reviseView(before: NetworkView, after: NetworkView): Generator<void, ViewRevision, void> {
-  const nodes = yield* difference(before.nodes, after.nodes, nodeId);
-  const services = yield* difference(before.services, after.services, serviceId);
+/** The revision that turns `before` into `after`, another version of the same view. */
+export function reviseView(before: NetworkView, after: NetworkView): ViewRevision {
+  const nodes = difference(before.nodes, after.nodes, nodeId);
+  const services = difference(before.services, after.services, serviceId);
   const known = new Map(before.services.map((service) => [service.serviceId, service]));
   const goneEndpoints: Id[] = [];
   const changed: ViewService[] = [];
   for (const service of services.changed) {
     const earlier = known.get(service.serviceId)?.endpoints ?? [];
-    const endpoints = yield* difference(earlier, service.endpoints, taskId);
+    const endpoints = difference(earlier, service.endpoints, taskId);
     for (const id of endpoints.gone) {
       goneEndpoints.push(id);
     }
     changed.push({ ...service, endpoints: endpoints.changed });
-    yield;
   }
   return {
     base: before.version,
@@ -74,15 +70,15 @@ export function revisedHeldView(known: NetworkView, revision: ViewRevision): Net
 }
 
 /** Walks both lists side by side, because they are in the order of ids and most of their objects are identical. */
-function* difference<T>(
+function difference<T>(
   before: readonly T[],
   after: readonly T[],
   idOf: (one: T) => Id,
-): Generator<void, { readonly changed: readonly T[]; readonly gone: readonly Id[] }, void> {
+): { readonly changed: readonly T[]; readonly gone: readonly Id[] } {
   const changed: T[] = [];
   const gone: Id[] = [];
   let [beforeAt, afterAt] = [0, 0];
-  for (let count = 1; beforeAt < before.length || afterAt < after.length; count += 1) {
+  while (beforeAt < before.length || afterAt < after.length) {
     const known = before[beforeAt];
     const one = after[afterAt];
     if (known === one) {
@@ -98,9 +94,6 @@ function* difference<T>(
       }
       beforeAt += Number(isKnown);
       afterAt += 1;
-    }
-    if (count % OBJECTS_AT_ONCE === 0) {
-      yield;
     }
   }
   return { changed, gone };

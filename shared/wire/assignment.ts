@@ -1,8 +1,7 @@
 // Codec of assignments: what the dispatcher changes in an agent's set of tasks, secrets, configs and views.
-import { atOnce, type Sliced, visited } from '../async/slices.ts';
+import { memo } from '../memo.ts';
 import type { ViewRevision } from '../model/view_revision.ts';
 import type { AssignmentChange, AssignmentItem, DispatcherMessage } from '../protocol/dispatcher.ts';
-import { type FieldWriter, writtenInSlices } from './field_writer.ts';
 import { enumCodec, integer, malformed, nonEmpty, required } from './fields.ts';
 import type { AssignmentChange__Output } from './generated/skein/v1/AssignmentChange.ts';
 import type { AssignmentItem__Output } from './generated/skein/v1/AssignmentItem.ts';
@@ -48,7 +47,7 @@ function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
     case 'config':
       return { ...NONE, config: encodeConfig(item.config) };
     case 'view':
-      return { ...NONE, view: atOnce(networkViewToBytes(item.view)) };
+      return { ...NONE, view: networkViewToBytes(item.view) };
   }
 }
 
@@ -68,32 +67,12 @@ function decodeItem(wire: AssignmentItem__Output): AssignmentItem {
   throw malformed('AssignmentItem.variant', 'is missing');
 }
 
-/** The field numbers of the message `ViewRevision`. */
-const REVISION: Record<keyof ViewRevision, number> = {
-  base: 1,
-  view: 2,
-  goneNodes: 3,
-  goneServices: 4,
-  goneEndpoints: 5,
-};
 const revisionCodec = messages.message('ViewRevision');
-const revisionBytes = new WeakMap<ViewRevision, Buffer>();
 
 /** Encodes a revision once, although many nodes get it. */
-export function* revisionToBytes(revision: ViewRevision): Sliced<Buffer> {
-  const bytes =
-    revisionBytes.get(revision) ?? (yield* writtenInSlices((writer) => writeRevision(writer, revision)));
-  revisionBytes.set(revision, bytes);
-  return bytes;
-}
-
-function* writeRevision(writer: FieldWriter, revision: ViewRevision): Sliced<void> {
-  writer.unsigned(REVISION.base, revision.base);
-  writer.message(REVISION.view, yield* networkViewToBytes(revision.view));
-  for (const list of ['goneNodes', 'goneServices', 'goneEndpoints'] as const) {
-    yield* visited(revision[list], (id) => writer.text(REVISION[list], id));
-  }
-}
+export const revisionToBytes = memo((revision: ViewRevision) =>
+  revisionCodec.encode({ ...revision, view: networkViewToBytes(revision.view) }),
+);
 
 function decodeRevision(bytes: Uint8Array): ViewRevision {
   const wire = revisionCodec.decode(bytes);
@@ -113,7 +92,7 @@ function encodeChange(change: AssignmentChange): Encoded<AssignmentChange__Outpu
     case 'update':
       return { ...none, update: encodeItem(change.item) };
     case 'revise':
-      return { ...none, revise: atOnce(revisionToBytes(change.revision)) };
+      return { ...none, revise: revisionToBytes(change.revision) };
     case 'remove':
       return { ...none, remove: { kind: assignmentKind.encode(change.kind), id: change.id } };
   }

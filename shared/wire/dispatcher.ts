@@ -311,8 +311,3 @@ export const agentMessage = bytesCodec(
 const toAgent = messages.message('DispatcherMessage');
 
 export const dispatcherMessage = bytesCodec(toAgent, encodeDispatcherMessage, decodeDispatcherMessage);
-
-/** All nodes of a network share the bytes of its view, which may be megabytes. */
-export function dispatcherMessageParts(message: DispatcherMessage): readonly Uint8Array[] {
-  return toAgent.encodeParts(encodeDispatcherMessage(message));
-}

@@ -1,7 +1,6 @@
 // Every object of every table comes back from its bytes as it went in; bytes that are no object are refused.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { atOnce } from '../async/slices.ts';
 import { objects } from '../../test/support/arbitraries.ts';
 import { networkView } from '../../test/support/view_arbitraries.ts';
 import { TABLE_NAMES } from '../model/objects.ts';
@@ -23,9 +22,9 @@ describe('an object of any table', () => {
   it('network view: decode(encode(x)) is x, put into bytes once for all who are told', () => {
     fc.assert(
       fc.property(networkView, (view) => {
-        const bytes = atOnce(networkViewToBytes(view));
+        const bytes = networkViewToBytes(view);
         expect(networkViewFromBytes(bytes)).toStrictEqual(view);
-        expect(atOnce(networkViewToBytes(view))).toBe(bytes);
+        expect(networkViewToBytes(view)).toBe(bytes);
       }),
       { numRuns: 150 },
     );
@@ -34,14 +33,10 @@ describe('an object of any table', () => {
   it('network view: the digest follows the content, and not the version', () => {
     fc.assert(
       fc.property(networkView, fc.maxSafeNat(), (view, version) => {
-        const received = networkViewFromBytes(atOnce(networkViewToBytes(view)));
-        expect(atOnce(networkViewDigest({ ...received, version }))).toBe(atOnce(networkViewDigest(view)));
-        expect(atOnce(networkViewDigest({ ...view, name: `x${view.name}` }))).not.toBe(
-          atOnce(networkViewDigest(view)),
-        );
-        expect(atOnce(networkViewDigest({ ...view, ingress: !view.ingress }))).not.toBe(
-          atOnce(networkViewDigest(view)),
-        );
+        const received = networkViewFromBytes(networkViewToBytes(view));
+        expect(networkViewDigest({ ...received, version })).toBe(networkViewDigest(view));
+        expect(networkViewDigest({ ...view, name: `x${view.name}` })).not.toBe(networkViewDigest(view));
+        expect(networkViewDigest({ ...view, ingress: !view.ingress })).not.toBe(networkViewDigest(view));
       }),
       { numRuns: 150 },
     );

@@ -1,10 +1,16 @@
 // A codec for each message of the .proto files, typed by the generated declarations. The other files here translate
 // messages to the model.
-import type { MessageTypeDefinition } from '@grpc/proto-loader';
-import { written, writtenParts } from './field_writer.ts';
-import { type Layout, layoutOf } from './layout.ts';
-import { readMessage } from './message_decoder.ts';
-import { writeMessage } from './message_encoder.ts';
+import { fromJSON, type MessageTypeDefinition } from '@grpc/proto-loader';
+import protobuf from 'protobufjs';
+import { errorMessage } from '../errors.ts';
+import { once } from '../once.ts';
+import { malformed } from './fields.ts';
+import { ENUMS, MESSAGES } from './generated/descriptor.ts';
+
+/** These must agree with the options in proto/generate.sh. */
+const LOADER_OPTIONS = { longs: Number, enums: String, defaults: true, oneofs: true };
+
+const definitions = once(() => fromJSON({ nested: { ...MESSAGES, ...ENUMS } }, LOADER_OPTIONS));
 
 /**
  * What an encoder must return for a message: every field by name, with `undefined` for missing ones. So a new field
@@ -25,11 +31,15 @@ type EncodedField<Output, K extends keyof Output> =
   | Encoded<Exclude<Output[K], null | undefined>>
   | (string extends K ? never : object extends Pick<Output, K> ? undefined : never);
 
+type SomeOf<Fields> = Fields extends Uint8Array | readonly unknown[]
+  ? Fields
+  : { readonly [K in keyof Fields]?: SomeOf<Fields[K]> | undefined };
+
 /** Bytes of one message type, both ways. */
 export interface MessageCodec<Output> {
   encode(message: Encoded<Output>): Buffer;
-  /** The same bytes. Large fields of bytes are not copied, so they must not change while the parts are in use. */
-  encodeParts(message: Encoded<Output>): readonly Uint8Array[];
+  /** For a message that is joined from pieces, or that leaves fields out on purpose. */
+  encodeSome(fields: SomeOf<Encoded<Output>>): Buffer;
   /** Throws `malformed-message` when the bytes are no such message. Unknown fields are ignored. */
   decode(bytes: Uint8Array): Output;
 }
@@ -71,14 +81,39 @@ export function openSchema<Types extends GrpcType>(): Schema<Types['skein']['v1'
 }
 
 function messageCodec<Output>(name: string): MessageCodec<Output> {
-  let known: Layout | undefined;
-  const layout = (): Layout => {
-    known ??= layoutOf(name);
-    return known;
-  };
+  const definition = once(() => definitions()[name] as MessageTypeDefinition<unknown, Output>);
+  const encode = (message: unknown) => definition().serialize(message);
   return {
-    encode: (message) => written((writer) => writeMessage(writer, layout(), message as object)),
-    encodeParts: (message) => writtenParts((writer) => writeMessage(writer, layout(), message as object)),
-    decode: (bytes) => readMessage(name, layout(), bytes) as Output,
+    encode,
+    encodeSome: encode,
+    decode(bytes) {
+      const { deserialize } = definition();
+      // proto-loader passes its argument to protobufjs's `decode`, which takes a reader as well as a buffer.
+      return refusingDamage(name, () => deserialize(new StrictReader(asBuffer(bytes)) as unknown as Buffer));
+    },
   };
+}
+
+/** protobufjs's own reader shortens a text that is cut off, so a part of a message could pass as a whole one. */
+class StrictReader extends protobuf.BufferReader {
+  override string(): string {
+    const start = this.pos;
+    this.skip(this.uint32());
+    this.pos = start;
+    return super.string();
+  }
+}
+
+/** Turns the errors of protobufjs into `malformed-message`. */
+export function refusingDamage<Result>(name: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw malformed(name, `is cut off or damaged (${errorMessage(error)})`);
+  }
+}
+
+/** Does not copy. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -2,19 +2,17 @@
 // a snapshot is the store's work.
 import type { Id } from '../model/meta.ts';
 import type { TableName } from '../model/objects.ts';
-import type { OwnPart, Sibling } from '../model/task_parts.ts';
-import { decodeTime, encodeTime, enumCodec, malformed, nonEmpty, required } from './fields.ts';
-import type { StoreChange__Output } from './generated/skein/v1/StoreChange.ts';
-import type { StoreObject__Output } from './generated/skein/v1/StoreObject.ts';
+import type { Sibling } from '../model/task_parts.ts';
+import { decodeTime, encodeTime, enumCodec, nonEmpty, required } from './fields.ts';
+import { framed, unframed } from './framing.ts';
+import { MESSAGES } from './generated/descriptor.ts';
 import type { StoreTable__Output } from './generated/skein/v1/StoreTable.ts';
 import { messages } from './messages.ts';
 import type { TableObject } from './objects.ts';
 import { fromStoreObject, toStoreObject } from './objects.ts';
-import { FieldReader } from './field_reader.ts';
-import { type FieldWriter, written } from './field_writer.ts';
 import { keptBytes } from './kept_bytes.ts';
-import { decodeOwnPart } from './task.ts';
-import { readOwnPart, readTask, writeOwnPart, writeTask } from './task_bytes.ts';
+import { decodeOwnPart, encodeOwnPart } from './task.ts';
+import { taskBytes } from './task_bytes.ts';
 
 /** A whole object, or a task without its shared part. */
 export type StoreRecord = TableObject | { readonly table: 'task'; readonly sibling: Sibling };
@@ -41,117 +39,72 @@ const storeTable = enumCodec<StoreTable__Output, TableName>()({
   STORE_TABLE_VOLUME: 'volume',
 });
 
-function siblingRecord(like: Id, own: OwnPart): StoreRecord {
-  return { table: 'task', sibling: { like: like === '' ? own.id : like, own } };
-}
-
-function decodeObject(wire: StoreObject__Output): StoreRecord {
-  return wire.sibling
-    ? siblingRecord(wire.sibling.like, decodeOwnPart(required(wire.sibling.own, 'SiblingTask.own')))
-    : fromStoreObject(wire);
-}
-
-function decodeChange(wire: StoreChange__Output): BatchChange {
-  if (wire.create) {
-    return { action: 'create', ...decodeObject(wire.create) };
-  }
-  if (wire.update) {
-    return { action: 'update', ...decodeObject(wire.update) };
-  }
-  if (wire.remove) {
-    const table = storeTable.decode(wire.remove.table, 'RemovedObject.table');
-    return { action: 'remove', table, id: nonEmpty(wire.remove.id, 'RemovedObject.id') };
-  }
-  throw malformed('StoreChange.variant', 'is missing');
-}
-
-// Field numbers of store.proto and objects.proto. The messages around a task are framed by hand, for `task_bytes.ts`.
-const BATCH = { timestamp: 1, changes: 2 };
-const CHANGE = { create: 1, update: 2 };
-const OBJECT = { task: 4, sibling: 9 };
-const SIBLING = { like: 1, own: 2 };
+// The messages around a whole task are framed here, so that it goes through `task_bytes.ts`.
+const BATCH = MESSAGES.StoreBatch.fields;
+const CHANGE = MESSAGES.StoreChange.fields;
+const OBJECT = MESSAGES.StoreObject.fields;
 
 const batchMessage = messages.message('StoreBatch');
 const changeMessage = messages.message('StoreChange');
 const objectMessage = messages.message('StoreObject');
 
-function encodeBatch(batch: ChangeBatch): Uint8Array {
-  return keptBytes(written((writer) => writeBatch(writer, batch)));
-}
-
-function writeBatch(writer: FieldWriter, batch: ChangeBatch): void {
-  writer.integer(BATCH.timestamp, encodeTime(batch.timestampMs));
-  for (const change of batch.changes) {
-    const start = writer.open(BATCH.changes);
-    if (change.action === 'remove') {
-      const remove = { table: storeTable.encode(change.table), id: change.id };
-      writer.fields(changeMessage.encode({ create: undefined, update: undefined, remove }));
-    } else {
-      const object = writer.open(CHANGE[change.action]);
-      writeRecord(writer, change);
-      writer.close(object);
-    }
-    writer.close(start);
-  }
+function encodeBatch({ timestampMs, changes }: ChangeBatch): Uint8Array {
+  const head = batchMessage.encode({ timestampUs: encodeTime(timestampMs), changes: [] });
+  return keptBytes(Buffer.concat([head, framed(BATCH.changes, changes.map(encodeChange))]));
 }
 
 function decodeBatch(bytes: Uint8Array): ChangeBatch {
-  const reader = new FieldReader(bytes);
-  const timestampUs = reader.integer(BATCH.timestamp);
-  const changes: FieldReader[] = [];
-  while (reader.has(BATCH.changes)) {
-    changes.push(reader.message(BATCH.changes));
-  }
-  const unusual = reader.isDone ? undefined : batchMessage.decode(bytes);
+  const changes = unframed('StoreBatch', BATCH.changes, bytes);
   return {
-    timestampMs: decodeTime(unusual?.timestampUs ?? timestampUs, 'StoreBatch.timestamp'),
-    changes: unusual?.changes.map(decodeChange) ?? changes.map(readChange),
+    timestampMs: decodeTime(batchMessage.decode(changes.rest).timestampUs, 'StoreBatch.timestamp'),
+    changes: changes.messages.map(decodeChange),
   };
 }
 
-function readChange(reader: FieldReader): BatchChange {
-  const action = reader.has(CHANGE.create) ? 'create' : 'update';
-  const object = reader.message(CHANGE[action]);
-  return reader.isDone ? { action, ...readRecord(object) } : decodeChange(changeMessage.decode(reader.bytes));
+function encodeChange(change: BatchChange): Buffer {
+  return change.action === 'remove'
+    ? changeMessage.encodeSome({ remove: { table: storeTable.encode(change.table), id: change.id } })
+    : framed(CHANGE[change.action], [encodeRecord(change)]);
 }
 
-function writeRecord(writer: FieldWriter, record: StoreRecord): void {
-  if ('sibling' in record) {
-    const { like, own } = record.sibling;
-    const start = writer.open(OBJECT.sibling);
-    writer.text(SIBLING.like, like === own.id ? '' : like);
-    writeOwnPart(writer, SIBLING.own, own);
-    writer.close(start);
-  } else if (record.table === 'task') {
-    writeTask(writer, OBJECT.task, record.object);
-  } else {
-    writer.fields(objectMessage.encode(toStoreObject(record.table, record.object)));
+function decodeChange(bytes: Buffer): BatchChange {
+  for (const action of ['update', 'create'] as const) {
+    const record = unframed('StoreChange', CHANGE[action], bytes).messages.at(-1);
+    if (record !== undefined) {
+      return { action, ...decodeRecord(record) };
+    }
   }
-}
-
-function readRecord(reader: FieldReader): StoreRecord {
-  const record = reader.has(OBJECT.sibling) ? readSibling(reader) : readWholeTask(reader);
-  return record ?? decodeObject(objectMessage.decode(reader.bytes));
-}
-
-function readWholeTask(reader: FieldReader): StoreRecord | undefined {
-  const task = reader.message(OBJECT.task);
-  return reader.isDone ? { table: 'task', object: readTask(task) } : undefined;
-}
-
-function readSibling(reader: FieldReader): StoreRecord | undefined {
-  const sibling = reader.message(OBJECT.sibling);
-  const like = sibling.text(SIBLING.like);
-  const own = readOwnPart(sibling.message(SIBLING.own));
-  return own !== undefined && sibling.isDone && reader.isDone ? siblingRecord(like, own) : undefined;
+  const { table, id } = required(changeMessage.decode(bytes).remove, 'StoreChange.variant');
+  return {
+    action: 'remove',
+    table: storeTable.decode(table, 'RemovedObject.table'),
+    id: nonEmpty(id, 'RemovedObject.id'),
+  };
 }
 
 function encodeRecord(record: StoreRecord): Uint8Array {
-  return written((writer) => writeRecord(writer, record));
+  if ('sibling' in record) {
+    const { like, own } = record.sibling;
+    return objectMessage.encodeSome({
+      sibling: { like: like === own.id ? '' : like, own: encodeOwnPart(own) },
+    });
+  }
+  return record.table === 'task'
+    ? framed(OBJECT.task, [taskBytes.encode(record.object)])
+    : objectMessage.encode(toStoreObject(record.table, record.object));
 }
 
 function decodeRecord(bytes: Uint8Array): StoreRecord {
-  return readRecord(new FieldReader(bytes));
+  const task = unframed('StoreObject', OBJECT.task, bytes).messages.at(-1);
+  if (task !== undefined) {
+    return { table: 'task', object: taskBytes.decode(task) };
+  }
+  const wire = objectMessage.decode(bytes);
+  if (!wire.sibling) {
+    return fromStoreObject(wire);
+  }
+  const own = decodeOwnPart(required(wire.sibling.own, 'SiblingTask.own'));
+  return { table: 'task', sibling: { like: wire.sibling.like || own.id, own } };
 }
 
 /** What the store asks of a byte format; decoding throws `malformed-message`. */

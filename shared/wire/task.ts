@@ -99,21 +99,27 @@ function isUnhealthyByText({ error }: TaskStatus__Output): boolean {
   return error === UNHEALTHY_ERROR;
 }
 
-export function encodeTask(task: Task): Encoded<Task__Output> {
+export function encodeOwnPart(task: OwnPart): Pick<Encoded<Task__Output>, keyof OwnPart> {
   return {
     id: task.id,
     meta: encodeMeta(task.meta),
     name: task.name,
-    labels: task.labels,
-    serviceId: task.serviceId,
-    serviceName: task.serviceName,
     slot: task.slot,
     nodeId: task.nodeId,
-    spec: encodeTaskSpec(taskSpecOf(task)),
-    specVersion: task.specVersion,
     desiredState: taskState.encode(task.desiredState),
     status: encodeTaskStatus(task.status),
     networks: task.networks.map(encodeAttachment),
+  };
+}
+
+export function encodeTask(task: Task): Encoded<Task__Output> {
+  return {
+    ...encodeOwnPart(task),
+    labels: task.labels,
+    serviceId: task.serviceId,
+    serviceName: task.serviceName,
+    spec: encodeTaskSpec(taskSpecOf(task)),
+    specVersion: task.specVersion,
     endpoint: task.endpoint && encodeEndpoint(task.endpoint),
     logDriver: task.logDriver && encodeLogDriver(task.logDriver),
     replaces: task.replaces,
@@ -136,9 +142,8 @@ export function decodeOwnPart(wire: Task__Output): OwnPart {
   };
 }
 
-export function decodeTask(wire: Task__Output): Task {
-  const own = decodeOwnPart(wire);
-  const shared: SharedPart = {
+export function decodeSharedPart(wire: Task__Output): SharedPart {
+  const shared: Mutable<SharedPart> = {
     work: 'container',
     labels: wire.labels,
     serviceId: wire.serviceId,
@@ -146,16 +151,26 @@ export function decodeTask(wire: Task__Output): Task {
     spec: decodeTaskSpec(required(wire.spec, 'Task.spec')),
     specVersion: integer(wire.specVersion, 'Task.spec_version'),
   };
-  const task: Mutable<ContainerTask> = joinParts(shared, own);
   if (wire.endpoint) {
-    task.endpoint = decodeEndpoint(wire.endpoint);
+    shared.endpoint = decodeEndpoint(wire.endpoint);
   }
   if (wire.logDriver) {
-    task.logDriver = decodeLogDriver(wire.logDriver);
+    shared.logDriver = decodeLogDriver(wire.logDriver);
   }
   if (wire.jobIteration !== undefined) {
-    task.jobIteration = integer(wire.jobIteration, 'Task.job_iteration');
+    shared.jobIteration = integer(wire.jobIteration, 'Task.job_iteration');
   }
+  return shared;
+}
+
+/** As `isPlain`: `decodeTask` would add nothing to the two parts. */
+export function isPlainOnWire(wire: Task__Output): boolean {
+  return wire.replaces === undefined && wire.namedResources.length === 0 && !wire.attachment;
+}
+
+export function decodeTask(wire: Task__Output): Task {
+  const own = decodeOwnPart(wire);
+  const task: Mutable<ContainerTask> = joinParts(decodeSharedPart(wire), own);
   if (wire.replaces !== undefined) {
     task.replaces = wire.replaces;
   }

@@ -1,4 +1,4 @@
-// The hand-written codec of tasks agrees with the schema's codec, which earlier releases use.
+// Tasks that are joined from two parts agree with tasks that are encoded in one piece.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { objects } from '../../test/support/arbitraries.ts';

@@ -1,84 +1,52 @@
-// Codec of the message `TaskSlice`, a piece of a streamed list of tasks. It is framed by hand, for `task_bytes.ts`.
+// Codec of the message `TaskSlice`, a piece of a streamed list of tasks. Whole tasks go through `task_bytes.ts`.
 import { type ListedTask, listedAlone, NO_FAMILY } from '../protocol/task_stream.ts';
-import { FieldReader } from './field_reader.ts';
-import { type FieldWriter, written } from './field_writer.ts';
 import { required } from './fields.ts';
+import { framed, unframed } from './framing.ts';
+import { MESSAGES } from './generated/descriptor.ts';
 import { messages } from './messages.ts';
 import type { BytesCodec } from './schema.ts';
-import { decodeOwnPart, decodeTask } from './task.ts';
-import { readOwnPart, readTask, taskList, writeOwnPart, writeTask } from './task_bytes.ts';
+import { decodeOwnPart, encodeOwnPart } from './task.ts';
+import { taskBytes } from './task_bytes.ts';
 
-// Field numbers of control.proto.
-const SLICE = { tasks: 1, listed: 2 };
-const LISTED = { family: 1, whole: 2, sibling: 3 };
+const SLICE = MESSAGES.TaskSlice.fields;
+const LISTED = MESSAGES.ListedTask.fields;
 
-const sliceMessage = messages.message('TaskSlice');
+const listedMessage = messages.message('ListedTask');
 
 export const taskSlice: BytesCodec<readonly ListedTask[]> = {
   encode(slice) {
-    // Earlier releases ask for no families, and read only this form.
+    // A caller that asks for no families reads only this form.
     if (slice.every(isAlone)) {
-      return taskList.encode(slice.map(({ task }) => task));
+      const tasks = slice.map(({ task }) => taskBytes.encode(task));
+      return framed(SLICE.tasks, tasks);
     }
-    return written((writer) => {
-      for (const listed of slice) {
-        writeListed(writer, listed);
-      }
-    });
+    return framed(SLICE.listed, slice.map(encodeListed));
   },
-  decode: (bytes) => readSlice(new FieldReader(bytes)) ?? decodeBySchema(bytes),
+  decode(bytes) {
+    const alone = unframed('TaskSlice', SLICE.tasks, bytes);
+    const listed = unframed('TaskSlice', SLICE.listed, alone.rest);
+    return [
+      ...alone.messages.map((task) => listedAlone(taskBytes.decode(task))),
+      ...listed.messages.map(decodeListed),
+    ];
+  },
 };
 
 function isAlone(listed: ListedTask): listed is ListedTask & { kind: 'whole' } {
   return listed.kind === 'whole' && listed.family === NO_FAMILY;
 }
 
-function writeListed(writer: FieldWriter, { kind, family, task }: ListedTask): void {
-  const start = writer.open(SLICE.listed);
-  writer.integer(LISTED.family, family);
-  if (kind === 'whole') {
-    writeTask(writer, LISTED.whole, task);
-  } else {
-    writeOwnPart(writer, LISTED.sibling, task);
-  }
-  writer.close(start);
+function encodeListed({ kind, family, task }: ListedTask): Buffer {
+  return kind === 'whole'
+    ? Buffer.concat([listedMessage.encodeSome({ family }), framed(LISTED.whole, [taskBytes.encode(task)])])
+    : listedMessage.encodeSome({ family, sibling: encodeOwnPart(task) });
 }
 
-/** Undefined if the fields do not come as this file writes them. */
-function readSlice(reader: FieldReader): ListedTask[] | undefined {
-  const slice: ListedTask[] = [];
-  while (reader.has(SLICE.tasks)) {
-    slice.push(listedAlone(readTask(reader.message(SLICE.tasks))));
-  }
-  while (reader.has(SLICE.listed)) {
-    const inner = reader.message(SLICE.listed);
-    const listed = readListed(inner);
-    if (listed === undefined || !inner.isDone) {
-      return undefined;
-    }
-    slice.push(listed);
-  }
-  return reader.isDone ? slice : undefined;
-}
-
-function readListed(reader: FieldReader): ListedTask | undefined {
-  const family = reader.integer(LISTED.family);
-  if (reader.has(LISTED.whole)) {
-    return { kind: 'whole', family, task: readTask(reader.message(LISTED.whole)) };
-  }
-  const task = readOwnPart(reader.message(LISTED.sibling));
-  return task && { kind: 'sibling', family, task };
-}
-
-function decodeBySchema(bytes: Uint8Array): ListedTask[] {
-  const { tasks, listed } = sliceMessage.decode(bytes);
-  return [
-    ...tasks.map((task) => listedAlone(decodeTask(task))),
-    ...listed.map(
-      ({ family, whole, sibling }): ListedTask =>
-        whole
-          ? { kind: 'whole', family, task: decodeTask(whole) }
-          : { kind: 'sibling', family, task: decodeOwnPart(required(sibling, 'ListedTask.sibling')) },
-    ),
-  ];
+function decodeListed(bytes: Buffer): ListedTask {
+  const found = unframed('ListedTask', LISTED.whole, bytes);
+  const whole = found.messages.at(-1);
+  const { family, sibling } = listedMessage.decode(found.rest);
+  return whole === undefined
+    ? { kind: 'sibling', family, task: decodeOwnPart(required(sibling, 'ListedTask.sibling')) }
+    : { kind: 'whole', family, task: taskBytes.decode(whole) };
 }

@@ -1,35 +1,21 @@
 // Codec of endpoint views: what a node is told of a network it takes part in.
 import { createHash } from 'node:crypto';
-import { type Sliced, visited } from '../async/slices.ts';
+import { memo } from '../memo.ts';
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from '../model/view.ts';
 import { decodePort, encodePort, endpointMode } from './endpoint.ts';
-import { type FieldWriter, written, writtenInSlices } from './field_writer.ts';
 import { enumCodec, integer, nonEmpty } from './fields.ts';
+import { framed } from './framing.ts';
+import { MESSAGES } from './generated/descriptor.ts';
 import type { EndpointState__Output } from './generated/skein/v1/EndpointState.ts';
 import type { NetworkView__Output } from './generated/skein/v1/NetworkView.ts';
 import type { ViewEndpoint__Output } from './generated/skein/v1/ViewEndpoint.ts';
 import type { ViewNode__Output } from './generated/skein/v1/ViewNode.ts';
 import type { ViewService__Output } from './generated/skein/v1/ViewService.ts';
+import { keptBytes } from './kept_bytes.ts';
 import { messages } from './messages.ts';
 import { decodeSubnet, encodeSubnet } from './network.ts';
 import { decodeViewEncryption, encodeViewEncryption } from './network_keys.ts';
 import type { Encoded } from './schema.ts';
-
-// Numbers of objects.proto. A new field of endpoints does not compile until it is listed here.
-const VIEW = { networkId: 1, version: 2, services: 10 };
-const SERVICE = { endpoints: 7 };
-const ENDPOINT: Record<Exclude<keyof ViewEndpoint, 'ports'>, number> = {
-  taskId: 1,
-  taskName: 2,
-  slot: 3,
-  nodeId: 4,
-  addresses: 5,
-  state: 6,
-  aliases: 7,
-};
-const STATE_NUMBERS: Record<EndpointState, number> = { starting: 1, serving: 2, draining: 3 };
-/** Hashing this much takes under a millisecond. */
-const HASHED_AT_ONCE_BYTES = 256 * 1024;
 
 const endpointState = enumCodec<EndpointState__Output, EndpointState>()({
   ENDPOINT_STATE_UNSPECIFIED: undefined,
@@ -142,70 +128,41 @@ function decodeView(wire: NetworkView__Output): NetworkView {
 
 const codec = messages.message('NetworkView');
 const serviceCodec = messages.message('ViewService');
-const endpointCodec = messages.message('ViewEndpoint');
-const known = new WeakMap<NetworkView, Buffer>();
-const digests = new WeakMap<NetworkView, string>();
 
-/** Encodes a view once, although many nodes get it. */
-export function* networkViewToBytes(view: NetworkView): Sliced<Buffer> {
-  const bytes = known.get(view) ?? (yield* writtenInSlices((writer) => writeView(writer, view)));
-  known.set(view, bytes);
-  return bytes;
+/** protobufjs holds an object for each field until its message is finished. Too many would reach V8's old heap. */
+const ENDPOINTS_AT_ONCE = 100;
+
+/** Versions of a view share the lists that have not changed. */
+const endpointsBytes = memo((endpoints: readonly ViewEndpoint[]): Uint8Array => {
+  const pieces: Buffer[] = [];
+  for (let at = 0; at < endpoints.length; at += ENDPOINTS_AT_ONCE) {
+    const some = endpoints.slice(at, at + ENDPOINTS_AT_ONCE);
+    pieces.push(serviceCodec.encodeSome({ endpoints: some.map(encodeEndpoint) }));
+  }
+  return keptBytes(Buffer.concat(pieces));
+});
+
+function serviceBytes(service: ViewService): Buffer {
+  return Buffer.concat([serviceCodec.encode(encodeService(service)), endpointsBytes(service.endpoints)]);
 }
 
-/** The same for two views of a network that differ only in their versions. */
-export function* networkViewDigest(view: NetworkView): Sliced<string> {
-  const digest = digests.get(view) ?? (yield* hashContent(view));
-  digests.set(view, digest);
-  return digest;
-}
+/**
+ * Encodes a view once, although many nodes get it. The services come last, as in release 1.0.0, because nodes and managers
+ * of different releases compare digests of these bytes.
+ */
+export const networkViewToBytes = memo(
+  (view: NetworkView): Buffer =>
+    Buffer.concat([
+      codec.encode(encodeView(view)),
+      framed(MESSAGES.NetworkView.fields.services, view.services.map(serviceBytes)),
+    ]),
+);
 
-/** Hashes the bytes after the id and the version. A second encoding without them would take too long for a large view. */
-function* hashContent(view: NetworkView): Sliced<string> {
-  const head = written((writer) => {
-    writer.text(VIEW.networkId, view.networkId);
-    writer.unsigned(VIEW.version, view.version);
-  });
-  const bytes = yield* networkViewToBytes(view);
-  const hash = createHash('sha256');
-  for (let at = head.length; at < bytes.length; at += HASHED_AT_ONCE_BYTES) {
-    hash.update(bytes.subarray(at, at + HASHED_AT_ONCE_BYTES));
-    yield;
-  }
-  return hash.digest('hex');
-}
-
-/** Endpoints are written by hand, because a view may have thousands. */
-function* writeView(writer: FieldWriter, view: NetworkView): Sliced<void> {
-  writer.fields(codec.encode(encodeView(view)));
-  for (const service of view.services) {
-    const start = writer.open(VIEW.services);
-    writer.fields(serviceCodec.encode(encodeService(service)));
-    yield* visited(service.endpoints, (endpoint) => writeEndpoint(writer, endpoint));
-    writer.close(start);
-    yield;
-  }
-}
-
-function writeEndpoint(writer: FieldWriter, endpoint: ViewEndpoint): void {
-  if (endpoint.ports !== undefined) {
-    writer.message(SERVICE.endpoints, endpointCodec.encode(encodeEndpoint(endpoint)));
-    return;
-  }
-  const start = writer.open(SERVICE.endpoints);
-  writer.text(ENDPOINT.taskId, endpoint.taskId);
-  writer.text(ENDPOINT.taskName, endpoint.taskName);
-  writer.integer(ENDPOINT.slot, endpoint.slot);
-  writer.text(ENDPOINT.nodeId, endpoint.nodeId);
-  for (const address of endpoint.addresses) {
-    writer.text(ENDPOINT.addresses, address);
-  }
-  writer.integer(ENDPOINT.state, STATE_NUMBERS[endpoint.state]);
-  for (const alias of endpoint.aliases) {
-    writer.text(ENDPOINT.aliases, alias);
-  }
-  writer.close(start);
-}
+/** Hashes the bytes after the id and the version. So it is the same for two versions with the same content. */
+export const networkViewDigest = memo((view: NetworkView): string => {
+  const head = codec.encodeSome({ networkId: view.networkId, version: view.version });
+  return createHash('sha256').update(networkViewToBytes(view).subarray(head.length)).digest('hex');
+});
 
 /** Throws `malformed-message`. */
 export function networkViewFromBytes(bytes: Uint8Array): NetworkView {

@@ -4,6 +4,8 @@ import type { SourceFile } from './sources.ts';
 
 /** Files that every folder may use. */
 const GROUND = [
+  'shared/memo.ts',
+  'shared/once.ts',
   ...['clock', 'errors', 'ids', 'lifecycle', 'log', 'random'].map((name) => `shared/${name}.ts`),
   'shared/async',
 ];
@@ -13,8 +15,8 @@ const NETWORK_WORDS = ['worker/network/api.ts', 'worker/network/errors.ts', 'wor
 
 /** The folders and files from which each folder may import, besides itself. The longest matching path counts. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
-  'shared/model': ['shared/errors.ts'],
-  'shared/wire/generated': ['shared/wire/layout.ts'],
+  'shared/model': ['shared/errors.ts', 'shared/memo.ts'],
+  'shared/wire/generated': [],
   'shared/protocol': ['shared/model', ...GROUND],
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],

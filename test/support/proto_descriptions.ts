@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
-import { MESSAGES } from '../../shared/wire/generated/layouts.ts';
-import type { FieldRow } from '../../shared/wire/layout.ts';
+import type { IType } from 'protobufjs';
+import { MESSAGES } from '../../shared/wire/generated/descriptor.ts';
 
 export interface Field {
   readonly name: string;
@@ -47,13 +47,15 @@ export function loadProtos(): Protos {
   });
   return {
     definitions,
-    unions: new Map(Object.entries(MESSAGES).map(([name, rows]) => [name, unionsOf(rows)])),
+    unions: new Map(Object.entries(MESSAGES).map(([name, type]) => [name, unionsOf(type)])),
   };
 }
 
 /** proto-loader's descriptions give every field a union's number, also those in none. */
-function unionsOf(rows: readonly FieldRow[]): ReadonlyMap<string, string> {
-  return new Map(rows.flatMap(([, name, , , union]) => (union === undefined ? [] : [[name, union]])));
+function unionsOf({ oneofs = {} }: IType): ReadonlyMap<string, string> {
+  // The parser gives each `optional` field a union of its own, whose name begins with `_`.
+  const unions = Object.entries(oneofs).filter(([union]) => !union.startsWith('_'));
+  return new Map(unions.flatMap(([union, { oneof }]) => oneof.map((name) => [name, union])));
 }
 
 /** @param within the message whose field is of this type: maps are types of their message's own */

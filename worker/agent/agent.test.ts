@@ -1,6 +1,5 @@
 // Sessions with the managers as transcripts on a virtual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { atOnce } from '../../shared/async/slices.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { reviseView } from '../../shared/model/view_revision.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
@@ -239,8 +238,8 @@ describe('the agent', () => {
     managers.leader = 'b:2377';
     await clock.advance(1_000);
     const named = managers.received.flatMap((one) => (one.kind === 'register' ? [one.heldViews] : []));
-    expect(named).toEqual([[], [{ networkId: 'net', digest: atOnce(networkViewDigest(view)) }]]);
-    const revision = atOnce(reviseView({ ...view, version: 7 }, { ...view, version: 9 }));
+    expect(named).toEqual([[], [{ networkId: 'net', digest: networkViewDigest(view) }]]);
+    const revision = reviseView({ ...view, version: 7 }, { ...view, version: 9 });
     managers.tell({ ...full, changes: [{ action: 'revise', revision }] });
     await settle();
     expect(scene.applied.filter((line) => line.includes('view'))).toEqual(['view net@1', 'view net@9']);

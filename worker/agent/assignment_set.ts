@@ -1,5 +1,4 @@
 // The agent's set of assignments. The dispatcher sends it in full, or as numbered increments.
-import { atOnce } from '../../shared/async/slices.ts';
 import { type DispatcherMessage, type HeldView, MAX_HELD_VIEWS } from '../../shared/protocol/dispatcher.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
@@ -30,7 +29,7 @@ export const EMPTY_SET: AssignmentSet = {
 export function heldViewsOf({ views }: Pick<AssignmentSet, 'views'>): readonly HeldView[] {
   return [...views.values()]
     .slice(0, MAX_HELD_VIEWS)
-    .map((view) => ({ networkId: view.networkId, digest: atOnce(networkViewDigest(view)) }));
+    .map((view) => ({ networkId: view.networkId, digest: networkViewDigest(view) }));
 }
 
 /** What a message changed. */
