@@ -32,7 +32,7 @@ describe('log options', () => {
     ['', { 'max-size': '0' }, 'max-size=0: write a size such as 10m'],
     ['', { 'max-file': '0' }, 'max-file=0: write a number from 1 to 100'],
     ['', { compress: 'yes' }, 'write true or false'],
-    ['', { 'env-regex': '(' }, 'it is no regular expression'],
+    ['', { 'env-regex': '(' }, 'error parsing regexp: missing closing )'],
     ['', { tag: '{{.Nam}}' }, 'there is no .Nam. Known are .ID'],
     ['', { mode: 'fast' }, 'write one of blocking, non-blocking'],
     ['', { 'max-buffer-size': '1m' }, 'needs mode=non-blocking'],

@@ -1,5 +1,6 @@
 // The log drivers, their options and the allowed values (`--log-driver`, `--log-opt`). The managers check a service's spec
 // with it, and the daemon a container's. Pure.
+import { patternMistake } from './formats/user_pattern.ts';
 import type { LogDriver } from './model/cluster.ts';
 import {
   fluentdAddress,
@@ -75,8 +76,8 @@ const FILE_OPTIONS: Checks = {
 const DETAIL_OPTIONS: Checks = {
   labels: () => undefined,
   env: () => undefined,
-  'labels-regex': checkPattern,
-  'env-regex': checkPattern,
+  'labels-regex': patternMistake,
+  'env-regex': patternMistake,
   tag: logTagMistake,
 };
 const SERVER_OPTIONS: Checks = {
@@ -145,6 +146,12 @@ export function isServerDriver(name: string): name is (typeof SERVER_DRIVERS)[nu
 /** The first mistake in a driver's name or options, in words for the user; undefined when all is well. */
 export function logDriverMistake(driver: LogDriver): string | undefined {
   return logOptionMistake(driver) ?? logOptionsConflict(driver);
+}
+
+/** For a stored spec. 1.0.0 accepted patterns that only JavaScript knows, and their containers must still start and log. */
+export function storedLogDriverMistake({ name, options }: LogDriver): string | undefined {
+  const { 'labels-regex': _labels, 'env-regex': _env, ...others } = options;
+  return logDriverMistake({ name, options: others });
 }
 
 /** Checks the name, and each option by itself. */
@@ -222,19 +229,4 @@ export function parseLogFiles(text: string): number | undefined {
 
 export function parseLogFlag(text: string): boolean | undefined {
   return Object.hasOwn(BOOLEANS, text) ? BOOLEANS[text] : undefined;
-}
-
-/** Go's patterns begin with their flags: `(?i)`. @throws SyntaxError */
-export function logPattern(text: string): RegExp {
-  const [flags = '', letters = ''] = /^\(\?([ims]+)\)/.exec(text) ?? [];
-  return new RegExp(text.slice(flags.length), letters);
-}
-
-function checkPattern(value: string): string | undefined {
-  try {
-    logPattern(value);
-    return undefined;
-  } catch {
-    return 'it is no regular expression';
-  }
 }

@@ -1,4 +1,5 @@
 // The calls on networks. They refuse specs that can never work. The allocator chooses subnets and VXLAN identifiers.
+import { patternTest } from '../../shared/formats/user_pattern.ts';
 import { newId } from '../../shared/ids.ts';
 import {
   type Cidr,
@@ -22,10 +23,13 @@ import { compileFilters, type FilterRules, labelRule } from './filters.ts';
 import { resolve } from './reference.ts';
 import { validateNetworkSpec } from './validate_network.ts';
 
-/** Docker matches network ids and names by part. */
-const rules = (view: ReadView): FilterRules<Network> => ({
+/** Docker matches network ids by part, and names by a regular expression. */
+const rules = (
+  view: ReadView,
+  nameTests: ReadonlyMap<string, (name: string) => boolean>,
+): FilterRules<Network> => ({
   id: { test: (network, value) => network.id.includes(value) },
-  name: { test: (network, value) => network.spec.name.includes(value) },
+  name: { test: (network, value) => nameTests.get(value)?.(network.spec.name) === true },
   label: labelRule((network) => network.spec.labels),
   driver: { test: (network, value) => network.spec.driver === value },
   scope: { test: (_network, value) => value === 'swarm', values: ['swarm', 'global', 'local'] },
@@ -51,8 +55,9 @@ export class NetworkCalls {
   }
 
   list(request: ListRequest, context: CallContext): Promise<readonly Network[]> {
+    const nameTests = new Map(request.filters['name']?.map((value) => [value, patternTest(value)]));
     return this.calls.read(context, (view) =>
-      [...view.all('network')].filter(compileFilters(request.filters, rules(view))),
+      [...view.all('network')].filter(compileFilters(request.filters, rules(view, nameTests))),
     );
   }
 

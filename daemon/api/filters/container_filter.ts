@@ -1,6 +1,7 @@
 // The filters of `docker ps` and `docker container prune`. A filter or value that is not known is refused by name, as Docker
 // does.
 import { SkeinError } from '../../../shared/errors.ts';
+import { patternTest } from '../../../shared/formats/user_pattern.ts';
 import type { Filters } from '../../../shared/protocol/control.ts';
 import type { ImageConfig } from '../../../worker/image/api.ts';
 import { type ContainerView, isUp, networkNames } from '../../../worker/plain_container/api.ts';
@@ -74,10 +75,10 @@ const TESTS: Readonly<Record<string, TestMaker>> = {
   // Of Windows: no container of Linux has one.
   isolation: (value) => () => value === '',
   label: (value, context) => (view) => hasLabel(labelsOf(view, context), value),
-  name:
-    (value) =>
-    ({ record }) =>
-      matches(`/${record.name}`, value) || matches(record.name, value),
+  name: (value) => {
+    const matches = patternTest(value);
+    return ({ record }) => matches(`/${record.name}`) || matches(record.name);
+  },
   network:
     (value) =>
     ({ record }) =>
@@ -146,13 +147,4 @@ function requireOne(name: string, value: string, isValid: boolean): string {
     throw new SkeinError('invalid', 'bad-filter', `invalid filter '${name}=${value}'`);
   }
   return value;
-}
-
-/** A pattern as Docker's; one that is no valid expression is taken as text. */
-function matches(text: string, pattern: string): boolean {
-  try {
-    return new RegExp(pattern).test(text);
-  } catch {
-    return text.includes(pattern);
-  }
 }

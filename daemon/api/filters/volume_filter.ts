@@ -1,4 +1,5 @@
 // Which volumes the filters of `docker volume ls` and `docker volume prune` choose.
+import { patternTest } from '../../../shared/formats/user_pattern.ts';
 import type { Filters } from '../../../shared/protocol/control.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from '../../../worker/volume/api.ts';
 import { hasLabel, isTrue, requireKnown } from './filter_values.ts';
@@ -9,12 +10,13 @@ type Test = (volume: LocalVolume) => boolean;
 export function listTest(filters: Filters, isUsed: Test): Test {
   requireKnown(Object.keys(filters), ['dangling', 'driver', 'label', 'name']);
   const { dangling = [], driver = [], label = [], name = [] } = filters;
+  const nameTests = name.map(patternTest);
   const wanted = dangling.map((value) => isTrue('dangling', value));
   return (volume) =>
     wanted.every((isDangling) => isUsed(volume) !== isDangling) &&
     (driver.length === 0 || driver.includes(volume.driver)) &&
     label.every((value) => hasLabel(volume.labels, value)) &&
-    (name.length === 0 || name.some((part) => volume.name.includes(part)));
+    (name.length === 0 || nameTests.some((matches) => matches(volume.name)));
 }
 
 /** @param takesAll also volumes that have a name, as Docker did for clients before API 1.42 */

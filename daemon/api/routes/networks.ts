@@ -2,12 +2,11 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId } from '../../../shared/ids.ts';
-import type { Id, Labels } from '../../../shared/model/meta.ts';
+import type { Id } from '../../../shared/model/meta.ts';
 import type { NetworkSpec } from '../../../shared/model/network.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
-import type { Filters } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { networkNames } from '../../../worker/plain_container/api.ts';
 import type { ConfigUse, UserNetwork } from '../../../worker/user_network/api.ts';
@@ -20,7 +19,7 @@ import {
 } from '../../../worker/user_network/errors.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { hasLabel, isTrue } from '../filters/filter_values.ts';
+import { networkListTest, type NetworkWords } from '../filters/network_filter.ts';
 import { type ContainerSource, findPlainContainer } from '../find_container.ts';
 import { readEndpoint } from '../json/container_network.ts';
 import {
@@ -58,18 +57,19 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
 
   app.get('/networks', async (request, reply) => {
     const filters = new Query(request).filters();
+    const matches = networkListTest(filters);
     const { controlAvailable, nodeId } = backend.node.status();
     const networks = controlAvailable
       ? (await backend.node.control().listNetworks({ filters }, callContext(reply))).map(writeNetwork)
       : backend
           .localNetworks()
-          .filter((view) => matches(overlayWords(view), filters))
+          .filter((view) => matches(overlayWords(view)))
           .map((view) => writeNetworkView(view, nodeId));
     // A manager has listed the networks of the instances already.
     const defined = (controlAvailable ? userNetworks.list() : userNetworks.all()).filter((network) =>
-      matches({ ...userWords(network), isUnused: userNetworks.membersOf(network.id).length === 0 }, filters),
+      matches({ ...userWords(network), isUnused: userNetworks.membersOf(network.id).length === 0 }),
     );
-    const local = PREDEFINED_NETWORKS.filter((name) => matches(predefinedWords(name), filters));
+    const local = PREDEFINED_NETWORKS.filter((name) => matches(predefinedWords(name)));
     return [
       ...networks,
       ...defined.map((network) => writeUserNetwork(network)),
@@ -283,17 +283,6 @@ async function holders(
   return { services: services.map(({ service }) => service), tasks };
 }
 
-/** What a filter of networks compares. */
-interface NetworkWords {
-  readonly name: string;
-  readonly id: string;
-  readonly driver: string;
-  readonly scope: string;
-  readonly type: string;
-  readonly labels?: Labels;
-  readonly isUnused?: boolean;
-}
-
 function userWords({ id, spec }: UserNetwork): NetworkWords {
   const { name, driver, labels } = spec;
   return { name, id, driver, scope: isId(id) ? 'swarm' : 'local', type: 'custom', labels };
@@ -305,19 +294,4 @@ function predefinedWords(name: string): NetworkWords {
 
 function overlayWords({ name, networkId }: NetworkView): NetworkWords {
   return { name, id: networkId, driver: 'overlay', scope: 'swarm', type: 'custom' };
-}
-
-/** Neither the predefined networks nor a worker's views have labels. */
-function matches(words: NetworkWords, filters: Filters): boolean {
-  const among = (key: string, test: (value: string) => boolean) =>
-    filters[key] === undefined || filters[key].some(test);
-  return (
-    among('name', (value) => words.name.includes(value)) &&
-    among('id', (value) => words.id.startsWith(value)) &&
-    among('driver', (value) => words.driver === value) &&
-    among('scope', (value) => words.scope === value) &&
-    among('dangling', (value) => isTrue('dangling', value) === (words.isUnused === true)) &&
-    among('type', (value) => words.type === value) &&
-    (filters['label'] ?? []).every((value) => hasLabel(words.labels ?? {}, value))
-  );
 }

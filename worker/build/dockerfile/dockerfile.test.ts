@@ -112,6 +112,7 @@ describe('words', () => {
     ['${EMPTY-x}${EMPTY:-y}', 'y'],
     ['${NAME:+z}${EMPTY:+z}', 'z'],
     ['${FILE%.*} ${FILE%%.*} ${FILE#*.} ${FILE##*.}', 'web.tar web tar.gz gz'],
+    ['${FILE%x} ${FILE%} [${FILE%%*}] ${FILE%*?*?*?*?*?*?*?*?*?}', 'web.tar.gz web.tar.gz [] w'],
     ['${FILE/./-} ${FILE//./-}', 'web-tar.gz web-tar-gz'],
     ['a$', 'a$'],
   ])('%s is %s', (text, expected) => {

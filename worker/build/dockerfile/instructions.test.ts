@@ -80,7 +80,7 @@ it.each([
   ['EXPOSE http', "invalid port 'http'"],
   ['HEALTHCHECK --retries=many CMD a', 'invalid --retries'],
   [`ENV A=a\n${'ENV A=$A$A$A$A\n'.repeat(20)}`, 'hold more than'],
-  [`ENV A=${'a'.repeat(200)}\nUSER \${A%*a*a*a*a*b}`, 'too many *'],
+  [`ENV A=${'a'.repeat(9000)}\nUSER \${A%*$A}`, 'pattern is too long'],
 ])('refuses %j', (lines, problem) => {
   expect(() => read(lines)).toThrow(problem);
 });

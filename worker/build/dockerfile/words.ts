@@ -1,4 +1,5 @@
 // Words of a Dockerfile: quotes, escapes and variables as Docker reads them, which is a part of what a shell does. Pure.
+import { RE2JS } from 're2js';
 import { SkeinError } from '../../../shared/errors.ts';
 
 export type Variables = ReadonlyMap<string, string>;
@@ -7,8 +8,8 @@ export type Variables = ReadonlyMap<string, string>;
 const DEPTH_MAX = 20;
 /** What the variables in one text may hold together. The kernel passes no longer argument to a program. */
 const EXPANDED_MAX_LENGTH = 128 * 1024;
-/** Each `*` in `${a%pattern}` multiplies the comparisons by the length of the value. */
-const COMPARISONS_MAX = 1e8;
+/** `${a%pattern}` may compare each character of the value with each of the pattern. */
+const COMPARISONS_MAX = 1e7;
 
 export interface WordOptions {
   readonly escapeSign: string;
@@ -242,24 +243,20 @@ function closing(text: string): number {
 
 /** `#` and `%` cut the beginning and the end, doubled the longest; `/` replaces. Patterns have `*` and `?`. */
 function cut(value: string, operator: string, word: string): string {
-  if (value.length ** word.split('*').length > COMPARISONS_MAX) {
-    throw badSubstitution(word, 'the pattern has too many * for so long a value');
+  if (value.length * word.length > COMPARISONS_MAX) {
+    throw badSubstitution(word, 'the pattern is too long for so long a value');
   }
+  const search = (expression: string) => RE2JS.compile(expression, RE2JS.DOTALL).matcher(value);
   if (operator.startsWith('/')) {
     const [pattern = '', by = ''] = word.split(/(?<!\\)\/(.*)/s);
-    return value.replace(new RegExp(patternText(pattern, true), operator === '//' ? 'gs' : 's'), () => by);
+    const found = search(patternText(pattern, true));
+    return operator === '//' ? found.replaceAll(() => by) : found.replaceFirst(() => by);
   }
   const isLongest = operator.length === 2;
   const pattern = patternText(word, isLongest);
-  if (operator.startsWith('#')) {
-    return value.replace(new RegExp(`^${pattern}`, 's'), '');
-  }
-  for (let at = isLongest ? 0 : value.length; at >= 0 && at <= value.length; at += isLongest ? 1 : -1) {
-    if (new RegExp(`^${pattern}$`, 's').test(value.slice(at))) {
-      return value.slice(0, at);
-    }
-  }
-  return value;
+  return operator.startsWith('#')
+    ? search(`^${pattern}`).replaceFirst('')
+    : search(`^(${isLongest ? '.*?' : '.*'})${pattern}$`).replaceFirst('$1');
 }
 
 function patternText(pattern: string, isGreedy: boolean): string {
@@ -271,7 +268,7 @@ function patternText(pattern: string, isGreedy: boolean): string {
         case '?':
           return '.';
         default:
-          return character.replace(/[.+^${}()|[\]\\/]/, '\\$&');
+          return RE2JS.quote(character);
       }
     })
     .join('');

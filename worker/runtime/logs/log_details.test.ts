@@ -20,6 +20,8 @@ const subject = {
 it.each([
   [{}, ''],
   [{ labels: 'other,missing', env: 'REGION', tag: '{{.Name}}' }, 'REGION=eu%3D1,other=x,tag=web.1.x'],
+  // 1.0.0 stored such a look-ahead. The other options still count.
+  [{ 'labels-regex': '^(?!org)', 'env-regex': 'ION$' }, 'REGION=eu%3D1'],
   [{ 'labels-regex': '(?i)^COM[.]', 'env-regex': 'ION$' }, 'REGION=eu%3D1,com.shop.tier=front+end'],
   [{ labels: 'other', unknown: 'stored by an earlier release' }, ''],
 ])('%j choose the details %s', (options, details) => {

@@ -1,11 +1,7 @@
 // The details that `logs --details` shows with each line, as the options of the log driver choose them (`labels`, `env`,
 // `tag` …). Pure.
-import {
-  DEFAULT_LOG_DRIVER,
-  logDriverMistake,
-  logPattern,
-  isServerDriver,
-} from '../../../shared/log_driver.ts';
+import { patternTest } from '../../../shared/formats/user_pattern.ts';
+import { DEFAULT_LOG_DRIVER, isServerDriver, storedLogDriverMistake } from '../../../shared/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { fillLogTag, type LogTagData } from '../../../shared/log_tag.ts';
 import { TemplateError } from '../../../shared/template/template_error.ts';
@@ -25,7 +21,7 @@ export function logDetails(driver: LogDriver | undefined, subject: LogSubject): 
   // Earlier releases stored specs without checking these options.
   if (
     ((name || DEFAULT_LOG_DRIVER) !== DEFAULT_LOG_DRIVER && !isServerDriver(name)) ||
-    logDriverMistake({ name, options }) !== undefined
+    storedLogDriverMistake({ name, options }) !== undefined
   ) {
     return '';
   }
@@ -61,8 +57,8 @@ function chosen(
   pattern = '',
 ): Readonly<Record<string, string>> {
   const wanted = new Set(names.split(','));
-  const matches = pattern === '' ? undefined : logPattern(pattern);
-  return Object.fromEntries(Object.entries(values).filter(([key]) => wanted.has(key) || matches?.test(key)));
+  const matches = pattern === '' ? undefined : patternTest(pattern);
+  return Object.fromEntries(Object.entries(values).filter(([key]) => wanted.has(key) || matches?.(key)));
 }
 
 /** @throws SkeinError `bad-container-spec` */

@@ -2,7 +2,7 @@
 // in specs of earlier releases: new specs with them are refused. Pure.
 import {
   isServerDriver,
-  logDriverMistake,
+  storedLogDriverMistake,
   parseLogFiles,
   parseLogFlag,
   parseLogSize,
@@ -40,7 +40,7 @@ export function logLimits(driver: LogDriver | undefined): LogLimits {
 
 /** The log is also the buffer for lines that the server has not taken. So it holds at least the buffer that the user asks for. */
 function cacheLimits(driver: LogDriver): LogLimits {
-  const mistake = logDriverMistake(driver);
+  const mistake = storedLogDriverMistake(driver);
   if (mistake !== undefined) {
     throw badSpec(mistake);
   }
@@ -57,7 +57,7 @@ function fileLimits({ name, options }: LogDriver): LogLimits {
     ...(size !== undefined && { 'max-size': size }),
     ...(files !== undefined && { 'max-file': files }),
   };
-  const mistake = logDriverMistake({ name, options: heeded });
+  const mistake = storedLogDriverMistake({ name, options: heeded });
   if (mistake !== undefined) {
     throw badSpec(mistake);
   }

@@ -2,7 +2,7 @@
 // state file. Pure.
 import { SkeinError } from '../../../shared/errors.ts';
 import { Fields } from '../../../shared/json_fields.ts';
-import { isServerDriver, logDriverMistake } from '../../../shared/log_driver.ts';
+import { isServerDriver, storedLogDriverMistake } from '../../../shared/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { type LogSubject, logAttributes, logTag } from './log_details.ts';
 
@@ -33,7 +33,7 @@ export function logOrigin(
   subject: LogSubject,
   createdAt: number,
 ): LogOrigin | undefined {
-  if (driver === undefined || !isServerDriver(driver.name) || logDriverMistake(driver) !== undefined) {
+  if (driver === undefined || !isServerDriver(driver.name) || storedLogDriverMistake(driver) !== undefined) {
     return undefined;
   }
   const { tag: data } = subject;
