@@ -1,15 +1,9 @@
 // The log drivers, their options and the allowed values (`--log-driver`, `--log-opt`). The managers check a service's spec
 // with it, and the daemon a container's. Pure.
+import { durationMs } from './formats/duration.ts';
 import { patternMistake } from './formats/user_pattern.ts';
 import type { LogDriver } from './model/cluster.ts';
-import {
-  fluentdAddress,
-  gelfAddress,
-  parseLogCount,
-  parseLogDuration,
-  syslogAddress,
-  syslogFacility,
-} from './log_server.ts';
+import { fluentdAddress, gelfAddress, parseLogCount, syslogAddress, syslogFacility } from './log_server.ts';
 import { isBasicLogTag, logTagMistake } from './log_tag.ts';
 
 /** Unlimited. Earlier releases wrote this value as the default. */
@@ -62,7 +56,7 @@ const size = readBy(parseLogSize, 'a size such as 10m');
 const fileCount = readBy(parseLogFiles, `a number from 1 to ${MAX_FILES}`);
 const flag = readBy(parseLogFlag, 'true or false');
 const count = readBy(parseLogCount, 'a whole number');
-const duration = readBy(parseLogDuration, 'a duration such as 1s');
+const duration = readBy(durationMs, 'a duration such as 1s');
 const path: Check = (value) =>
   /^(\/|$)/.test(value) ? undefined : 'write the absolute path of a file on the node';
 

@@ -29,8 +29,6 @@ const FACILITIES: readonly (string | undefined)[] = [
   undefined,
   ...Array.from({ length: 8 }, (_, at) => `local${at}`),
 ];
-const UNITS_MS: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 36e5 };
-const DURATION_PART = /(\d{1,9}(?:\.\d{1,9})?)(ns|us|ms|s|m|h)/g;
 
 export function syslogAddress(text = ''): LogAddress | undefined {
   return parseAddress(text || SYSLOG_SOCKET, ['udp', 'tcp', 'tcp+tls', 'unix', 'unixgram'], SYSLOG_PORT);
@@ -80,14 +78,4 @@ export function syslogFacility(text = ''): number | undefined {
 
 export function parseLogCount(text = ''): number | undefined {
   return /^\d{1,10}$/.test(text) ? Number(text) : undefined;
-}
-
-/** Go's form, such as `1m30s`. Returns ms. */
-export function parseLogDuration(text = ''): number | undefined {
-  let totalMs = 0;
-  const rest = text.replace(DURATION_PART, (_part, digits: string, unit: string) => {
-    totalMs += Number(digits) * (UNITS_MS[unit] ?? 0);
-    return '';
-  });
-  return text === '0' || (text !== '' && rest === '') ? totalMs : undefined;
 }

@@ -1,4 +1,5 @@
 // Reads the flags that say which images a node removes by itself, and whose names of images a manager believes.
+import { durationMs, UNITS_WITH_DAYS } from '../../shared/formats/duration.ts';
 import type { DiskPolicy } from '../../worker/image/cluster/disk_keeper.ts';
 
 export interface ImageFlags {
@@ -18,8 +19,6 @@ export const IMAGE_USAGE = `      --image-gc WHICH         Unused images that sk
       --image-gc-free PERCENT  Remove them, the oldest first, while less of the disk is free (default 10%)
       --image-names-from WHO   Whose images services may run by name: nodes (default) or managers`;
 
-const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
 type Values = { readonly [Flag in keyof typeof IMAGE_FLAGS]?: string | undefined };
 
 export function readImageFlags(values: Values, invalid: (message: string) => Error): ImageFlags {
@@ -33,10 +32,7 @@ export function readImageFlags(values: Values, invalid: (message: string) => Err
   const which = read('image-gc', 'replaceable', /^(?:off|replaceable|all)$/, 'off, replaceable, all');
   const age = read('image-gc-age', '30d', /^(?:0|(?:\d{1,6}[smhd]){1,4})$/, 'a time such as 90m, 48h or 7d');
   const free = read('image-gc-free', '10%', /^\d{1,2}%?$/, 'a share of the disk from 0% to 99%');
-  const ageMs = [...age.matchAll(/(\d+)(\D)/g)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0),
-    0,
-  );
+  const ageMs = durationMs(age, UNITS_WITH_DAYS);
   return {
     diskPolicy: {
       removes: which === 'off' || which === 'all' ? which : 'replaceable',

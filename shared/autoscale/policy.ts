@@ -1,6 +1,7 @@
 // Reads how a service scales itself from its labels. Labels hold it, because stack files can set them and Docker's
 // clients keep them when they update a service. Pure.
 import { SkeinError } from '../errors.ts';
+import { durationMs } from '../formats/duration.ts';
 import type { Labels } from '../model/meta.ts';
 import { MAX_REPLICAS, type ServiceSpec } from '../model/service.ts';
 import { badSetting, isMetricRule, ONE_PROCESSOR, parseRules, type ScaleRule } from './rule.ts';
@@ -130,9 +131,7 @@ function parseCount(text: string): number | undefined {
 }
 
 function parseCooldown(text: string): number {
-  const [, hours = 0, minutes = 0, seconds = 0] =
-    /^(?:([\d.]+)h)?(?:([\d.]+)m)?(?:([\d.]+)s)?$/.exec(text) ?? [];
-  const ms = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+  const ms = durationMs(text) ?? 0;
   if (!(ms >= COOLDOWN_MIN_MS && ms <= COOLDOWN_MAX_MS)) {
     throw badSetting('scale-cooldown', 'takes a time from 20s to 24h, for example 5m');
   }

@@ -1,11 +1,11 @@
 // The readiness check of a service's containers. It gates traffic and never restarts a task. It stands in container labels,
 // because the docker command drops fields that it does not know. Pure.
 import type { Healthcheck } from '../model/container.ts';
-import { durationMs } from '../model/duration_text.ts';
+import { wholeDurationMs } from '../formats/duration.ts';
 import type { Labels } from '../model/meta.ts';
 
 const COMMAND = 'skein.ready';
-const DURATION = { read: durationMs, form: 'a duration from 1ms to 24h', most: 86_400_000 };
+const DURATION = { read: wholeDurationMs, form: 'a duration from 1ms to 24h', most: 86_400_000 };
 const OPTIONS = {
   // Shorter than a health check's times, because requests fail until the check does.
   interval: { ...DURATION, usual: 5_000 },

@@ -1,6 +1,6 @@
 // What skein adds to Docker's updates: canaries and a deadline, which stand in labels, and the versions that a service remembers.
 import { SkeinError } from '../errors.ts';
-import { durationMs } from './duration_text.ts';
+import { wholeDurationMs } from '../formats/duration.ts';
 import { same } from './same.ts';
 import type { Service, ServiceSpec, ServiceVersion, VersionContent } from './service.ts';
 import { withExactData } from './secret.ts';
@@ -18,7 +18,7 @@ export function canariesOf({ labels }: ServiceSpec): number | undefined {
 
 /** How long a new task may take until it runs, ms. 0 means no limit; undefined when the label is malformed. */
 export function updateDeadlineMs({ labels }: ServiceSpec): number | undefined {
-  const ms = durationMs(labels[DEADLINE_LABEL] ?? '0s');
+  const ms = wholeDurationMs(labels[DEADLINE_LABEL] ?? '0s');
   return ms !== undefined && ms <= MAX_DEADLINE_MS ? ms : undefined;
 }
 

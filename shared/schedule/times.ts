@@ -2,7 +2,7 @@
 // reads a clock.
 import { Cron } from 'croner';
 import { errorMessage } from '../errors.ts';
-import { durationMs } from '../model/duration_text.ts';
+import { wholeDurationMs } from '../formats/duration.ts';
 
 export interface Times {
   readonly expression: string;
@@ -67,7 +67,7 @@ function withoutPrefix({ expression, timeZone }: Times): Times {
 }
 
 function periodMs(text: string): number {
-  const ms = durationMs(text) ?? 0;
+  const ms = wholeDurationMs(text) ?? 0;
   if (ms < MIN_PERIOD_MS || ms > MAX_PERIOD_MS) {
     throw new Error('@every takes a duration between a second and a year, such as 90s or 1h30m');
   }

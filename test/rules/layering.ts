@@ -17,6 +17,9 @@ const NETWORK_WORDS = ['worker/network/api.ts', 'worker/network/errors.ts', 'wor
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/model': ['shared/errors.ts', 'shared/memo.ts'],
   'shared/wire/generated': [],
+  'shared/formats': [],
+  'shared/model': ['shared/errors.ts', 'shared/formats/duration.ts'],
+  'shared/wire/generated': ['shared/wire/layout.ts'],
   'shared/protocol': ['shared/model', ...GROUND],
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
@@ -111,6 +114,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   worker: ['shared', 'worker'],
   daemon: ['shared', 'worker'],
   cli: [
+    'shared/formats',
     'shared/template',
     'shared/faults.ts',
     'shared/typed_text.ts',

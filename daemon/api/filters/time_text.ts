@@ -1,8 +1,7 @@
 // Times in filters, such as `until`: a duration before now (`10m`, `1h30m`), a date, or Unix seconds.
 import { SkeinError } from '../../../shared/errors.ts';
+import { durationNs } from '../../../shared/formats/duration.ts';
 
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-const DURATION = /^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/;
 const DATE = /^\d{4}-\d{2}-\d{2}(?:T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?(?:Z|[+-]\d{2}:\d{2})?)?$/;
 
 /** @returns epoch ms. A date without a zone is in this host's. @throws SkeinError `bad-time` */
@@ -10,9 +9,9 @@ export function parseTimeText(text: string, now: number): number {
   if (/^\d+(?:\.\d+)?$/.test(text)) {
     return Number(text) * 1000;
   }
-  if (DURATION.test(text)) {
-    const parts = [...text.matchAll(/([\d.]+)([a-z]+)/g)];
-    return now - parts.reduce((sum, [, count, unit]) => sum + Number(count) * (UNITS_MS[unit ?? ''] ?? 0), 0);
+  const agoNs = durationNs(text);
+  if (agoNs !== undefined) {
+    return now - agoNs / 1e6;
   }
   const date = DATE.test(text) ? Date.parse(text.includes('T') ? text : `${text}T00:00`) : Number.NaN;
   if (Number.isNaN(date)) {

@@ -1,5 +1,6 @@
 // What a stage of a build has come to: its image so far, and what instructions without files change in its config. Pure.
 import { posix } from 'node:path';
+import { durationMs } from '../../../shared/formats/duration.ts';
 import type { ImageConfig, LocalImage } from '../../image/api.ts';
 import { badDockerfile, type Instruction, withHeredocs } from './parse.ts';
 import { argumentsOf } from './stages.ts';
@@ -24,7 +25,6 @@ export interface StageInput {
 const DEFAULT_SHELL = ['/bin/sh', '-c'];
 const DEFAULT_PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const PORT_MAX = 65_535;
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 export function firstState(image: LocalImage): StageState {
   const { config } = image;
@@ -192,7 +192,7 @@ function commandOf(state: StageState, text: string): readonly string[] {
 
 function readHealthcheck({ text, flags, line }: Instruction): ImageConfig['healthcheck'] & object {
   const flag = (name: string) => flags.find((one) => one.name === name)?.value;
-  const duration = (name: string) => durationMs(flag(name), name, line);
+  const duration = (name: string) => flagDurationMs(flag(name), name, line);
   const [, kind = '', rest = ''] = /^(\S+)\s*([\s\S]*)$/.exec(text) ?? [];
   if (kind.toUpperCase() !== 'NONE' && kind.toUpperCase() !== 'CMD') {
     throw badDockerfile(line, `unknown type "${kind}" in HEALTHCHECK: it is CMD or NONE`);
@@ -221,18 +221,12 @@ function readHealthcheck({ text, flags, line }: Instruction): ImageConfig['healt
   };
 }
 
-/** Go's durations: `1m30s`. */
-function durationMs(text: string | undefined, name: string, line: number): number {
-  if (text === undefined) {
-    return 0;
-  }
-  if (!/^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/.test(text)) {
+function flagDurationMs(text: string | undefined, name: string, line: number): number {
+  const ms = durationMs(text ?? '0');
+  if (ms === undefined) {
     throw badDockerfile(line, `invalid duration '${text}' of --${name}: write for example 30s or 1m30s`);
   }
-  return [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g)].reduce(
-    (sum, [, number = '0', unit = '']) => sum + Number(number) * (UNIT_MS[unit] ?? 0),
-    0,
-  );
+  return ms;
 }
 
 /** `80`, `80/udp`, `8000-8002`. */

@@ -1,8 +1,9 @@
 // The driver `fluentd`: the Forward mode of Fluentd's protocol, with Docker's fields. One MessagePack array carries many messages.
 import { ExtData, encode } from '@msgpack/msgpack';
 import { withTimeLimit } from '../../../../shared/async/time_limit.ts';
+import { durationMs } from '../../../../shared/formats/duration.ts';
 import { parseLogFlag } from '../../../../shared/log_driver.ts';
-import { fluentdAddress, parseLogCount, parseLogDuration } from '../../../../shared/log_server.ts';
+import { fluentdAddress, parseLogCount } from '../../../../shared/log_server.ts';
 import type { LogOrigin } from '../log_origin.ts';
 import type { LogSink, SinkDependencies } from './api.ts';
 import { LogConnection } from './connection.ts';
@@ -20,16 +21,16 @@ export function openSink({ clock, random }: SinkDependencies, origin: LogOrigin)
     { clock },
     {
       address: fluentdAddress(options['fluentd-address']),
-      maxAgeMs: parseLogDuration(options['fluentd-async-reconnect-interval']),
+      maxAgeMs: durationMs(options['fluentd-async-reconnect-interval']),
     },
   );
   const timeOf = parseLogFlag(options['fluentd-sub-second-precision'] ?? '') ? exactTime : seconds;
   const wantsAck = parseLogFlag(options['fluentd-request-ack'] ?? '') === true;
-  const writeMs = parseLogDuration(options['fluentd-write-timeout']) || Number.POSITIVE_INFINITY;
-  const ackMs = parseLogDuration(options['fluentd-read-timeout']) || DEFAULT_ACK_LIMIT_MS;
+  const writeMs = durationMs(options['fluentd-write-timeout']) || Number.POSITIVE_INFINITY;
+  const ackMs = durationMs(options['fluentd-read-timeout']) || DEFAULT_ACK_LIMIT_MS;
   return {
     target: connection.target,
-    retryWaitMs: parseLogDuration(options['fluentd-retry-wait']),
+    retryWaitMs: durationMs(options['fluentd-retry-wait']),
     maxRetries: parseLogCount(options['fluentd-max-retries']),
     async send(messages, signal) {
       const chunk = wantsAck ? Buffer.from(random.bytes(CHUNK_ID_BYTES)).toString('base64') : undefined;
