@@ -1,6 +1,4 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Glob } from './glob.ts';
 import { IgnoreRules } from './ignore_rules.ts';
 
 describe('.dockerignore', () => {
@@ -36,24 +34,5 @@ describe('.dockerignore', () => {
 
   it('answers at once for many stars', () => {
     expect(new IgnoreRules(`${'*a'.repeat(40)}b`).ignores('a'.repeat(250))).toBe(false);
-  });
-
-  it('names the paths that a regular expression names', () => {
-    const meanings = Object.entries({
-      a: 'a',
-      '/': '/',
-      '?': '[^/]',
-      '*b': '[^/]*b',
-      '**/': '(.*/)?',
-      '[ab]': '[ab]',
-    });
-    const paths = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 7 });
-    fc.assert(
-      fc.property(fc.array(fc.constantFrom(...meanings), { maxLength: 4 }), paths, (parts, path) => {
-        const expected = new RegExp(`^${parts.map(([, source]) => source).join('')}(/|$)`).test(path);
-        return new Glob(parts.map(([text]) => text).join('')).covers(path) === expected;
-      }),
-      { seed: 16, numRuns: 3000 },
-    );
   });
 });

@@ -2,7 +2,7 @@
 // root, `**` for any number of folders, `!` for exceptions, the last pattern that fits decides. Pure.
 import { posix } from 'node:path';
 import { typedLines } from '../../shared/typed_text.ts';
-import { BadPattern, Glob } from './glob.ts';
+import { BadPattern, Glob } from '../../shared/formats/glob.ts';
 
 interface Rule {
   readonly glob: Glob;

@@ -1,4 +1,6 @@
 // Which images the filters of `docker images` and `docker image prune` choose, and which of their names are shown.
+import { SkeinError } from '../../../shared/errors.ts';
+import { BadPattern, Glob } from '../../../shared/formats/glob.ts';
 import {
   familiarName,
   fullName,
@@ -11,7 +13,6 @@ import {
 import type { Filters } from '../../../shared/protocol/control.ts';
 import type { LocalImage } from '../../../worker/image/api.ts';
 import { hasLabel, isTrue, requireKnown } from './filter_values.ts';
-import { pathPattern } from './path_pattern.ts';
 import { parseTimeText } from './time_text.ts';
 
 type Test = (image: LocalImage) => boolean;
@@ -107,13 +108,21 @@ function imageTest(filters: Filters, known: readonly string[], context: FilterCo
 
 /** A name in any of its forms, or a pattern of its short or full form. The tag may be left out. */
 export function namePattern(pattern: string): (name: Reference) => boolean {
-  const matches = pathPattern(pattern);
+  const glob = globOf(pattern);
   const named = parseNameIfValid(pattern);
   return (name) => {
     const repository = repositoryOf(name);
     return (
       (named !== undefined && fullName(isRepository(named) ? repository : name) === fullName(named)) ||
-      [name, repository].some((form) => matches(familiarName(form)) || matches(fullName(form)))
+      [name, repository].some((form) => glob.matches(familiarName(form)) || glob.matches(fullName(form)))
     );
   };
+}
+
+function globOf(pattern: string): Glob {
+  try {
+    return Glob.withinFolders(pattern);
+  } catch (error) {
+    throw error instanceof BadPattern ? new SkeinError('invalid', 'bad-pattern', error.message) : error;
+  }
 }

@@ -6,7 +6,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { pipeToFile } from '../../../shared/pipe_to_file.ts';
 import { OUTSIDE_DOCKERFILE } from '../../file_tree/context_packer.ts';
 import { damagedArchive } from '../../file_tree/errors.ts';
-import { BadPattern } from '../../file_tree/glob.ts';
+import { BadPattern } from '../../../shared/formats/glob.ts';
 import { IgnoreRules } from '../../file_tree/ignore_rules.ts';
 import { decompressed } from '../../image/compression.ts';
 import { DiskSpace } from '../../image/disk_space.ts';

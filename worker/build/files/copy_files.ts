@@ -8,7 +8,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { findFile, readAccounts, statFile } from '../../container_files/find_file.ts';
 import { isTar } from '../../file_tree/context_packer.ts';
 import { damagedArchive } from '../../file_tree/errors.ts';
-import { hasWildcard } from '../../file_tree/glob.ts';
+import { hasWildcard } from '../../../shared/formats/glob.ts';
 import { bytesOf, readable, textOf } from '../../file_tree/names.ts';
 import { type Chunks, TreePacker } from '../../file_tree/tree_packer.ts';
 import { type Owner, TreeWriter, type WriteOptions } from '../../file_tree/tree_writer.ts';

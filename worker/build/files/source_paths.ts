@@ -1,6 +1,6 @@
 // Which paths a source of COPY names. The copy and its key in the cache both ask here, so they cannot disagree. Pure.
 import { posix } from 'node:path';
-import { Glob, hasWildcard } from '../../file_tree/glob.ts';
+import { Glob, hasWildcard } from '../../../shared/formats/glob.ts';
 import { readable, textOf } from '../../file_tree/names.ts';
 
 /** The path with one character for each byte. */
@@ -15,10 +15,10 @@ export function sourcePaths(
 ): readonly string[] {
   let paths = ['/'];
   for (const part of posix.resolve('/', pattern).split('/')) {
-    const glob = hasWildcard(part) ? new Glob(part.replace(/\*+/g, '*')) : undefined;
+    const glob = hasWildcard(part) ? Glob.withinFolders(part) : undefined;
     paths = paths.flatMap((path) => {
       const names =
-        glob === undefined ? [bytePath(part)] : namesAt(path).filter((name) => glob.covers(readable(name)));
+        glob === undefined ? [bytePath(part)] : namesAt(path).filter((name) => glob.matches(readable(name)));
       return names.toSorted().map((name) => posix.join(path, name));
     });
   }

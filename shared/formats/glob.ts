@@ -1,12 +1,13 @@
-// Patterns of paths as Dockerfiles and .dockerignore have them: `*`, `?`, `[a-z]`, `[^a]`, `\` and `**`. Pure. They are no regular
-// expressions here, because `*a*a*a*…` would keep the caller busy for minutes.
+// Patterns of paths in Dockerfiles, .dockerignore and filters of images: `*`, `?`, `[a-z]`, `[^a]`, `\` and `**`. Pure.
+// A match takes at most as many steps as the lengths of pattern and path multiplied.
 
 type Token =
   | { readonly kind: 'one'; readonly fits: (character: string) => boolean }
   /** `name`: any characters but `/`. `all`: any characters. `folders`: any number of whole folders. */
   | { readonly kind: 'name' | 'all' | 'folders' };
 
-const TOKEN = /\*\*\/?|\\.|\[(?:\\.|[^\]\\])+\]|./gsu;
+/** A `]` is plain as the first character of a class. */
+const TOKEN = /\*\*\/?|\\.|\[\^?(?:\\.|[^\\])(?:\\.|[^\]\\])*\]|./gsu;
 const RANGE = /\\?(.)(?:-\\?(.))?/gsu;
 /** No path is longer (PATH_MAX). */
 const PATTERN_MAX_LENGTH = 4096;
@@ -30,17 +31,32 @@ export class Glob {
     this.tokens = [...pattern.matchAll(TOKEN)].map(({ 0: text, index }) => tokenOf(text, index, pattern));
   }
 
+  /** As Go's `path.Match`, where `**` means no more than `*`. @throws BadPattern */
+  static withinFolders(pattern: string): Glob {
+    return new Glob(pattern.replace(/(\\.)|\*+/gs, (_, escaped = '*') => escaped));
+  }
+
+  /** Whether the pattern names the whole path. */
+  matches(path: string): boolean {
+    return this.charactersAfter(path).includes(undefined);
+  }
+
   /** Whether the pattern names the path, or a folder above it. */
   covers(path: string): boolean {
+    return this.charactersAfter(path).some((next) => next === undefined || next === '/');
+  }
+
+  /** The character that follows each matching beginning of the path; undefined for the whole path. */
+  private charactersAfter(path: string): readonly (string | undefined)[] {
     const characters = /[\ud800-\udfff]/.test(path) ? [...path] : path;
     let places: readonly number[] = [0];
     for (const token of this.tokens) {
       places = advance(token, characters, places);
       if (places.length === 0) {
-        return false;
+        break;
       }
     }
-    return places.some((at) => (characters[at] ?? '/') === '/');
+    return places.map((at) => characters[at]);
   }
 }
 
