@@ -11,7 +11,7 @@ import { localPlatform } from '../image/platform.ts';
 import { BUILD_RESULT } from '../image/removal.ts';
 import type { BuildRequest, Tell } from './api.ts';
 import { BaseImages } from './base_images.ts';
-import type { BuildTools } from './builder.ts';
+import type { BuildTools } from './build_tools.ts';
 import { BuildContext } from './context/context.ts';
 import { remoteContext } from './context/remote.ts';
 import { unusedArguments } from './dockerfile/checks.ts';

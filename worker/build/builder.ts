@@ -5,19 +5,16 @@ import { join } from 'node:path';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
-import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
-import type { Logger } from '../../shared/log.ts';
-import type { Random } from '../../shared/random.ts';
-import type { ImageStore, LocalImage } from '../image/api.ts';
+import type { LocalImage } from '../image/api.ts';
 import { explainFullDisk } from '../image/disk_space.ts';
 import { mountsBelow } from '../kernel/mount_table.ts';
-import type { Containers } from '../plain_container/containers.ts';
 import { unmountIfMounted } from '../runtime/bundle/rootfs.ts';
 import { AgentSockets } from './agent_sockets.ts';
 import type { BuildRequest, CacheUsage, Tell } from './api.ts';
+import type { BuilderDependencies, BuildTools } from './build_tools.ts';
 import { CacheMounts } from './cache_mounts.ts';
 import { FileWorkers } from './files/file_workers.ts';
 import { Locks } from './locks.ts';
@@ -31,23 +28,6 @@ const STEPS_MAX = 1000;
 const FREE_MIN_BYTES = 2 * 1024 ** 3;
 /** Holds images while a build uses them. */
 const BUILDING = 'build:';
-
-export interface BuilderDependencies {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly images: ImageStore;
-  readonly containers: Containers;
-}
-
-/** What all builds share. */
-export interface BuildTools extends BuilderDependencies {
-  readonly workers: FileWorkers;
-  readonly caches: CacheMounts;
-  readonly agents: AgentSockets;
-  readonly steps: StepKeeper;
-  readonly stepLocks: Locks;
-}
 
 export class Builder implements Startable {
   readonly agents: AgentSockets;

@@ -1,7 +1,7 @@
 // What the stage gives to each of its steps, and what it gets back.
 import type { LocalImage } from '../image/api.ts';
 import type { BuildRequest, Tell } from './api.ts';
-import type { BuildTools } from './builder.ts';
+import type { BuildTools } from './build_tools.ts';
 import type { BuildContext } from './context/context.ts';
 import type { LayerJob } from './files/job.ts';
 import type { StepSpace } from './step_space.ts';
