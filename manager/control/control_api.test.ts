@@ -52,6 +52,7 @@ describe('networks', () => {
       (await api.listNetworks({ filters }, context)).length;
     expect(await count({ driver: ['overlay'], scope: ['swarm'], type: ['custom'], label: ['a=b'] })).toBe(1);
     expect(await count({ name: ['ron'] })).toBe(1);
+    expect(await count({ name: ['(?i)^FRO', '('] })).toBe(1);
     expect(await count({ driver: ['bridge'] })).toBe(0);
     expect(await count({ type: ['builtin'] })).toBe(0);
     expect(await count({ dangling: ['true'] })).toBe(1);

@@ -92,9 +92,7 @@ function tokenOf(text: string, index: number, pattern: string): Token {
       return { kind: 'one', fits: (character) => character !== '/' };
     case '[':
     case '\\':
-      throw new BadPattern(
-        `syntax error in pattern ${JSON.stringify(pattern)}: write \\${text} for a plain ${text}`,
-      );
+      throw new BadPattern(`syntax error in pattern '${pattern}': write \\${text} for a plain ${text}`);
     default: {
       const plain = text.replace(/^\\/, '');
       return { kind: 'one', fits: text.startsWith('[') ? classOf(text) : (character) => character === plain };

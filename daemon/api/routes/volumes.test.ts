@@ -42,6 +42,7 @@ describe('volumes', () => {
 
     expect(await names({})).toEqual(['data', 'memory']);
     expect(await names({ label: ['tier=db'] })).toEqual(['data']);
+    expect(await names({ name: ['(?i)^MEM', '('] })).toEqual(['memory']);
     expect(await names({ name: ['mem'], driver: ['local'] })).toEqual(['memory']);
     expect((await ask('DELETE', '/volumes/data')).status).toBe(204);
     expect(await ask('GET', '/volumes/data')).toEqual({
