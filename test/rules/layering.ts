@@ -15,11 +15,9 @@ const NETWORK_WORDS = ['worker/network/api.ts', 'worker/network/errors.ts', 'wor
 
 /** The folders and files from which each folder may import, besides itself. The longest matching path counts. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
-  'shared/model': ['shared/errors.ts', 'shared/memo.ts'],
+  'shared/model': ['shared/errors.ts', 'shared/memo.ts', 'shared/formats/duration.ts'],
   'shared/wire/generated': [],
   'shared/formats': [],
-  'shared/model': ['shared/errors.ts', 'shared/formats/duration.ts'],
-  'shared/wire/generated': ['shared/wire/layout.ts'],
   'shared/protocol': ['shared/model', ...GROUND],
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
