@@ -205,7 +205,12 @@ export class Manager implements Startable {
           try {
             const remote = client(raftMembershipMethods, running.peers.get(other, ''));
             running.joinAttempt = newId(random);
-            const request = { address, attempt: running.joinAttempt, readsCompactLog: true };
+            const request = {
+              address,
+              attempt: running.joinAttempt,
+              readsCompactLog: true,
+              keepsHomes: true,
+            };
             return await remote.join(request, localContext(signal));
           } catch (error) {
             failures.push(error);

@@ -18,6 +18,7 @@ import { ControlApi } from './control/control_api.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
 import { FigureCollector } from './figures/collector.ts';
 import { forecast } from './forecast/forecast.ts';
+import { HomeKeeper } from './homes/keeper.ts';
 import { LogBroker } from './logs/broker.ts';
 import { CompactLogSwitch } from './membership/compact_log.ts';
 import { MembershipKeeper } from './membership/keeper.ts';
@@ -114,6 +115,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     dispatcher,
     logs,
     new Orchestrator({ ...loop('orchestrator'), wholePlanReplicas: dependencies.wholePlanReplicas }),
+    new HomeKeeper({ ...loop('homes'), volumes }),
     new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),

@@ -1,14 +1,10 @@
 // Finds the volumes of a task whose data is only on its node, and the earlier tasks of the slot that used them. Pure.
 import { containerSpecOf } from './model/task_spec.ts';
-import { SkeinError } from './errors.ts';
 import type { Node } from './model/node.ts';
 import type { Task } from './model/task.ts';
+import { WAIT_LABEL } from './model/volume.ts';
 import { isPlainVolume } from './model/volume_options.ts';
-import { expandText } from './task_template.ts';
-
-/** Label of a volume: `true` keeps its replica waiting while the node with the data is away. */
-const WAIT_LABEL = 'skein.wait-for-data';
-const ANY_NODE = { id: '', hostname: '', os: '', architecture: '' };
+import { nameFor } from './task_data.ts';
 
 export interface DataVolume {
   readonly name: string;
@@ -58,23 +54,4 @@ export function absence({ status, spec }: Node): string | undefined {
       : spec.availability === 'drain'
         ? 'drained'
         : 'paused';
-}
-
-/** The volume's name for this task; undefined if it differs from node to node. */
-function nameFor(task: Task, source: string): string | undefined {
-  if (!source.includes('{{')) {
-    return source;
-  }
-  if (source.includes('.Node')) {
-    return undefined;
-  }
-  try {
-    return expandText(source, task, ANY_NODE, 'a volume');
-  } catch (error) {
-    if (error instanceof SkeinError) {
-      // A manager of an earlier release stored a wrong template. The node rejects the task with the reason.
-      return undefined;
-    }
-    throw error;
-  }
 }

@@ -28,6 +28,7 @@ import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
 import type { LocalVolumes } from '../../worker/volume/local_volumes.ts';
+import { NodeData } from '../../worker/volume/node_data.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
 import { taskMeasurer } from './figures.ts';
 import { ManagerConnections } from './manager_connections.ts';
@@ -89,7 +90,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       tasks,
       network,
       claims: parts.claims,
-      volumes: parts.volumes,
+      volumes: new NodeData({ volumes: parts.volumes, tasks }),
       channels: new ChannelJoiner({
         log,
         dial: (address) => connections.channels(address),

@@ -5,9 +5,13 @@ import type { Sealing } from '../../shared/identity/sealing.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { storeCodec } from '../../shared/wire/store.ts';
 import { forgetNode, hasLiveTasks, orphanTasks } from '../control/nodes.ts';
+import { tieOf } from '../homes/claims.ts';
+import { isOnNode } from '../homes/records.ts';
+import { adoptRestored } from '../homes/settle.ts';
 import { realDisk } from '../raft/storage/disk.ts';
 import { openDataKey } from '../raft/storage/key.ts';
 import { RaftStorage } from '../raft/storage/storage.ts';
@@ -15,6 +19,7 @@ import type { Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { readSnapshot, writeSnapshot } from '../store/snapshot.ts';
 import type { State } from '../store/state.ts';
+import { VolumePlaces } from '../store/volume_places.ts';
 import { backupDamaged } from './errors.ts';
 import { type BackupMeta, type BackupSecret, openBackup } from './format.ts';
 
@@ -61,14 +66,20 @@ export async function seedRaft(
 
 /**
  * Replaces the former managers with this node. Their certificates are refused and their tasks are placed anew.
+ * Tasks whose data is on one of them wait until that host joins again.
  * Workers stay. They count as down until they reach a manager.
  */
 export async function replaceManagers(store: Store, node: Node): Promise<void> {
   const gone = [...store.view.all('node')].filter(
     (old) => old.spec.desiredRole === 'manager' || old.role === 'manager',
   );
+  const isStateful = (task: Task) =>
+    isOnNode(task) && !isTerminal(task.desiredState) && tieOf(store.view, task)?.hasHome;
   await store.update((tx) => tx.create('node', node));
   for (const { id } of gone) {
+    for (const task of store.view.tasksByNode(id).filter(isStateful)) {
+      await store.update((tx) => adoptRestored({ tx, places: new VolumePlaces() }, task));
+    }
     await store.update((tx) => {
       const old = tx.get('node', id);
       if (old !== undefined) {

@@ -80,7 +80,7 @@ export class ControlApi implements ControlService {
     const advised = <R>({ signal }: CallContext, call: () => Promise<R>) =>
       advisor.ready(store.view, signal).then(call);
 
-    const services = new ServiceCalls(runner, dependencies.forecast);
+    const services = new ServiceCalls(runner, dependencies.forecast, dependencies.volumes);
     this.listServices = async (request, context) => services.list(request, context);
     this.getService = (request, context) => services.get(request, context);
     this.createService = (request, context) => services.create(request, context);

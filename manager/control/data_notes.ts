@@ -1,8 +1,11 @@
-// Says where a replica's data is when the replica runs on another node. `service ps` shows it in the column for errors. The
+// Says where a replica's data is when the replica runs on another node, or waits for its own.
+// `service ps` shows it in the column for errors. The
 // note is computed for each request and never stored.
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volume.ts';
 import { absence, dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
+import { silenceText } from '../homes/waits.ts';
 import type { ReadView } from '../store/api.ts';
 import { SplitMap } from '../store/split_map.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -18,7 +21,12 @@ export function dataNoter(view: ReadView, places: VolumePlaces): (task: Task) =>
     searches.set(name, search);
     return search.nodeId;
   };
-  return (task) => withDataNote(task, view, places, absentWith);
+  return (task) => {
+    const error = silenceText(view, task);
+    return error === undefined
+      ? withDataNote(task, view, places, absentWith)
+      : { ...task, status: { ...task.status, error, errorCode: WAITS_FOR_DATA } };
+  };
 }
 
 function withDataNote(

@@ -5,6 +5,7 @@ import { type Node, type NodeCounts, type NodeSpec, nodeCounts } from '../../sha
 import { isTerminal } from '../../shared/model/task.ts';
 import type { ControlService, ListRequest, Page, Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
+import { releaseNode } from '../homes/release.ts';
 import type { WriteTransaction } from '../store/api.ts';
 import { hasCompactLog } from '../store/siblings.ts';
 import { clusterOf } from '../store/the_cluster.ts';
@@ -77,6 +78,7 @@ export class NodeCalls {
       const node = resolve(tx, 'node', request.ref);
       checkRemoval(node, request.force, tx.managers(), this.calls.membership.status());
       checkRoomToRevoke(tx);
+      releaseNode(tx, node.id);
       forgetNode(tx, node);
       return node.id;
     });
@@ -106,9 +108,10 @@ function validateNodeSpec(spec: NodeSpec): void {
 
 /** A node that has not described itself yet is checked when it joins raft. */
 function checkPromotion(tx: WriteTransaction, node: Node): void {
+  const needed = tx.count('volume') > 0 ? 'data-homes' : hasCompactLog(tx) ? 'compact-log' : undefined;
   const problem =
-    node.description && upgradeProblem([node], 'compact-log', 'the log of this cluster', 'manager');
-  if (problem !== undefined && hasCompactLog(tx)) {
+    needed && node.description && upgradeProblem([node], needed, 'the log of this cluster', 'manager');
+  if (problem !== undefined) {
     throw precondition(problem);
   }
 }

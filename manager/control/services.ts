@@ -14,8 +14,11 @@ import type {
   ServiceStatusCounts,
 } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
+import { sourceOf } from '../../shared/task_data.ts';
+import { dataWarnings } from '../homes/warnings.ts';
 import type { ReadView } from '../store/api.ts';
 import { scanService } from '../store/task_scans.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
 import type { CallRunner, ControlDependencies } from './call_runner.ts';
 import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from './defaults.ts';
@@ -57,9 +60,11 @@ type ServiceResult = Awaited<ReturnType<ControlService['createService']>>;
 
 export class ServiceCalls {
   private readonly calls: CallRunner;
+  private readonly places: VolumePlaces;
   private readonly forecast: ControlDependencies['forecast'];
 
-  constructor(calls: CallRunner, forecast: ControlDependencies['forecast']) {
+  constructor(calls: CallRunner, forecast: ControlDependencies['forecast'], places: VolumePlaces) {
+    this.places = places;
     this.calls = calls;
     this.forecast = forecast;
   }
@@ -90,7 +95,7 @@ export class ServiceCalls {
     let warnings: readonly string[] = [];
     const service = await this.calls.writeObject(context, 'service', (tx) => {
       const decided = decideCreation(tx, request, id, tx.now);
-      warnings = decided.warnings;
+      warnings = this.warningsOf(tx, decided);
       tx.create('service', decided.service);
       return id;
     });
@@ -104,7 +109,7 @@ export class ServiceCalls {
     let warnings: readonly string[] = [];
     const updated = await this.calls.writeObject(context, 'service', (tx) => {
       const decided = decideUpdate(tx, request, tx.now);
-      warnings = decided.warnings;
+      warnings = this.warningsOf(tx, decided);
       // Written even if nothing differs, because clients wait for the next version.
       tx.update('service', decided.service);
       return decided.service.id;
@@ -131,9 +136,15 @@ export class ServiceCalls {
     decide: (view: ReadView, now: number) => ServiceResult,
   ): Promise<DryRun> {
     const { clock, store } = this.calls;
-    const { service, warnings } = await this.calls.read(context, (view) => decide(view, clock.now()));
+    const decided = await this.calls.read(context, (view) => decide(view, clock.now()));
+    const { service } = decided;
+    const warnings = this.warningsOf(store.view, decided);
     const simulated = this.forecast(service, scanService(store, service.id), store.view);
     return { spec: service.spec, warnings, ...(await inSlices(clock, simulated, context.signal)) };
+  }
+
+  private warningsOf(view: ReadView, { service, warnings }: ServiceResult): readonly string[] {
+    return [...warnings, ...dataWarnings({ view, places: this.places }, service)];
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {
@@ -194,7 +205,8 @@ function checkAgainstCluster(view: ReadView, spec: ServiceSpec, serviceId: strin
 /** Docker's counts. For a global service, the desired number is that of tasks that should run. */
 export function countTasks(view: ReadView, service: Service): ServiceStatusCounts {
   const { mode } = service.spec;
-  const { running, desired, complete } = view.taskCounts(service.id);
+  const { running: reported, desired, complete } = view.taskCounts(service.id);
+  const running = reported - countSilent(view, service);
   if (mode.kind === 'replicated' || mode.kind === 'global') {
     const desiredTasks = mode.kind === 'replicated' ? mode.replicas : desired;
     return { runningTasks: running, desiredTasks, completedTasks: complete };
@@ -204,6 +216,18 @@ export function countTasks(view: ReadView, service: Service): ServiceStatusCount
   const desiredTasks =
     mode.kind === 'replicated-job' ? mode.maxConcurrent : countPlaces(run) - completedTasks;
   return { runningTasks: running, desiredTasks, completedTasks };
+}
+
+/** A task with data is not replaced when its node is down. It still says `running`, but serves nobody. */
+function countSilent(view: ReadView, { id, spec }: Service): number {
+  const tasks = spec.task.container.mounts.some(sourceOf) ? view.tasksByService(id) : [];
+  return tasks.filter(
+    ({ desiredState, status, nodeId }) =>
+      desiredState === 'running' &&
+      status.state === 'running' &&
+      !status.unready &&
+      view.get('node', nodeId)?.status.state === 'down',
+  ).length;
 }
 
 function countPlaces(tasks: readonly Task[]): number {

@@ -3,6 +3,7 @@ import { silentLogger } from '../../shared/log.ts';
 import { description, placed, status } from '../../test/support/dispatcher_agent.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
+import { VolumePlaces } from '../store/volume_places.ts';
 import { checkDescription } from './registration.ts';
 import { StatusWriter } from './status_writer.ts';
 import { acceptStatus, bearable } from './task_status.ts';
@@ -44,7 +45,12 @@ describe('what an agent may report', () => {
 
   it('is limited in number, so that other nodes have room', async () => {
     const clock = new VirtualClock();
-    const writer = new StatusWriter({ store: memoryStore({ clock }), clock, log: silentLogger });
+    const writer = new StatusWriter({
+      store: memoryStore({ clock }),
+      clock,
+      log: silentLogger,
+      volumes: new VolumePlaces(),
+    });
     const reports = (count: number) => Array(count).fill({ taskId: 't1', status: status('running') });
     const acknowledged: string[] = [];
     const add = (nodeId: string, count: number) =>
@@ -63,7 +69,7 @@ it('a passing state is acknowledged at once, and written only if it lasts', asyn
   await store.update((tx) =>
     ids.map((id) => tx.create('task', placed(id, 'n1', { status: status('assigned') }))),
   );
-  const writer = new StatusWriter({ store, clock, log: silentLogger });
+  const writer = new StatusWriter({ store, clock, log: silentLogger, volumes: new VolumePlaces() });
   const preparing = { ...status('preparing'), message: 'preparing' };
   const answers: unknown[] = [];
   writer.add(

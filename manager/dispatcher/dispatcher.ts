@@ -12,6 +12,7 @@ import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../s
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { KEEPALIVE_TIMEOUT_MS } from '../../shared/rpc/limits.ts';
+import { forgetRemoved, removedVolumes } from '../homes/release.ts';
 import type { Store } from '../store/api.ts';
 import { AddressClaimWriter } from './address_claim_writer.ts';
 import type { DispatcherDependencies } from './dispatcher_dependencies.ts';
@@ -101,7 +102,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.leaderState = {
       orphans,
       awaited,
-      statuses: new StatusWriter({ store, clock, log }),
+      statuses: new StatusWriter({ store, clock, log, volumes }),
       claims: new AddressClaimWriter({ store, random, clock, sessions: this.sessions }),
       facts: new NodeFacts({ store, clock, sessions: this.sessions }),
       distribution: new Distribution({
@@ -178,6 +179,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     try {
       // Before the node is ready, so that the scheduler can send replicas to their data there.
       this.dependencies.volumes.replace(peer.nodeId, volumes);
+      this.endHomes(peer.nodeId);
       await writeReady(this.store, peer.nodeId, ready);
       leaderState.distribution.welcome(session);
       void this.read(session, iterator);
@@ -342,6 +344,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       case 'volumes':
         checkVolumes(message, this.dependencies.volumes.count(session.nodeId) ?? 0);
         this.dependencies.volumes.change(session.nodeId, message.volumes, message.removed);
+        this.endHomes(session.nodeId, message.removed);
         return;
       case 'farewell':
         this.bidFarewell(session);
@@ -382,6 +385,18 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         this.liveness.expect(nodeId, DOWN_RETRY_MS);
       }
     });
+  }
+
+  /** A home ends with its volume. If this write is lost, the node's next registration repeats it. */
+  private endHomes(nodeId: Id, removed?: readonly string[]): void {
+    const { store, volumes: places, log } = this.dependencies;
+    if (removedVolumes({ view: store.view, places }, nodeId, removed).length > 0) {
+      store
+        .update((tx) => forgetRemoved({ tx, places }, nodeId, removed))
+        .catch((error: unknown) =>
+          log.warn({ node: nodeId, error: errorMessage(error) }, 'cannot forget removed volumes'),
+        );
+    }
   }
 
   private evict(nodeId: Id): void {

@@ -3,8 +3,10 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node, NodeDescription } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
-import { isTerminal, taskStateRank } from '../../shared/model/task.ts';
-import type { Store, WriteTransaction } from '../store/api.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { tieOf } from '../homes/claims.ts';
+import { isOnNode } from '../homes/records.ts';
+import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import { firstBatch, inBatches, nodeWeight, taskWeight } from '../store/weight.ts';
 import { nodeRemoved } from './errors.ts';
 
@@ -93,7 +95,7 @@ export async function writeOrphans(store: Store, nodeId: Id, isGone: () => boole
   let more = true;
   while (more) {
     more = await store.update((tx) => {
-      const tasks = isGone() ? tx.tasksByNode(nodeId).filter(({ status }) => isOrphan(status.state)) : [];
+      const tasks = isGone() ? tx.tasksByNode(nodeId).filter((task) => isOrphan(tx, task)) : [];
       const batch = firstBatch(tasks, taskWeight);
       for (const task of batch) {
         const message = 'the node was down for too long';
@@ -107,8 +109,10 @@ export async function writeOrphans(store: Store, nodeId: Id, isGone: () => boole
   }
 }
 
-function isOrphan(state: Parameters<typeof isTerminal>[0]): boolean {
-  return !isTerminal(state) && taskStateRank(state) >= taskStateRank('assigned');
+/** A task that waits for its data waits however long it takes. */
+function isOrphan(view: ReadView, task: Task): boolean {
+  const tie = tieOf(view, task);
+  return isOnNode(task) && !tie?.hasHome && !tie?.isExclusive;
 }
 
 function write(tx: WriteTransaction, before: Node, after: Node): void {

@@ -6,7 +6,10 @@ import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
+import { hasStarted } from '../homes/records.ts';
+import { noteStart } from '../homes/settle.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type Store } from '../store/api.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
 import { WriteBudget } from '../store/write_budget.ts';
 import { acceptStatus, bearable } from './task_status.ts';
 import { PASSING_MS, PassingStates, type TaskReport } from './passing_states.ts';
@@ -36,6 +39,7 @@ interface Report extends TaskReport {
 export class StatusWriter {
   private readonly store: Store;
   private readonly clock: Clock;
+  private readonly places: VolumePlaces;
   private readonly passing = new PassingStates();
   private passingTimer: Timer | undefined;
   private readonly loop: PassLoop;
@@ -47,7 +51,13 @@ export class StatusWriter {
   private readonly held = new Set<Id>();
   private readonly over = new AbortController();
 
-  constructor(dependencies: { readonly store: Store; readonly clock: Clock; readonly log: Logger }) {
+  constructor(dependencies: {
+    readonly store: Store;
+    readonly clock: Clock;
+    readonly log: Logger;
+    readonly volumes: VolumePlaces;
+  }) {
+    this.places = dependencies.volumes;
     this.store = dependencies.store;
     this.clock = dependencies.clock;
     this.repeats = new WriteBudget(dependencies.clock, REPEATS);
@@ -173,7 +183,11 @@ export class StatusWriter {
         const task = tx.get('task', taskId);
         const accepted = acceptStatus(task, nodeId, status);
         if (task !== undefined && accepted !== undefined) {
-          tx.update('task', { ...task, status: accepted });
+          const reported = { ...task, status: accepted };
+          tx.update('task', reported);
+          if (hasStarted(reported) && !hasStarted(task)) {
+            noteStart({ tx, places: this.places }, reported);
+          }
           if (accepted.state === task.status.state) {
             repeated.set(taskId, nodeId);
           }

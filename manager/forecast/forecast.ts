@@ -160,7 +160,10 @@ function* update(
   if (outdated.length === 0) {
     return [];
   }
-  const { parallelism, order } = updateConfig(service);
+  const { parallelism, order: asked } = updateConfig(service);
+  const order = outdated.some((one) => liveTasks(one).every((task) => trial.mayOverlap(task)))
+    ? asked
+    : 'stop-first';
   const idle = yield* filtered(outdated, (one) => !isServing(one));
   const queue = idle.concat(yield* filtered(outdated, isServing));
   const untried = queue.splice(MAX_NEW_TASKS).length;

@@ -4,6 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Service, UpdateOrder } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Forecast } from '../../shared/protocol/advice.ts';
+import { tieOf } from '../homes/claims.ts';
 import { isUnassigned } from '../orchestrator/instance.ts';
 import { newTask } from '../orchestrator/new_task.ts';
 import type { DataSources } from '../scheduler/data_placement.ts';
@@ -44,6 +45,11 @@ export class Trial {
     }
   }
 
+  /** False if the task must end before its successor starts. */
+  mayOverlap(task: Task): boolean {
+    return tieOf(this.sources.view, task, this.service.spec)?.mayOverlap !== false;
+  }
+
   stop(tasks: readonly Task[]): void {
     for (const { id, nodeId } of tasks) {
       if (this.sources.resources.get(nodeId)?.release(id)) {
@@ -69,7 +75,7 @@ export class Trial {
     const plans =
       places[0]?.slot === 0
         ? Array.from(tasks.keys(), (task) => confirmNode(resources, task))
-        : [placeGroup(resources, [...tasks.keys()], this.now, this.sources)];
+        : [placeGroup(resources, [...tasks.keys()], this.now, this.sources, this.service.spec)];
     for (const { assignments, unplaced } of plans) {
       this.obstacle = this.waiting.length === 0 ? (unplaced[0]?.explanation ?? this.obstacle) : this.obstacle;
       for (const { task, nodeId } of assignments) {

@@ -80,8 +80,11 @@ async function joining() {
   const peer = { kind: 'node', nodeId, role: 'manager', clusterId: 'c', address: '127.0.0.1' } as const;
   return {
     store,
-    join: (attempt: string, readsCompactLog = false) =>
-      service.join({ address, attempt, readsCompactLog }, { peer, signal: new AbortController().signal }),
+    join: (attempt: string, readsCompactLog = false, keepsHomes = false) =>
+      service.join(
+        { address, attempt, readsCompactLog, keepsHomes },
+        { peer, signal: new AbortController().signal },
+      ),
     members: () => raft.status().members.map(({ raftId }) => raftId),
   };
 }

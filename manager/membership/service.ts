@@ -44,7 +44,10 @@ export class MembershipService implements RaftMembershipService {
     if (node === undefined || node.spec.desiredRole !== 'manager') {
       throw notAManager(nodeId);
     }
-    if (!request.readsCompactLog && hasCompactLog(store.view)) {
+    if (
+      (!request.readsCompactLog && hasCompactLog(store.view)) ||
+      (!request.keepsHomes && store.view.count('volume') > 0)
+    ) {
       throw earlierRelease(node);
     }
     const address = reachableAddress(request.address, context.peer.address);

@@ -127,7 +127,8 @@ function explain(tx: WriteTransaction, taskId: Id, error: string): void {
 }
 
 function withState(task: Task, state: TaskState, message: string, now: number): Task {
-  return { ...task, status: { ...task.status, state, message, error: '', timestamp: now } };
+  const { errorCode: _, ...status } = task.status;
+  return { ...task, status: { ...status, state, message, error: '', timestamp: now } };
 }
 
 function writeStatus(

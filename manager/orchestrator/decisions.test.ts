@@ -111,8 +111,8 @@ describe('restart policy', () => {
     ['failed on a node that is down', old('failed', { nodeId: 'gone' }), next(), 1_000, 'now'],
     ['of an older spec', old('failed'), next({ spec: taskSpec({ forceUpdate: 1 }) }), 1_000, 'now'],
   ] as const)('a replacement may run: %s', (_name, before, after, now, expected) => {
-    const when = promotion(after, instanceOf(before, after), lookup, now);
-    expect(when.kind === 'now' ? 'now' : `until ${when.untilMs}`).toBe(expected);
+    const when = promotion(after, instanceOf(before, after), { nodes: lookup, ties: () => undefined, now });
+    expect(when.kind !== 'wait' ? when.kind : `until ${when.untilMs}`).toBe(expected);
   });
 });
 
@@ -244,7 +244,8 @@ it('prints its plan', () => {
       t('a', 'running', { slot: 1 }, 1),
       t('b', 'failed', { slot: 2, spec: taskSpec({ forceUpdate: 1 }), specVersion: 2 }, 1),
     ],
-    node: lookup,
+    ties: () => undefined,
+    nodes: lookup,
     allNodes: () => NODES.values(),
     now: 10_000,
     memory: NO_MEMORY,
@@ -271,7 +272,8 @@ it('starts first beside the task that serves, and beside no other', () => {
       // The update before this one was not done with it.
       t('b2', 'starting', { slot: 2, spec: taskSpec({ forceUpdate: 1 }), specVersion: 2 }, 1),
     ],
-    node: lookup,
+    ties: () => undefined,
+    nodes: lookup,
     allNodes: () => NODES.values(),
     now: 10_000,
     memory: NO_MEMORY,
@@ -310,7 +312,8 @@ it('stops the old task first where the new one waits for its port alone', () => 
       t('b', 'running', { slot: 2 }),
       waiting('b2', 2, {}),
     ],
-    node: lookup,
+    ties: () => undefined,
+    nodes: lookup,
     allNodes: () => NODES.values(),
     now: 10_000,
     memory: NO_MEMORY,

@@ -1,5 +1,5 @@
 // Ends a drain in order: when the node is empty or the deadline has passed, its availability becomes `drain`. That stops the
-// tasks of global services, and whatever else is left. `moves.ts` does the work before.
+// tasks of global services, those whose data is there, and whatever else is left. `moves.ts` does the work before.
 import type { Id } from '../../shared/model/meta.ts';
 import { isDraining } from '../../shared/model/move.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -8,9 +8,10 @@ import type { ReadView, StoreChange } from '../store/api.ts';
 import type { DueWork } from '../store/due_loop.ts';
 import { isStopped } from './instance.ts';
 import type { LoopDependencies } from './loop_dependencies.ts';
+import { type Surroundings, surroundings } from './silence.ts';
 
 /** The node after its drain; undefined while the drain goes on, or when there is none. Pure. */
-function drained(node: Node, tasks: readonly Task[], now: number): Node | undefined {
+function drained(node: Node, tasks: readonly Task[], { ties, now }: Surroundings): Node | undefined {
   const { drainDeadline, ...rest } = node;
   if (drainDeadline === undefined) {
     return undefined;
@@ -19,7 +20,8 @@ function drained(node: Node, tasks: readonly Task[], now: number): Node | undefi
     return rest;
   }
   const isAwaited = (task: Task) =>
-    (task.slot > 0 || task.jobIteration !== undefined) && !isStopped(task, () => node);
+    (task.jobIteration !== undefined || (task.slot > 0 && !ties(task)?.hasHome)) &&
+    !isStopped(task, () => node);
   return now < drainDeadline && tasks.some(isAwaited)
     ? undefined
     : { ...rest, spec: { ...node.spec, availability: 'drain' } };
@@ -47,7 +49,7 @@ export class Drains implements DueWork {
     const { store } = this.dependencies;
     const decide = (view: ReadView, now: number) => {
       const node = view.get('node', id);
-      return node && drained(node, view.tasksByNode(id), now);
+      return node && drained(node, view.tasksByNode(id), surroundings(view, now));
     };
     if (decide(store.view, store.now()) !== undefined) {
       await store.update((tx) => {

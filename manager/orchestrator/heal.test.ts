@@ -6,7 +6,7 @@ import { groupInstances } from './instance.ts';
 import { healContext } from './service_plan.ts';
 
 const nodes = (id: string) => (id === 'up' ? node({ id }) : undefined);
-const context = healContext(service({ id: 'web' }), nodes, 1_000, new Map());
+const context = healContext(service({ id: 'web' }), { nodes, ties: () => undefined, now: 1_000 }, new Map());
 const plain = task({ id: 'lone', meta: { version: 2, createdAt: 2, updatedAt: 2 } });
 const ended = task({ id: 'ended', desiredState: 'shutdown', status: { ...plain.status, state: 'shutdown' } });
 

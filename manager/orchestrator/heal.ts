@@ -8,16 +8,14 @@ import {
   isStopped,
   isUnassigned,
   isWanted,
-  mustLeave,
   type NodeLookup,
 } from './instance.ts';
 import { type Change, type Decision, earlier, type Step } from './plan.ts';
 import { backOffMs, crashLoopSteps, type Rejections } from './rejections.ts';
 import { promotion, restartDelayMs, restartPolicy, shouldRestart } from './restart.ts';
+import { holdsDataUntilMs, isLost, lostAtMs, NEVER, type Surroundings } from './silence.ts';
 
-export interface HealContext {
-  readonly nodes: NodeLookup;
-  readonly now: number;
+export interface HealContext extends Surroundings {
   /** The spec of new tasks. */
   readonly taskSpec: TaskSpec;
   readonly isDirty: (task: Task) => boolean;
@@ -59,7 +57,7 @@ export function healInstance(instance: Instance, context: HealContext): Healed {
     return { instance, alive: instance.tasks, dirty: false, isResting: false, steps: [] };
   }
   const wanted = instance.tasks.filter(isWanted);
-  const alive = wanted.filter((task) => !isTerminal(task.status.state) && !isLost(task, context.nodes));
+  const alive = wanted.filter((task) => !isTerminal(task.status.state) && !isLost(task, context));
   const changes: Change[] = [];
   for (const task of wanted) {
     if (!alive.includes(task)) {
@@ -73,14 +71,14 @@ export function healInstance(instance: Instance, context: HealContext): Healed {
 }
 
 /** True for a healthy task of the present spec. `keepBest` has the same result for a lone one, but allocates many lists. */
-function needsNothing(task: Task, { nodes, isDirty }: HealContext): boolean {
+function needsNothing(task: Task, context: HealContext): boolean {
   const { state, error } = task.status;
   return (
     task.desiredState === 'running' &&
     !isTerminal(state) &&
     error === '' &&
-    !isLost(task, nodes) &&
-    !isDirty(task)
+    lostAtMs(task, context) === NEVER &&
+    !context.isDirty(task)
   );
 }
 
@@ -91,10 +89,6 @@ export function orphanChanges(tasks: readonly Task[], nodes: NodeLookup): readon
       (task) => task.nodeId !== '' && !isTerminal(task.status.state) && nodes(task.nodeId) === undefined,
     )
     .map((task) => ({ kind: 'orphan', taskId: task.id }));
-}
-
-export function isLost(task: Task, nodes: NodeLookup): boolean {
-  return task.nodeId !== '' && mustLeave(nodes(task.nodeId));
 }
 
 function replaceEnded(instance: Instance, changes: Change[], context: HealContext): Healed {
@@ -132,7 +126,7 @@ function restartHold(newest: Task | undefined, instance: Instance, context: Heal
   if (newest === undefined || !endedByItself(newest) || context.isDirty(newest)) {
     return undefined;
   }
-  const turn = newest.desiredState === 'ready' && promotion(newest, instance, context.nodes, context.now);
+  const turn = newest.desiredState === 'ready' && promotion(newest, instance, context);
   const dueMs = turn !== false && turn.kind === 'wait' ? turn.untilMs : 0;
   const backOff = backOffMs(context.rejections.get(instance.key), restartPolicy(newest).delayMs);
   const untilMs = Math.max(dueMs, newest.meta.updatedAt + backOff);
@@ -147,7 +141,11 @@ export function replacement(instance: Instance, context: HealContext, serving: r
   const newest = instance.tasks[0];
   const delayMs = newest === undefined ? 0 : restartDelayMs(newest, context.taskSpec, context.nodes);
   const before = [...instance.tasks, ...instance.leaving].filter((task) => !serving.includes(task));
-  const mustWait = delayMs > 0 || before.some((task) => !isStopped(task, context.nodes));
+  const mustWait =
+    delayMs > 0 ||
+    before.some(
+      (task) => !isStopped(task, context.nodes) || holdsDataUntilMs(task, '', context) > context.now,
+    );
   return {
     kind: 'create',
     slot: instance.slot,
@@ -178,7 +176,10 @@ function keepBest(
   changes.push(...alive.filter((task) => !kept.includes(task)).map((task) => shutDown(task)));
   const steps: Step[] = changes.length > 0 ? [{ reason: 'one task is enough', changes }] : [];
   const started = startWaiting(kept, instance, context);
-  const wakeAtMs = earlier(started.wakeAtMs, heldUntilMs);
+  const wakeAtMs = kept
+    .map((task) => lostAtMs(task, context))
+    .filter((atMs) => atMs !== NEVER)
+    .reduce(earlier, earlier(started.wakeAtMs, heldUntilMs));
   return {
     instance,
     alive: kept,
@@ -237,10 +238,10 @@ function startWaiting(kept: readonly Task[], instance: Instance, context: HealCo
   const steps: Step[] = [];
   let wakeAtMs: number | undefined;
   for (const task of kept.filter(({ desiredState }) => desiredState === 'ready')) {
-    const when = promotion(task, instance, context.nodes, context.now);
+    const when = promotion(task, instance, context);
     if (when.kind === 'now') {
       steps.push({ reason: 'start', changes: [{ kind: 'desire', taskId: task.id, state: 'running' }] });
-    } else {
+    } else if (when.kind === 'wait') {
       wakeAtMs = earlier(wakeAtMs, when.untilMs);
     }
   }

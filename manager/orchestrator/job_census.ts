@@ -18,6 +18,7 @@ import {
   type ServicePlan,
   type ServiceSnapshot,
 } from './service_snapshot.ts';
+import { surroundings } from './silence.ts';
 import { type Census, readChanged } from './slot_census.ts';
 import { firstSlice } from './slot_choice.ts';
 import { historyLimit } from './task_reaper.ts';
@@ -205,15 +206,13 @@ export class JobCensus implements Census {
     memory: ServiceMemory,
   ): ServiceSnapshot {
     const { service } = this;
-    const node = (id: Id) => view.get('node', id);
     return {
+      ...surroundings(view, now),
       service,
-      node,
-      now,
       memory,
       historyLimit: historyLimit(view),
       tasks: places.flatMap((place) => view.tasksBySlot(service.id, place)),
-      allNodes: () => places.flatMap((place) => node(String(place)) ?? []),
+      allNodes: () => places.flatMap((place) => view.get('node', String(place)) ?? []),
     };
   }
 
@@ -224,7 +223,7 @@ export class JobCensus implements Census {
     const isOccupied = snapshot.tasks.some(({ desiredState }) => desiredState !== 'remove');
     const hasNews = isChanged && (memory.rejections.has(String(place)) || facts.memory.rejections.size > 0);
     this.occupied[isOccupied ? 'add' : 'delete'](place);
-    this.known[snapshot.tasks.length > 0 || snapshot.node(String(place)) !== undefined ? 'add' : 'delete'](
+    this.known[snapshot.tasks.length > 0 || snapshot.nodes(String(place)) !== undefined ? 'add' : 'delete'](
       place,
     );
     this.due[facts.steps.length > 0 || hasNews ? 'add' : 'delete'](place);

@@ -6,7 +6,7 @@ import type { JobRun } from '../../shared/model/service_progress.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { chooseNodes } from './global.ts';
-import { type HealContext, healInstance, isLost, orphanChanges, replacement, shutDown } from './heal.ts';
+import { type HealContext, healInstance, orphanChanges, replacement, shutDown } from './heal.ts';
 import {
   emptyInstance,
   groupByRun,
@@ -22,6 +22,7 @@ import { noteRejections, type Rejections } from './rejections.ts';
 import { MAX_NEW_SLOTS } from './replicated.ts';
 import { shouldRestart, stopLimitMs } from './restart.ts';
 import type { JobPart, ServicePlan, ServiceSnapshot } from './service_snapshot.ts';
+import { isLost, type Surroundings } from './silence.ts';
 
 /** Characters of a task's error that a run keeps, because the service carries the errors of many runs. */
 const MAX_ERROR_LENGTH = 200;
@@ -59,7 +60,7 @@ function sortOut(service: Service, snapshot: ServiceSnapshot) {
   const past = snapshot.tasks.filter(
     (task) => !open.some(({ iteration }) => iteration === task.jobIteration),
   );
-  const stopping = past.filter((task) => !isStopped(task, snapshot.node));
+  const stopping = past.filter((task) => !isStopped(task, snapshot.nodes));
   const stopMs = stopping.reduce((most, task) => Math.max(most, stopLimitMs(task)), 0);
   const instancesOf = ({ iteration }: JobRun) =>
     groupInstances(byRun.get(iteration) ?? [], isPerNode(service.spec.mode));
@@ -104,7 +105,7 @@ function pastSteps({ runs }: Service, past: readonly Task[], snapshot: ServiceSn
   const surplus = past.filter(
     ({ jobIteration = 0 }) => historyLimit >= 0 && jobIteration <= newest - Math.max(1, historyLimit),
   );
-  return [...stopSteps('run is over', past, snapshot.node), ...removalSteps('old run', surplus)];
+  return [...stopSteps('run is over', past, snapshot.nodes), ...removalSteps('old run', surplus)];
 }
 
 function stopSteps(reason: string, tasks: readonly Task[], nodes: NodeLookup): Step[] {
@@ -119,10 +120,11 @@ function planRun(
   snapshot: ServiceSnapshot,
   rejections: Rejections,
 ): Decision {
-  const { node: nodes, now, jobPart } = snapshot;
+  const { nodes, ties, now, jobPart } = snapshot;
   const { mode, task: taskSpec } = service.spec;
   const context: HealContext = {
     nodes,
+    ties,
     now,
     taskSpec,
     isDirty: () => false,
@@ -158,7 +160,7 @@ function planRun(
 function placesOf(
   service: Service,
   instances: ReadonlyMap<string, Instance>,
-  { node: nodes, allNodes }: ServiceSnapshot,
+  snapshot: ServiceSnapshot,
   free: (total: number) => readonly string[],
 ) {
   const { mode } = service.spec;
@@ -169,9 +171,9 @@ function placesOf(
           drop: [],
           missing: free(mode.totalCompletions),
         }
-      : chooseNodes(service, instances, allNodes());
-  const working = keep.filter(({ instance }) => !isSettled(instance, nodes));
-  const settled = keep.map(({ instance }) => instance).filter((instance) => isSettled(instance, nodes));
+      : chooseNodes(service, instances, snapshot.allNodes());
+  const working = keep.filter(({ instance }) => !isSettled(instance, snapshot));
+  const settled = keep.map(({ instance }) => instance).filter((instance) => isSettled(instance, snapshot));
   return { working, settled: [...settled, ...drop], missing };
 }
 
@@ -192,12 +194,12 @@ function isComplete({ tasks }: Instance): boolean {
 }
 
 /** True when the place gets no further task. */
-function isSettled(instance: Instance, nodes: NodeLookup): boolean {
+function isSettled(instance: Instance, around: Surroundings): boolean {
   const [newest] = instance.tasks;
   if (newest === undefined || isComplete(instance)) {
     return true;
   }
-  const hasEnded = !isWanted(newest) || isTerminal(newest.status.state) || isLost(newest, nodes);
+  const hasEnded = !isWanted(newest) || isTerminal(newest.status.state) || isLost(newest, around);
   return hasEnded && !shouldRestart(newest, instance);
 }
 

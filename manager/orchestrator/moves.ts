@@ -6,10 +6,11 @@ import type { Service, UpdateConfig } from '../../shared/model/service.ts';
 import type { Rebalance } from '../../shared/model/service_progress.ts';
 import { isServing, isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import { proofMs } from './handover.ts';
-import { type HealContext, type Healed, isLost, shutDown } from './heal.ts';
-import { type Instance, isStopped, isUnassigned, isWanted, type NodeLookup } from './instance.ts';
+import { type HealContext, type Healed, shutDown } from './heal.ts';
+import { type Instance, isStopped, isUnassigned, isWanted } from './instance.ts';
 import { type Decision, merge, removalSteps, type Step } from './plan.ts';
 import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
+import { isLost, type Surroundings } from './silence.ts';
 
 /** A failed new task stays this long with its error, ms. Then a drain tries again. */
 const RETRY_MS = 10_000;
@@ -17,10 +18,10 @@ const RETRY_MS = 10_000;
 const START_LIMIT_MS = 600_000;
 
 /** Until the old task is told to stop, healing and updates treat the new task of a move as one that is on its way out. */
-export function withoutMove(instance: Instance, nodes: NodeLookup): Instance {
+export function withoutMove(instance: Instance, around: Surroundings): Instance {
   const moving = instance.tasks.filter(
     ({ replaces }) =>
-      replaces !== undefined && instance.tasks.some((old) => old.id === replaces && isAlive(old, nodes)),
+      replaces !== undefined && instance.tasks.some((old) => old.id === replaces && isAlive(old, around)),
   );
   return moving.length === 0
     ? instance
@@ -55,7 +56,9 @@ export function moveContext(service: Service, base: HealContext, isUpdating: boo
   const config = { ...(service.spec.update ?? DEFAULT_UPDATE), order: moveOrder(service.spec) };
   const targetOf = (task: Task): Id | undefined => {
     const target = isDraining(base.nodes(task.nodeId)) ? '' : targets.get(task.id);
-    return target === undefined || obstacle !== undefined || base.isDirty(task) ? undefined : target;
+    return target === undefined || obstacle !== undefined || base.isDirty(task) || base.ties(task)?.hasHome
+      ? undefined
+      : target;
   };
   return { obstacle, targets, config, targetOf, ...base };
 }
@@ -119,7 +122,10 @@ export function decideMoves(
   ]);
 }
 
-function begin({ instance, alive: [task, other] }: Healed, { config, nodes, targetOf }: MoveContext): Step[] {
+function begin(
+  { instance, alive: [task, other] }: Healed,
+  { config, nodes, ties, targetOf }: MoveContext,
+): Step[] {
   const nodeId = task && targetOf(task);
   if (task === undefined || nodeId === undefined || other !== undefined || !isUp(task)) {
     return [];
@@ -128,7 +134,8 @@ function begin({ instance, alive: [task, other] }: Healed, { config, nodes, targ
   if (newTaskOf(instance) !== undefined || others.some((each) => !isStopped(each, nodes))) {
     return [];
   }
-  const desiredState = config.order === 'start-first' ? 'running' : 'ready';
+  const desiredState =
+    config.order === 'start-first' && ties(task)?.mayOverlap !== false ? 'running' : 'ready';
   return [
     {
       reason: 'move',
@@ -176,14 +183,14 @@ function follow(healed: Healed, context: MoveContext): Followed {
     : { steps: [], isBusy: true, wakeAtMs: dueMs };
 }
 
-function failureOf(next: Task, { nodes, now }: MoveContext): string | undefined {
+function failureOf(next: Task, context: MoveContext): string | undefined {
   if (isTerminal(next.status.state) || isUnhealthy(next.status) || isRefused(next)) {
     return next.status.error || 'it ended';
   }
-  if (isLost(next, nodes)) {
+  if (isLost(next, context)) {
     return 'its node is down or drained';
   }
-  return !isServing(next) && now >= next.meta.createdAt + START_LIMIT_MS
+  return !isServing(next) && context.now >= next.meta.createdAt + START_LIMIT_MS
     ? 'it did not start in time'
     : undefined;
 }
@@ -234,6 +241,6 @@ function isUp({ status }: Task): boolean {
   return status.state === 'running' && !isUnhealthy(status);
 }
 
-function isAlive(task: Task, nodes: NodeLookup): boolean {
-  return isWanted(task) && !isTerminal(task.status.state) && !isLost(task, nodes);
+function isAlive(task: Task, around: Surroundings): boolean {
+  return isWanted(task) && !isTerminal(task.status.state) && !isLost(task, around);
 }

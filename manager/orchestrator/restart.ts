@@ -6,6 +6,7 @@ import { same } from '../../shared/model/same.ts';
 import type { RestartPolicy, TaskSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { endedByItself, type Instance, isStopped, isWanted, mustLeave, type NodeLookup } from './instance.ts';
+import { holdsDataUntilMs, NEVER, type Surroundings } from './silence.ts';
 
 /** Docker's defaults: always restart, 5 s after the end, without limit. */
 const DEFAULT_RESTART: RestartPolicy = {
@@ -64,11 +65,14 @@ export function restartDelayMs(predecessor: Task, successor: TaskSpec, nodes: No
 
 export type Promotion =
   | { readonly kind: 'now' }
+  /** Not before an earlier writer of its data is known to have ended. */
+  | { readonly kind: 'held' }
   /** Not before this time (epoch ms), or when something changes. */
   | { readonly kind: 'wait'; readonly untilMs: number };
 
 /** When a task created with desired state `ready` may run. */
-export function promotion(task: Task, instance: Instance, nodes: NodeLookup, now: number): Promotion {
+export function promotion(task: Task, instance: Instance, around: Surroundings): Promotion {
+  const { nodes, now } = around;
   const older = instance.tasks.filter(
     (other) =>
       other.id !== task.id &&
@@ -81,8 +85,16 @@ export function promotion(task: Task, instance: Instance, nodes: NodeLookup, now
   if (now < dueMs) {
     return { kind: 'wait', untilMs: dueMs };
   }
-  const stopping = [...older, ...instance.leaving].filter((other) => !isStopped(other, nodes));
-  const limitMs = Math.max(0, ...stopping.map((other) => stopBeganMs(other, task, now) + stopLimitMs(other)));
+  const before = [...older, ...instance.leaving];
+  const stopping = before.filter((other) => !isStopped(other, nodes));
+  const limitMs = Math.max(
+    0,
+    ...stopping.map((other) => stopBeganMs(other, task, now) + stopLimitMs(other)),
+    ...before.map((other) => holdsDataUntilMs(other, task.nodeId, around)),
+  );
+  if (limitMs === NEVER) {
+    return { kind: 'held' };
+  }
   return now < limitMs ? { kind: 'wait', untilMs: limitMs } : { kind: 'now' };
 }
 

@@ -7,6 +7,7 @@ import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
+import { WAIT_LABEL } from '../../shared/model/volume.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { applySteps } from './apply.ts';
@@ -19,6 +20,7 @@ import { printStep } from './plan.ts';
 import { replicasOf } from './replicated.ts';
 import { planService } from './service_plan.ts';
 import { NO_MEMORY, type ServiceMemory, type ServicePlan } from './service_snapshot.ts';
+import { surroundings } from './silence.ts';
 import { type Census, SlotCensus } from './slot_census.ts';
 import { historyLimit } from './task_reaper.ts';
 
@@ -113,6 +115,12 @@ export class ServiceLoop implements Startable {
         (isExplained(change.previous, task) && this.awaitsReason(task))
       ) {
         this.dirty.add(task.serviceId);
+      }
+    } else if (change.table === 'volume' && change.object.copy !== undefined) {
+      this.changedNodes.set(change.object.copy.nodeId, true);
+    } else if (change.table === 'cluster' && change.action === 'update') {
+      if (change.previous.spec.labels[WAIT_LABEL] !== change.object.spec.labels[WAIT_LABEL]) {
+        this.loop.noteAll();
       }
     } else if (change.table === 'node') {
       const { object: node } = change;
@@ -255,9 +263,8 @@ export class ServiceLoop implements Startable {
     return planService({
       service: view.get('service', id),
       tasks: view.tasksByService(id),
-      node: (nodeId) => view.get('node', nodeId),
       allNodes: () => view.all('node'),
-      now,
+      ...surroundings(view, now),
       historyLimit: historyLimit(view),
       memory: this.memoryOf(id),
     });

@@ -5,13 +5,14 @@ import { isDirty } from '../../shared/model/dirty_task.ts';
 import { chooseNodes, leaveSteps } from './global.ts';
 import { decideHandovers } from './handover.ts';
 import { type HealContext, healInstance, replacement } from './heal.ts';
-import { emptyInstance, groupInstances, type Instance, type NodeLookup } from './instance.ts';
+import { emptyInstance, groupInstances, type Instance } from './instance.ts';
 import { planJob } from './job_plan.ts';
 import { decideMoves, withoutMove } from './moves.ts';
 import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
 import { NO_MEMORY, type Part, type ServicePlan, type ServiceSnapshot } from './service_snapshot.ts';
+import type { Surroundings } from './silence.ts';
 import { decideUpdate } from './update.ts';
 import { updateConfig } from '../../shared/model/update_config.ts';
 
@@ -28,14 +29,14 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const instances = groupInstances(tasks, global);
   const rejections = noteRejections(snapshot.memory.rejections, instances.values());
   const contextOf = (mayCreate: boolean): HealContext => ({
-    ...healContext(service, snapshot.node, snapshot.now, rejections),
+    ...healContext(service, snapshot, rejections),
     mayCreate,
   });
   const places = global
     ? globalPlaces(service, instances, snapshot, contextOf)
     : replicatedPlaces(service, instances, snapshot.part, contextOf);
   const healed = places.keep.map(({ instance, context }) =>
-    healInstance(withoutMove(instance, snapshot.node), context),
+    healInstance(withoutMove(instance, snapshot), context),
   );
   const moves = decideMoves(service, healed, contextOf(true), snapshot.part?.unseenMoves);
   const handovers = decideHandovers(healed, updateConfig(service), snapshot.now);
@@ -54,12 +55,12 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
 
 export function healContext(
   service: Service,
-  nodes: NodeLookup,
-  now: number,
+  { nodes, ties, now }: Surroundings,
   rejections: Rejections,
 ): HealContext {
   return {
     nodes,
+    ties,
     now,
     taskSpec: service.spec.task,
     isDirty: (task) => isDirty(service, task, nodes),
@@ -101,7 +102,7 @@ function globalPlaces(
   contextOf: ContextOf,
 ): Places {
   const { keep, drop, missing } = chooseNodes(service, instances, snapshot.allNodes());
-  const steps = drop.flatMap((instance) => leaveSteps(instance, snapshot.node));
+  const steps = drop.flatMap((instance) => leaveSteps(instance, snapshot.nodes));
   for (const nodeId of missing) {
     const instance = instances.get(nodeId) ?? emptyInstance(nodeId, true);
     const create = replacement(instance, contextOf(true));

@@ -2,10 +2,10 @@
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { NodeLookup } from './instance.ts';
 import type { UnseenMoves } from './moves.ts';
 import type { Decision } from './plan.ts';
 import type { Rejections } from './rejections.ts';
+import type { Surroundings } from './silence.ts';
 import type { Unseen } from './update.ts';
 import type { UpdateRun } from './update_run.ts';
 
@@ -27,7 +27,7 @@ export interface Part {
   readonly unseenMoves: UnseenMoves;
 }
 
-export interface ServiceSnapshot {
+export interface ServiceSnapshot extends Surroundings {
   /** Undefined when the service was removed. */
   readonly service: Service | undefined;
   /** All tasks of the service, or with `part` all tasks of some slots. */
@@ -35,10 +35,8 @@ export interface ServiceSnapshot {
   readonly part?: Part;
   /** As `part`, for a job. */
   readonly jobPart?: JobPart;
-  readonly node: NodeLookup;
   /** All nodes, or with `part` those of its slots; walked for global services only. */
   readonly allNodes: () => Iterable<Node>;
-  readonly now: number;
   /** The cluster's `--task-history-limit`. A job keeps the tasks of this many runs. */
   readonly historyLimit?: number;
   /** From the plan before. */

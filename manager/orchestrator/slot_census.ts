@@ -7,6 +7,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { isSingle } from '../homes/claims.ts';
 import type { ReadView } from '../store/api.ts';
 import { healInstance } from './heal.ts';
 import { groupInstances, type Instance } from './instance.ts';
@@ -16,6 +17,7 @@ import { earlier, removalSteps } from './plan.ts';
 import { RevisedRejections } from './revised_rejections.ts';
 import { healContext, planService } from './service_plan.ts';
 import { NO_MEMORY, type ServiceMemory, type ServicePlan } from './service_snapshot.ts';
+import { surroundings } from './silence.ts';
 import { choosePart, firstSlice, surplusSlots } from './slot_choice.ts';
 import { type FactsContext, factsOf, nodeFactsOf } from './slot_facts.ts';
 import { SlotTable } from './slot_table.ts';
@@ -143,6 +145,8 @@ export class SlotCensus implements Census {
     return (
       versions.every((one) => one.spec.mode.kind === 'replicated' && progressOf(one, undefined) === 'none') &&
       this.table.count('outdated') + this.table.count('inUpdate') === 0 &&
+      // A single replica is the only writer of its data.
+      isSingle(service.spec) === isSingle(this.service.spec) &&
       same({ ...service.spec, mode: this.service.spec.mode }, this.service.spec)
     );
   }
@@ -176,7 +180,7 @@ export class SlotCensus implements Census {
     const context = this.context(view, now, memory);
     const healed = slots
       .flatMap((slot) => [...this.instancesOf(slot, view).values()])
-      .map((instance) => healInstance(withoutMove(instance, context.nodes), context));
+      .map((instance) => healInstance(withoutMove(instance, context), context));
     const changing = healed.filter((one) => one.dirty || one.isRenewed === true).length;
     const run = observe(
       withStored(before, service, healed, changing, now),
@@ -213,7 +217,7 @@ export class SlotCensus implements Census {
       const steps = surplus.flatMap((slot) => removalSteps('scale down', tasksOf([slot])));
       return { steps, memory, wakeAtMs: now };
     }
-    const snapshot = { service, node: (id: Id) => view.get('node', id), now, memory };
+    const snapshot = { ...surroundings(view, now), service, memory };
     const part = choosePart(service, this.table, now);
     this.planned = [...part.slots, ...firstSlice(this.nodes?.due)];
     const seen = new Set(this.planned.map((slot) => String(this.keyOf(slot))));
@@ -260,7 +264,7 @@ export class SlotCensus implements Census {
 
   private context(view: ReadView, now: number, { run, rejections }: ServiceMemory): FactsContext {
     const { service } = this;
-    const base = healContext(service, (id) => view.get('node', id), now, rejections);
+    const base = healContext(service, surroundings(view, now), rejections);
     return { service, run, moves: moveContext(service, base, false), ...base };
   }
 

@@ -55,7 +55,7 @@ export interface FactsContext extends HealContext {
 
 /** @param isChanged no plan has seen the instance as it is now */
 export function factsOf(instance: Instance, context: FactsContext, isChanged: boolean): SlotFacts {
-  const healed = healInstance(withoutMove(instance, context.nodes), context);
+  const healed = healInstance(withoutMove(instance, context), context);
   const move = moveFactsOf(healed, context.moves);
   const isTouched = context.run?.touched.has(instance.key) === true;
   const hasNews =

@@ -217,7 +217,9 @@ function isServing(healed: Healed): boolean {
 function replaceStep(healed: Healed, config: UpdateConfig, context: HealContext): Step {
   const { instance, alive } = healed;
   const serving =
-    config.order === 'start-first' ? alive.filter((task) => task.status.state === 'running') : [];
+    config.order === 'start-first'
+      ? alive.filter((task) => task.status.state === 'running' && context.ties(task)?.mayOverlap !== false)
+      : [];
   const changes: Change[] = alive
     .filter((task) => !serving.includes(task))
     .map((task) => ({ kind: 'desire', taskId: task.id, state: 'shutdown' }));

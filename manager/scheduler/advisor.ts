@@ -4,8 +4,11 @@ import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Move } from '../../shared/model/service_progress.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { dataText } from '../../shared/model/volume.ts';
 import type { TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { Random } from '../../shared/random.ts';
+import { claimsOf, isAtHome } from '../homes/claims.ts';
+import { isOnNode } from '../homes/records.ts';
 import type { ReadView, Store } from '../store/api.ts';
 import { scanService } from '../store/task_scans.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -58,9 +61,16 @@ export class Advisor {
     return yield* explainTask(task, this.sources(view), this.dependencies.clock.now());
   }
 
-  rebalance(service: Service, store: Store): Sliced<readonly Move[] | string> {
+  *rebalance(service: Service, store: Store): Sliced<readonly Move[] | string> {
     const { view } = store;
-    return planRebalance(
+    const mounting = service.spec.task.container.mounts.length === 0 ? [] : view.tasksByService(service.id);
+    const [claim] = mounting
+      .filter(isOnNode)
+      .flatMap((task) => claimsOf(view, task).filter((one) => isAtHome(view, task, one)));
+    if (claim !== undefined) {
+      return `a replica would leave the data of ${dataText(claim.name)} behind`;
+    }
+    return yield* planRebalance(
       service,
       scanService(store, service.id),
       this.sources(view).resources,

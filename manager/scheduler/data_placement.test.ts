@@ -5,6 +5,7 @@ import type { Endpoint, TaskSpec } from '../../shared/model/service.ts';
 import type { Task, TaskState } from '../../shared/model/task.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { containerSpec, node, task, taskSpec } from '../../test/support/objects.ts';
+import type { ReadView } from '../store/api.ts';
 import { VolumePlaces } from '../store/volume_places.ts';
 import { NodeResources } from './node_resources.ts';
 import { placeGroup } from './placement.ts';
@@ -83,8 +84,8 @@ function decide({ nodes, past = [], volumes = {}, slots, spec = withVolume(), ..
   const view = {
     tasksBySlot: (_service: string, slot: number) => [...before, ...fresh].filter((one) => one.slot === slot),
     tasksByService: () => [...before, ...fresh],
-    byName: () => [],
-  };
+    get: () => undefined,
+  } as unknown as ReadView;
   const plan = placeGroup(resources, fresh, NOW, { view, places });
   return [
     ...plan.assignments.map((one) => `${one.task.slot}@${one.nodeId}`),

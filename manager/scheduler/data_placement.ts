@@ -1,4 +1,5 @@
-// Finds the node with a replica's data. A plain volume is on one node, so a replica that starts elsewhere finds an empty
+// Finds a node for a replica whose volume has no home: a cache, or one of several replicas that use the same name.
+// A plain volume is on one node, so a replica that starts elsewhere finds an empty
 // one. It goes to the node where its slot ran before, or to one with an unused volume of the name, unless another replica
 // is there.
 import type { Id } from '../../shared/model/meta.ts';
@@ -15,15 +16,32 @@ import type { NodeEntry } from './node_entry.ts';
 const RUNNING = taskStateRank('running');
 
 export interface DataSources {
-  readonly view: Pick<ReadView, 'tasksBySlot' | 'tasksByService' | 'byName'>;
+  readonly view: ReadView;
   readonly resources: NodeResources;
   readonly places: VolumePlaces;
+  /** The store's time. Absent in a forecast, which waits for nothing. */
+  readonly storeNow?: number;
+}
+
+/** What all tasks of one group have in common. */
+export interface Terms {
+  readonly demand: Demand;
+  readonly filters: readonly Filter[];
+  readonly now: number;
+}
+
+export interface Wait {
+  readonly explanation: string;
+  /** For `TaskStatus.errorCode`. */
+  readonly code?: string;
+  /** Try again after this time, even if nothing changes. */
+  readonly retryInMs?: number;
 }
 
 export type DataNode =
   | { readonly kind: 'home'; readonly entry: NodeEntry }
   /** The node with the data is away and the volume has the label to wait, or the slot's old task must end there first. */
-  | { readonly kind: 'waits'; readonly explanation: string }
+  | ({ readonly kind: 'waits' } & Wait)
   | { readonly kind: 'anywhere' };
 
 /** Nodes that have a volume and got no task of the group yet. Each node is tried once for a group. */
@@ -43,10 +61,7 @@ export class DataPlacement {
   private readonly unclaimed = new Map<string, Unclaimed>();
   private isNewService: boolean | undefined;
 
-  constructor(
-    sources: DataSources,
-    group: { readonly demand: Demand; readonly filters: readonly Filter[]; readonly now: number },
-  ) {
+  constructor(sources: DataSources, group: Terms) {
     this.on = sources;
     this.demand = group.demand;
     this.filters = group.filters;
@@ -158,7 +173,7 @@ export class DataPlacement {
 }
 
 /** Runs `look` as if these tasks held nothing on the node. */
-function without<Found>(entry: NodeEntry, tasks: readonly Task[], look: () => Found): Found {
+export function without<Found>(entry: NodeEntry, tasks: readonly Task[], look: () => Found): Found {
   const [first, ...rest] = tasks;
   return first === undefined ? look() : entry.without(first.id, () => without(entry, rest, look));
 }

@@ -5,13 +5,18 @@ import { mapped, type Sliced } from '../../shared/async/slices.ts';
 import { nodeProperty } from '../../shared/model/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';
+import { dataText } from '../../shared/model/volume.ts';
 import type { NodeVerdict, TaskExplanation } from '../../shared/protocol/advice.ts';
 import { dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
+import { claimsOf } from '../homes/claims.ts';
+import { destinationOf } from '../homes/destination.ts';
+import { bindingCopies } from '../homes/records.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
 import { lowest } from './heap.ts';
+import { HomePlacement } from './home_placement.ts';
 import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
 import { objections } from './objections.ts';
 import { ServiceLoads } from './service_loads.ts';
@@ -135,8 +140,15 @@ function spreadKeys({ spec }: Demand): readonly string[] {
 
 function whyWaiting(question: Question): string {
   const { task, demand, weighed, now } = question;
+  const terms = { demand, filters: filtersFor(demand), now };
   if (task.status.blockedBy !== undefined) {
     return 'Waits until the task that it replaces has ended.';
+  }
+  const destination = destinationOf(question, task);
+  const found =
+    destination.kind === 'free' ? undefined : new HomePlacement(question, terms).find(task, destination);
+  if (found?.kind === 'waits') {
+    return `${found.code === undefined ? 'Is' : 'It'} ${found.explanation}.`;
   }
   if (weighed.every(({ against }) => against.length > 0)) {
     const only = weighed.length === 1 ? weighed[0] : undefined;
@@ -144,7 +156,7 @@ function whyWaiting(question: Question): string {
       ? `Waits because none of the ${weighed.length} nodes can take it.`
       : `Waits because ${hostnameOf(only.entry.node)} cannot take it.`;
   }
-  const home = new DataPlacement(question, { demand, filters: filtersFor(demand), now }).find(task);
+  const home = new DataPlacement(question, terms).find(task);
   return home.kind === 'waits'
     ? `Waits for the node with its data: ${home.explanation}.`
     : 'Waits for the next pass of the scheduler. A node can take it.';
@@ -154,6 +166,13 @@ function whyThere({ task, demand, weighed, view, now }: Question, own: NodeEntry
   const there = `Is on ${hostnameOf(own.node)}`;
   if (task.slot === 0) {
     return `${there} because a global service has a task on every suitable node.`;
+  }
+  const claim = claimsOf(view, task).find(
+    ({ name, role }) =>
+      role !== 'cache' && bindingCopies(view, name).some(({ nodeId }) => nodeId === task.nodeId),
+  );
+  if (claim !== undefined) {
+    return `${there} because that is the home of ${dataText(claim.name)}.`;
   }
   const suitable = weighed.filter(({ against }) => against.length === 0).map(({ entry }) => entry);
   if (!suitable.includes(own)) {

@@ -1,11 +1,13 @@
 // Plans where tasks go: an assignment for each task that found a node, and an explanation for each that did not. Planning
 // books what it assigns in `NodeResources`, so that groups planned one after another see each other.
 import type { Id } from '../../shared/model/meta.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { dataVolumes } from '../../shared/task_volumes.ts';
-import { DataPlacement, type DataSources } from './data_placement.ts';
+import { type Destination, destinationOf, FREE } from '../homes/destination.ts';
+import { DataPlacement, type DataSources, type Terms, type Wait } from './data_placement.ts';
 import { explain, type Filter, filtersFor, NO_NODE, refusal } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
+import { HomePlacement } from './home_placement.ts';
 import type { NodeResources } from './node_resources.ts';
 import type { NodeEntry } from './node_entry.ts';
 import { compareNodes, Spread } from './spread.ts';
@@ -13,12 +15,12 @@ import { compareNodes, Spread } from './spread.ts';
 export interface Assignment {
   readonly task: Task;
   readonly nodeId: Id;
+  /** What the choice relied on. Absent: the task depended on no node. */
+  readonly destination?: Destination;
 }
 
-export interface Unplaced {
+export interface Unplaced extends Wait {
   readonly task: Task;
-  /** `no suitable node (…)`. */
-  readonly explanation: string;
 }
 
 export interface PlacementPlan {
@@ -29,12 +31,14 @@ export interface PlacementPlan {
 /**
  * Places tasks of equal demand (see `groupKey`).
  * @param sources absent: no task has data anywhere
+ * @param spec of the tasks' service, if that is not stored yet
  */
 export function placeGroup(
   resources: NodeResources,
   group: readonly Task[],
   now: number,
   sources?: Omit<DataSources, 'resources'>,
+  spec?: ServiceSpec,
 ): PlacementPlan {
   const first = group[0];
   if (first === undefined) {
@@ -42,47 +46,54 @@ export function placeGroup(
   }
   const demand = demandOf(first);
   const filters = filtersFor(demand);
-  const returned =
-    sources === undefined || dataVolumes(first).length === 0
-      ? { assignments: [], unplaced: [], rest: group }
-      : placeWithData(new DataPlacement({ ...sources, resources }, { demand, filters, now }), group);
-  const others = spreadOut(resources, returned.rest, { demand, filters, now });
-  return {
-    assignments: [...returned.assignments, ...others.assignments],
-    unplaced: [...returned.unplaced, ...others.unplaced],
-  };
+  return sources === undefined || demand.spec.container.mounts.length === 0
+    ? spreadOut(resources, group, { demand, filters, now })
+    : placeWithData({ ...sources, resources }, group, { demand, filters, now }, spec);
 }
 
-/** Books tasks on the nodes that have their data; `rest` may go anywhere. */
+/** Books tasks on the nodes that have their data, and then spreads the others. */
 function placeWithData(
-  homes: DataPlacement,
+  sources: DataSources,
   tasks: readonly Task[],
-): PlacementPlan & { readonly rest: readonly Task[] } {
+  terms: Terms,
+  spec: ServiceSpec | undefined,
+): PlacementPlan {
+  const homes = new HomePlacement(sources, terms);
+  const copies = new DataPlacement(sources, terms);
+  const destinations = new Map(tasks.map((task) => [task, destinationOf(sources, task, spec)]));
   const assignments: Assignment[] = [];
   const unplaced: Unplaced[] = [];
   const rest: Task[] = [];
-  for (const task of tasks) {
-    const found = homes.find(task);
+  // Stateful tasks come first, so that no other replica takes their node.
+  const ordered = [...destinations].sort(
+    (a, b) => Number(a[1].kind === 'free') - Number(b[1].kind === 'free'),
+  );
+  for (const [task, destination] of ordered) {
+    const found = destination.kind === 'free' ? copies.find(task) : homes.find(task, destination);
     if (found.kind === 'home') {
       found.entry.book(task, true);
       assignments.push({ task, nodeId: found.entry.node.id });
     } else if (found.kind === 'waits') {
-      unplaced.push({ task, explanation: found.explanation });
+      const { kind: _, ...wait } = found;
+      unplaced.push({ task, ...wait });
     } else {
       rest.push(task);
     }
   }
-  return { assignments, unplaced, rest };
+  const others = spreadOut(sources.resources, rest, terms);
+  return {
+    assignments: [...assignments, ...others.assignments].map((one) => ({
+      ...one,
+      destination: destinations.get(one.task) ?? FREE,
+    })),
+    unplaced: [...unplaced, ...others.unplaced],
+  };
 }
 
 function spreadOut(
   resources: NodeResources,
   tasks: readonly Task[],
-  {
-    demand,
-    filters,
-    now,
-  }: { readonly demand: Demand; readonly filters: readonly Filter[]; readonly now: number },
+  { demand, filters, now }: Terms,
 ): PlacementPlan {
   if (tasks.length === 0) {
     return { assignments: [], unplaced: [] };

@@ -2,7 +2,7 @@
 // can take waits, with the reason in its status, until resources become free or a node changes.
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { Slice } from '../../shared/async/slices.ts';
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -10,15 +10,17 @@ import type { Id } from '../../shared/model/meta.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
-import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
-import { inBatches, taskWeight } from '../store/weight.ts';
+import { destinationOf, stillHolds } from '../homes/destination.ts';
+import { adoptFound, type HomeWriter, planHomes, weightWithHomes } from '../homes/settle.ts';
+import type { ReadView, Store, StoreChange } from '../store/api.ts';
+import { inBatches } from '../store/weight.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import type { Advisor } from './advisor.ts';
 import { hostPortsOf } from './group.ts';
 import { NodeResources } from './node_resources.ts';
 import { type Assignment, blockerOf, confirmNode, placeGroup, type Unplaced } from './placement.ts';
-import { isWaiting, Waiting } from './waiting.ts';
+import { isWaiting, Waiting, waitingKey } from './waiting.ts';
 import { StartOrder } from './start_order.ts';
 import { withNames } from './resource_names.ts';
 
@@ -54,6 +56,10 @@ export class Scheduler implements Startable {
   private readonly resources: NodeResources;
   private readonly waiting = new Waiting();
   private readonly order = new StartOrder();
+  /** The groups that mount data and found no node. A change of a home, a label or a volume may free them. */
+  private readonly withData = new Set<string>();
+  private dataTimer: Timer | undefined;
+  private stopListening: (() => void) | undefined;
 
   constructor(dependencies: SchedulerDependencies) {
     this.dependencies = dependencies;
@@ -72,11 +78,14 @@ export class Scheduler implements Startable {
   }
 
   start(): Promise<void> {
+    this.stopListening = this.dependencies.volumes.onReport(() => this.retryWithData());
     return this.loop.start();
   }
 
   stop(): Promise<void> {
     this.dependencies.advisor?.follow(undefined);
+    this.stopListening?.();
+    this.dataTimer?.cancel();
     return this.loop.stop();
   }
 
@@ -109,6 +118,28 @@ export class Scheduler implements Startable {
       } else {
         this.noteTask(change.object);
       }
+    } else {
+      this.retryWithData();
+    }
+  }
+
+  private retryWithData(): void {
+    for (const key of this.withData) {
+      this.waiting.retryGroup(key);
+      this.loop.wake();
+    }
+    this.withData.clear();
+  }
+
+  private noteUnplaced({ task, retryInMs }: Unplaced): void {
+    if (taskSpecOf(task).container.mounts.length > 0) {
+      this.withData.add(waitingKey(task));
+    }
+    if (retryInMs !== undefined) {
+      this.dataTimer ??= this.dependencies.clock.after(retryInMs, () => {
+        this.dataTimer = undefined;
+        this.retryWithData();
+      });
     }
   }
 
@@ -153,8 +184,15 @@ export class Scheduler implements Startable {
     try {
       const { assignments, unplaced } =
         preassigned === undefined
-          ? placeGroup(this.resources, tasks, now, { view: store.view, places: volumes })
+          ? placeGroup(this.resources, tasks, now, {
+              view: store.view,
+              places: volumes,
+              storeNow: store.now(),
+            })
           : confirmNode(this.resources, preassigned);
+      for (const one of unplaced) {
+        this.noteUnplaced(one);
+      }
       return { assignments, unplaced: unplaced.map((one) => this.explained(one)).filter(isNews) };
     } catch (error) {
       this.resources.releaseAll(tasks);
@@ -184,9 +222,10 @@ export class Scheduler implements Startable {
 
   /** Starts all transactions at once, so that the store can put them into few raft entries. */
   private async write(assignments: readonly Assignment[], unplaced: readonly Explained[]): Promise<void> {
+    const { view } = this.dependencies.store;
     const results = await Promise.allSettled([
-      ...batchesOf(assignments).map((batch) => this.assign(batch)),
-      ...batchesOf(unplaced).map((batch) => this.explain(batch)),
+      ...batchesOf(view, assignments).map((batch) => this.assign(batch)),
+      ...batchesOf(view, unplaced).map((batch) => this.explain(batch)),
     ]);
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) {
@@ -197,7 +236,9 @@ export class Scheduler implements Startable {
   private async assign(batch: readonly Assignment[]): Promise<void> {
     let placed: ReadonlySet<Id> = new Set();
     try {
-      placed = await this.dependencies.store.update((tx) => assignAll(tx, batch));
+      placed = await this.dependencies.store.update((tx) =>
+        assignAll({ tx, places: this.dependencies.volumes }, batch),
+      );
     } finally {
       for (const { task, nodeId } of batch.filter((one) => !placed.has(one.task.id))) {
         this.takeBack(task, nodeId);
@@ -219,7 +260,9 @@ export class Scheduler implements Startable {
 
   private async explain(batch: readonly Explained[]): Promise<void> {
     try {
-      await this.dependencies.store.update((tx) => explainAll(tx, batch));
+      await this.dependencies.store.update((tx) =>
+        explainAll({ tx, places: this.dependencies.volumes }, batch),
+      );
     } catch (error) {
       for (const { task } of batch) {
         this.waiting.retry(task.id);
@@ -230,9 +273,10 @@ export class Scheduler implements Startable {
 }
 
 /** Assigns the tasks that still wait and whose node is still usable and allowed, and returns their ids. */
-function assignAll(tx: WriteTransaction, batch: readonly Assignment[]): ReadonlySet<Id> {
+function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id> {
+  const { tx, places } = on;
   const placed = new Set<Id>();
-  for (const { task, nodeId } of batch) {
+  for (const { task, nodeId, destination } of batch) {
     const stored = tx.get('task', task.id);
     const node = tx.get('node', nodeId);
     const usable =
@@ -242,27 +286,43 @@ function assignAll(tx: WriteTransaction, batch: readonly Assignment[]): Readonly
     if (stored === undefined || !isWaiting(stored) || stored.nodeId !== task.nodeId || !usable) {
       continue;
     }
+    if (destination && !stillHolds(destinationOf({ view: tx, places }, stored), destination, nodeId)) {
+      continue;
+    }
     const message =
       stored.nodeId === ''
         ? 'scheduler assigned task to node'
         : 'scheduler confirmed task can run on preassigned node';
     const status = { state: 'assigned', timestamp: tx.now, message, error: '', ports: [] } as const;
-    tx.update('task', withNames({ ...stored, nodeId, status }, node, tx));
+    const assigned = withNames({ ...stored, nodeId, status }, node, tx);
+    adoptFound(on, stored);
+    tx.update('task', assigned);
+    planHomes(on, assigned);
     placed.add(task.id);
   }
   return placed;
 }
 
-function explainAll(tx: WriteTransaction, batch: readonly Explained[]): void {
-  for (const { task, explanation, blockedBy } of batch) {
+function explainAll(on: HomeWriter, batch: readonly Explained[]): void {
+  const { tx } = on;
+  for (const { task, explanation, code, blockedBy } of batch) {
     const stored = tx.get('task', task.id);
     if (stored !== undefined && isWaiting(stored) && isNews({ task: stored, explanation, blockedBy })) {
-      const { blockedBy: _before, ...status } = stored.status;
+      const { blockedBy: _blocker, errorCode: _code, ...status } = stored.status;
       const blocked = blockedBy === undefined ? {} : { blockedBy };
       tx.update('task', {
         ...stored,
-        status: { ...status, timestamp: tx.now, error: explanation, ...blocked },
+        status: {
+          ...status,
+          timestamp: tx.now,
+          error: explanation,
+          ...blocked,
+          ...(code !== undefined && { errorCode: code }),
+        },
       });
+      if (code !== undefined) {
+        adoptFound(on, stored);
+      }
     }
   }
 }
@@ -271,6 +331,9 @@ function isNews({ task, explanation, blockedBy }: Explained): boolean {
   return task.status.error !== explanation || task.status.blockedBy !== blockedBy;
 }
 
-function batchesOf<T extends { readonly task: Task }>(items: readonly T[]): readonly (readonly T[])[] {
-  return [...inBatches(items, ({ task }) => taskWeight(task))];
+function batchesOf<T extends { readonly task: Task }>(
+  view: ReadView,
+  items: readonly T[],
+): readonly (readonly T[])[] {
+  return [...inBatches(items, ({ task }) => weightWithHomes(view, task))];
 }

@@ -6,6 +6,7 @@ import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import type { Volume } from '../../shared/model/volume.ts';
 import type { IdIndexName } from './index_names.ts';
 import type { TaskCounts } from './task_counts.ts';
 
@@ -45,6 +46,10 @@ export interface ReadView {
   servicesByConfig(configId: Id): readonly Service[];
   /** Services that ask for the published port or still have it, in any mode. */
   servicesByPort(port: PortConfig): readonly Service[];
+  /** Services that mount the volume or folder by this name, without a placeholder. */
+  servicesByData(name: string): readonly Service[];
+  volumesByNode(nodeId: Id): readonly Volume[];
+  volumesByHostname(hostname: string): readonly Volume[];
 }
 
 /**

@@ -62,6 +62,12 @@ export class DueLoop implements Startable {
     await this.loop.stop();
   }
 
+  /** Handles the object soon, for a reason that is not in the store. */
+  ask(id: Id): void {
+    this.due.add(id);
+    this.loop.wake();
+  }
+
   private note(ids: Iterable<Id>): void {
     for (const id of ids) {
       this.due.add(id);
@@ -98,10 +104,9 @@ export class DueLoop implements Startable {
     this.timers.delete(id);
     const againAt = await this.work.handle(id);
     if (againAt !== undefined && !this.loop.stopped) {
-      const timer = clock.after(Math.min(LONGEST_SLEEP_MS, Math.max(0, againAt - store.now())), () => {
-        this.due.add(id);
-        this.loop.wake();
-      });
+      const timer = clock.after(Math.min(LONGEST_SLEEP_MS, Math.max(0, againAt - store.now())), () =>
+        this.ask(id),
+      );
       this.timers.set(id, timer);
     }
   }

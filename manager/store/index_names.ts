@@ -12,6 +12,8 @@ export const INDEX_NAMES = [
   'secret',
   'config',
   'role',
+  'data',
+  'hostname',
 ] as const;
 
 export type IndexName = (typeof INDEX_NAMES)[number];

@@ -6,6 +6,7 @@ import { same } from '../../shared/model/same.ts';
 import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
+import { sourceOf } from '../../shared/task_data.ts';
 import type { TableName, Tables } from './api.ts';
 import type { IndexName } from './index_names.ts';
 
@@ -41,6 +42,7 @@ export const INDEXES: TableIndexes = {
     foldedName,
     port: (service) => publishedBy(service).map(portKey),
     network: networksOfService,
+    data: (service) => service.spec.task.container.mounts.flatMap((mount) => sourceOf(mount)?.name ?? []),
     secret: (service) =>
       service.spec.task.container.secrets.map((reference) => reference.originalId ?? reference.secretId),
     config: (service) =>
@@ -59,7 +61,11 @@ export const INDEXES: TableIndexes = {
   network: { name: (network) => [network.spec.name], foldedName },
   secret: { name: namesOfData, foldedName },
   config: { name: namesOfData, foldedName },
-  volume: { name: (volume) => [volume.spec.name] },
+  volume: {
+    name: (volume) => [volume.spec.name],
+    node: ({ copy }) => (copy === undefined ? [] : [copy.nodeId]),
+    hostname: ({ copy }) => (copy === undefined ? [] : [copy.hostname]),
+  },
 };
 
 /** False if the object's place in the index may differ. */
@@ -94,6 +100,8 @@ function taskKeepsKeys(index: IndexName, before: Task, after: Task): boolean {
     case 'foldedName':
     case 'port':
     case 'role':
+    case 'data':
+    case 'hostname':
       return true;
   }
 }

@@ -5,6 +5,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import type { Volume } from '../../shared/model/volume.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
 import { portKey } from './indexes.ts';
 import type { Source } from './source.ts';
@@ -90,6 +91,18 @@ export class View implements ReadView {
 
   servicesByConfig(configId: Id): readonly Service[] {
     return this.source.lookup('service', 'config', configId);
+  }
+
+  servicesByData(name: string): readonly Service[] {
+    return this.source.lookup('service', 'data', name);
+  }
+
+  volumesByNode(nodeId: Id): readonly Volume[] {
+    return this.source.lookup('volume', 'node', nodeId);
+  }
+
+  volumesByHostname(hostname: string): readonly Volume[] {
+    return this.source.lookup('volume', 'hostname', hostname);
   }
 
   servicesByPort(port: PortConfig): readonly Service[] {

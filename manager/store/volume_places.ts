@@ -1,11 +1,12 @@
 // Which nodes have which volumes. Nodes report this when they register, so a new leader gets it anew. It is in
 // memory only and not replicated.
 import type { Id } from '../../shared/model/meta.ts';
-import type { NodeVolume } from '../../shared/model/node_volumes.ts';
+import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/node_volumes.ts';
 
 export class VolumePlaces {
   private readonly byNode = new Map<Id, Map<string, NodeVolume>>();
   private readonly byName = new Map<string, Set<Id>>();
+  private readonly listeners = new Set<(nodeId: Id) => void>();
 
   /** @param volumes all volumes of the node; undefined for an old agent that does not report them */
   replace(nodeId: Id, volumes: readonly NodeVolume[] | undefined): void {
@@ -20,12 +21,25 @@ export class VolumePlaces {
     const known = this.byNode.get(nodeId);
     for (const volume of known === undefined ? [] : volumes) {
       known?.set(volume.name, volume);
-      this.byName.set(volume.name, (this.byName.get(volume.name) ?? new Set()).add(nodeId));
+      if (volume.storage === undefined) {
+        this.byName.set(volume.name, (this.byName.get(volume.name) ?? new Set()).add(nodeId));
+      } else {
+        this.drop(volume.name, nodeId);
+      }
     }
     for (const name of removed) {
       known?.delete(name);
       this.drop(name, nodeId);
     }
+    for (const listener of volumes.length + removed.length > 0 ? this.listeners : []) {
+      listener(nodeId);
+    }
+  }
+
+  /** Returns a function that removes the listener. */
+  onReport(listener: (nodeId: Id) => void): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
   }
 
   forget(nodeId: Id): void {
@@ -45,10 +59,16 @@ export class VolumePlaces {
     return this.byNode.get(nodeId)?.size;
   }
 
+  /** True if the node has no volumes but those that it reported. */
+  isComplete(nodeId: Id): boolean {
+    return (this.count(nodeId) ?? MAX_TOLD_VOLUMES) < MAX_TOLD_VOLUMES;
+  }
+
   get(nodeId: Id, name: string): NodeVolume | undefined {
     return this.byNode.get(nodeId)?.get(name);
   }
 
+  /** The nodes that have local data of this name. */
   nodesWith(name: string): Iterable<Id> {
     return this.byName.get(name) ?? [];
   }

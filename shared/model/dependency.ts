@@ -7,7 +7,7 @@ import { isServing, isTerminal, type Task } from './task.ts';
 export const DEPENDS_ON_LABEL = 'skein.depends-on';
 /** Each is looked up for every placement of the service's tasks. */
 export const MAX_DEPENDENCIES = 32;
-const STACK_LABEL = 'com.docker.stack.namespace';
+export const STACK_LABEL = 'com.docker.stack.namespace';
 const CONDITIONS = ['started', 'healthy', 'completed'] as const;
 
 export interface Dependency {

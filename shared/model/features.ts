@@ -36,6 +36,8 @@ const FEATURES = [
   'root-rotation',
   // Log entries and snapshots that have each spec once. Only managers need it.
   'compact-log',
+  // Records of where data has its home. A worker that lists it reports all its volumes and bound folders.
+  'data-homes',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

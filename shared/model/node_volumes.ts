@@ -1,5 +1,6 @@
 // What a node reports about the volumes that have their data there. Managers keep it in memory, to place replicas
 // where their data is.
+import type { Storage } from './storage.ts';
 
 /** A node reports at most this many volumes, those used last. The services of one node have far fewer. */
 export const MAX_TOLD_VOLUMES = 1_000;
@@ -7,7 +8,10 @@ export const MAX_TOLD_VOLUMES = 1_000;
 export const MAX_VOLUME_NAME = 255;
 
 export interface NodeVolume {
+  /** Of a volume, or the path of a folder that a task writes. */
   readonly name: string;
+  /** Absent: local. */
+  readonly storage?: Exclude<Storage, 'local'>;
   /** Epoch ms by the node's clock. */
   readonly createdAt: number;
   /** When a container last began or stopped using it. */

@@ -17,6 +17,8 @@ export interface RaftJoinRequest {
   readonly attempt: string;
   /** See `Cluster.hasCompactLog`. */
   readonly readsCompactLog: boolean;
+  /** See `Volume.copy`. */
+  readonly keepsHomes: boolean;
 }
 
 export interface RaftJoinResponse {

@@ -26,6 +26,7 @@ import { decodeNodeDescription, encodeNodeDescription, nodeAvailability, nodeRol
 import type { Encoded } from './schema.ts';
 import { bytesCodec } from './schema.ts';
 import { decodeTaskStatus, encodeTaskStatus } from './task.ts';
+import { storageCodec } from './volume.ts';
 
 type FromAgent<Kind> = Extract<AgentMessage, { readonly kind: Kind }>;
 type FromDispatcher<Kind> = Extract<DispatcherMessage, { readonly kind: Kind }>;
@@ -156,15 +157,22 @@ function decodeRegister(wire: Register__Output): AgentMessage {
   };
 }
 
-function encodeVolume({ name, createdAt, usedAt }: NodeVolume): Encoded<NodeVolume__Output> {
-  return { name, createdAtUs: encodeTime(createdAt), usedAtUs: encodeTime(usedAt) };
+function encodeVolume({ name, createdAt, usedAt, storage }: NodeVolume): Encoded<NodeVolume__Output> {
+  return {
+    name,
+    createdAtUs: encodeTime(createdAt),
+    usedAtUs: encodeTime(usedAt),
+    storage: storageCodec.encode(storage ?? 'local'),
+  };
 }
 
 function decodeVolume(wire: NodeVolume__Output): NodeVolume {
+  const storage = storageCodec.decode(wire.storage, 'NodeVolume.storage');
   return {
     name: nonEmpty(wire.name, 'NodeVolume.name'),
     createdAt: decodeTime(wire.createdAtUs, 'NodeVolume.created_at'),
     usedAt: decodeTime(wire.usedAtUs, 'NodeVolume.used_at'),
+    ...(storage !== 'local' && { storage }),
   };
 }
 

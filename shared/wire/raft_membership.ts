@@ -27,11 +27,17 @@ export function decodeMember(wire: RaftMember__Output): RaftMember {
 
 export const joinRequest = bytesCodec(
   messages.message('RaftJoinRequest'),
-  ({ address, attempt, readsCompactLog }: RaftJoinRequest) => ({ address, attempt, readsCompactLog }),
+  ({ address, attempt, readsCompactLog, keepsHomes }: RaftJoinRequest) => ({
+    address,
+    attempt,
+    readsCompactLog,
+    keepsHomes,
+  }),
   (wire): RaftJoinRequest => ({
     address: nonEmpty(wire.address, 'RaftJoinRequest.address'),
     attempt: wire.attempt,
     readsCompactLog: wire.readsCompactLog,
+    keepsHomes: wire.keepsHomes,
   }),
 );
 

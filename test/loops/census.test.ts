@@ -5,6 +5,7 @@ import { GrowingMap } from '../../manager/orchestrator/growing_map.ts';
 import { printStep } from '../../manager/orchestrator/plan.ts';
 import { planService } from '../../manager/orchestrator/service_plan.ts';
 import type { ServiceMemory, ServicePlan } from '../../manager/orchestrator/service_snapshot.ts';
+import { surroundings } from '../../manager/orchestrator/silence.ts';
 import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
 import { CANARY_LABEL, DEADLINE_LABEL } from '../../shared/model/rollout.ts';
 import type { Service, ServiceMode } from '../../shared/model/service.ts';
@@ -156,7 +157,7 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
     const memory = survey.call(this, view, now, before, slice);
     if (memory !== undefined) {
       const [service, tasks] = [view.get('service', 'web'), view.tasksByService('web')];
-      const nodes = { node: (id: string) => view.get('node', id), allNodes: () => view.all('node') };
+      const nodes = { ...surroundings(view, now), allNodes: () => view.all('node') };
       // The whole plan has not seen what the census found out for a new leader.
       const whole = planService({ service, tasks, ...nodes, now, memory: before });
       pairs.push([decided(this.plan(view, now, memory), !isGlobal(loops)), decided(whole, !isGlobal(loops))]);

@@ -1,5 +1,7 @@
 // For tests: the real scheduler and orchestrator with a store in memory and a virtual clock. The allocator and the agents
 // are simulated. They do at once what the store asks.
+import { HomeKeeper } from '../../manager/homes/keeper.ts';
+import { noteStart } from '../../manager/homes/settle.ts';
 import type { LoopDependencies } from '../../manager/orchestrator/loop_dependencies.ts';
 import { Orchestrator } from '../../manager/orchestrator/orchestrator.ts';
 import { Scheduler } from '../../manager/scheduler/scheduler.ts';
@@ -17,6 +19,7 @@ import {
   UNHEALTHY_ERROR,
 } from '../../shared/model/task.ts';
 import { seededRandom } from '../../shared/random.ts';
+import { dataUses } from '../../shared/task_data.ts';
 import { memoryStore } from '../support/memory_store.ts';
 import { cluster, node, serviceSpec, taskSpec } from '../support/objects.ts';
 import { VirtualClock } from '../support/virtual_clock.ts';
@@ -54,6 +57,8 @@ export class Loops {
   readonly store: ReplicatedStore = memoryStore({ clock: this.clock });
   /** Changed by tests at any time. */
   behaviour: Behaviour = { start: () => 'running', stopMs: 0, startMs: 0 };
+  readonly volumes = new VolumePlaces();
+  private keeper: HomeKeeper;
   private scheduler: Scheduler;
   private orchestrator: Orchestrator;
   private readonly busy = new Set<string>();
@@ -62,6 +67,7 @@ export class Loops {
 
   constructor(options: LoopOptions = {}) {
     this.options = options;
+    this.keeper = this.newKeeper();
     this.scheduler = this.newScheduler();
     this.orchestrator = this.newOrchestrator();
     this.store.watch((event) => {
@@ -86,21 +92,25 @@ export class Loops {
     });
     await this.orchestrator.start();
     await this.scheduler.start();
+    await this.keeper.start();
     await this.settle();
   }
 
   async stop(): Promise<void> {
     await this.orchestrator.stop();
     await this.scheduler.stop();
+    await this.keeper.stop();
   }
 
   /** Another manager leads, without the memory of these loops. */
   async changeLeader(): Promise<void> {
     await this.stop();
+    this.keeper = this.newKeeper();
     this.scheduler = this.newScheduler();
     this.orchestrator = this.newOrchestrator();
     await this.orchestrator.start();
     await this.scheduler.start();
+    await this.keeper.start();
     await this.settle();
   }
 
@@ -242,8 +252,12 @@ export class Loops {
       clock: this.clock,
       random: this.random,
       log: silentLogger,
-      volumes: new VolumePlaces(),
+      volumes: this.volumes,
     });
+  }
+
+  private newKeeper(): HomeKeeper {
+    return new HomeKeeper({ store: this.store, clock: this.clock, log: silentLogger, volumes: this.volumes });
   }
 
   private newOrchestrator(): Orchestrator {
@@ -324,8 +338,18 @@ export class Loops {
       if (task !== undefined && taskStateRank(task.status.state) < taskStateRank(state)) {
         const spec = tx.get('service', task.serviceId)?.spec.endpoint ?? { mode: 'vip', ports: [] };
         const endpoint = task.endpoint ?? { spec, ports: spec.ports, virtualIps: [] };
-        const status = { ...task.status, state, timestamp: tx.now, error: '' };
+        const container = { containerId: taskId, pid: 1, exitCode: 0 };
+        const status = {
+          ...task.status,
+          state,
+          timestamp: tx.now,
+          error: '',
+          ...(state === 'running' && dataUses(task).length > 0 && { container }),
+        };
         tx.update('task', { ...task, endpoint, status });
+        if (state === 'running') {
+          noteStart({ tx, places: this.volumes }, { ...task, status });
+        }
       }
     });
   }

@@ -5,6 +5,7 @@ import { JobCensus } from '../../manager/orchestrator/job_census.ts';
 import { printStep } from '../../manager/orchestrator/plan.ts';
 import { planService } from '../../manager/orchestrator/service_plan.ts';
 import { NO_MEMORY, type ServicePlan } from '../../manager/orchestrator/service_snapshot.ts';
+import { surroundings } from '../../manager/orchestrator/silence.ts';
 import { historyLimit } from '../../manager/orchestrator/task_reaper.ts';
 import type { ServiceMode } from '../../shared/model/service.ts';
 import { taskSpec } from '../support/objects.ts';
@@ -71,7 +72,7 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
     if (memory !== undefined) {
       const [service] = view.all('service');
       const tasks = [...view.all('task')];
-      const nodes = { node: (id: string) => view.get('node', id), allNodes: () => view.all('node') };
+      const nodes = { ...surroundings(view, now), allNodes: () => view.all('node') };
       const whole = planService({ service, tasks, ...nodes, now, memory, historyLimit: historyLimit(view) });
       pairs.push([decided(this.plan(view, now, memory)), decided(whole)]);
     }

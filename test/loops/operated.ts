@@ -2,7 +2,6 @@
 import { ControlApi } from '../../manager/control/control_api.ts';
 import { forecast } from '../../manager/forecast/forecast.ts';
 import { Advisor } from '../../manager/scheduler/advisor.ts';
-import { VolumePlaces } from '../../manager/store/volume_places.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { EnginePlugin } from '../../shared/model/node.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
@@ -15,7 +14,7 @@ export const CONTEXT: CallContext = { peer: { kind: 'local' }, signal: new Abort
 
 /** Services are given by name. */
 export class OperatedLoops extends Loops {
-  private readonly common = { clock: this.clock, random: seededRandom(3), volumes: new VolumePlaces() };
+  private readonly common = { clock: this.clock, random: seededRandom(3), volumes: this.volumes };
   readonly advisor = new Advisor(this.common);
   readonly api = new ControlApi({
     ...this.common,

@@ -21,7 +21,7 @@ import type {
 } from '../../shared/model/service.ts';
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../shared/model/task.ts';
-import type { Volume } from '../../shared/model/volume.ts';
+import type { Copy, Volume, Writer } from '../../shared/model/volume.ts';
 import {
   attachmentConfig,
   containerSpec,
@@ -377,11 +377,22 @@ export const config: Arbitrary<Config> = record<Config>({ id, meta, spec: secret
   'versionOf',
 ]);
 
-export const volume: Arbitrary<Volume> = record<Volume>({
-  id,
-  meta,
-  spec: record<Volume['spec']>({ ...annotations, driver: text }),
-});
+export const volume: Arbitrary<Volume> = record<Volume>(
+  {
+    id,
+    meta,
+    spec: record<Volume['spec']>({ ...annotations, driver: text }),
+    copy: record<Copy>({
+      nodeId: id,
+      hostname: text,
+      state: fc.constantFrom('planned', 'home', 'left'),
+      storage: fc.constantFrom('local', 'shared', 'none'),
+      writers: fc.array(record<Writer>({ service: text, slot: fc.nat(), constraints: fc.array(text) })),
+      apart: fc.array(text),
+    }),
+  },
+  ['copy'],
+);
 
 /** The arbitrary of each table's objects. */
 export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Table]> } = {

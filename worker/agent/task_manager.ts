@@ -3,7 +3,7 @@
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import { untilTrue } from '../../shared/async/until_true.ts';
 import type { Timer } from '../../shared/clock.ts';
-import { errorMessage } from '../../shared/errors.ts';
+import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { isId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
@@ -14,6 +14,7 @@ import type { AttachRequest } from '../network/api.ts';
 import type { ContainerInfo } from '../runtime/api.ts';
 import { holdVolumes } from '../runtime/spec_mounts.ts';
 import { type AssignmentDelta, type AssignmentSet, EMPTY_SET } from './assignment_set.ts';
+import { earlierWriter } from './earlier_writers.ts';
 import { untilNoneRuns } from './running_tasks.ts';
 import { StartLine } from './start_line.ts';
 import type { TaskDatabase } from './task_database.ts';
@@ -38,7 +39,7 @@ const EXIT_UNKNOWN = 137;
 
 export type TaskManagerDependencies = Omit<
   RunnerDependencies,
-  'payloads' | 'line' | 'onStatus' | 'onForgotten'
+  'payloads' | 'line' | 'onStatus' | 'onForgotten' | 'awaitData'
 > & {
   readonly database: TaskDatabase;
 };
@@ -235,6 +236,7 @@ export class TaskManager implements Startable {
           config: (id) => this.assignments.configs.get(id),
           arrival: (spec, signal) => this.awaitPayloads(spec, signal),
         },
+        awaitData: (prepared, signal) => this.awaitData(prepared, signal),
         onStatus: (changed) => this.noteStatus(changed),
         onForgotten: (id) => this.noteForgotten(id),
       },
@@ -254,6 +256,30 @@ export class TaskManager implements Startable {
       complete,
       (listener) => subscribe(this.assignmentListeners, listener),
     );
+  }
+
+  private async awaitData(task: ContainerTask, signal: AbortSignal): Promise<void> {
+    const started = () =>
+      [...this.runners.values()]
+        .filter(({ task: { status } }) => status.state === 'starting' || status.state === 'running')
+        .map((runner) => ({ ...runner.task, desiredState: runner.desiredState }));
+    const writer = earlierWriter(task, started);
+    if (writer === undefined) {
+      return;
+    }
+    const limitMs = endTermsOf(writer).graceMs + END_LIMIT_MS;
+    const isFree = await untilTrue(
+      { clock: this.dependencies.clock, limitMs, signal },
+      () => earlierWriter(task, started) === undefined,
+      (listener) => this.onStatus(listener),
+    );
+    if (!isFree) {
+      throw new SkeinError(
+        'unavailable',
+        'data-in-use',
+        `task ${writer.name} has not ended, and writes the same data`,
+      );
+    }
   }
 
   private noteStatus(task: ContainerTask): void {

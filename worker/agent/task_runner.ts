@@ -5,7 +5,7 @@ import type { Timer } from '../../shared/clock.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
-import type { ContainerTask, TaskStatus } from '../../shared/model/task.ts';
+import type { ContainerTask, TaskState, TaskStatus } from '../../shared/model/task.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
@@ -25,6 +25,8 @@ export interface RunnerDependencies extends PrepareDependencies, EndDependencies
   /** Called with each state in order, and with the task as it is now. */
   readonly onStatus: (task: ContainerTask) => void;
   readonly onForgotten: (taskId: string) => void;
+  /** Resolves when no task before this one writes its data any more. */
+  readonly awaitData: (task: ContainerTask, signal: AbortSignal) => Promise<void>;
 }
 
 export class TaskRunner {
@@ -54,6 +56,11 @@ export class TaskRunner {
 
   get task(): ContainerTask {
     return this.current;
+  }
+
+  /** `remove` also for a task that is no longer assigned. */
+  get desiredState(): TaskState {
+    return this.machine.desired;
   }
 
   /** Takes the newest assignment of this task. */
@@ -185,6 +192,7 @@ export class TaskRunner {
     this.ports = ports;
     this.health = health;
     this.shown.created();
+    await this.dependencies.awaitData(this.current, this.preparing.signal);
   }
 
   private findHealth(): HealthSettings | undefined {

@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { NodeVolume } from '../../shared/model/node_volumes.ts';
+import { same } from '../../shared/model/same.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 
 /** Tasks that start or end together change many volumes. This gathers the changes into one message. */
@@ -84,7 +85,7 @@ export class VolumeTeller {
 
   private async tell(): Promise<void> {
     const now = new Map((await this.volumes.dataVolumes()).map((volume) => [volume.name, volume]));
-    const volumes = [...now.values()].filter(({ name, usedAt }) => this.told.get(name)?.usedAt !== usedAt);
+    const volumes = [...now.values()].filter((volume) => !same(this.told.get(volume.name), volume));
     const removed = [...this.told.keys()].filter((name) => !now.has(name));
     if (this.send !== undefined && volumes.length + removed.length > 0) {
       this.told = now;

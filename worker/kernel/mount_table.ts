@@ -30,9 +30,23 @@ export async function mountsAbove(paths: readonly string[]): Promise<readonly st
   return [...new Set(await mountPoints())].filter(leadsToOne).sort();
 }
 
+/** The type of the file system that has the path, such as `ext4`. Does not resolve symbolic links. */
+export async function fileSystemOf(path: string): Promise<string> {
+  const above = (await mounts()).filter(({ point }) => `${path}/`.startsWith(join(point, sep)));
+  // The deepest mount counts. Of two on one point, the later covers the earlier.
+  return above.sort((a, b) => a.point.length - b.point.length).at(-1)?.type ?? '';
+}
+
 async function mountPoints(): Promise<readonly string[]> {
+  return (await mounts()).map(({ point }) => point);
+}
+
+async function mounts(): Promise<readonly { readonly point: string; readonly type: string }[]> {
   const lines = (await readFile(MOUNT_TABLE, 'utf8')).trimEnd().split('\n');
-  return lines.map((line) => withoutEscapes(line.split(' ', 5)[4] ?? ''));
+  return lines.map((line) => ({
+    point: withoutEscapes(line.split(' ', 5)[4] ?? ''),
+    type: line.split(' - ')[1]?.split(' ', 1)[0] ?? '',
+  }));
 }
 
 /** The kernel writes blanks and backslashes as octal numbers: `\040`. */

@@ -6,13 +6,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import { isId, taskContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
 import { same } from '../../shared/model/same.ts';
-import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/node_volumes.ts';
-import {
-  isPlainVolume,
-  LOCAL_DRIVER,
-  readVolumeOptions,
-  volumeProblem,
-} from '../../shared/model/volume_options.ts';
+import { LOCAL_DRIVER, readVolumeOptions, volumeProblem } from '../../shared/model/volume_options.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
@@ -20,7 +14,7 @@ import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
 import { mountsBelow } from '../kernel/mount_table.ts';
 import { treeSize } from '../kernel/tree_size.ts';
-import { ANONYMOUS_LABEL, type CreateVolume, type LocalVolume, type VolumeUser } from './api.ts';
+import type { CreateVolume, LocalVolume, VolumeUser } from './api.ts';
 import { badVolume, driverMissing, volumeDiffers, volumeInUse, volumeNotFound } from './errors.ts';
 import { fill } from './fill.ts';
 import { Mounter } from './mounter.ts';
@@ -184,15 +178,6 @@ export class LocalVolumes {
         this.holders.delete(name);
       }
     }
-  }
-
-  /** The volumes with data that services may need again, the last used ones first. */
-  async dataVolumes(): Promise<readonly NodeVolume[]> {
-    return (await this.records.all())
-      .filter(({ driver, labels, options }) => isPlainVolume(driver, options) && !(ANONYMOUS_LABEL in labels))
-      .sort((a, b) => b.usedAt - a.usedAt)
-      .slice(0, MAX_TOLD_VOLUMES)
-      .map(({ name, createdAt, usedAt }) => ({ name, createdAt, usedAt }));
   }
 
   /** Calls the listener when a volume is created, removed or used. Returns a function that removes the listener. */

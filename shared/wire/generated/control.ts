@@ -140,9 +140,11 @@ import type { ViewNode as _skein_v1_ViewNode, ViewNode__Output as _skein_v1_View
 import type { ViewService as _skein_v1_ViewService, ViewService__Output as _skein_v1_ViewService__Output } from './skein/v1/ViewService.ts';
 import type { VirtualIp as _skein_v1_VirtualIp, VirtualIp__Output as _skein_v1_VirtualIp__Output } from './skein/v1/VirtualIp.ts';
 import type { Volume as _skein_v1_Volume, Volume__Output as _skein_v1_Volume__Output } from './skein/v1/Volume.ts';
+import type { VolumeCopy as _skein_v1_VolumeCopy, VolumeCopy__Output as _skein_v1_VolumeCopy__Output } from './skein/v1/VolumeCopy.ts';
 import type { VolumeDriver as _skein_v1_VolumeDriver, VolumeDriver__Output as _skein_v1_VolumeDriver__Output } from './skein/v1/VolumeDriver.ts';
 import type { VolumeOptions as _skein_v1_VolumeOptions, VolumeOptions__Output as _skein_v1_VolumeOptions__Output } from './skein/v1/VolumeOptions.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from './skein/v1/VolumeSpec.ts';
+import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -168,6 +170,7 @@ export interface ProtoGrpcType {
       ContainerSpec: MessageTypeDefinition<_skein_v1_ContainerSpec, _skein_v1_ContainerSpec__Output>
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
       Control: SubtypeConstructor<typeof grpc.Client, _skein_v1_ControlClient> & { service: _skein_v1_ControlDefinition }
+      CopyState: EnumTypeDefinition
       CreateConfigRequest: MessageTypeDefinition<_skein_v1_CreateConfigRequest, _skein_v1_CreateConfigRequest__Output>
       CreateNetworkRequest: MessageTypeDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_CreateNetworkRequest__Output>
       CreateSecretRequest: MessageTypeDefinition<_skein_v1_CreateSecretRequest, _skein_v1_CreateSecretRequest__Output>
@@ -284,6 +287,7 @@ export interface ProtoGrpcType {
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
       SigningCa: MessageTypeDefinition<_skein_v1_SigningCa, _skein_v1_SigningCa__Output>
+      Storage: EnumTypeDefinition
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       StreamTasksRequest: MessageTypeDefinition<_skein_v1_StreamTasksRequest, _skein_v1_StreamTasksRequest__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
@@ -315,9 +319,11 @@ export interface ProtoGrpcType {
       ViewService: MessageTypeDefinition<_skein_v1_ViewService, _skein_v1_ViewService__Output>
       VirtualIp: MessageTypeDefinition<_skein_v1_VirtualIp, _skein_v1_VirtualIp__Output>
       Volume: MessageTypeDefinition<_skein_v1_Volume, _skein_v1_Volume__Output>
+      VolumeCopy: MessageTypeDefinition<_skein_v1_VolumeCopy, _skein_v1_VolumeCopy__Output>
       VolumeDriver: MessageTypeDefinition<_skein_v1_VolumeDriver, _skein_v1_VolumeDriver__Output>
       VolumeOptions: MessageTypeDefinition<_skein_v1_VolumeOptions, _skein_v1_VolumeOptions__Output>
       VolumeSpec: MessageTypeDefinition<_skein_v1_VolumeSpec, _skein_v1_VolumeSpec__Output>
+      VolumeWriter: MessageTypeDefinition<_skein_v1_VolumeWriter, _skein_v1_VolumeWriter__Output>
     }
   }
 }

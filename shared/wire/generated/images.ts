@@ -141,9 +141,11 @@ import type { ViewService as _skein_v1_ViewService, ViewService__Output as _skei
 import type { ViewsApplied as _skein_v1_ViewsApplied, ViewsApplied__Output as _skein_v1_ViewsApplied__Output } from './skein/v1/ViewsApplied.ts';
 import type { VirtualIp as _skein_v1_VirtualIp, VirtualIp__Output as _skein_v1_VirtualIp__Output } from './skein/v1/VirtualIp.ts';
 import type { Volume as _skein_v1_Volume, Volume__Output as _skein_v1_Volume__Output } from './skein/v1/Volume.ts';
+import type { VolumeCopy as _skein_v1_VolumeCopy, VolumeCopy__Output as _skein_v1_VolumeCopy__Output } from './skein/v1/VolumeCopy.ts';
 import type { VolumeDriver as _skein_v1_VolumeDriver, VolumeDriver__Output as _skein_v1_VolumeDriver__Output } from './skein/v1/VolumeDriver.ts';
 import type { VolumeOptions as _skein_v1_VolumeOptions, VolumeOptions__Output as _skein_v1_VolumeOptions__Output } from './skein/v1/VolumeOptions.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from './skein/v1/VolumeSpec.ts';
+import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
 import type { WantedImage as _skein_v1_WantedImage, WantedImage__Output as _skein_v1_WantedImage__Output } from './skein/v1/WantedImage.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -182,6 +184,7 @@ export interface ProtoGrpcType {
       ConfigSpec: MessageTypeDefinition<_skein_v1_ConfigSpec, _skein_v1_ConfigSpec__Output>
       ContainerSpec: MessageTypeDefinition<_skein_v1_ContainerSpec, _skein_v1_ContainerSpec__Output>
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
+      CopyState: EnumTypeDefinition
       DataVersion: MessageTypeDefinition<_skein_v1_DataVersion, _skein_v1_DataVersion__Output>
       Describe: MessageTypeDefinition<_skein_v1_Describe, _skein_v1_Describe__Output>
       Dispatcher: SubtypeConstructor<typeof grpc.Client, _skein_v1_DispatcherClient> & { service: _skein_v1_DispatcherDefinition }
@@ -293,6 +296,7 @@ export interface ProtoGrpcType {
       StatusAck: MessageTypeDefinition<_skein_v1_StatusAck, _skein_v1_StatusAck__Output>
       StatusReport: MessageTypeDefinition<_skein_v1_StatusReport, _skein_v1_StatusReport__Output>
       StatusUpdate: MessageTypeDefinition<_skein_v1_StatusUpdate, _skein_v1_StatusUpdate__Output>
+      Storage: EnumTypeDefinition
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>
@@ -316,9 +320,11 @@ export interface ProtoGrpcType {
       ViewsApplied: MessageTypeDefinition<_skein_v1_ViewsApplied, _skein_v1_ViewsApplied__Output>
       VirtualIp: MessageTypeDefinition<_skein_v1_VirtualIp, _skein_v1_VirtualIp__Output>
       Volume: MessageTypeDefinition<_skein_v1_Volume, _skein_v1_Volume__Output>
+      VolumeCopy: MessageTypeDefinition<_skein_v1_VolumeCopy, _skein_v1_VolumeCopy__Output>
       VolumeDriver: MessageTypeDefinition<_skein_v1_VolumeDriver, _skein_v1_VolumeDriver__Output>
       VolumeOptions: MessageTypeDefinition<_skein_v1_VolumeOptions, _skein_v1_VolumeOptions__Output>
       VolumeSpec: MessageTypeDefinition<_skein_v1_VolumeSpec, _skein_v1_VolumeSpec__Output>
+      VolumeWriter: MessageTypeDefinition<_skein_v1_VolumeWriter, _skein_v1_VolumeWriter__Output>
       WantedImage: MessageTypeDefinition<_skein_v1_WantedImage, _skein_v1_WantedImage__Output>
     }
   }

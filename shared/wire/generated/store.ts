@@ -98,9 +98,11 @@ import type { ViewNode as _skein_v1_ViewNode, ViewNode__Output as _skein_v1_View
 import type { ViewService as _skein_v1_ViewService, ViewService__Output as _skein_v1_ViewService__Output } from './skein/v1/ViewService.ts';
 import type { VirtualIp as _skein_v1_VirtualIp, VirtualIp__Output as _skein_v1_VirtualIp__Output } from './skein/v1/VirtualIp.ts';
 import type { Volume as _skein_v1_Volume, Volume__Output as _skein_v1_Volume__Output } from './skein/v1/Volume.ts';
+import type { VolumeCopy as _skein_v1_VolumeCopy, VolumeCopy__Output as _skein_v1_VolumeCopy__Output } from './skein/v1/VolumeCopy.ts';
 import type { VolumeDriver as _skein_v1_VolumeDriver, VolumeDriver__Output as _skein_v1_VolumeDriver__Output } from './skein/v1/VolumeDriver.ts';
 import type { VolumeOptions as _skein_v1_VolumeOptions, VolumeOptions__Output as _skein_v1_VolumeOptions__Output } from './skein/v1/VolumeOptions.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from './skein/v1/VolumeSpec.ts';
+import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
 
 
 export interface ProtoGrpcType {
@@ -121,6 +123,7 @@ export interface ProtoGrpcType {
       ConfigSpec: MessageTypeDefinition<_skein_v1_ConfigSpec, _skein_v1_ConfigSpec__Output>
       ContainerSpec: MessageTypeDefinition<_skein_v1_ContainerSpec, _skein_v1_ContainerSpec__Output>
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
+      CopyState: EnumTypeDefinition
       DataVersion: MessageTypeDefinition<_skein_v1_DataVersion, _skein_v1_DataVersion__Output>
       DispatcherConfig: MessageTypeDefinition<_skein_v1_DispatcherConfig, _skein_v1_DispatcherConfig__Output>
       DnsConfig: MessageTypeDefinition<_skein_v1_DnsConfig, _skein_v1_DnsConfig__Output>
@@ -201,6 +204,7 @@ export interface ProtoGrpcType {
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
+      Storage: EnumTypeDefinition
       StoreBatch: MessageTypeDefinition<_skein_v1_StoreBatch, _skein_v1_StoreBatch__Output>
       StoreChange: MessageTypeDefinition<_skein_v1_StoreChange, _skein_v1_StoreChange__Output>
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
@@ -225,9 +229,11 @@ export interface ProtoGrpcType {
       ViewService: MessageTypeDefinition<_skein_v1_ViewService, _skein_v1_ViewService__Output>
       VirtualIp: MessageTypeDefinition<_skein_v1_VirtualIp, _skein_v1_VirtualIp__Output>
       Volume: MessageTypeDefinition<_skein_v1_Volume, _skein_v1_Volume__Output>
+      VolumeCopy: MessageTypeDefinition<_skein_v1_VolumeCopy, _skein_v1_VolumeCopy__Output>
       VolumeDriver: MessageTypeDefinition<_skein_v1_VolumeDriver, _skein_v1_VolumeDriver__Output>
       VolumeOptions: MessageTypeDefinition<_skein_v1_VolumeOptions, _skein_v1_VolumeOptions__Output>
       VolumeSpec: MessageTypeDefinition<_skein_v1_VolumeSpec, _skein_v1_VolumeSpec__Output>
+      VolumeWriter: MessageTypeDefinition<_skein_v1_VolumeWriter, _skein_v1_VolumeWriter__Output>
     }
   }
 }

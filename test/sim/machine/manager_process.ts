@@ -158,7 +158,7 @@ export class ManagerProcess {
         );
         this.joinAttempt = `${this.dependencies.scope.name} at ${manager}`;
         return await remote.join(
-          { address, attempt: this.joinAttempt, readsCompactLog: true },
+          { address, attempt: this.joinAttempt, readsCompactLog: true, keepsHomes: true },
           this.context(),
         );
       } catch (error) {

@@ -5,10 +5,12 @@ export interface RaftJoinRequest {
   'address'?: (string);
   'attempt'?: (string);
   'readsCompactLog'?: (boolean);
+  'keepsHomes'?: (boolean);
 }
 
 export interface RaftJoinRequest__Output {
   'address': (string);
   'attempt': (string);
   'readsCompactLog': (boolean);
+  'keepsHomes': (boolean);
 }

@@ -1,0 +1,194 @@
+// Keeps the records true, one node at a time. It gives running tasks a home after an upgrade, finds a host again after a
+// restore, stores what nodes say of their file systems, and stops replicas that run away from their data.
+import type { Startable } from '../../shared/lifecycle.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { immobility } from '../../shared/model/move.ts';
+import type { Node } from '../../shared/model/node.ts';
+import { same } from '../../shared/model/same.ts';
+import type { Service } from '../../shared/model/service.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { isFolder } from '../../shared/model/volume.ts';
+import type { ReadView, Store, StoreChange } from '../store/api.ts';
+import { DueLoop, type DueLoopDependencies } from '../store/due_loop.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
+import { inBatches } from '../store/weight.ts';
+import { homeClaims, isScalingDown } from './claims.ts';
+import {
+  type CopyRecord,
+  copyOn,
+  forgetCopy,
+  hasStarted,
+  isCopyRecord,
+  isOnNode,
+  putCopy,
+  usersOn,
+} from './records.ts';
+import { recordsOn, shutDown } from './release.ts';
+import { adoptRunning, type HomeWriter, isAstray, weightWithHomes } from './settle.ts';
+
+/** After this time, a node has reported the empty volume that a rejected task may have made. */
+const PLAN_KEPT_MS = 60_000;
+
+export interface HomeKeeperDependencies extends DueLoopDependencies {
+  readonly volumes: VolumePlaces;
+}
+
+export class HomeKeeper implements Startable {
+  private readonly dependencies: HomeKeeperDependencies;
+  private readonly loop: DueLoop;
+  private stopListening: (() => void) | undefined;
+
+  constructor(dependencies: HomeKeeperDependencies) {
+    this.dependencies = dependencies;
+    this.loop = new DueLoop(dependencies, {
+      all: () => allNodes(dependencies.store.view),
+      affectedBy: (change) => affectedBy(dependencies.store.view, change),
+      handle: (nodeId) => this.handle(nodeId),
+    });
+  }
+
+  start(): Promise<void> {
+    this.stopListening = this.dependencies.volumes.onReport((nodeId) => this.loop.ask(nodeId));
+    return this.loop.start();
+  }
+
+  stop(): Promise<void> {
+    this.stopListening?.();
+    return this.loop.stop();
+  }
+
+  private async handle(nodeId: Id): Promise<number | undefined> {
+    const { store, volumes: places } = this.dependencies;
+    const node = store.view.get('node', nodeId);
+    const records = [
+      ...recordsOn(store.view, nodeId),
+      ...(node === undefined ? [] : formerHomes(store.view, node)),
+    ];
+    for (const batch of inBatches(records, (record) => JSON.stringify(record).length)) {
+      await store.update((tx) => {
+        for (const record of batch.flatMap(({ id }) => tx.get('volume', id) ?? []).filter(isCopyRecord)) {
+          keepRecord({ tx, places }, record, nodeId);
+        }
+      });
+    }
+    await keepTasks(store, places, nodeId);
+    const hasPlans = records.some(({ copy }) => copy.state === 'planned');
+    return hasPlans ? store.now() + PLAN_KEPT_MS : undefined;
+  }
+}
+
+async function keepTasks(store: Store, places: VolumePlaces, nodeId: Id): Promise<void> {
+  const tasks = store.view
+    .tasksByNode(nodeId)
+    .filter((task) => isLive(task) && homeClaims(store.view, task).length > 0);
+  for (const batch of inBatches(tasks, (task) => weightWithHomes(store.view, task))) {
+    await store.update((tx) => {
+      for (const task of batch.flatMap(({ id }) => tx.get('task', id) ?? []).filter(isLive)) {
+        keepTask({ tx, places }, task);
+      }
+    });
+  }
+}
+
+function keepTask(on: HomeWriter, task: Task): void {
+  const { tx } = on;
+  const service = tx.get('service', task.serviceId);
+  if (service === undefined || isScalingDown(tx, task)) {
+    return;
+  }
+  if (hasStarted(task)) {
+    adoptRunning(on, task);
+  }
+  if (immobility(service.spec) === undefined && isAstray(on, task)) {
+    shutDown(tx, task);
+  }
+}
+
+function keepRecord(
+  { tx, places }: HomeWriter,
+  { spec: { name }, meta, copy }: CopyRecord,
+  nodeId: Id,
+): void {
+  const told = places.get(nodeId, name);
+  if (copy.nodeId !== nodeId) {
+    if ((isFolder(name) || told !== undefined) && copyOn(tx, name, nodeId) === undefined) {
+      forgetCopy(tx, name, copy.nodeId);
+      putCopy(tx, name, { ...copy, nodeId });
+    }
+    return;
+  }
+  const isVoid =
+    copy.state === 'planned' &&
+    tx.now >= meta.updatedAt + PLAN_KEPT_MS &&
+    usersOn(tx, name, nodeId).length === 0;
+  // While the node has the volume, the record says that nothing ever ran on it.
+  if (isVoid && (isFolder(name) || (told === undefined && places.isComplete(nodeId)))) {
+    forgetCopy(tx, name, nodeId);
+  } else if (told?.storage !== undefined && copy.state === 'left') {
+    forgetCopy(tx, name, nodeId);
+  } else if (told !== undefined) {
+    putCopy(tx, name, { ...copy, storage: told.storage ?? 'local' });
+  }
+}
+
+/** A restore removes the old managers and keeps their homes. Such a host joins again under its name, with a new id. */
+function formerHomes(view: ReadView, node: Node): readonly CopyRecord[] {
+  return view
+    .volumesByHostname(node.description?.hostname ?? '')
+    .filter(isCopyRecord)
+    .filter(({ copy }) => copy.state === 'home' && view.get('node', copy.nodeId) === undefined);
+}
+
+function affectedBy(view: ReadView, change: StoreChange): readonly Id[] {
+  switch (change.table) {
+    case 'cluster':
+      return change.action === 'update' && !same(change.previous.spec.labels, change.object.spec.labels)
+        ? allNodes(view)
+        : [];
+    case 'node': {
+      const { object: node } = change;
+      const before = change.action === 'update' ? change.previous : undefined;
+      const isSame =
+        before?.role === node.role &&
+        (before.managerStatus === undefined) === (node.managerStatus === undefined) &&
+        same(before.description, node.description);
+      // The last manager of an older release may be gone now.
+      const isManager = [before, node].some(
+        (one) => one?.role === 'manager' || one?.managerStatus !== undefined,
+      );
+      return isSame ? [] : isManager ? allNodes(view) : [node.id];
+    }
+    case 'service':
+      return change.action === 'update' && change.previous.specVersion !== change.object.specVersion
+        ? nodesOf(view, change.object)
+        : [];
+    case 'task': {
+      const { serviceId, desiredState } = change.object;
+      const isDropped =
+        desiredState === 'remove' && change.action === 'update' && change.previous.desiredState !== 'remove';
+      const service =
+        isDropped && view.taskCounts(serviceId).desired <= 1 ? view.get('service', serviceId) : undefined;
+      return service === undefined ? [] : nodesOf(view, service);
+    }
+    case 'volume': {
+      const { copy, spec } = change.object;
+      const users = view.servicesByData(spec.name).flatMap((service) => nodesOf(view, service));
+      return copy === undefined ? [] : [copy.nodeId, ...users];
+    }
+    default:
+      return [];
+  }
+}
+
+function nodesOf(view: ReadView, { id, spec }: Service): readonly Id[] {
+  const tasks = spec.task.container.mounts.length === 0 ? [] : view.tasksByService(id);
+  return tasks.filter(isLive).map(({ nodeId }) => nodeId);
+}
+
+function allNodes(view: ReadView): readonly Id[] {
+  return Array.from(view.all('node'), ({ id }) => id);
+}
+
+function isLive(task: Task): boolean {
+  return isOnNode(task) && !isTerminal(task.desiredState);
+}

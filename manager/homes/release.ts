@@ -1,0 +1,75 @@
+// Ends homes: when a person gives one up, and when its volume is gone. It never touches a file.
+import { upgradeProblem } from '../../shared/model/features.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { type Copy, isFolder } from '../../shared/model/volume.ts';
+import type { ReadView, WriteTransaction } from '../store/api.ts';
+import { homeClaims } from './claims.ts';
+import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
+import type { HomeWriter } from './settle.ts';
+import type { HomeSources } from './whereabouts.ts';
+
+/** The copy stays behind. The tasks that depend on it are replaced, and begin anew on another node. */
+export function releaseHome(tx: WriteTransaction, name: string, copy: Copy): void {
+  for (const task of usersOn(tx, name, copy.nodeId)) {
+    if (homeClaims(tx, task).some((claim) => claim.name === name)) {
+      shutDown(tx, task);
+    }
+  }
+  putCopy(tx, name, { ...copy, state: 'left' });
+}
+
+/** For a node that a person removes. */
+export function releaseNode(tx: WriteTransaction, nodeId: Id): void {
+  for (const { spec, copy } of recordsOn(tx, nodeId)) {
+    if (copy.state === 'home' && copy.storage === 'local') {
+      // The record keeps the task from an older copy on another node.
+      putCopy(tx, spec.name, { ...copy, state: 'left', writers: [] });
+    } else {
+      forgetCopy(tx, spec.name, nodeId);
+    }
+  }
+}
+
+export function recordsOn(view: ReadView, nodeId: Id) {
+  return view.volumesByNode(nodeId).filter(isCopyRecord);
+}
+
+export function shutDown(tx: WriteTransaction, task: Task): void {
+  if (!isTerminal(task.desiredState)) {
+    tx.update('task', { ...task, desiredState: 'shutdown' });
+  }
+}
+
+/**
+ * The recorded volumes that the node no longer has. Valid only right after its report, because it tells of a new volume
+ * later than of the task that made it.
+ * @param removed the names in a report of changes; absent after a whole report
+ */
+export function removedVolumes(
+  { view, places }: HomeSources,
+  nodeId: Id,
+  removed?: readonly string[],
+): readonly string[] {
+  const node = view.get('node', nodeId);
+  // Nodes before 1.1.0 do not report volumes that have a disk of their own.
+  if (
+    node === undefined ||
+    !places.isComplete(nodeId) ||
+    upgradeProblem([node], 'data-homes', '') !== undefined
+  ) {
+    return [];
+  }
+  const named = removed && new Set(removed);
+  const mayMake = (task: Task) => named === undefined || !isTerminal(task.desiredState);
+  return recordsOn(view, nodeId)
+    .map(({ spec }) => spec.name)
+    .filter((name) => !isFolder(name) && named?.has(name) !== false && places.get(nodeId, name) === undefined)
+    .filter((name) => !usersOn(view, name, nodeId).some(mayMake));
+}
+
+export function forgetRemoved({ tx, places }: HomeWriter, nodeId: Id, removed?: readonly string[]): void {
+  for (const name of removedVolumes({ view: tx, places }, nodeId, removed)) {
+    forgetCopy(tx, name, nodeId);
+  }
+}

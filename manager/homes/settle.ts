@@ -1,0 +1,204 @@
+// Writes the home of a task's data, in the transaction that assigns the task or stores its start.
+import { isJob } from '../../shared/model/job.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { Copy } from '../../shared/model/volume.ts';
+import { dataUses } from '../../shared/task_data.ts';
+import type { ReadView, WriteTransaction } from '../store/api.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
+import { taskWeight } from '../store/weight.ts';
+import { claimsOf, homeClaims, isScalingDown } from './claims.ts';
+import { destinationOf, isSomewhere } from './destination.ts';
+import {
+  bindingCopies,
+  copiesOf,
+  copyOn,
+  forgetCopy,
+  homesProblem,
+  isOnNode,
+  putCopy,
+  writerOf,
+} from './records.ts';
+import { allows, constraintsOf, siteOf } from './whereabouts.ts';
+
+/** A reader that is younger than this came with the same deploy as the writer, and has no copy of its own. */
+const SAME_DEPLOY_MS = 60_000;
+/** Above this, a record forgets the writers whose services are gone. */
+const MAX_REMEMBERED_WRITERS = 100;
+/** Bytes of a record without its lists. Generous on purpose. */
+const RECORD_BYTES = 512;
+
+export interface HomeWriter {
+  readonly tx: WriteTransaction;
+  readonly places: VolumePlaces;
+}
+
+/** Estimated bytes of the task and of the records that it may change. */
+export function weightWithHomes(view: ReadView, task: Task): number {
+  return dataUses(task).reduce(
+    (sum, { name }) =>
+      sum + RECORD_BYTES + JSON.stringify([name, constraintsOf(task), copiesOf(view, name)]).length,
+    taskWeight(task),
+  );
+}
+
+/** The home of a waiting task's data may be known only from reports and old tasks. This stores it. */
+export function adoptFound(on: HomeWriter, task: Task): void {
+  const { tx, places } = on;
+  const destination = destinationOf({ view: tx, places }, task);
+  if (destination.kind !== 'home' || homesProblem(tx) !== undefined) {
+    return;
+  }
+  const { nodeId } = destination.site;
+  for (const { name } of destination.data.filter(isSomewhere)) {
+    if (copyOn(tx, name, nodeId) === undefined && !hasHome(tx, name, task)) {
+      settle(on, { ...task, nodeId }, name, 'found');
+    }
+  }
+}
+
+/** For a task that was just assigned. Other users of its data follow it from now on. */
+export function planHomes(on: HomeWriter, task: Task): void {
+  for (const name of writtenBy(on.tx, task)) {
+    const copy = copyOn(on.tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
+    if (copy.state === 'planned') {
+      putCopy(on.tx, name, withWriter(on.tx, copy, task));
+    }
+  }
+}
+
+/** For a task that has just started. Its node becomes the home, and an earlier home is left behind. */
+export function noteStart(on: HomeWriter, task: Task): void {
+  const { tx } = on;
+  const isWanted = !isTerminal(task.desiredState);
+  for (const { name, role } of isWanted ? claimsOf(tx, task) : []) {
+    if (role === 'cache') {
+      leaveOthers(tx, task, name);
+    }
+  }
+  for (const name of isWanted ? writtenBy(tx, task) : []) {
+    // A replica that was placed while its service had several must not take the home with it.
+    if (copyOn(tx, name, task.nodeId) !== undefined ? !isAstray(on, task) : !hasHome(tx, name, task)) {
+      settle(on, task, name, 'started');
+    }
+  }
+  // The report is late: the service is gone, or has another task. What this one wrote must still be found.
+  for (const { name, isWritten } of dataUses(task)) {
+    const copy = copyOn(tx, name, task.nodeId);
+    if (isWritten && copy?.state === 'planned' && writerOf(copy, task.serviceName) !== undefined) {
+      const hasMovedOn = bindingCopies(tx, name).some(
+        (other) => other.nodeId !== task.nodeId && writerOf(other, task.serviceName) !== undefined,
+      );
+      putCopy(tx, name, { ...copy, state: hasMovedOn && copy.storage === 'local' ? 'left' : 'home' });
+    }
+  }
+}
+
+/** For a task that runs. Data without a home gets one here, and the record follows the service's constraints. */
+export function adoptRunning(on: HomeWriter, task: Task): void {
+  for (const name of writtenBy(on.tx, task)) {
+    const copy = copyOn(on.tx, name, task.nodeId);
+    if (!hasHome(on.tx, name, task)) {
+      settle(on, task, name, 'found');
+    } else if (copy?.state === 'home' && writerOf(copy, task.serviceName) !== undefined) {
+      putCopy(on.tx, name, withWriter(on.tx, copy, task));
+    }
+  }
+}
+
+/** A backup from before 1.1.0 has no homes. Those on a manager are written before the restore removes it. */
+export function adoptRestored(on: HomeWriter, task: Task): void {
+  for (const { name, role } of homeClaims(on.tx, task)) {
+    if (role === 'writer' && !hasHome(on.tx, name, task)) {
+      settle(on, task, name, 'found');
+    }
+  }
+}
+
+/** True for a placed task whose data has its home on another node. */
+export function isAstray({ tx, places }: HomeWriter, task: Task): boolean {
+  const destination = destinationOf({ view: tx, places }, task);
+  return (
+    destination.kind === 'home' &&
+    destination.site.nodeId !== task.nodeId &&
+    destination.data.some(({ name }) => copyOn(tx, name, destination.site.nodeId)?.state === 'home')
+  );
+}
+
+function writtenBy(view: ReadView, task: Task): readonly string[] {
+  const claims = homeClaims(view, task).filter(
+    ({ role, isPerSlot }) => role === 'writer' && (isPerSlot || !isScalingDown(view, task)),
+  );
+  return claims.length === 0 || homesProblem(view) !== undefined ? [] : claims.map(({ name }) => name);
+}
+
+function hasHome(view: ReadView, name: string, { serviceName }: Task): boolean {
+  return copiesOf(view, name).some(
+    (copy) => copy.state === 'home' && writerOf(copy, serviceName) !== undefined,
+  );
+}
+
+function settle(on: HomeWriter, task: Task, name: string, cause: 'found' | 'started'): void {
+  const { tx } = on;
+  const before = copyOn(tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
+  const born = (): Copy => ({
+    ...before,
+    state: 'home',
+    writers: before.state === 'left' ? [] : before.writers,
+    apart: readersElsewhere(tx, name, task.nodeId, cause === 'found' ? 0 : SAME_DEPLOY_MS),
+  });
+  putCopy(tx, name, withWriter(tx, before.state === 'home' ? before : born(), task));
+  leaveOthers(tx, task, name);
+}
+
+/** Takes the task's service out of the records of other nodes. Jobs go with it, because they work on its data. */
+function leaveOthers(tx: WriteTransaction, task: Task, name: string): void {
+  const isOfJob = (service: string) => tx.byName('service', service).some(({ spec }) => isJob(spec.mode));
+  for (const copy of copiesOf(tx, name).filter(({ nodeId }) => nodeId !== task.nodeId)) {
+    const isRemoved = tx.get('node', copy.nodeId) === undefined;
+    if (copy.state === 'left' ? !isRemoved : writerOf(copy, task.serviceName) === undefined) {
+      continue;
+    }
+    const writers = copy.writers.filter(
+      ({ service }) => service !== task.serviceName && (isOfJob(task.serviceName) || !isOfJob(service)),
+    );
+    if (writers.length > 0 && copy.state !== 'left') {
+      putCopy(tx, name, { ...copy, writers });
+    } else if (isRemoved || copy.storage !== 'local') {
+      forgetCopy(tx, name, copy.nodeId);
+    } else if (copy.state === 'home') {
+      putCopy(tx, name, { ...copy, state: 'left' });
+    }
+  }
+}
+
+function newCopy({ tx, places }: HomeWriter, name: string, nodeId: Id): Copy {
+  const storage = places.get(nodeId, name)?.storage ?? 'local';
+  return { ...siteOf(tx, nodeId), state: 'planned', storage, writers: [], apart: [] };
+}
+
+function withWriter(view: ReadView, copy: Copy, task: Task): Copy {
+  const known = writerOf(copy, task.serviceName);
+  const present = view.get('service', task.serviceId)?.spec.task.placement?.constraints ?? [];
+  const constraints = allows(view, present, copy) ? present : (known?.constraints ?? constraintsOf(task));
+  const isFull = copy.writers.length >= MAX_REMEMBERED_WRITERS;
+  const writers = copy.writers
+    .filter((one) => one !== known && !(isFull && view.byName('service', one.service).length === 0))
+    .concat({ service: task.serviceName, slot: task.slot, constraints })
+    .sort((a, b) => (a.service < b.service ? -1 : 1));
+  return { ...copy, ...siteOf(view, copy.nodeId), writers };
+}
+
+/** Names of the services that have read a copy of their own on another node for at least so long. */
+function readersElsewhere(tx: WriteTransaction, name: string, nodeId: Id, ageMs: number): readonly string[] {
+  const readsOwnCopy = (task: Task) =>
+    isOnNode(task) &&
+    task.nodeId !== nodeId &&
+    copyOn(tx, name, task.nodeId) === undefined &&
+    homeClaims(tx, task).some((claim) => claim.name === name && claim.role === 'follower');
+  return tx
+    .servicesByData(name)
+    .filter(({ meta, spec }) => meta.createdAt <= tx.now - ageMs && !isJob(spec.mode))
+    .filter(({ id }) => tx.tasksByService(id).some(readsOwnCopy))
+    .map(({ spec }) => spec.name);
+}

@@ -1,0 +1,73 @@
+// Tells the person who creates or updates a service what that does to its data. Pure.
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volume.ts';
+import { labelFlag } from '../../shared/task_data.ts';
+import { homeClaims, tieOf } from './claims.ts';
+import { hostsText } from './waits.ts';
+import { type HomeSources, whereabouts } from './whereabouts.ts';
+
+/** The answer speaks of so many replicas. */
+const MAX_SLOTS = 100;
+const MAX_WARNINGS = 10;
+
+/** @param service as it will be stored */
+export function dataWarnings(sources: HomeSources, service: Service): readonly string[] {
+  if (service.spec.task.container.mounts.length === 0) {
+    return [];
+  }
+  const tasks = nextTasks(sources, service);
+  const moves = new Set(tasks.flatMap((task) => moveWarnings(sources, service, task)));
+  const all = [...labelWarnings(service), ...orderWarnings(sources, service, tasks), ...moves];
+  return all.length > MAX_WARNINGS
+    ? [...all.slice(0, MAX_WARNINGS), 'more data stays behind: see `skein volume ls --cluster`']
+    : all;
+}
+
+function labelWarnings({ spec }: Service): readonly string[] {
+  const { labels, mounts } = spec.task.container;
+  const sets = [spec.labels, labels, ...mounts.map(({ volume }) => volume?.labels)];
+  return [WAIT_LABEL, SHARED_WRITES_LABEL]
+    .filter((key) => sets.some((set) => set?.[key] !== undefined && labelFlag(key, set) === undefined))
+    .map((key) => `the label ${key} is ignored: its value must be true or false`);
+}
+
+function orderWarnings({ view }: HomeSources, { spec }: Service, tasks: readonly Task[]): readonly string[] {
+  const startsFirst = spec.update?.order === 'start-first' || spec.rollback?.order === 'start-first';
+  return startsFirst && tasks.some((task) => tieOf(view, task, spec)?.mayOverlap === false)
+    ? [
+        `${spec.name} is updated stop-first where a replica is the only writer of a volume or folder, because two tasks would write it together. The label ${SHARED_WRITES_LABEL}=true allows start-first`,
+      ]
+    : [];
+}
+
+function moveWarnings(sources: HomeSources, { spec }: Service, task: Task): readonly string[] {
+  return homeClaims(sources.view, task, spec)
+    .map((claim) => whereabouts({ ...sources, task, service: spec }, claim))
+    .filter(({ excluded }) => excluded.length > 0)
+    .map(({ name, excluded, sites }) => {
+      const instead = sites.length === 1 ? `uses the copy on ${hostsText(sites)}` : 'starts without it';
+      return `the constraints exclude ${hostsText(excluded)}, the home of ${dataText(name)}. The data stays there, and ${spec.name} ${instead}`;
+    });
+}
+
+/** A task of the new spec for each slot, on the node where the slot is now. */
+function nextTasks({ view }: HomeSources, { id, meta, spec, specVersion }: Service): readonly Task[] {
+  const replicas = spec.mode.kind === 'replicated' ? Math.max(1, spec.mode.replicas) : 1;
+  return Array.from({ length: Math.min(replicas, MAX_SLOTS) }, (_, index) => ({
+    work: 'container',
+    id,
+    meta,
+    name: spec.name,
+    labels: spec.labels,
+    serviceId: id,
+    serviceName: spec.name,
+    slot: index + 1,
+    nodeId: view.tasksBySlot(id, index + 1).find((task) => task.desiredState === 'running')?.nodeId ?? '',
+    spec: spec.task,
+    specVersion,
+    desiredState: 'running',
+    status: { state: 'new', timestamp: 0, message: '', error: '', ports: [] },
+    networks: [],
+  }));
+}

@@ -1,0 +1,205 @@
+// Finds the nodes on which one task would find one piece of its data. It asks the records first, then the slot's earlier
+// tasks, then what the nodes have reported. Pure.
+import { type Constraint, parseConstraints } from '../../shared/model/constraint.ts';
+import { isJob } from '../../shared/model/job.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { placementAllows } from '../../shared/model/placement_allows.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { type Copy, isFolder } from '../../shared/model/volume.ts';
+import { sourceOf } from '../../shared/task_data.ts';
+import type { ReadView } from '../store/api.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
+import { type Claim, isSingle } from './claims.ts';
+import {
+  bindingCopies,
+  copiesOf,
+  copyOn,
+  hasStarted,
+  homesProblem,
+  isOnNode,
+  mounts,
+  writerOf,
+} from './records.ts';
+
+export interface HomeSources {
+  readonly view: ReadView;
+  readonly places: VolumePlaces;
+}
+
+export interface Seeker extends HomeSources {
+  readonly task: Task;
+  readonly service: ServiceSpec;
+}
+
+/** A node, which may have left the cluster. */
+export type Site = Pick<Copy, 'nodeId' | 'hostname'>;
+
+export interface Whereabouts {
+  readonly name: string;
+  /** None: the data begins anew. Several: a person must choose. */
+  readonly sites: readonly Site[];
+  /** Nodes with an old copy, to which the task must not return unasked. */
+  readonly avoided: readonly Site[];
+  /** Homes that the task's constraints exclude. */
+  readonly excluded: readonly Site[];
+  /** The data has no home yet, so a node that has not reported may have it. */
+  readonly isGuess: boolean;
+}
+
+export function whereabouts(seeker: Seeker, claim: Claim): Whereabouts {
+  const { view, task } = seeker;
+  const { name } = claim;
+  const at = (sites: readonly Site[], excluded: readonly Site[] = []): Whereabouts => ({
+    name,
+    sites,
+    excluded,
+    avoided: [],
+    isGuess: false,
+  });
+  const binding = bindingCopies(view, name);
+  const own = binding.filter((copy) => writerOf(copy, task.serviceName) !== undefined);
+  const kept = own.find((copy) => !isSentAway(seeker, copy, writerOf(copy, task.serviceName)?.constraints));
+  if (kept !== undefined) {
+    return at([kept]);
+  }
+  const allowed = binding.filter((copy) => allows(view, constraintsOf(task), copy));
+  const excluded = allowed.length > 0 ? own : binding;
+  if (claim.role === 'follower') {
+    const isApart = binding.some(({ apart }) => apart.includes(task.serviceName));
+    return isApart ? at([]) : at(inUse(view, allowed), excluded);
+  }
+  const last = own.length === 0 ? lastRun(seeker, name, binding.length > 0) : undefined;
+  if (last !== undefined) {
+    return at([last]);
+  }
+  if (allowed.length > 0) {
+    return at(inUse(view, allowed), excluded);
+  }
+  return { name, excluded, isGuess: true, ...withoutHome(seeker, name, own.length > 0) };
+}
+
+export function siteOf(view: ReadView, nodeId: Id): Site {
+  return { nodeId, hostname: view.get('node', nodeId)?.description?.hostname ?? nodeId };
+}
+
+export function constraintsOf(task: Task): readonly string[] {
+  return taskSpecOf(task).placement?.constraints ?? [];
+}
+
+/** Of a node that has left the cluster, only the name and the id can be judged. */
+export function allows(view: ReadView, constraints: readonly string[], site: Site): boolean {
+  const node = view.get('node', site.nodeId);
+  return node === undefined
+    ? parseConstraints(constraints).every((one) => isAbout(one, site) !== one.negated)
+    : placementAllows({ constraints, preferences: [], maxReplicas: 0, platforms: [] }, node);
+}
+
+/** Undefined for a constraint that names no node. */
+function isAbout({ key, value }: Constraint, { nodeId, hostname }: Site): boolean | undefined {
+  const actual = key === 'node.id' ? nodeId : key === 'node.hostname' ? hostname : undefined;
+  return actual === undefined ? undefined : actual.toLowerCase() === value.toLowerCase();
+}
+
+/** True if a person has added a constraint that excludes the site, and has not taken it back. */
+function isSentAway({ view, task, service }: Seeker, site: Site, before: readonly string[] = []): boolean {
+  const old = new Set(before);
+  const present = new Set(service.task.placement?.constraints);
+  const added = constraintsOf(task).filter((one) => present.has(one) && !old.has(one));
+  return !allows(view, added, site);
+}
+
+/** Of several homes, those whose services still exist count. */
+function inUse(view: ReadView, copies: readonly Copy[]): readonly Copy[] {
+  const used = copies.filter(({ writers }) =>
+    writers.some(({ service }) => view.byName('service', service).length > 0),
+  );
+  return used.length > 0 ? used : copies;
+}
+
+/** The slot's tasks that ran with the data on a node that has no record of it and may still have it, newest first. */
+function earlierRuns({ view, places, task }: Seeker, name: string): readonly Task[] {
+  const mayHave = (nodeId: Id): boolean => {
+    const told = places.get(nodeId, name);
+    return told === undefined ? isFolder(name) || !places.isComplete(nodeId) : told.storage === undefined;
+  };
+  return view
+    .tasksBySlot(task.serviceId, task.slot)
+    .filter((other) => hasStarted(other) && mounts(other, name))
+    .filter(
+      ({ nodeId }) => view.get('node', nodeId) !== undefined && copyOn(view, name, nodeId) === undefined,
+    )
+    .filter((other) => mayHave(other.nodeId) || (isOnNode(other) && !places.get(other.nodeId, name)))
+    .sort((a, b) => b.meta.createdAt - a.meta.createdAt);
+}
+
+/** Where the slot ran before homes were stored, if that settles the matter. */
+function lastRun(seeker: Seeker, name: string, hasOtherHome: boolean): Site | undefined {
+  const { view, task, service } = seeker;
+  const isKnown = copiesOf(view, name).some(
+    (copy) => copy.state === 'left' || writerOf(copy, task.serviceName) !== undefined,
+  );
+  const [last] = isKnown || (hasOtherHome && isJob(service.mode)) ? [] : earlierRuns(seeker, name);
+  if (last === undefined) {
+    return undefined;
+  }
+  const site = siteOf(view, last.nodeId);
+  // An ended task may have run on an empty volume. So with several copies of a volume, a person chooses.
+  const settles = isOnNode(last) || hasOtherHome || isFolder(name) || homesProblem(view) !== undefined;
+  return settles && !isSentAway(seeker, site, constraintsOf(last)) ? site : undefined;
+}
+
+function withoutHome(
+  seeker: Seeker,
+  name: string,
+  isMoving: boolean,
+): Pick<Whereabouts, 'sites' | 'avoided'> {
+  const { view, task } = seeker;
+  const constraints = constraintsOf(task);
+  const isAllowed = (site: Site) =>
+    view.get('node', site.nodeId) !== undefined && allows(view, constraints, site);
+  const left = copiesOf(view, name).filter(({ state }) => state === 'left');
+  const found = unrecorded(seeker, name).filter(isAllowed);
+  if (left.length === 0) {
+    return { sites: found.length > 1 && hasCopiesByDesign(view, name) ? [] : found, avoided: [] };
+  }
+  const naming = parseConstraints(constraints).filter(({ negated }) => !negated);
+  const isOnlyNode =
+    isMoving && [...view.all('node')].filter(({ id }) => isAllowed(siteOf(view, id))).length === 1;
+  const hasJoinedAgain = ({ hostname }: Site) =>
+    left.some((copy) => copy.hostname === hostname && view.get('node', copy.nodeId) === undefined);
+  const old = [...left.filter(isAllowed), ...found];
+  const asked = old.filter(
+    (site) => isOnlyNode || hasJoinedAgain(site) || naming.some((one) => isAbout(one, site)),
+  );
+  return asked.length > 0 ? { sites: asked, avoided: [] } : { sites: [], avoided: old };
+}
+
+/** Nodes that have a volume of this name, and no record of it. */
+function unrecorded(seeker: Seeker, name: string): readonly Site[] {
+  const { view, places } = seeker;
+  const copies = copiesOf(view, name);
+  if (isFolder(name) || copies.some(({ storage }) => storage !== 'local')) {
+    return [];
+  }
+  const nodeIds = new Set([
+    ...places.nodesWith(name),
+    ...earlierRuns(seeker, name).map(({ nodeId }) => nodeId),
+  ]);
+  for (const { nodeId } of copies) {
+    nodeIds.delete(nodeId);
+  }
+  return [...nodeIds].sort().map((nodeId) => siteOf(view, nodeId));
+}
+
+/** True if a global service or several replicas write the volume, each on its node. */
+function hasCopiesByDesign(view: ReadView, name: string): boolean {
+  return view
+    .servicesByData(name)
+    .some(
+      ({ spec }) =>
+        !isSingle(spec) &&
+        spec.task.container.mounts.some((one) => !one.readOnly && sourceOf(one)?.name === name),
+    );
+}

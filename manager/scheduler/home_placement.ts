@@ -1,0 +1,155 @@
+// Places a stateful task at the home of its data, or lets it wait. For new data it chooses a node that suits the whole group.
+import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import { placementAllows } from '../../shared/model/placement_allows.ts';
+import {
+  addResources,
+  fitsBeside,
+  NO_RESOURCES,
+  noTotals,
+  reservationsOf,
+} from '../../shared/model/resource_math.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volume.ts';
+import { once } from '../../shared/once.ts';
+import { isSingle } from '../homes/claims.ts';
+import { type Destination, isSomewhere } from '../homes/destination.ts';
+import { choiceText, homeWaitText } from '../homes/waits.ts';
+import { type DataNode, type DataSources, type Terms, without } from './data_placement.ts';
+import { type Filter, refusal } from './filters.ts';
+import type { Demand } from './group.ts';
+import type { NodeEntry } from './node_entry.ts';
+import { compareNodes } from './spread.ts';
+
+/** `docker stack deploy` creates services one by one. New data waits until none has come for this long, to know its group. */
+const STACK_QUIET_MS = 2_000;
+/** A stack that keeps growing does not hold its first services longer than this. */
+const STACK_WAIT_LIMIT_MS = 30_000;
+
+type Of<Kind> = Extract<Destination, { kind: Kind }>;
+
+/** Serves the tasks of one group in one pass. */
+export class HomePlacement {
+  private readonly on: DataSources;
+  private readonly demand: Demand;
+  private readonly filters: readonly Filter[];
+  private readonly now: number;
+
+  /** After an election, the leader does not know the volumes of a node until that has registered or is down. */
+  private readonly awaitsReports = once(() =>
+    [...this.on.resources.nodes()].some(
+      ({ node }) =>
+        node.status.state === 'unknown' &&
+        node.description !== undefined &&
+        placementAllows(this.demand.spec.placement, node),
+    ),
+  );
+
+  /** How much longer the service's stack may still be arriving, ms. */
+  private readonly stackWaitMs = once(() => {
+    const { view, storeNow } = this.on;
+    const service = view.get('service', this.demand.serviceId);
+    const stack = service?.spec.labels[STACK_LABEL];
+    if (service === undefined || stack === undefined || storeNow === undefined || view.count('node') === 1) {
+      return 0;
+    }
+    const newest = [...view.all('service')]
+      .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
+      .reduce((latest, { meta }) => Math.max(latest, meta.createdAt), 0);
+    return Math.min(newest + STACK_QUIET_MS, service.meta.createdAt + STACK_WAIT_LIMIT_MS) - storeNow;
+  });
+
+  constructor(sources: DataSources, group: Terms) {
+    this.on = sources;
+    this.demand = group.demand;
+    this.filters = group.filters;
+    this.now = group.now;
+  }
+
+  find(task: Task, destination: Of<'home' | 'choice' | 'first'>): DataNode {
+    const isCertain = destination.data.some((one) => isSomewhere(one) && !one.isGuess);
+    if (!isCertain && this.awaitsReports()) {
+      return { kind: 'waits', explanation: 'waiting until all nodes have reported their volumes' };
+    }
+    switch (destination.kind) {
+      case 'home':
+        return this.atHome(task, destination);
+      case 'choice':
+        return waitsForData(choiceText(task, destination.data));
+      case 'first':
+        return this.stackWaitMs() > 0
+          ? { kind: 'waits', explanation: '', retryInMs: this.stackWaitMs() }
+          : this.firstHome(task, destination);
+    }
+  }
+
+  private atHome(task: Task, { site, data }: Of<'home'>): DataNode {
+    const { view, resources } = this.on;
+    const names = data.filter(isSomewhere).map(({ name }) => name);
+    const entry = resources.get(site.nodeId);
+    if (entry === undefined) {
+      return waitsForData(homeWaitText(view, site, names));
+    }
+    if (this.refusal(entry) === undefined) {
+      return { kind: 'home', entry };
+    }
+    const replaced = view.tasksBySlot(task.serviceId, task.slot).filter(({ id }) => id !== task.id);
+    const lasting = without(entry, replaced, () => this.refusal(entry));
+    if (lasting !== undefined) {
+      return waitsForData(homeWaitText(view, site, names, lasting.explain(1, this.demand)));
+    }
+    // A `ready` task starts when the others have ended, so memory and processors are free by then. Ports are taken earlier.
+    return task.desiredState === 'ready' && !entry.holdsAny(this.demand.hostPorts)
+      ? { kind: 'home', entry }
+      : { kind: 'waits', explanation: `waiting until the task before it has ended on ${site.hostname}` };
+  }
+
+  private firstHome(task: Task, { group, data }: Of<'first'>): DataNode {
+    const { view, resources } = this.on;
+    const avoided = new Set(data.flatMap((one) => one.avoided.map(({ nodeId }) => nodeId)));
+    const services = group.serviceIds.flatMap((id) => view.get('service', id) ?? []);
+    if (avoided.size === 0 && services.every(({ id }) => id === task.serviceId)) {
+      return { kind: 'anywhere' };
+    }
+    const near = new Set(group.near);
+    const wishes: readonly ((entry: NodeEntry) => boolean)[] = [
+      (entry) => entry.penalty(this.demand, this.now) === 0,
+      ({ node }) => services.every(({ spec }) => placementAllows(spec.task.placement, node)),
+      ({ node }) => near.has(node.id),
+      (entry) => hasRoomFor(entry, services),
+    ];
+    const suitable = [...resources.nodes()].filter((entry) => this.refusal(entry) === undefined);
+    const [entry] = wishes
+      .reduce(
+        (left, wish) => (left.some(wish) ? left.filter(wish) : left),
+        suitable.filter(({ node }) => !avoided.has(node.id)),
+      )
+      .sort(compareNodes(this.demand, this.now));
+    if (entry !== undefined) {
+      return { kind: 'home', entry };
+    }
+    // Without any suitable node, the usual placement explains why.
+    return suitable.length === 0 ? { kind: 'anywhere' } : waitsForData(choiceText(task, data));
+  }
+
+  private refusal(entry: NodeEntry): Filter | undefined {
+    return refusal(this.filters, this.demand, entry);
+  }
+}
+
+function waitsForData(explanation: string): DataNode {
+  return { kind: 'waits', explanation, code: WAITS_FOR_DATA };
+}
+
+/** True if the reservations of all single replicas of the group fit on the node together. */
+function hasRoomFor(entry: NodeEntry, services: readonly Service[]): boolean {
+  const used = { ...noTotals(), nanoCpus: entry.used.nanoCpus, memoryBytes: entry.used.memoryBytes };
+  for (const { spec } of services.filter((one) => isSingle(one.spec) && entry.serviceLoad(one.id) === 0)) {
+    const asked = reservationsOf(spec.task);
+    if (!fitsBeside(entry.node.description?.resources ?? NO_RESOURCES, used, asked)) {
+      return false;
+    }
+    addResources(used, asked, 1);
+  }
+  return true;
+}

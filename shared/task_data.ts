@@ -1,0 +1,102 @@
+// Reads from a task's spec which volumes and folders it mounts, and how. It knows neither nodes nor homes. Pure.
+import { SkeinError } from './errors.ts';
+import type { Mount } from './model/container.ts';
+import type { Labels } from './model/meta.ts';
+import { isSystemPath, storageOf } from './model/storage.ts';
+import type { Task } from './model/task.ts';
+import { containerSpecOf } from './model/task_spec.ts';
+import { LOCAL_DRIVER, readVolumeOptions } from './model/volume_options.ts';
+import { cleanTarget } from './mount_target.ts';
+import { expandText } from './task_template.ts';
+
+const ANY_NODE = { id: '', hostname: '', os: '', architecture: '' };
+const NO_USES: readonly DataUse[] = [];
+
+export interface DataSource {
+  /** Of a volume, or the path of a folder. A volume that binds a folder counts as that folder. */
+  readonly name: string;
+  /** The spec says that all nodes see the same files. */
+  readonly isShared: boolean;
+}
+
+export interface DataUse extends DataSource {
+  readonly isWritten: boolean;
+  /** Each slot has another name. */
+  readonly isPerSlot: boolean;
+  /** Of the volume in the spec. */
+  readonly labels: Labels;
+}
+
+/** Undefined for a mount that holds no data. Placeholders stay in the name. */
+export function sourceOf({ type, source, volume }: Mount): DataSource | undefined {
+  if (type === 'bind') {
+    return folder(source);
+  }
+  if (type !== 'volume' || source === '' || (volume?.driver?.name || LOCAL_DRIVER) !== LOCAL_DRIVER) {
+    return undefined;
+  }
+  const { fileSystem } = readVolumeOptions(volume?.driver?.options ?? {});
+  if (fileSystem?.type === 'bind') {
+    return folder(fileSystem.device);
+  }
+  return fileSystem?.type === 'tmpfs'
+    ? undefined
+    : { name: source, isShared: storageOf(fileSystem?.type ?? '') === 'shared' };
+}
+
+/** One entry for each name. */
+export function dataUses(task: Task): readonly DataUse[] {
+  const { mounts } = containerSpecOf(task);
+  if (mounts.length === 0) {
+    return NO_USES;
+  }
+  const uses = new Map<string, DataUse>();
+  for (const mount of mounts) {
+    const source = sourceOf(mount);
+    const name = source && nameFor(task, source.name);
+    if (source === undefined || name === undefined || uses.get(name)?.isWritten) {
+      continue;
+    }
+    // A name that differs for each task never has data from before.
+    if (name === nameFor({ ...task, id: '', name: '' }, source.name)) {
+      uses.set(name, {
+        name,
+        isShared: source.isShared,
+        isWritten: !mount.readOnly,
+        isPerSlot: name !== nameFor({ ...task, slot: task.slot + 1 }, source.name),
+        labels: mount.volume?.labels ?? {},
+      });
+    }
+  }
+  return [...uses.values()];
+}
+
+/** The first `true` or `false` that one of the label sets has for this key. */
+export function labelFlag(key: string, ...sets: readonly (Labels | undefined)[]): boolean | undefined {
+  const value = sets.map((labels) => labels?.[key]).find((one) => one === 'true' || one === 'false');
+  return value === undefined ? undefined : value === 'true';
+}
+
+/** The name for this task; undefined if it differs from node to node. */
+export function nameFor(task: Task, source: string): string | undefined {
+  if (!source.includes('{{')) {
+    return source;
+  }
+  if (source.includes('.Node')) {
+    return undefined;
+  }
+  try {
+    return expandText(source, task, ANY_NODE, 'a volume');
+  } catch (error) {
+    if (error instanceof SkeinError) {
+      // 0.1.0 stored wrong templates. The node rejects the task with the reason.
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function folder(path: string): DataSource | undefined {
+  const name = path.startsWith('/') ? cleanTarget(path) : path;
+  return isSystemPath(name) ? undefined : { name, isShared: false };
+}

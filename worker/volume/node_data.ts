@@ -1,0 +1,123 @@
+// Lists the data of this node for the leader: its named volumes, and the folders that its tasks bind. It examines paths in
+// the background, because a dead file server must not keep the node from registering.
+import { realpath, stat } from 'node:fs/promises';
+import { MAX_TOLD_VOLUMES, MAX_VOLUME_NAME, type NodeVolume } from '../../shared/model/node_volumes.ts';
+import { type Storage, storageOf } from '../../shared/model/storage.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { isFolder } from '../../shared/model/volume.ts';
+import { readVolumeOptions } from '../../shared/model/volume_options.ts';
+import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
+import { dataUses } from '../../shared/task_data.ts';
+import { fileSystemOf } from '../kernel/mount_table.ts';
+import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
+import type { LocalVolumes } from './local_volumes.ts';
+
+export interface NodeDataDependencies {
+  readonly volumes: Pick<LocalVolumes, 'list' | 'onChange'>;
+  readonly tasks: {
+    list(): readonly Task[];
+    get(id: string): Task | undefined;
+    onStatus(listener: (update: StatusUpdate) => void): () => void;
+  };
+}
+
+export class NodeData {
+  private readonly dependencies: NodeDataDependencies;
+  private readonly listeners = new Set<() => void>();
+  private readonly found = new Map<string, Storage>();
+  private isExamining = false;
+  private isStale = true;
+
+  constructor(dependencies: NodeDataDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Folders first, then the volumes that were used last. */
+  async dataVolumes(): Promise<readonly NodeVolume[]> {
+    const { volumes, tasks } = this.dependencies;
+    const named = (await volumes.list()).filter(({ labels }) => !(ANONYMOUS_LABEL in labels));
+    const live = tasks.list().filter(({ status }) => !isTerminal(status.state));
+    const folders = [...new Set(live.flatMap(foldersOf))];
+    void this.examine(new Set([...folders, ...named.flatMap((volume) => boundPath(volume) ?? [])]));
+    return [
+      ...folders.flatMap((name) => {
+        const storage = this.found.get(name);
+        return storage === undefined ? [] : [told({ name, createdAt: 0, usedAt: 0 }, storage)];
+      }),
+      ...named.sort((a, b) => b.usedAt - a.usedAt).map((volume) => told(volume, this.storageOf(volume))),
+    ].slice(0, MAX_TOLD_VOLUMES);
+  }
+
+  onChange(listener: () => void): () => void {
+    const { volumes, tasks } = this.dependencies;
+    const changed = () => {
+      this.isStale = true;
+      listener();
+    };
+    const stopVolumes = volumes.onChange(changed);
+    const stopTasks = tasks.onStatus(({ taskId, status }) => {
+      const task = status.state === 'starting' ? tasks.get(taskId) : undefined;
+      if (task !== undefined && foldersOf(task).length > 0) {
+        changed();
+      }
+    });
+    this.listeners.add(listener);
+    return () => {
+      stopVolumes();
+      stopTasks();
+      this.listeners.delete(listener);
+    };
+  }
+
+  private storageOf(volume: LocalVolume): Storage {
+    const type = readVolumeOptions(volume.options).fileSystem?.type ?? '';
+    return type === 'tmpfs' ? 'none' : (this.found.get(boundPath(volume) ?? '') ?? storageOf(type));
+  }
+
+  /** One path at a time, so that a path that hangs takes only one thread. */
+  private async examine(paths: ReadonlySet<string>): Promise<void> {
+    if (this.isExamining || !this.isStale || paths.size + this.found.size === 0) {
+      return;
+    }
+    this.isExamining = true;
+    this.isStale = false;
+    for (const path of new Set([...paths, ...this.found.keys()])) {
+      // Of a path that cannot be examined the node says nothing, and the leader takes it for local data.
+      const storage = paths.has(path) ? await storageAt(path).catch(() => undefined) : undefined;
+      if (storage === undefined) {
+        this.found.delete(path);
+      } else {
+        this.found.set(path, storage);
+      }
+    }
+    this.isExamining = false;
+    for (const listener of this.listeners) {
+      listener();
+    }
+  }
+}
+
+async function storageAt(path: string): Promise<Storage> {
+  // The mount table answers without a word to the server.
+  if (storageOf(await fileSystemOf(path)) === 'shared') {
+    return 'shared';
+  }
+  const real = await realpath(path);
+  return (await stat(real)).isDirectory() ? storageOf(await fileSystemOf(real)) : 'none';
+}
+
+/** Leaders refuse longer names. */
+function foldersOf(task: Task): readonly string[] {
+  return dataUses(task)
+    .filter(({ name, isWritten }) => isWritten && isFolder(name) && name.length <= MAX_VOLUME_NAME)
+    .map(({ name }) => name);
+}
+
+function boundPath({ options }: LocalVolume): string | undefined {
+  const { fileSystem } = readVolumeOptions(options);
+  return fileSystem?.type === 'bind' ? fileSystem.device : undefined;
+}
+
+function told({ name, createdAt, usedAt }: NodeVolume, storage: Storage): NodeVolume {
+  return { name, createdAt, usedAt, ...(storage !== 'local' && { storage }) };
+}
