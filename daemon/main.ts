@@ -1,4 +1,6 @@
 // Entry point of skeind: flags in, a daemon until a signal, exit code 1 with one clear line when it cannot start.
+import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
+import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage } from '../shared/errors.ts';
 import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger } from '../shared/log.ts';
@@ -18,6 +20,7 @@ function fail(error: unknown): never {
 
 async function run(options: DaemonOptions): Promise<void> {
   paceCompiler();
+  setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
   const log = createLogger(options.logLevel, { process: 'skeind' });
   const daemon = new Daemon({ log }, options);
   const stop = async (signal: NodeJS.Signals): Promise<void> => {

@@ -1,9 +1,11 @@
 // Entry point of the manager process. It reads one line of configuration from standard input and writes reports as
 // lines to standard output. It ends when its input closes.
 import type { Socket } from 'node:net';
+import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../shared/clock.ts';
+import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
 import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
@@ -123,6 +125,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 }
 
 emptyCoreDumps();
+setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
 // V8 would drop the compiled code that a follower does not run. It needs that code at once when it is elected.
 setFlagsFromString('--no-flush-bytecode');
 pauseLongWork(systemClock, markingPauses(systemClock));

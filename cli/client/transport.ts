@@ -9,11 +9,13 @@ export interface Transport {
 
 /** Otherwise Node.js derives a name for TLS even without TLS, which takes it 5 ms. */
 const NO_SERVER_NAME = { servername: '' };
+/** Node gives each address of a name only 250 ms. This is enough for one lost packet. */
+const PATIENT = { autoSelectFamilyAttemptTimeout: 2_500 };
 
 export async function connect(endpoint: Endpoint): Promise<Transport> {
   if (endpoint.kind === 'tcp' && endpoint.tls !== undefined) {
     const https = await import('node:https');
-    const agent = new https.Agent({ keepAlive: true, ...(await readTls(endpoint.tls)) });
+    const agent = new https.Agent({ keepAlive: true, ...PATIENT, ...(await readTls(endpoint.tls)) });
     return { http: https, options: { agent, host: endpoint.host, port: endpoint.port } };
   }
   const http = await import('node:http');
@@ -23,7 +25,7 @@ export async function connect(endpoint: Endpoint): Promise<Transport> {
     agent.createConnection = () => new SshConnection(endpoint.target);
     return { http, options: { agent } };
   }
-  const agent = new http.Agent({ keepAlive: true });
+  const agent = new http.Agent({ keepAlive: true, ...PATIENT });
   const target =
     endpoint.kind === 'unix' ? { socketPath: endpoint.path } : { host: endpoint.host, port: endpoint.port };
   return { http, options: { agent, ...target, ...NO_SERVER_NAME } };

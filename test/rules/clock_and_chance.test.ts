@@ -22,7 +22,6 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'worker/image/content.ts': 'names of temporary files',
   'worker/image/layers.ts': 'names of temporary directories',
   'worker/image/registry/connection.ts': 'limits a handshake',
-  'worker/image/registry/network.ts': 'limits a connection',
 };
 
 function offenders(files: readonly SourceFile[]): string[] {

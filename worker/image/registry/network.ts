@@ -1,7 +1,10 @@
 // Opens TCP connections and resolves names. All requests to registries use this interface. So a test with another `Network` can
 // be sure that nothing leaves the machine.
 import { lookup } from 'node:dns/promises';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
+import { withTimeLimit } from '../../../shared/async/time_limit.ts';
+import { systemClock } from '../../../shared/clock.ts';
+import { dial } from '../../../shared/dial.ts';
 
 export interface Address {
   readonly host: string;
@@ -23,36 +26,10 @@ export const systemNetwork: Network = {
   resolve: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
 };
 
-function dialDirectly(address: Address, limitMs: number, signal: AbortSignal): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) {
-      reject(signal.reason);
-      return;
-    }
-    const socket = connect({
-      ...address,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: KEEP_ALIVE_MS,
-    });
-    const settle = (finish: () => void) => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', onAbort);
-      finish();
-    };
-    const fail = (reason: unknown) =>
-      settle(() => {
-        socket.destroy();
-        reject(reason);
-      });
-    const onAbort = () => fail(signal.reason);
-    const timer = setTimeout(
-      () => fail(new Error(`no connection to port ${address.port} within ${limitMs / 1000} s`)),
-      limitMs,
-    );
-    // This listener stays, because a later error without a listener would end skeind.
-    socket.on('error', fail);
-    socket.once('connect', () => settle(() => resolve(socket)));
-    signal.addEventListener('abort', onAbort, { once: true });
-  });
+async function dialDirectly({ host, port }: Address, limitMs: number, signal: AbortSignal): Promise<Socket> {
+  const late = () => new Error(`no connection to port ${port} within ${limitMs / 1000} s`);
+  const socket = await withTimeLimit({ clock: systemClock, limitMs, signal, late }, (within) =>
+    dial(host, port, systemClock, within),
+  );
+  return socket.setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS);
 }

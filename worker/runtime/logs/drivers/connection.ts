@@ -4,10 +4,11 @@ import { createSocket, Socket as UdpSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
-import { type ConnectionOptions, connect as connectTls } from 'node:tls';
+import { type ConnectionOptions, connect as connectTls, createSecureContext } from 'node:tls';
 import { withTimeLimit } from '../../../../shared/async/time_limit.ts';
 import { untilAborted } from '../../../../shared/async/until_aborted.ts';
 import type { Clock } from '../../../../shared/clock.ts';
+import { dial } from '../../../../shared/dial.ts';
 import { assert } from '../../../../shared/errors.ts';
 import { type HostAddress, type LogAddress, showLogAddress } from '../../../../shared/log_server.ts';
 import { connectDatagrams } from '../../../kernel/datagram_stream.ts';
@@ -105,12 +106,23 @@ export class LogConnection {
     const { host, port } = address;
     const isTls = address.transport === 'tls';
     const tls = isTls ? await this.settings.tls?.() : undefined;
-    signal.throwIfAborted();
-    const socket = isTls
-      ? connectTls({ ...tls, host, port, ...(isIP(host) === 0 && { servername: host }) })
-      : connect({ host, port });
-    await once(this.take(socket), isTls ? 'secureConnect' : 'connect', { signal });
-    return socket.setKeepAlive(true, KEEP_ALIVE_MS).setNoDelay();
+    // Made first, so that a bad certificate leaves no connection behind.
+    const secureContext = isTls ? createSecureContext(tls) : undefined;
+    const socket = (await dial(host, port, this.clock, signal))
+      .setKeepAlive(true, KEEP_ALIVE_MS)
+      .setNoDelay();
+    if (secureContext === undefined) {
+      return this.take(socket);
+    }
+    const secure = connectTls({
+      secureContext,
+      ...tls,
+      socket,
+      host,
+      ...(isIP(host) === 0 && { servername: host }),
+    });
+    await once(this.take(secure), 'secureConnect', { signal });
+    return secure;
   }
 
   /** Takes a socket of either type, because hosts differ in the type of /dev/log. */
