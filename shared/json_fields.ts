@@ -29,6 +29,19 @@ function isObject(value: unknown): value is Json {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** A field by its name in any case. Undefined if it is absent or null, or if `json` is no object. */
+export function fieldOf(json: unknown, name: string): unknown {
+  if (!isObject(json)) {
+    return undefined;
+  }
+  if (Object.hasOwn(json, name)) {
+    return json[name] ?? undefined;
+  }
+  const lower = name.toLowerCase();
+  const key = Object.keys(json).find((candidate) => candidate.toLowerCase() === lower);
+  return key === undefined ? undefined : (json[key] ?? undefined);
+}
+
 export class Fields {
   private readonly value: Json;
   private readonly path: string;
@@ -142,24 +155,30 @@ export class Fields {
   }
 
   objects(name: string): Fields[] {
-    return this.array(name).map((item, index) => new Fields(item, `${this.at(name)}[${index}]`));
+    return this.array(name).map((item, index) => new Fields(item ?? {}, `${this.at(name)}[${index}]`));
   }
 
   strings(name: string): string[] {
     return this.array(name).map((item, index) => {
-      if (typeof item !== 'string') {
+      if (item !== null && typeof item !== 'string') {
         throw wrongType(`${this.at(name)}[${index}]`, 'string', item);
       }
-      return item;
+      return item ?? '';
     });
+  }
+
+  /** Docker takes one string for a list of one in commands and capabilities. */
+  stringOrStrings(name: string): string[] {
+    const value = this.raw(name);
+    return typeof value === 'string' ? [value] : this.strings(name);
   }
 
   numbers(name: string): number[] {
     return this.array(name).map((item, index) => {
-      if (typeof item !== 'number') {
+      if (item !== null && typeof item !== 'number') {
         throw wrongType(`${this.at(name)}[${index}]`, 'number', item);
       }
-      return item;
+      return item ?? 0;
     });
   }
 
@@ -170,10 +189,10 @@ export class Fields {
     }
     const result: [string, string][] = [];
     for (const [key, value] of Object.entries(section.value)) {
-      if (typeof value !== 'string') {
+      if (value !== null && typeof value !== 'string') {
         throw wrongType(`${this.at(name)}.${key}`, 'string', value);
       }
-      result.push([key, value]);
+      result.push([key, value ?? '']);
     }
     return Object.fromEntries(result);
   }
@@ -224,12 +243,7 @@ export class Fields {
   }
 
   private raw(name: string): unknown {
-    if (Object.hasOwn(this.value, name)) {
-      return this.value[name] ?? undefined;
-    }
-    const lower = name.toLowerCase();
-    const key = Object.keys(this.value).find((candidate) => candidate.toLowerCase() === lower);
-    return key === undefined ? undefined : (this.value[key] ?? undefined);
+    return fieldOf(this.value, name);
   }
 
   private at(name: string): string {

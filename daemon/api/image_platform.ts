@@ -1,6 +1,7 @@
 // The query parameter `platform` of image calls: a JSON platform of the OCI specification. An image here has one
 // platform, so the parameter can only confirm it.
 import { SkeinError } from '../../shared/errors.ts';
+import { fieldOf } from '../../shared/json_fields.ts';
 import type { LocalImage } from '../../worker/image/api.ts';
 import { localPlatform } from '../../worker/image/platform.ts';
 import { notImplemented } from './errors.ts';
@@ -35,8 +36,7 @@ function parsePlatform(text: string): { readonly os: string; readonly architectu
   } catch {
     json = undefined;
   }
-  const field = (name: string): unknown =>
-    typeof json === 'object' && json !== null ? Reflect.get(json, name) : undefined;
+  const field = (name: string): unknown => fieldOf(json, name);
   const [os, architecture] = [field('os'), field('architecture')];
   if (typeof os !== 'string' || typeof architecture !== 'string') {
     throw new SkeinError(

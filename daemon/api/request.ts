@@ -88,7 +88,7 @@ export class Query {
     }
     const parsed = parseFilterJson(text);
     const entries = Object.entries(parsed).map(
-      ([name, values]) => [name, filterValues(name, values)] as const,
+      ([name, values]) => [name, filterValues(name, values ?? [])] as const,
     );
     return Object.fromEntries(entries.filter(([, values]) => values.length > 0));
   }
@@ -96,7 +96,7 @@ export class Query {
 
 function parseFilterJson(text: string): object {
   try {
-    const parsed: unknown = JSON.parse(text);
+    const parsed: unknown = JSON.parse(text) ?? {};
     if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) {
       return parsed;
     }

@@ -1,5 +1,6 @@
 // Parses registry credentials from Docker's clients: in X-Registry-Auth, in a service's spec, and in a login.
 import { SkeinError } from '../../shared/errors.ts';
+import { fieldOf } from '../../shared/json_fields.ts';
 import type { RegistryAuth } from './api.ts';
 
 /** Parses the header, which is base64url of JSON. @throws SkeinError `bad-registry-auth` */
@@ -10,7 +11,7 @@ export function parseRegistryAuth(header: string): RegistryAuth | undefined {
 /** Undefined for an anonymous user, who has neither name nor token. */
 export function readRegistryAuth(json: object): RegistryAuth | undefined {
   const field = (name: string): string => {
-    const value: unknown = Reflect.get(json, name);
+    const value = fieldOf(json, name);
     return typeof value === 'string' ? value : '';
   };
   const [username, identityToken, registryToken] = ['username', 'identitytoken', 'registrytoken'].map(field);

@@ -5,6 +5,8 @@ import { parseName } from '../../../shared/image_reference.ts';
 import type { BuildEvent, BuildRequest } from '../../../worker/build/api.ts';
 import type { RegistryAuth } from '../../../worker/image/api.ts';
 import { localPlatform } from '../../../worker/image/platform.ts';
+import { registryOfAddress } from '../../../worker/image/registry/hosts.ts';
+import { readRegistryAuth } from '../../../worker/image/registry_auth.ts';
 import type { ContainerConfig } from '../../../worker/plain_container/api.ts';
 import { notImplemented } from '../errors.ts';
 import type { Query } from '../request.ts';
@@ -149,20 +151,9 @@ function credentials(header: string | string[] | undefined): BuildRequest['authF
   return (image): RegistryAuth | undefined => {
     const { registry } = parseName(image);
     const found = Object.entries(known).find(
-      ([address]) =>
-        address
-          .replace(/^https?:\/\//, '')
-          .split('/')[0]
-          ?.replace('index.docker.io', 'docker.io') === registry,
+      ([address]) => address !== '' && registryOfAddress(address) === registry,
     );
-    const text = (name: string): string => String(Reflect.get(Object(found?.[1]), name) ?? '');
-    return found === undefined
-      ? undefined
-      : {
-          username: text('username'),
-          password: text('password'),
-          serverAddress: registry,
-          ...(text('identitytoken') !== '' && { identityToken: text('identitytoken') }),
-        };
+    const auth = readRegistryAuth(Object(found?.[1]));
+    return auth && { ...auth, serverAddress: registry };
   };
 }

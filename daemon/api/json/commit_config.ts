@@ -21,7 +21,7 @@ export function commitConfig(view: ContainerView, image: ImageConfig | undefined
   };
   const asked = {
     ...Object.fromEntries(TEXTS.map((name) => [name, body.string(name)])),
-    ...Object.fromEntries(LISTS.map((name) => [name, body.strings(name)])),
+    ...Object.fromEntries(LISTS.map((name) => [name, body.stringOrStrings(name)])),
   };
   const replaced = Object.entries(asked).filter(([, value]) => value.length > 0);
   const merged = MAPS.map((name) => [name, { ...section(own[name]), ...section(body.anything(name)) }]);

@@ -41,7 +41,7 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
   const spec = readSpec(json, host);
   refuseBadValues(spec, networking.kind !== 'host' && networking.kind !== 'container');
   const exposedPorts = readExposedPorts(json.section('ExposedPorts'));
-  const shell = json.strings('Shell');
+  const shell = json.stringOrStrings('Shell');
   const tmpfs = host.stringMap('Tmpfs');
   const appArmorProfile = namedProfile(host.strings('SecurityOpt'));
   const memorySwappiness = readSwappiness(host);
@@ -160,8 +160,8 @@ function readSpec(json: Fields, host: Fields): ContainerSpec {
     secrets: [],
     configs: [],
     sysctls: host.stringMap('Sysctls'),
-    capabilityAdd: host.strings('CapAdd'),
-    capabilityDrop: host.strings('CapDrop'),
+    capabilityAdd: host.stringOrStrings('CapAdd'),
+    capabilityDrop: host.stringOrStrings('CapDrop'),
     ulimits: host
       .objects('Ulimits')
       .map((item) => ({ name: item.string('Name'), soft: item.number('Soft'), hard: item.number('Hard') })),
@@ -188,8 +188,8 @@ function requiredImage(json: Fields): string {
 
 /** `--entrypoint ""` clears the image's entrypoint: what is left is the command alone. */
 function readCommand(json: Fields): Pick<ContainerSpec, 'command' | 'args'> {
-  const entrypoint = json.strings('Entrypoint');
-  const cmd = json.strings('Cmd');
+  const entrypoint = json.stringOrStrings('Entrypoint');
+  const cmd = json.stringOrStrings('Cmd');
   return entrypoint.length === 1 && entrypoint[0] === ''
     ? { command: cmd, args: [] }
     : { command: entrypoint, args: cmd };

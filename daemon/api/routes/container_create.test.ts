@@ -1,8 +1,10 @@
 // POST /containers/create takes whatever a client sends: it makes the container, or says what is wrong with the request.
 import fc, { type Arbitrary } from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Fields as JsonFields } from '../../../shared/json_fields.ts';
 import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
 import { bodiesOf } from '../../../test/support/schema_bodies.ts';
+import { readContainerConfig } from '../json/container_config.ts';
 
 type Fields = Readonly<Record<string, Arbitrary<unknown>>>;
 
@@ -235,5 +237,14 @@ describe('a new container', () => {
       }),
       { seed: 50, numRuns },
     );
+  });
+});
+
+it('takes a string for a command and null for a text, as Go does', () => {
+  const body = { image: 'web:1', cmd: '/bin/ls', Labels: { a: null }, HostConfig: { CapAdd: 'NET_ADMIN' } };
+  expect(readContainerConfig(new JsonFields(body, 'Config')).spec).toMatchObject({
+    args: ['/bin/ls'],
+    labels: { a: '' },
+    capabilityAdd: ['NET_ADMIN'],
   });
 });
