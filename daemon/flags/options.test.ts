@@ -12,7 +12,7 @@ describe('the flags of registries', () => {
 
   it.each([
     ['--registry-mirror=m.example', /takes https:\/\/HOST/],
-    ['--registry-mirror=https://m.example/hub', /without a path/],
+    ['--registry-mirror=https://m.example/hub?a=b', /no query/],
     ['--registry-mirror=https://me:secret@m.example', /^(?!.*secret).*no user name or password/],
     ['--insecure-registry=a b', /--insecure-registry takes HOST or HOST:PORT, not 'a b'/],
     ['--default-registry=r --registry-mirror=https://m', /give one of them/],

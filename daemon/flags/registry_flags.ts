@@ -53,8 +53,8 @@ export function readRegistryFlags(
     if (url.username !== '' || url.password !== '') {
       throw fail(`--registry-mirror takes no user name or password (${url.host}): mirrors are asked without`);
     }
-    if (url.pathname !== '/' || url.search !== '' || url.hash !== '') {
-      throw fail(`--registry-mirror takes the root of a host, without a path: '${shown}'`);
+    if (url.search !== '' || url.hash !== '') {
+      throw fail(`--registry-mirror takes no query or fragment (${url.host})`);
     }
     return url.href;
   }

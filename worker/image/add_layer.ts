@@ -3,7 +3,7 @@ import type { CommitOptions } from './api.ts';
 import type { ArchivedParts, Assembler, StoredLayer } from './assemble.ts';
 import { applyChanges } from './changes.ts';
 import type { ContentStore } from './content.ts';
-import { parseJson } from './documents.ts';
+import { parseJson, runSection } from './documents.ts';
 import type { ImageRecord } from './index_file.ts';
 
 /** The digest of a tar without entries. Docker leaves out such a layer, too. */
@@ -18,7 +18,7 @@ export async function addLayer(
 ): Promise<ArchivedParts> {
   const { author, comment, createdBy, signal } = options;
   const document = parseJson(await content.document(base.id), `image ${base.id}`);
-  const config = applyChanges(options.changes, { ...section(document['config']), ...options.config });
+  const config = applyChanges(options.changes, { ...runSection(document), ...options.config });
   const added = archive && (await assembler.newLayer(archive, 'the layer of the container', signal));
   const isEmpty = added === undefined || added.diffId === EMPTY_LAYER;
   const stored: StoredLayer[] = [];
@@ -45,8 +45,4 @@ export async function addLayer(
     history: [...history, step],
   };
   return await assembler.fromConfig(changed, isEmpty ? stored : [...stored, added.layer], signal);
-}
-
-function section(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? { ...value } : {};
 }

@@ -1,6 +1,7 @@
 // Finds the images in an archive. `docker save` lists them in `manifest.json`, and an OCI layout in `index.json`. Many archives
 // have both.
 import { fullName, parseReference } from '../../shared/image_reference.ts';
+import { fieldOf } from '../../shared/json_fields.ts';
 import type { ArchiveMembers, Member } from './archive_members.ts';
 import {
   type Descriptor,
@@ -12,7 +13,8 @@ import {
   readJson,
 } from './documents.ts';
 import { damaged, unsupported } from './errors.ts';
-import { choosePlatform, isAttestation, isLocal, platformName } from './platform.ts';
+import { findManifest, imageEntries, type IndexReader } from './index_walk.ts';
+import { choosePlatform, isLocal, platformName } from './platform.ts';
 
 export interface ArchivedLayer {
   readonly member: Member;
@@ -20,10 +22,15 @@ export interface ArchivedLayer {
   readonly mediaType: string;
 }
 
+/** A layer that the archive leaves out. That is an error only if this node lacks it too. */
+interface AbsentLayer {
+  readonly absence: Error;
+}
+
 /** One image found in an archive. */
 export interface ArchivedImage {
   readonly config: Member;
-  readonly layers: readonly ArchivedLayer[];
+  readonly layers: readonly (ArchivedLayer | AbsentLayer)[];
   /** `name:tag` list. */
   readonly names: readonly string[];
   /** Undefined if the archive has no complete manifest. */
@@ -80,7 +87,9 @@ async function sameForThisNode(
   // Docker 25 and 26 write manifests without their layers.
   const other = others.find(
     (one) =>
-      one.layers.length > 0 && one.names.some((name) => wanted.includes(fullName(parseReference(name)))),
+      one.layers.length > 0 &&
+      one.layers.every((layer) => 'member' in layer) &&
+      one.names.some((name) => wanted.includes(fullName(parseReference(name)))),
   );
   return other === undefined ? undefined : { ...other, names };
 }
@@ -92,8 +101,7 @@ async function readDockerArchive(members: ArchiveMembers): Promise<ArchivedImage
     throw damaged(what, 'it is no list of images');
   }
   return list.map((item: unknown) => {
-    const field = (name: string): unknown =>
-      typeof item === 'object' && item !== null ? Reflect.get(item, name) : undefined;
+    const field = (name: string): unknown => fieldOf(item, name);
     const config = field('Config');
     // Null for an image without layers.
     const layers = field('Layers') ?? [];
@@ -103,7 +111,10 @@ async function readDockerArchive(members: ArchiveMembers): Promise<ArchivedImage
     }
     return {
       config: members.get(config),
-      layers: layers.map((layer) => ({ member: members.get(String(layer)), mediaType: '' })),
+      layers: layers.map(
+        (layer) =>
+          absent(members, String(layer ?? '')) ?? { member: members.get(String(layer)), mediaType: '' },
+      ),
       names: Array.isArray(tags) ? tags.filter((tag) => typeof tag === 'string') : [],
       manifest: undefined,
     };
@@ -112,9 +123,7 @@ async function readDockerArchive(members: ArchiveMembers): Promise<ArchivedImage
 
 async function readOciLayout(members: ArchiveMembers): Promise<ArchivedImage[]> {
   const what = 'index.json';
-  const entries = parseIndex(parseJson(await members.document(what), what), what).filter(
-    (entry) => !isAttestation(entry),
-  );
+  const entries = imageEntries(parseIndex(parseJson(await members.document(what), what), what));
   const groups = new Map<string, Descriptor[]>();
   for (const entry of entries) {
     const name = nameOf(entry);
@@ -149,24 +158,41 @@ async function readImage(members: ArchiveMembers, entry: Descriptor, name: strin
   const blob = member.name;
   const json = parseJson(await members.document(blob), blob);
   if (isIndex(entry.mediaType, json)) {
-    const inner = parseIndex(json, blob).filter((item) => !isAttestation(item));
+    const inner = imageEntries(parseIndex(json, blob));
     // An index often lists more images than the archive has.
     const present = inner.filter(({ digest }) => members.find(blobName(digest)) !== undefined);
     const [only] = present;
     const chosen =
-      present.length === 1 && only !== undefined ? only : choosePlatform(present, '', name || 'the archive');
+      present.length === 1 && only !== undefined
+        ? only
+        : await findManifest(present, '', name || 'the archive', readerOf(members));
     return readImage(members, chosen, name);
   }
   const manifest = parseManifest(json, blob);
   return {
     config: verified(members, manifest.config),
-    layers: manifest.layers.map((layer) => ({
-      member: verified(members, layer),
-      mediaType: layer.mediaType,
-    })),
+    layers: manifest.layers.map(
+      (layer) =>
+        absent(members, blobName(layer.digest)) ?? {
+          member: verified(members, layer),
+          mediaType: layer.mediaType,
+        },
+    ),
     names: name === '' ? [] : [name],
     manifest: member,
   };
+}
+
+function readerOf(members: ArchiveMembers): IndexReader {
+  const document = (entry: Descriptor) => members.document(verified(members, entry).name);
+  return {
+    document,
+    platformOf: async (config) => parseImageConfig(await document(config), 'the image config'),
+  };
+}
+
+function absent(members: ArchiveMembers, name: string): AbsentLayer | undefined {
+  return members.find(name) === undefined ? { absence: members.absence(name) } : undefined;
 }
 
 /** @throws SkeinError `image-damaged` if the blob is missing or has another digest */

@@ -35,7 +35,7 @@ export class ArchiveMembers {
   }
 
   find(name: string): Member | undefined {
-    let place: string | undefined = posix.normalize(name);
+    let place: string | undefined = posix.normalize(name).replace(/^\/+/, '');
     for (let links = 0; place !== undefined && links <= MAX_LINKS; links += 1) {
       const found = this.files.get(place);
       if (found !== undefined) {
@@ -50,13 +50,20 @@ export class ArchiveMembers {
   get(name: string): Member {
     const found = this.find(name);
     if (found === undefined) {
-      const target = this.links.get(posix.normalize(name));
-      throw damaged(
-        'the archive',
-        target === undefined ? `${name} is missing` : `${name} is a link to ${target}, which is missing`,
-      );
+      throw this.absence(name);
     }
     return found;
+  }
+
+  /** The error for a name that `find` does not find. */
+  absence(name: string): Error {
+    const target = this.links.get(posix.normalize(name));
+    return damaged(
+      'the archive',
+      target === undefined
+        ? `${name || 'a layer'} is missing`
+        : `${name} is a link to ${target}, which is missing`,
+    );
   }
 
   /** A manifest or config. @throws SkeinError `image-damaged` */

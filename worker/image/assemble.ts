@@ -12,7 +12,7 @@ import { type Compression, decompressed, fileCompression } from './compression.t
 import type { ContentStore } from './content.ts';
 import { MEDIA, type ParsedConfig, parseImageConfig } from './documents.ts';
 import { damaged } from './errors.ts';
-import type { ImageRecord } from './index_file.ts';
+import type { ImageRecord, LayerRecord } from './index_file.ts';
 import type { LayerStore } from './layers.ts';
 import { checkSystem, localPlatform } from './platform.ts';
 
@@ -58,8 +58,15 @@ export class Assembler {
     this.dependencies = dependencies;
   }
 
-  /** @throws SkeinError `image-damaged` when a part has another digest than expected, `wrong-platform` */
-  async fromArchive(image: ArchivedImage, signal: AbortSignal): Promise<ArchivedParts> {
+  /**
+   * @param known this node's layers by their diff id. The archive may leave them out.
+   * @throws SkeinError `image-damaged` when a part has another digest than expected, `wrong-platform`
+   */
+  async fromArchive(
+    image: ArchivedImage,
+    known: ReadonlyMap<string, LayerRecord>,
+    signal: AbortSignal,
+  ): Promise<ArchivedParts> {
     const { content } = this.dependencies;
     const { name, path, digest: id, sizeBytes } = image.config;
     await content.adopt(path, id);
@@ -67,6 +74,18 @@ export class Assembler {
     checkSystem(config, image.names[0] ?? id);
     const stored: StoredLayer[] = [];
     for (const [index, layer] of image.layers.entries()) {
+      if ('absence' in layer) {
+        const own = known.get(config.diffIds[index] ?? '');
+        if (own === undefined) {
+          throw layer.absence;
+        }
+        stored.push({
+          blob: own.blob,
+          mediaType: own.mediaType,
+          sizeBytes: await content.mustSize(own.blob),
+        });
+        continue;
+      }
       const one = await this.storeLayer(layer);
       // An existing layer is not unpacked again, so its blob is checked here. A later save needs the right one.
       if (one.mediaType === MEDIA.ociLayer && one.blob !== config.diffIds[index]) {
@@ -75,7 +94,9 @@ export class Assembler {
       stored.push(one);
     }
     // The manifest does not fit if a layer was stored with another compression.
-    const isAsPacked = stored.every(({ blob }, index) => blob === image.layers[index]?.member.digest);
+    const isAsPacked = image.layers.every(
+      (layer, index) => 'member' in layer && layer.member.digest === stored[index]?.blob,
+    );
     if (image.manifest !== undefined && isAsPacked) {
       await content.adopt(image.manifest.path, image.manifest.digest);
       return this.finish(id, sizeBytes, config, stored, image.manifest.digest, signal);

@@ -1,5 +1,6 @@
 // Parses manifests, indexes and image configs (OCI image spec 1.1 and Docker's schema 2). The JSON may be hostile.
 import { errorMessage } from '../../shared/errors.ts';
+import { fieldOf } from '../../shared/json_fields.ts';
 import { damaged, unsupported } from './errors.ts';
 import type { ImageConfig, Platform } from './api.ts';
 
@@ -10,19 +11,42 @@ export const MEDIA = {
   ociLayer: 'application/vnd.oci.image.layer.v1.tar',
   ociLayerGzip: 'application/vnd.oci.image.layer.v1.tar+gzip',
   ociLayerZstd: 'application/vnd.oci.image.layer.v1.tar+zstd',
+  dockerConfig: 'application/vnd.docker.container.image.v1+json',
   dockerList: 'application/vnd.docker.distribution.manifest.list.v2+json',
   dockerManifest: 'application/vnd.docker.distribution.manifest.v2+json',
 } as const;
 
 /** Docker's limit. overlayfs could not stack many more, because its options must fit into one page. */
 const MAX_LAYERS = 127;
-const DIGEST = /^sha256:[0-9a-f]{64}$/;
+export const DIGEST = /^sha256:[0-9a-f]{64}$/;
+/** The specification leaves other algorithms optional. */
+const OTHER_DIGEST = /^(?!sha256:)[a-z0-9+._-]+:[\w=-]+$/;
+const RUN_FIELDS = [
+  'User',
+  'Env',
+  'Entrypoint',
+  'Cmd',
+  'WorkingDir',
+  'Labels',
+  'ExposedPorts',
+  'Volumes',
+  'StopSignal',
+  'Shell',
+  'OnBuild',
+  'Healthcheck',
+];
 
 export interface Descriptor {
   readonly mediaType: string;
   readonly digest: string;
   readonly size: number;
   readonly platform?: Platform;
+  /** Of a signature, a chart or the like. */
+  readonly artifactType?: string;
+  /** The content itself, in base64. */
+  readonly data?: string;
+  /** Other places that have the content. */
+  readonly urls?: readonly string[];
   readonly annotations: Readonly<Record<string, string>>;
 }
 
@@ -64,14 +88,18 @@ function count(value: unknown): number {
   return typeof value === 'number' && Number.isFinite(value) ? value : 0;
 }
 
+/** Docker takes one string for a list of one. */
 function strings(value: unknown): string[] {
+  if (typeof value === 'string' && value !== '') {
+    return [value];
+  }
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
 }
 
 function stringMap(value: unknown): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(maybeObject(value)).filter(
-      (entry): entry is [string, string] => typeof entry[1] === 'string',
+    Object.entries(maybeObject(value)).flatMap(([key, item]) =>
+      item === null || typeof item === 'string' ? [[key, item ?? '']] : [],
     ),
   );
 }
@@ -97,110 +125,133 @@ export function checkDigest(digest: string, what: string): string {
 }
 
 function parsePlatformFields(json: Json): Platform {
-  const variant = text(json['variant']);
+  const variant = text(fieldOf(json, 'variant'));
   return {
-    architecture: text(json['architecture']),
-    os: text(json['os']),
+    architecture: text(fieldOf(json, 'architecture')),
+    os: text(fieldOf(json, 'os')),
     ...(variant !== '' && { variant }),
   };
 }
 
 export function parseDescriptor(value: unknown, what: string): Descriptor {
   const json = object(value, what);
-  const platform = maybeObject(json['platform']);
-  const size = count(json['size']);
+  const platform = parsePlatformFields(maybeObject(fieldOf(json, 'platform')));
+  const artifactType = text(fieldOf(json, 'artifactType'));
+  const data = text(fieldOf(json, 'data'));
+  const urls = strings(fieldOf(json, 'urls'));
+  const size = count(fieldOf(json, 'size'));
   if (!Number.isSafeInteger(size) || size < 0) {
     throw damaged(what, 'its size is not a number of bytes');
   }
   return {
-    mediaType: text(json['mediaType']),
-    digest: checkDigest(text(json['digest']), what),
+    mediaType: text(fieldOf(json, 'mediaType')),
+    digest: checkDigest(text(fieldOf(json, 'digest')), what),
     size,
-    annotations: stringMap(json['annotations']),
-    ...(json['platform'] !== undefined && {
-      platform: parsePlatformFields(platform),
-    }),
+    annotations: stringMap(fieldOf(json, 'annotations')),
+    ...(platform.os + platform.architecture !== '' && { platform }),
+    ...(artifactType !== '' && { artifactType }),
+    ...(data !== '' && { data }),
+    ...(urls.length > 0 && { urls }),
   };
 }
 
 export function isIndex(mediaType: string, json: Json): boolean {
-  return mediaType === MEDIA.ociIndex || mediaType === MEDIA.dockerList || Array.isArray(json['manifests']);
+  return (
+    mediaType === MEDIA.ociIndex ||
+    mediaType === MEDIA.dockerList ||
+    Array.isArray(fieldOf(json, 'manifests'))
+  );
+}
+
+/** Whether the type of a config or an artifact names something else than an image. Old tools write types without a vendor. */
+export function isArtifactType(type: string): boolean {
+  return type.startsWith('application/vnd.') && type !== MEDIA.ociConfig && type !== MEDIA.dockerConfig;
 }
 
 export function parseIndex(json: Json, what: string): Descriptor[] {
-  const manifests = json['manifests'];
+  const manifests = fieldOf(json, 'manifests');
   if (!Array.isArray(manifests)) {
     throw damaged(what, 'it lists no manifests');
   }
-  return manifests.map((item) => parseDescriptor(item, what));
+  return manifests
+    .filter((item) => !OTHER_DIGEST.test(text(fieldOf(item, 'digest'))))
+    .map((item) => parseDescriptor(item, what));
 }
 
 export function parseManifest(json: Json, what: string): Manifest {
-  if (json['schemaVersion'] !== 2) {
-    throw unsupported(`image manifests of schema ${String(json['schemaVersion'])}`);
+  if (fieldOf(json, 'schemaVersion') !== 2) {
+    throw unsupported(`image manifests of schema ${String(fieldOf(json, 'schemaVersion'))}`);
   }
-  const layers = json['layers'];
+  const layers = fieldOf(json, 'layers') ?? [];
   if (!Array.isArray(layers) || layers.length > MAX_LAYERS) {
     throw damaged(what, `it must have a list of at most ${MAX_LAYERS} layers`);
   }
   return {
-    config: parseDescriptor(json['config'], what),
+    config: parseDescriptor(fieldOf(json, 'config'), what),
     layers: layers.map((item) => parseDescriptor(item, what)),
   };
 }
 
 export function parseImageConfig(bytes: Buffer, what: string): ParsedConfig {
   const json = parseJson(bytes, what);
-  const rootfs = maybeObject(json['rootfs']);
-  const diffIds = strings(rootfs['diff_ids']);
+  const rootfs = maybeObject(fieldOf(json, 'rootfs'));
+  const diffIds = strings(fieldOf(rootfs, 'diff_ids'));
   if (diffIds.length > MAX_LAYERS) {
     throw damaged(what, `it has more than ${MAX_LAYERS} layers`);
   }
   return {
     ...parsePlatformFields(json),
-    author: text(json['author']),
-    comment: text(json['comment']),
-    createdAt: Date.parse(text(json['created'])) || 0,
+    author: text(fieldOf(json, 'author')),
+    comment: text(fieldOf(json, 'comment')),
+    createdAt: Date.parse(text(fieldOf(json, 'created'))) || 0,
     diffIds: diffIds.map((digest) => checkDigest(digest, what)),
-    config: parseRunConfig(maybeObject(json['config'])),
+    config: parseRunConfig(maybeObject(fieldOf(json, 'config'))),
   };
 }
 
 /** The steps in an image's config. They are its longest part and seldom read, so `ParsedConfig` does not keep them. */
 export function parseHistory(bytes: Buffer, what: string) {
-  const { history } = parseJson(bytes, what);
+  const history = fieldOf(parseJson(bytes, what), 'history');
   return (Array.isArray(history) ? history : []).map(maybeObject).map((item) => ({
-    createdAt: Date.parse(text(item['created'])) || 0,
-    createdBy: text(item['created_by']),
-    comment: text(item['comment']),
-    empty: item['empty_layer'] === true,
+    createdAt: Date.parse(text(fieldOf(item, 'created'))) || 0,
+    createdBy: text(fieldOf(item, 'created_by')),
+    comment: text(fieldOf(item, 'comment')),
+    empty: fieldOf(item, 'empty_layer') === true,
   }));
 }
 
+/** The defaults of an image's containers, with the usual spelling of each known name. */
+export function runSection(document: Json): Json {
+  const usual = (key: string) => RUN_FIELDS.find((name) => name.toLowerCase() === key.toLowerCase()) ?? key;
+  return Object.fromEntries(
+    Object.entries(maybeObject(fieldOf(document, 'config'))).map(([key, value]) => [usual(key), value]),
+  );
+}
+
 function parseRunConfig(json: Json): ImageConfig {
-  const health = maybeObject(json['Healthcheck']);
-  const test = strings(health['Test']);
-  const [shell, onBuild] = [strings(json['Shell']), strings(json['OnBuild'])];
+  const health = maybeObject(fieldOf(json, 'Healthcheck'));
+  const test = strings(fieldOf(health, 'Test'));
+  const [shell, onBuild] = [strings(fieldOf(json, 'Shell')), strings(fieldOf(json, 'OnBuild'))];
   return {
-    user: text(json['User']),
-    env: strings(json['Env']),
-    entrypoint: strings(json['Entrypoint']),
-    cmd: strings(json['Cmd']),
-    workingDir: text(json['WorkingDir']),
-    labels: stringMap(json['Labels']),
-    exposedPorts: Object.keys(maybeObject(json['ExposedPorts'])),
-    volumes: Object.keys(maybeObject(json['Volumes'])),
-    stopSignal: text(json['StopSignal']),
+    user: text(fieldOf(json, 'User')),
+    env: strings(fieldOf(json, 'Env')),
+    entrypoint: strings(fieldOf(json, 'Entrypoint')),
+    cmd: strings(fieldOf(json, 'Cmd')),
+    workingDir: text(fieldOf(json, 'WorkingDir')),
+    labels: stringMap(fieldOf(json, 'Labels')),
+    exposedPorts: Object.keys(maybeObject(fieldOf(json, 'ExposedPorts'))),
+    volumes: Object.keys(maybeObject(fieldOf(json, 'Volumes'))),
+    stopSignal: text(fieldOf(json, 'StopSignal')),
     ...(shell.length > 0 && { shell }),
     ...(onBuild.length > 0 && { onBuild }),
     ...(test.length > 0 && {
       healthcheck: {
         test,
-        intervalMs: count(health['Interval']) / 1e6,
-        timeoutMs: count(health['Timeout']) / 1e6,
-        startPeriodMs: count(health['StartPeriod']) / 1e6,
-        startIntervalMs: count(health['StartInterval']) / 1e6,
-        retries: count(health['Retries']),
+        intervalMs: count(fieldOf(health, 'Interval')) / 1e6,
+        timeoutMs: count(fieldOf(health, 'Timeout')) / 1e6,
+        startPeriodMs: count(fieldOf(health, 'StartPeriod')) / 1e6,
+        startIntervalMs: count(fieldOf(health, 'StartInterval')) / 1e6,
+        retries: count(fieldOf(health, 'Retries')),
       },
     }),
   };

@@ -18,7 +18,7 @@ export interface ImageRecord {
   readonly manifest: string;
   /** Digest of the index of several platforms that it came with. Earlier releases kept none, and delete its blob. */
   readonly index?: string;
-  /** The parts of all images in that index, if an archive brought them. */
+  /** The parts of all images in that index, if an archive brought them. After a pull: the documents that led to this image. */
   readonly indexBlobs?: readonly string[];
   readonly sizeBytes: number;
 }

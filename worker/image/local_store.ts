@@ -42,6 +42,7 @@ import { Puller } from './pull.ts';
 import { pushImage } from './push_image.ts';
 import { cachedSteps, type RemovalOptions } from './removal.ts';
 import { fingerprint } from './registry/authorization.ts';
+import type { RegistryClient } from './registry/client.ts';
 import type { Network } from './registry/network.ts';
 import { Registries, type RegistryOptions } from './registry/registries.ts';
 import { type SavedImage, saveArchive } from './save.ts';
@@ -259,10 +260,7 @@ export class LocalImageStore implements ImageStore {
       );
     }
     const client = await this.registries.client(parsed, options.auth, { isHurried: true });
-    return new Puller({ client, assembler: this.assembler, content: this.content }).resolve(
-      parsed,
-      options.signal,
-    );
+    return this.puller(client, parsed).resolve(parsed, options.signal);
   }
 
   async load(archive: Readable, options: { readonly signal: AbortSignal }): Promise<readonly LocalImage[]> {
@@ -272,10 +270,11 @@ export class LocalImageStore implements ImageStore {
         const members = await layOut(archive, scratch, options.signal);
         const images = await readArchive(members);
         const indexes = await wholeIndexes(members);
+        const known = new Map(this.records.layerRecords().map((layer) => [layer.diffId, layer]));
         const complete = [];
         for (const image of images) {
           const names = image.names.map(parseReference);
-          const { config, record } = await this.assembler.fromArchive(image, options.signal);
+          const { config, record } = await this.assembler.fromArchive(image, known, options.signal);
           complete.push({ names, parts: { config, record: await keepIndex(record, indexes, this.content) } });
         }
         // Added at the end, so that a damaged archive changes nothing.
@@ -363,12 +362,16 @@ export class LocalImageStore implements ImageStore {
     });
   }
 
+  private puller(client: RegistryClient, reference: Reference): Puller {
+    const isKnown = this.records.find(fullName(reference)) !== undefined;
+    return new Puller({ client, assembler: this.assembler, content: this.content, isKnown });
+  }
+
   private async pullNow(reference: Reference, options: PullOptions): Promise<PulledImage> {
     const client = await this.registries.client(reference, options.auth);
     this.dependencies.log.info({ image: familiarName(reference) }, 'pulling an image');
     return this.records.addition(async () => {
-      const puller = new Puller({ client, assembler: this.assembler, content: this.content });
-      const { parts, digest } = await puller.pull(reference, {
+      const { parts, digest } = await this.puller(client, reference).pull(reference, {
         signal: options.signal,
         platform: options.platform ?? '',
         onProgress: options.onProgress ?? (() => undefined),

@@ -73,10 +73,13 @@ function fitness(image: Platform, wanted: Platform): number | undefined {
   return runsToo ? have.level : undefined;
 }
 
-/** @param wanted a platform that the user named, or empty for that of this node. @throws SkeinError `wrong-platform` */
-export function choosePlatform(index: readonly Descriptor[], wanted: string, reference: string): Descriptor {
-  const want = wanted === '' ? localPlatform() : parsePlatform(wanted);
-  const images = index.filter((item) => !isAttestation(item));
+function wantedPlatform(wanted: string): Platform {
+  return wanted === '' ? localPlatform() : parsePlatform(wanted);
+}
+
+/** The first of the entries whose platform fits best. */
+export function bestFit(images: readonly Descriptor[], wanted: string): Descriptor | undefined {
+  const want = wantedPlatform(wanted);
   let best: { readonly item: Descriptor; readonly fitness: number } | undefined;
   for (const item of images) {
     const fits = item.platform === undefined ? undefined : fitness(item.platform, want);
@@ -84,12 +87,19 @@ export function choosePlatform(index: readonly Descriptor[], wanted: string, ref
       best = { item, fitness: fits };
     }
   }
+  return best?.item;
+}
+
+/** @param wanted a platform that the user named, or empty for that of this node. @throws SkeinError `wrong-platform` */
+export function choosePlatform(index: readonly Descriptor[], wanted: string, reference: string): Descriptor {
+  const images = index.filter((item) => !isAttestation(item));
   // An index with only one image may leave out its platform.
   const found =
-    best?.item ?? (images.length === 1 && images[0]?.platform === undefined ? images[0] : undefined);
+    bestFit(images, wanted) ??
+    (images.length === 1 && images[0]?.platform === undefined ? images[0] : undefined);
   if (found === undefined) {
     const have = images.map(({ platform }) => (platform === undefined ? 'unknown' : platformName(platform)));
-    throw wrongPlatform(reference, have.join(', ') || 'none', platformName(want));
+    throw wrongPlatform(reference, have.join(', ') || 'none', platformName(wantedPlatform(wanted)));
   }
   return found;
 }

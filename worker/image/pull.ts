@@ -2,9 +2,9 @@
 // unpacks a layer while the next ones arrive.
 import { eachOf } from '../../shared/async/each_of.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import type { PullProgress } from './api.ts';
+import type { Platform, PullProgress } from './api.ts';
 import type { ArchivedParts, Assembler, StoredLayer } from './assemble.ts';
-import type { ContentStore } from './content.ts';
+import { type ContentStore, digestOf, MAX_DOCUMENT_BYTES } from './content.ts';
 import {
   type Descriptor,
   isIndex,
@@ -12,9 +12,11 @@ import {
   parseIndex,
   parseJson,
   parseManifest,
+  isArtifactType,
 } from './documents.ts';
-import { damaged } from './errors.ts';
-import { checkSystem, choosePlatform } from './platform.ts';
+import { damaged, unsupported } from './errors.ts';
+import { findManifest, imageEntries } from './index_walk.ts';
+import { checkSystem } from './platform.ts';
 import type { Reference } from '../../shared/image_reference.ts';
 import type { FetchedManifest, RegistryClient } from './registry/client.ts';
 import type { Transfer } from './registry/transfer.ts';
@@ -23,6 +25,8 @@ export interface PullerDependencies {
   readonly client: RegistryClient;
   readonly assembler: Assembler;
   readonly content: ContentStore;
+  /** This node has an image of that name, which may be up to date. */
+  readonly isKnown: boolean;
 }
 
 export interface PullOptions {
@@ -47,11 +51,11 @@ export class Puller {
   }
 
   async resolve(reference: Reference, signal: AbortSignal) {
-    const top = await this.dependencies.client.manifest(reference.digest || reference.tag, signal);
+    const top = await this.topManifest(reference, signal);
     const json = parseJson(top.bytes, 'the manifest');
     const platforms = isIndex(top.mediaType, json)
-      ? parseIndex(json, 'the index').flatMap((item) => (item.platform === undefined ? [] : [item.platform]))
-      : [await this.platformOf(top, signal)];
+      ? namedPlatforms(imageEntries(parseIndex(json, 'the index')))
+      : [await this.platformOf(parseManifest(json, 'the manifest').config, signal)];
     return {
       digest: top.digest,
       mediaType: top.mediaType,
@@ -65,49 +69,85 @@ export class Puller {
     reference: Reference,
     options: PullOptions,
   ): Promise<{ readonly parts: ArchivedParts; readonly digest: string }> {
-    const { client, content, assembler } = this.dependencies;
+    const { content, assembler } = this.dependencies;
     const name = reference.path;
-    const top = await client.manifest(reference.digest || reference.tag, options.signal);
-    const chosen = await this.manifestFor(top, options, name);
-    const manifest = parseManifest(parseJson(chosen.bytes, 'the manifest'), 'the manifest');
+    const top = await this.topManifest(reference, options.signal);
+    const digest = (await content.put(top.bytes)).digest;
+    const json = parseJson(top.bytes, 'the manifest');
+    const { chosen, others } = isIndex(top.mediaType, json)
+      ? await this.choose(parseIndex(json, 'the index'), options, name)
+      : { chosen: digest, others: [] };
+    const manifest = parseManifest(parseJson(await content.document(chosen), 'the manifest'), 'the manifest');
     if (!(await content.has(manifest.config.digest))) {
       await this.fetchBlob(manifest.config, () => undefined, options.signal);
     }
     const config = parseImageConfig(await content.document(manifest.config.digest), 'the image config');
+    if (config.diffIds.length === 0 && isArtifactType(manifest.config.mediaType)) {
+      throw unsupported(`artifacts of type ${manifest.config.mediaType.slice(0, 100)}: ${name} is no image`);
+    }
     checkSystem(config, name);
     const layers = await this.fetchLayers(manifest.layers, config.diffIds, options);
-    const { digest } = await content.put(chosen.bytes);
-    const index = chosen === top ? undefined : (await content.put(top.bytes)).digest;
     const { record } = await assembler.finish(
       manifest.config.digest,
       manifest.config.size,
       config,
       layers,
-      digest,
+      chosen,
       options.signal,
     );
     return {
-      parts: { config, record: { ...record, ...(index !== undefined && { index }) } },
-      digest: top.digest,
+      parts: {
+        config,
+        record: {
+          ...record,
+          ...(chosen !== digest && { index: digest }),
+          ...(others.length > 0 && { indexBlobs: others }),
+        },
+      },
+      digest,
     };
   }
 
-  private async manifestFor(
-    top: FetchedManifest,
-    options: PullOptions,
-    name: string,
-  ): Promise<FetchedManifest> {
-    const json = parseJson(top.bytes, 'the manifest');
-    if (!isIndex(top.mediaType, json)) {
-      return top;
-    }
-    const entry = choosePlatform(parseIndex(json, 'the index'), options.platform, name);
-    return this.dependencies.client.manifest(entry.digest, options.signal);
+  private topManifest({ digest, tag }: Reference, signal: AbortSignal): Promise<FetchedManifest> {
+    const { client, isKnown } = this.dependencies;
+    return client.manifest(digest || tag, signal, isKnown ? (known) => this.stored(known) : undefined);
   }
 
-  private async platformOf(manifest: FetchedManifest, signal: AbortSignal) {
+  /** Undefined if the document is missing or damaged. The registry has it then. */
+  private stored(digest: string): Promise<Buffer | undefined> {
+    return this.dependencies.content.document(digest).catch(() => undefined);
+  }
+
+  /** Stores each document on the way, so that the next pull need not fetch it. @returns their digests */
+  private async choose(index: readonly Descriptor[], { platform, signal }: PullOptions, name: string) {
+    const { client, content } = this.dependencies;
+    const read = new Set<string>();
+    const { digest } = await findManifest(index, platform, name, {
+      platformOf: (config) => this.platformOf(config, signal),
+      document: async (entry) => {
+        const bytes =
+          (await this.stored(entry.digest)) ??
+          embedded(entry) ??
+          (await client.manifest(entry.digest, signal)).bytes;
+        read.add((await content.put(bytes)).digest);
+        return bytes;
+      },
+    });
+    return { chosen: digest, others: [...read].filter((other) => other !== digest) };
+  }
+
+  private async platformOf(config: Descriptor, signal: AbortSignal): Promise<Platform> {
+    const bytes =
+      (await this.stored(config.digest)) ?? embedded(config) ?? (await this.fetchConfig(config, signal));
+    const { os, architecture, variant } = parseImageConfig(bytes, 'the image config');
+    return { os, architecture, ...(variant !== undefined && { variant }) };
+  }
+
+  private async fetchConfig(config: Descriptor, signal: AbortSignal): Promise<Buffer> {
     const { client } = this.dependencies;
-    const { config } = parseManifest(parseJson(manifest.bytes, 'the manifest'), 'the manifest');
+    if (config.size > MAX_DOCUMENT_BYTES) {
+      throw damaged(`blob ${config.digest}`, 'it is too large for a document');
+    }
     const chunks: Buffer[] = [];
     let size = 0;
     for await (const chunk of client.blob(config, signal)) {
@@ -117,9 +157,7 @@ export class Puller {
       }
       chunks.push(chunk);
     }
-    const parsed = parseImageConfig(Buffer.concat(chunks), 'the image config');
-    const { os, architecture, variant } = parsed;
-    return { os, architecture, ...(variant !== undefined && { variant }) };
+    return Buffer.concat(chunks);
   }
 
   private async fetchLayers(
@@ -164,6 +202,11 @@ export class Puller {
   /** A transfer in several pieces may mix two versions of a file. If its digest is wrong, the blob is fetched again in one. */
   private async fetchBlob(blob: Descriptor, tell: Tell, signal: AbortSignal): Promise<void> {
     const { client, content } = this.dependencies;
+    const bytes = embedded(blob);
+    if (bytes !== undefined) {
+      await content.put(bytes);
+      return;
+    }
     const what = `blob ${blob.digest}`;
     const onWait = (delayMs: number) => tell(`Retrying in ${Math.ceil(delayMs / 1000)} seconds`);
     const transfer = client.blob(blob, signal, onWait);
@@ -176,6 +219,18 @@ export class Puller {
       await content.write(measured(client.blob(blob, signal, onWait), blob, tell), blob.digest, what);
     }
   }
+}
+
+/** None, which means any, if an entry does not name its platform. */
+function namedPlatforms(entries: readonly Descriptor[]): readonly Platform[] {
+  const platforms = entries.flatMap(({ platform }) => platform ?? []);
+  return platforms.length === entries.length ? platforms : [];
+}
+
+/** The content that a descriptor carries itself, if it has the right digest. */
+function embedded({ data, digest }: Descriptor): Buffer | undefined {
+  const bytes = data === undefined ? undefined : Buffer.from(data, 'base64');
+  return bytes !== undefined && digestOf(bytes) === digest ? bytes : undefined;
 }
 
 /** Reports the progress. @throws SkeinError `image-damaged` when the blob is larger than the manifest says */

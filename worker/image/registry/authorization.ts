@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
+import { fieldOf } from '../../../shared/json_fields.ts';
 import type { RegistryAuth } from '../api.ts';
 import { SharedWork } from '../../../shared/async/shared_work.ts';
 import { type Challenge, parseChallenges } from './challenge.ts';
@@ -82,6 +83,15 @@ export class Authorizer {
     }
     const takesPassword = parsed.some(({ scheme }) => scheme === 'basic');
     return takesPassword && credentials?.password ? basic(credentials) : undefined;
+  }
+
+  /** Drops the token of an `Authorization` header that a registry has rejected. */
+  forget(header: string): void {
+    for (const [key, { token }] of this.tokens) {
+      if (header === `Bearer ${token}`) {
+        this.tokens.delete(key);
+      }
+    }
   }
 
   private async token(
@@ -230,8 +240,7 @@ function parseToken(bytes: Buffer): Token {
   } catch {
     // The error below covers this too.
   }
-  const field = (name: string): unknown =>
-    typeof json === 'object' && json !== null ? Reflect.get(json, name) : undefined;
+  const field = (name: string): unknown => fieldOf(json, name);
   const token = [field('token'), field('access_token')].find(
     (value) => typeof value === 'string' && value !== '',
   );

@@ -3,9 +3,10 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { errorMessage } from '../../../shared/errors.ts';
+import { fieldOf } from '../../../shared/json_fields.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { digestOf } from '../content.ts';
-import { MEDIA, parseJson } from '../documents.ts';
+import { MEDIA, parseJson, DIGEST } from '../documents.ts';
 import { damaged } from '../errors.ts';
 import { explain, reasonOf } from './failures.ts';
 import { type Answer, NoAnswer, readDocument } from './http.ts';
@@ -29,6 +30,9 @@ export interface FetchedManifest {
   readonly digest: string;
   readonly mediaType: string;
 }
+
+/** The manifest of this digest, if this node has it. */
+type StoredManifest = (digest: string) => Promise<Buffer | undefined>;
 
 export interface RegistryClientDependencies {
   readonly clock: Clock;
@@ -58,42 +62,56 @@ export class RegistryClient {
     this.sources = options.sources;
   }
 
-  /** @param target tag or digest */
-  manifest(target: string, signal: AbortSignal): Promise<FetchedManifest> {
+  /**
+   * @param target tag or digest
+   * @param stored with this, a HEAD request comes first, because Docker Hub counts each GET as a pull
+   */
+  manifest(target: string, signal: AbortSignal, stored?: StoredManifest): Promise<FetchedManifest> {
     const { repository, image } = this.options;
     const hasDigest = target.startsWith('sha256:');
     const request = { path: `${repository}/manifests/${target}`, headers: { accept: ACCEPT }, hasDigest };
-    return this.fromAny(request, signal, async (answer, work) => {
+    return this.fromAny(signal, async (source, work) => {
+      const known = stored && (await unchanged(source, request, stored, work));
+      if (known !== undefined && (!hasDigest || known.digest === target)) {
+        return known;
+      }
+      const answer = await source.ask(request, work);
       const limits = { limitBytes: MAX_MANIFEST_BYTES, what: `the manifest of ${image}`, signal: work };
       const bytes = await readDocument(answer, limits);
       const digest = digestOf(bytes);
       if (hasDigest && target !== digest) {
         throw damaged(`manifest ${target}`, `the registry sent one with digest ${digest}`);
       }
-      const mediaType = (answer.headers['content-type'] ?? '').replace(/;.*$/, '').trim();
-      return { bytes, digest, mediaType };
+      return { bytes, digest, mediaType: typeOf(answer) };
     });
   }
 
   /** All tags of the repository, in the registry's order. */
   async tags(signal: AbortSignal): Promise<readonly string[]> {
     const { repository, image } = this.options;
-    const tags: string[] = [];
+    const tags = new Set<string>();
     let query = `?n=${TAGS_A_PAGE}`;
     for (let page = 1; query !== ''; page += 1) {
       if (page > MAX_TAG_PAGES) {
         throw damaged(`the list of tags of ${image}`, `it has more than ${MAX_TAG_PAGES} pages`);
       }
       const request = { path: `${repository}/tags/list${query}` };
-      query = await this.fromAny(request, signal, async (answer, work) => {
+      query = await this.fromAny(signal, async (source, work) => {
+        const answer = await source.ask(request, work);
         const limits = { limitBytes: MAX_MANIFEST_BYTES, what: `the list of tags of ${image}`, signal: work };
         const json = parseJson(await readDocument(answer, limits), limits.what);
-        const listed: unknown = json['tags'];
-        tags.push(...(Array.isArray(listed) ? listed.filter((tag) => typeof tag === 'string') : []));
-        return nextPage(answer);
+        const listed = fieldOf(json, 'tags');
+        const names = Array.isArray(listed) ? listed.filter((tag) => typeof tag === 'string') : [];
+        const last = names.at(-1) ?? '';
+        // A full page need not link to the next one.
+        const mayGoOn = names.length === TAGS_A_PAGE && !tags.has(last);
+        for (const name of names) {
+          tags.add(name);
+        }
+        return nextPage(answer) || (mayGoOn ? `?n=${TAGS_A_PAGE}&last=${encodeURIComponent(last)}` : '');
       });
     }
-    return tags;
+    return [...tags];
   }
 
   /** Fetches a blob. The caller must check its digest. @param onWait called before each wait of a broken transfer */
@@ -109,11 +127,10 @@ export class RegistryClient {
     });
   }
 
-  /** Asks one host after the other, until `read` accepts an answer. */
+  /** Asks one host after the other, until `ask` succeeds. */
   private async fromAny<T>(
-    request: SourceRequest,
     signal: AbortSignal,
-    read: (answer: Answer, signal: AbortSignal) => Promise<T>,
+    ask: (source: Source, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const work = new ChildAbort(signal);
     try {
@@ -121,7 +138,7 @@ export class RegistryClient {
         const isMirror = source !== this.sources.at(-1);
         try {
           return await repeated(
-            async () => read(await source.ask(request, work.signal), work.signal),
+            () => ask(source, work.signal),
             { clock: this.dependencies.clock, source, limit: isMirror ? 1 : DOCUMENT_ATTEMPTS },
             work.signal,
           );
@@ -158,6 +175,31 @@ export class RegistryClient {
       silentMirror: this.silentMirror,
     });
   }
+}
+
+/** The stored manifest that the host names. Undefined if a GET is needed, which also tells the reason of a refusal. */
+async function unchanged(
+  source: Source,
+  request: SourceRequest,
+  stored: StoredManifest,
+  signal: AbortSignal,
+): Promise<FetchedManifest | undefined> {
+  try {
+    const answer = await source.ask({ ...request, method: 'HEAD' }, signal);
+    answer.body.destroy();
+    const digest = String(answer.headers['docker-content-digest'] ?? String(request.path).split('/').at(-1));
+    const bytes = DIGEST.test(digest) ? await stored(digest) : undefined;
+    return bytes && { bytes, digest, mediaType: typeOf(answer) };
+  } catch (error) {
+    if (error instanceof Refusal && error.retryAfterMs === undefined) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function typeOf({ headers }: Answer): string {
+  return (headers['content-type'] ?? '').replace(/;.*$/, '').trim();
 }
 
 /** The query of the next page, from the `Link` header (RFC 8288). Empty after the last page. */

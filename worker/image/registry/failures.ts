@@ -175,7 +175,7 @@ function refusedPush(status: number, image: string, registry: string, said: stri
       };
 }
 
-function codeOf(cause: unknown): string {
+export function codeOf(cause: unknown): string {
   const code: unknown = typeof cause === 'object' && cause !== null ? Reflect.get(cause, 'code') : undefined;
   return typeof code === 'string' ? code : '';
 }

@@ -21,6 +21,8 @@ export interface Host {
   readonly kind: 'hub' | 'mirror' | 'registry';
   /** Undefined if it is unknown. Only mirrors have one. */
   readonly scheme: 'http' | 'https' | undefined;
+  /** What a mirror has before `/v2/`. */
+  readonly path?: string;
 }
 
 /** The registry itself. @param registry as in a canonical reference */
@@ -40,7 +42,8 @@ export function mirrorsOf(registry: string, { defaultRegistry, mirrors = [] }: H
   }
   return mirrors.map((text) => {
     const url = new URL(text);
-    return { name: url.host, kind: 'mirror', scheme: url.protocol === 'http:' ? 'http' : 'https' };
+    const path = url.pathname.replace(/(?:\/v2)?\/?$/, '');
+    return { name: url.host, kind: 'mirror', path, scheme: url.protocol === 'http:' ? 'http' : 'https' };
   });
 }
 

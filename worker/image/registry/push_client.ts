@@ -6,8 +6,6 @@ import { ACCEPT } from './client.ts';
 import { explain } from './failures.ts';
 import type { Answer } from './http.ts';
 import { Refusal } from './refusal.ts';
-import { repeated } from './repeated.ts';
-import { DOCUMENT_ATTEMPTS } from './retry.ts';
 import type { Source, SourceRequest } from './source.ts';
 import { type LocalBlob, Upload, type UploadEvents } from './upload.ts';
 
@@ -112,9 +110,7 @@ export class PushClient {
     const { source } = this.options;
     const work = new ChildAbort(signal);
     try {
-      const attempt = () => source.ask(request, work.signal);
-      const repetition = { clock: this.dependencies.clock, source, limit: DOCUMENT_ATTEMPTS };
-      const answer = await repeated(attempt, repetition, work.signal);
+      const answer = await source.askPatiently(request, work.signal);
       answer.body.destroy();
       return answer;
     } catch (error) {

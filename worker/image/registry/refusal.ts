@@ -1,4 +1,5 @@
 // Reads an error answer of a registry: its status, its message, and when to try again.
+import { fieldOf } from '../../../shared/json_fields.ts';
 import type { RegistryAuth } from '../api.ts';
 import { type Answer, readDocument } from './http.ts';
 
@@ -59,13 +60,9 @@ function sentenceIn(text: string): string {
   } catch {
     return '';
   }
-  const errors = field(json, 'errors');
+  const errors = fieldOf(json, 'errors');
   const first = Array.isArray(errors) ? errors[0] : json;
-  return SENTENCES.map((name) => field(first, name)).find((value) => typeof value === 'string') ?? '';
-}
-
-function field(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
+  return SENTENCES.map((name) => fieldOf(first, name)).find((value) => typeof value === 'string') ?? '';
 }
 
 /** Makes one short line of a registry's text, without the credentials that the registry got. */

@@ -134,7 +134,7 @@ export class Registries {
     });
     const work = new ChildAbort(signal);
     try {
-      const answer = await source.ask({ path: '' }, work.signal);
+      const answer = await source.askPatiently({ path: '' }, work.signal);
       answer.body.destroy();
       return identityToken;
     } catch (error) {

@@ -1,11 +1,10 @@
 // Repeats a request to one host, as long as `retry.ts` says that another attempt is worth it.
 import type { Clock } from '../../../shared/clock.ts';
 import { delayBefore } from './retry.ts';
-import type { Source } from './source.ts';
 
 export interface Repetition {
   readonly clock: Clock;
-  readonly source: Source;
+  readonly source: { readonly hasAnswered: boolean };
   /** Attempts in all. */
   readonly limit: number;
 }

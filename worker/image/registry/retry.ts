@@ -1,4 +1,5 @@
 // Decides whether to repeat a failed request to a registry, and when. Pure.
+import { codeOf } from './failures.ts';
 import { NoAnswer } from './http.ts';
 import { Refusal } from './refusal.ts';
 
@@ -13,8 +14,10 @@ const FIRST_DELAY_MS = 500;
 const DELAY_FACTOR = 4;
 const MAX_DELAY_MS = 30_000;
 
-/** Statuses that may pass. After 416, for a range that the server lacks, the next try asks for the whole blob. */
-const PASSING = new Set([408, 416, 429, 500, 502, 503, 504]);
+/** Statuses below 500 that may pass. After 416, for a range that the server lacks, the next try asks for the whole blob. */
+const PASSING = new Set([408, 416, 425, 429]);
+/** All other errors of a server may pass. Proxies such as Cloudflare have numbers of their own. */
+const LASTING = new Set([501, 505]);
 
 export interface Attempt {
   /** Failed attempts, including this one. */
@@ -38,7 +41,10 @@ export function delayBefore(error: unknown, { failures, limit, hasAnswered }: At
 
 function mayPass(error: unknown, hasAnswered: boolean): boolean {
   if (error instanceof Refusal) {
-    return PASSING.has(error.status);
+    return error.status >= 500 ? !LASTING.has(error.status) : PASSING.has(error.status);
   }
-  return error instanceof NoAnswer && (hasAnswered || !error.isUnreachable);
+  // A host that resets a TLS handshake is there.
+  return (
+    error instanceof NoAnswer && (hasAnswered || !error.isUnreachable || codeOf(error.cause) === 'ECONNRESET')
+  );
 }

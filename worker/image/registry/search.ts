@@ -74,7 +74,7 @@ async function listIn(
   const { source, path, term, signal } = question;
   const work = new ChildAbort(signal);
   try {
-    const answer = await source.ask({ path }, work.signal);
+    const answer = await source.askPatiently({ path }, work.signal);
     const limits = { limitBytes: MAX_ANSWER_BYTES, what: 'the list of repositories', signal: work.signal };
     const items = parseJson(await readDocument(answer, limits), limits.what)[question.field];
     return { items: Array.isArray(items) ? items : [], answer };

@@ -5,6 +5,8 @@ import type { Requester, Authorizer } from './authorization.ts';
 import type { Host } from './hosts.ts';
 import { type Answer, type Exchange, type HttpClient, NoAnswer } from './http.ts';
 import { readRefusal } from './refusal.ts';
+import { repeated } from './repeated.ts';
+import { DOCUMENT_ATTEMPTS } from './retry.ts';
 
 export interface SourceDependencies {
   readonly http: HttpClient;
@@ -28,6 +30,11 @@ export interface SourceRequest extends Pick<Exchange, 'method' | 'body'> {
   readonly firstByteMs?: number;
 }
 
+/** The first answer to a challenge may be a kept token that is no longer good. */
+const AUTHORIZATIONS = 2;
+/** A token fixes its rights when it is issued. Some registries answer 404 to a user without the right. */
+const DENIALS = new Set([401, 403, 404]);
+
 export class Source {
   private readonly dependencies: SourceDependencies;
   private readonly options: SourceOptions;
@@ -42,7 +49,7 @@ export class Source {
     const { host, settings, apiVersion = 2 } = options;
     const schemes = settings.isVerified ? ['https'] : ['https', 'http'];
     this.bases = (host.scheme === undefined ? schemes : [host.scheme]).map(
-      (scheme) => `${scheme}://${host.name}/v${apiVersion}/`,
+      (scheme) => `${scheme}://${host.name}${host.path ?? ''}/v${apiVersion}/`,
     );
   }
 
@@ -57,19 +64,36 @@ export class Source {
 
   /** Returns an answer with status 2xx. @throws Refusal, NoAnswer, SkeinError, or the signal's reason */
   async ask(request: SourceRequest, signal: AbortSignal): Promise<Answer> {
-    const sent = this.authorization;
+    let sent = this.authorization;
     let answer = await this.send(request, signal);
-    const mayAuthorize = answer.status === 401 && this.isOwn(request.path);
-    const header = mayAuthorize ? await this.authorize(answer, sent, signal) : undefined;
-    if (header !== undefined) {
+    // A challenge of a host that a redirect named is not answered, because its token service would get the password.
+    for (
+      let round = 0;
+      round < AUTHORIZATIONS && answer.status === 401 && this.isOwn(answer.url);
+      round += 1
+    ) {
+      const header = await this.authorize(answer, sent, signal);
+      if (header === undefined) {
+        break;
+      }
       answer.body.destroy();
+      sent = header;
       this.authorization = header;
       answer = await this.send(request, signal);
     }
     if (answer.status >= 200 && answer.status < 300) {
       return answer;
     }
+    if (sent !== undefined && DENIALS.has(answer.status)) {
+      this.dependencies.authorizer.forget(sent);
+    }
     throw await readRefusal(answer, this.options.credentials, this.dependencies.clock.now(), signal);
+  }
+
+  /** Like `ask`, but retries errors that may pass. */
+  askPatiently(request: SourceRequest, signal: AbortSignal): Promise<Answer> {
+    const repetition = { clock: this.dependencies.clock, source: this, limit: DOCUMENT_ATTEMPTS };
+    return repeated(() => this.ask(request, signal), repetition, signal);
   }
 
   /** Undefined if the credentials cannot satisfy the host. Then its answer says why. */

@@ -10,6 +10,8 @@ import type { Source } from './source.ts';
 export interface Blob {
   readonly digest: string;
   readonly size: number;
+  /** Asked without credentials if the registry fails. It need not have a layer that may not be distributed. */
+  readonly urls?: readonly string[];
 }
 
 export interface TransferParts {
@@ -28,6 +30,8 @@ export interface TransferParts {
 
 /** Few, because there is another host to ask. */
 const MIRROR_ATTEMPTS = 2;
+/** Of a blob's own URLs. */
+const MAX_URLS = 4;
 /** After this progress, a transfer gets all its attempts again. */
 const PROGRESS_BYTES = 1024 * 1024;
 
@@ -63,10 +67,15 @@ export class Transfer implements AsyncIterable<Buffer> {
     const { blob, clock, onWait, explain } = this.parts;
     let sources = this.parts.sources;
     let failures = 0;
+    const urls = (blob.urls ?? [])
+      .filter((url) => /^https?:/.test(url) && URL.canParse(url))
+      .slice(0, MAX_URLS)
+      .map((url) => new URL(url));
+    let url: URL | undefined;
     for (let source = sources[0]; source !== undefined; source = sources[0]) {
       const before = this.received;
       try {
-        yield* this.piece(source, signal);
+        yield* this.piece(source, url, signal);
         return;
       } catch (error) {
         signal.throwIfAborted();
@@ -85,6 +94,9 @@ export class Transfer implements AsyncIterable<Buffer> {
           sources = sources.slice(1);
           failures = 0;
           this.asksForRanges = true;
+        } else if (urls.length > 0) {
+          url = urls.shift();
+          failures = 0;
         } else {
           throw explain(error, source);
         }
@@ -93,12 +105,12 @@ export class Transfer implements AsyncIterable<Buffer> {
   }
 
   /** Fetches the rest of the blob by one request. */
-  private async *piece(source: Source, signal: AbortSignal): AsyncGenerator<Buffer> {
+  private async *piece(source: Source, url: URL | undefined, signal: AbortSignal): AsyncGenerator<Buffer> {
     const { blob, repository } = this.parts;
     const from = this.asksForRanges ? this.received : 0;
     const answer = await source.ask(
       {
-        path: `${repository}/blobs/${blob.digest}`,
+        path: url ?? `${repository}/blobs/${blob.digest}`,
         headers: from > 0 ? { range: `bytes=${from}-` } : {},
         hasDigest: true,
         firstByteMs: LAYER_FIRST_BYTE_MS,
@@ -125,6 +137,13 @@ export class Transfer implements AsyncIterable<Buffer> {
         this.received += news.length;
         yield news;
       }
+    }
+    // A host may send less of a range than it was asked for, and an answer without a length may end anywhere.
+    if (
+      this.received < blob.size &&
+      (answer.status === 206 || answer.headers['content-length'] === undefined)
+    ) {
+      throw new NoAnswer(source.host.name, new Error('the layer ended too early'), false);
     }
   }
 }

@@ -94,3 +94,36 @@ describe('an upload', () => {
     ]);
   });
 });
+
+it.each([400, 404, 416, 500])('a layer starts again if its resumed upload gets %i', async (status) => {
+  let sessions = 0;
+  const registry = await bed.host('reg.example:443', ({ method, path }) => {
+    if (method === 'POST') {
+      sessions += 1;
+      return { status: 202, headers: { location: `/up/${sessions}` } };
+    }
+    if (method === 'PUT') {
+      return { status: path.startsWith('/up/1') ? 502 : 201 };
+    }
+    return method === 'GET' ? { status: 204, headers: { range: '0-5' } } : { status };
+  });
+  await upload();
+  expect(registry.asked.some(({ method }) => method === 'PATCH')).toBe(true);
+  expect(registry.asked.at(-1)).toMatchObject({ method: 'PUT', body: String(BYTES) });
+});
+
+it('a layer goes in pieces if the registry answers 416 to large requests', async () => {
+  const bytes = Buffer.alloc(5 * 1024 * 1024, 'x');
+  let stored = 0;
+  await bed.host('reg.example:443', ({ body }) => {
+    const fits = body.length <= 4 * 1024 * 1024;
+    stored += fits ? body.length : 0;
+    return { status: fits ? 202 : 416, headers: { location: '/up' } };
+  });
+  const client = await bed.registries().pushClient(parseReference('reg.example/web:1'), undefined);
+  async function* read(from: number, to: number) {
+    yield bytes.subarray(from, to);
+  }
+  await client.upload({ ...BLOB, size: bytes.length, read }, undefined, EVENTS, signal);
+  expect(stored).toBe(bytes.length);
+});

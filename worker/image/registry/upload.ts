@@ -45,6 +45,10 @@ const STORED_MS = 15 * 60_000;
 const BYTES = { 'content-type': 'application/octet-stream' };
 /** Answers to an offer to take the blob from a repository that the user may not read, or that is gone. */
 const NO_MOUNT = new Set([400, 401, 403, 404]);
+/** Answers of a registry that has lost a session, or does not go on with it. */
+const BAD_SESSION = new Set([400, 404, 405, 409, 410, 416, 501]);
+/** A session is given up after so many failures without progress. */
+const SESSION_FAILURES = 3;
 
 export class Upload {
   private readonly dependencies: UploadDependencies;
@@ -59,6 +63,8 @@ export class Upload {
   private minimumBytes = 1;
   /** The last request was sent, but its answer may be lost. */
   private mayBeComplete = false;
+  /** False once the registry's offsets have led nowhere. Each attempt then starts the blob again. */
+  private mayResume = true;
 
   constructor(dependencies: UploadDependencies, options: UploadOptions) {
     this.dependencies = dependencies;
@@ -82,6 +88,7 @@ export class Upload {
         }
         failures = this.offset - furthest >= PROGRESS_BYTES ? 1 : failures + 1;
         furthest = Math.max(furthest, this.offset);
+        this.mayResume &&= failures < SESSION_FAILURES || (error instanceof NoAnswer && error.isUnreachable);
         const { hasAnswered } = source;
         const delayMs = delayBefore(error, { failures, limit: LAYER_ATTEMPTS, hasAnswered });
         if (delayMs === undefined) {
@@ -102,8 +109,14 @@ export class Upload {
       this.mountFrom = undefined;
       return true;
     }
+    if (this.session !== undefined && this.mayResume && BAD_SESSION.has(error.status)) {
+      this.mayResume = false;
+      return true;
+    }
+    // Some registries answer 416 to a request that is too large.
+    const isTooLarge = error.status === 413 || error.status === 416;
     const smaller = PIECE_BYTES.find((size) => size < Math.min(this.pieceBytes, this.options.blob.size));
-    if (error.status !== 413 || smaller === undefined || smaller < this.minimumBytes) {
+    if (!isTooLarge || smaller === undefined || smaller < this.minimumBytes) {
       return false;
     }
     this.pieceBytes = smaller;
@@ -115,7 +128,9 @@ export class Upload {
     if (this.mayBeComplete && (await this.isThere())) {
       return false;
     }
-    if (this.session !== undefined) {
+    if (!this.mayResume) {
+      this.session = undefined;
+    } else if (this.session !== undefined) {
       await this.findOffset(this.session);
     }
     if (this.session === undefined && (await this.open())) {
@@ -191,7 +206,7 @@ export class Upload {
     });
     this.session = this.nextStep(answer);
     const offset = offsetIn(answer) ?? to;
-    if (offset !== to) {
+    if (offset !== to && this.mayResume) {
       throw new NoAnswer(answer.url.host, new Error(`it has ${offset} bytes after it got ${to}`), false);
     }
     this.offset = to;
