@@ -4,6 +4,7 @@
 # Needs npm, curl and dpkg-deb. The packages are for the kind of processor on which this runs.
 # SKEIN_PACKAGE_NODE chooses another release line of Node.js than that of deploy/fetch-node.sh.
 set -euo pipefail
+umask 022
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 out=$(realpath -m "${1:-.}")
 
@@ -40,12 +41,12 @@ version=$("$home/node" -p 'require(process.argv[1]).version' "$home/package.json
 say "units, manual, completion"
 root=$work/skein
 mkdir -p "$root"/usr/{bin,share/man/man1,share/man/man8,share/bash-completion/completions,share/zsh/vendor-completions,share/doc/skein} \
-  "$root"/lib/systemd/system "$root"/etc/skein "$root"/DEBIAN
+  "$root"/usr/lib/systemd/system "$root"/etc/skein "$root"/DEBIAN
 ln -s ../lib/skein/bin/skein "$root/usr/bin/skein"
 ln -s ../lib/skein/bin/skeind "$root/usr/bin/skeind"
 for unit in deploy/systemd/*; do
   # The package has its programs in /usr/bin and needs no Node.js of the host.
-  sed -e 's|/usr/local/bin/|/usr/bin/|g' -e '/^# Node\.js/d' -e '/^ExecStartPre=.*node/d' "$unit" >"$root/lib/systemd/system/${unit##*/}"
+  sed -e 's|/usr/local/bin/|/usr/bin/|g' -e '/^# Node\.js/d' -e '/^ExecStartPre=.*node/d' "$unit" >"$root/usr/lib/systemd/system/${unit##*/}"
 done
 mv "$home/deploy/end-node.sh" "$home/end-node"
 rm -r "$home/deploy"
@@ -57,11 +58,15 @@ find "$root/usr/share/man" -type f -exec gzip -9n {} +
 "$home/node" "$home/bin/skein" completion bash >"$root/usr/share/bash-completion/completions/skein"
 "$home/node" "$home/bin/skein" completion zsh >"$root/usr/share/zsh/vendor-completions/_skein"
 install -D -m 644 deploy/grafana/skein.json "$root/usr/share/skein/grafana.json"
+install -m 644 deploy/debian/skeind.env "$root/usr/share/skein/skeind.env"
 cp LICENSE "$root/usr/share/doc/skein/copyright"
 
 say "packages"
-# For systems without dpkg: the same files without the folder DEBIAN.
-tar --sort=name --owner=0 --group=0 -C "$root" --exclude=./DEBIAN -czf "$out/skein-$version-linux-$architecture.tar.gz" .
+chmod -R u+w,go=u-w "$root"
+# For systems without dpkg. tar overwrites whatever the archive names: it would replace a link such as /lib by a folder,
+# reset the owners and modes of folders, and undo settings. So the archive names no folder, and nothing outside /usr.
+(cd "$root" && find usr ! -type d -print0 | LC_ALL=C sort -z |
+  tar --null --files-from=- --owner=0 --group=0 -czf "$out/skein-$version-linux-$architecture.tar.gz")
 sed -e "s|@VERSION@|$version|" -e "s|@ARCHITECTURE@|$architecture|" -e "s|@SIZE@|$(du -sk --exclude=DEBIAN "$root" | cut -f1)|" \
   deploy/debian/control >"$root/DEBIAN/control"
 echo /etc/skein/skeind.env >"$root/DEBIAN/conffiles"

@@ -5,17 +5,16 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NPM_ENV, run } from '../cluster/support/command.ts';
+import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
-import { nodeMirror } from './node_mirror.ts';
+import { BUILD_LIMIT_MS, documentedTarCommands, makePackages } from './packages.ts';
 
 const HOST = `${projectRoot}test/install/debian_host.sh`;
 const ADDRESS = '10.0.0.1';
 const REPLICAS = 2;
 /** The first time a root of the release is made, and packages are fetched for it. */
 const UP_LIMIT_MS = 900_000;
-const BUILD_LIMIT_MS = 900_000;
 const APT_LIMIT_MS = 400_000;
 const READY_LIMIT_MS = 60_000;
 
@@ -62,13 +61,10 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'skt-debian-'));
     const built = process.env['SKEIN_PACKAGE'];
-    if (built === undefined) {
-      const [major = ''] = process.versions.node.split('.');
-      const mirror = await nodeMirror(folder, major, readFileSync(process.execPath));
-      const env = { ...NPM_ENV, ...mirror.env, SKEIN_PACKAGE_NODE: major };
-      await run(`${projectRoot}deploy/package.sh`, [folder], { timeoutMs: BUILD_LIMIT_MS, env });
+    await makePackages(folder, readFileSync(process.execPath));
+    if (built !== undefined) {
+      await run('cp', [built, join(folder, 'skein.deb')]);
     }
-    await run('sh', ['-c', `cp ${built ?? `"${folder}"/skein_*.deb`} "${folder}/skein.deb"`]);
     await makeNewer(folder, join(folder, 'skein.deb'), join(folder, 'newer.deb'));
     await run(`${projectRoot}deploy/web-image.sh`, [join(folder, 'web.tar')]);
   }, 2 * BUILD_LIMIT_MS);
@@ -77,7 +73,10 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
   describe.each(['bookworm', 'trixie'])('on %s', (suite) => {
     beforeAll(async () => {
       await run(HOST, ['up', suite], { timeoutMs: UP_LIMIT_MS });
-      await run(HOST, ['put', ...['skein.deb', 'newer.deb', 'web.tar'].map((name) => join(folder, name))]);
+      await run(HOST, [
+        'put',
+        ...['skein.deb', 'skein.tar.gz', 'newer.deb', 'web.tar'].map((name) => join(folder, name)),
+      ]);
     }, UP_LIMIT_MS);
     afterAll(() => run(HOST, ['down'], { timeoutMs: APT_LIMIT_MS }), APT_LIMIT_MS);
 
@@ -87,6 +86,7 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
       await whole();
       expect(await sh(`curl -fsS http://${ADDRESS}:8080/`)).toMatch(/^replica=/);
       expect(await sh('systemctl is-enabled skeind.service skeind.socket')).toBe('enabled\nenabled');
+      expect(await sh('stat -c %G /run/skein/skein.sock')).toBe('docker');
     });
 
     it('brings manual pages and completion', async () => {
@@ -184,6 +184,22 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
         );
         expect(await exists('/usr/local/bin/skein', '/etc/systemd/system/skeind.service')).toBe('');
       });
+    });
+
+    it('the tar archive installs and upgrades as the manual says', {
+      timeout: 2 * APT_LIMIT_MS,
+    }, async () => {
+      const install = () => sh(`set -e\n${documentedTarCommands('/root/skein.tar.gz')}`);
+      await apt('purge', 'skein');
+      await install();
+      await serve();
+      await whole();
+      const before = await replicas();
+      await install();
+      await sh('systemctl restart skeind');
+      await whole();
+      expect(await replicas()).toBe(before);
+      expect(await sh('readlink /lib')).toBe('usr/lib');
     });
   });
 });
