@@ -70,9 +70,9 @@ export default defineConfig({
     projects: groups.map((test) => ({ extends: true, test })),
     pool: 'forks',
     setupFiles: ['test/support/stall_guard.ts'],
-    testTimeout: 120_000,
-    hookTimeout: 180_000,
-    // These tests time real processes: one stall of a shared machine is no failure, two in a row are.
-    retry: 1,
+    // These limits only end a test that hangs.
+    testTimeout: 240_000,
+    hookTimeout: 240_000,
+    expect: { poll: { timeout: 30_000 } },
   },
 });

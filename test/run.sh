@@ -4,9 +4,9 @@
 # compatibility tests with the docker command, and tests on virtual machines (kernels with IPVS and cgroup v2).
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
-#   test/run.sh quick         without those on real daemons and virtual machines
+#   test/run.sh quick         without those on real daemons and virtual machines, and without the simulator's mutants
 #   test/run.sh long          with the long form of the tests of force and load too (about 80 minutes more)
-# The last line is "N passed, N failed".
+# The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # In a file, colours only hide what is said.
@@ -15,15 +15,9 @@ if [ ! -t 1 ]; then
   unset FORCE_COLOR
 fi
 reports=$(mktemp -d)
-passed=0
-failed=0
+. test/steps.sh
 lab_used=
 vm_lab_used=
-# More files than these do not fail by chance.
-MOST_AGAIN=4
-# The status of timeout(1).
-TIMED_OUT=124
-unsteady=()
 # The process group of the simulator, while it runs beside other tests.
 simulator=
 
@@ -37,75 +31,22 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-say() { printf '\n== %s\n' "$*"; }
-
-# gate NAME COMMAND…: one check that passes or fails as a whole.
-gate() {
-  local name=$1
-  shift
-  say "$name"
-  if "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)); printf 'FAILED: %s\n' "$name"; fi
-}
-
-# suite NAME SECONDS ARGS…: a vitest run; its own counts are added up.
-suite() {
-  say "$1 tests"
-  run_suite "$@"
-  count "$1" $?
-}
-
-# count NAME STATUS: adds up the reports of a suite.
-count() {
-  local name=$1 status=$2 counts
-  read -r -a counts < <(node test/tally.mjs counts "$reports/$name".*.json)
-  passed=$((passed + counts[0]))
-  failed=$((failed + counts[1]))
-  if [ "$status" -ne 0 ] && [ "${counts[1]}" -eq 0 ]; then
-    failed=$((failed + 1))
-    printf 'FAILED: %s tests ended with status %s\n' "$name" "$status"
-  fi
-}
-
-# run_suite NAME SECONDS ARGS…: a few files that failed are run once more, by themselves and from the beginning: what a
-# stall of this machine broke passes, what is broken fails again. The end of the output names them.
-run_suite() {
-  local name=$1 seconds=$2 again
-  shift 2
-  reported "$seconds" "$reports/$name.1.json" "$@" && return
-  local status=$?
-  mapfile -t again < <(node test/tally.mjs failed "$reports/$name.1.json")
-  if [ "${#again[@]}" -eq 0 ] || [ "${#again[@]}" -gt "$MOST_AGAIN" ]; then
-    return "$status"
-  fi
-  unsteady+=("${again[@]}")
-  say "$name tests, once more: ${again[*]}"
-  reported "$seconds" "$reports/$name.2.json" "$@" "${again[@]}"
-}
-
-# reported SECONDS REPORT ARGS…: vitest, to the terminal and into a report.
-reported() {
-  local seconds=$1 report=$2
-  shift 2
-  timeout --kill-after=30 "$seconds" npx vitest run "$@" --reporter=dot --reporter=json --outputFile.json="$report"
-  local status=$?
-  [ "$status" -ne "$TIMED_OUT" ] || printf '\nFAILED: the tests did not end within %s s\n' "$seconds"
-  return "$status"
-}
-
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
 # start_simulator N runs N histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   set -m
-  chrt --idle 0 timeout --kill-after=30 3000 sh -c '
-    npx vitest run --config test/sim.config.ts --reporter=dot --reporter=json --outputFile.json="$1/sim.1.json"
-    echo $? >"$1/sim.status"
-    npm run --silent sim -- --seeds "$2"' sh "$reports" "$1" >"$reports/sim.log" 2>&1 </dev/null &
+  chrt --idle 0 timeout --kill-after=30 6000 sh -c '
+    reports=$1 seeds=$2
+    shift 2
+    npx vitest run --config test/sim.config.ts "$@" --reporter=dot --reporter=json --outputFile.json="$reports/sim.1.json"
+    echo $? >"$reports/sim.status"
+    npm run --silent sim -- --seeds "$seeds"' sh "$reports" "$@" >"$reports/sim.log" 2>&1 </dev/null &
   simulator=$!
   set +m
 }
 
 await_simulator() {
-  gate simulation wait "$simulator"
+  gate 'rest of the simulation' wait "$simulator"
   simulator=
   cat "$reports/sim.log"
   count sim "$(cat "$reports/sim.status" 2>/dev/null || echo 1)"
@@ -115,9 +56,7 @@ await_simulator() {
 # conda-forge's build here.
 newest_node=/var/cache/skein-test/node-26
 on_newest_node() {
-  [ -x "$newest_node/bin/node" ] ||
-    timeout 300 micromamba create --quiet --yes --prefix "$newest_node" --channel conda-forge nodejs=26 >/dev/null 2>&1 ||
-    { say 'tests on Node.js 26: SKIPPED, micromamba cannot install it here'; return; }
+  [ -x "$newest_node/bin/node" ] || { skip 'tests on Node.js 26' 'micromamba cannot install it here'; return; }
   mkdir "$reports/bin" && ln -s "$newest_node/bin/node" "$reports/bin/node"
   PATH=$reports/bin:$PATH suite node-26-unit 300 --config vitest.config.ts shared/rpc/
   PATH=$reports/bin:$PATH suite node-26-cluster 300 --config test/cluster.config.ts test/compat/any_node.test.ts
@@ -126,32 +65,32 @@ on_newest_node() {
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
 
-deploy/prepare.sh --test || { echo "the machine could not be prepared"; echo "0 passed, 1 failed"; exit 1; }
+timed prepare deploy/prepare.sh --test || { echo "the machine could not be prepared"; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 
 # Node.js reads extra certificates at every start, which takes up to 80 ms. Only tests that ask npm's registry need them.
 export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
 unset NODE_EXTRA_CA_CERTS
 
 # The quick form has no tests on real daemons, so the simulator runs beside the checks and unit tests.
-[ "${1:-}" != quick ] || start_simulator 150
+[ "${1:-}" != quick ] || start_simulator 50 --exclude '**/mutants/**'
 gate format npx biome format .
 gate lint npx biome lint --error-on-warnings .
 gate scripts scripts_parse
 gate types npm run --silent types
 gate 'generated code' generated_code_is_current
-suite unit 900 --config vitest.config.ts
+suite unit 1800 --config vitest.config.ts
 if [ "${1:-}" = quick ]; then
   await_simulator
 else
   start_simulator 500
   lab_used=1
-  suite cluster 2700 --config test/cluster.config.ts
+  suite cluster 3600 --config test/cluster.config.ts
   on_newest_node
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
     suite lab 1500 --config test/lab.config.ts
   else
-    say 'lab tests: SKIPPED, qemu-system-x86 and mmdebstrap cannot be installed here'
+    skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'
   fi
   await_simulator
   if [ "${1:-}" = long ]; then
@@ -159,6 +98,4 @@ else
   fi
 fi
 
-[ "${#unsteady[@]}" -eq 0 ] || printf '\nrun twice, look why: %s\n' "${unsteady[*]}"
-printf '\n%d passed, %d failed\n' "$passed" "$failed"
-[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+sum_up

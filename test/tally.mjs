@@ -1,11 +1,15 @@
-// Adds up vitest's JSON reports. A file that ran again counts as it did the last time.
-//   node test/tally.mjs counts REPORT…   "PASSED FAILED"; a report that is missing or cut off is one failure
-//   node test/tally.mjs failed REPORT…   the files that failed, a line each
+// Reads vitest's JSON reports for test/run.sh. A file that ran again counts as it did the last time.
+//   node test/tally.mjs counts REPORT…    "PASSED FAILED SKIPPED"; a report that is missing or cut off is one failure
+//   node test/tally.mjs again REPORT…     the files that failed and may run once more, a line each
+//   node test/tally.mjs slowest REPORT…   the files that took longest
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { mayRepeat } from './second_try.mjs';
+
+const SLOWEST_SHOWN = 8;
 
 const [what, ...reports] = process.argv.slice(2);
-const files = new Map();
+const byPath = new Map();
 let broken = 0;
 for (const report of reports) {
   let results = [];
@@ -14,23 +18,30 @@ for (const report of reports) {
   } catch {
     broken += 1;
   }
-  for (const { name, status, assertionResults } of results) {
+  for (const { name, status, assertionResults, startTime, endTime } of results) {
     const count = (wanted) => assertionResults.filter((test) => test.status === wanted).length;
-    const failed = count('failed');
     // The report calls a file "passed" if its process died. Its tests are then missing or pending.
     const isCutOff = assertionResults.length === 0 || count('pending') > 0;
-    // A file that died, did not load or failed in a hook counts as at least one failure.
-    files.set(relative('', name), {
+    const path = relative('', name);
+    byPath.set(path, {
+      path,
       passed: count('passed'),
-      failed: Math.max(failed, Number(status === 'failed' || isCutOff)),
+      // A file that died, did not load or failed in a hook counts as at least one failure.
+      failed: Math.max(count('failed'), Number(status === 'failed' || isCutOff)),
+      skipped: count('skipped'),
+      seconds: Math.round((endTime - startTime) / 1000),
     });
   }
 }
 
-const counted = [...files.values()];
-const sum = (key) => counted.reduce((total, file) => total + file[key], 0);
-process.stdout.write(
-  what === 'failed'
-    ? [...files].flatMap(([name, { failed }]) => (failed > 0 ? [`${name}\n`] : [])).join('')
-    : `${sum('passed')} ${sum('failed') + broken}\n`,
-);
+const files = [...byPath.values()];
+const sum = (key) => files.reduce((total, file) => total + file[key], 0);
+const lines = {
+  counts: [`${sum('passed')} ${sum('failed') + broken} ${sum('skipped')}`],
+  again: files.filter(({ path, failed }) => failed > 0 && mayRepeat(path)).map(({ path }) => path),
+  slowest: files
+    .toSorted((a, b) => b.seconds - a.seconds)
+    .slice(0, SLOWEST_SHOWN)
+    .map(({ path, seconds }) => `${String(seconds).padStart(6)} s  ${path}`),
+};
+process.stdout.write(lines[what].map((line) => `${line}\n`).join(''));

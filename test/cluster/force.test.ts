@@ -141,8 +141,7 @@ const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
-// Never tried again: what was lost once is lost.
-describe(`managers under force, load of seed ${SEED}`, { retry: 0 }, () => {
+describe(`managers under force, load of seed ${SEED}`, () => {
   beforeAll(() => force.prepare(), 60_000);
 
   test.each(drawn(SCENARIOS, SEED, 3))('$name', { timeout: isLong ? 240_000 : 120_000 }, async (scenario) => {

@@ -146,8 +146,7 @@ const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
-// Never tried again: what was lost once is lost.
-describe(`managers come and go, load of seed ${SEED}`, { retry: 0 }, () => {
+describe(`managers come and go, load of seed ${SEED}`, () => {
   beforeAll(() => force.prepare(), 60_000);
 
   test.each([GROWTH, ...drawn(SCENARIOS, SEED, 1)])(
@@ -175,7 +174,7 @@ async function unlockKey(): Promise<string> {
   return (await lab.exec('h1', ['skein', 'swarm', 'unlock-key', '--quiet'])).stdout.trim();
 }
 
-describe('the majority is lost for good', { retry: 0 }, () => {
+describe('the majority is lost for good', () => {
   const lost: readonly Host[] = ['h2', 'h3', 'h5'];
   let traffic: Load[] = [];
   let key = '';

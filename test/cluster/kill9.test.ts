@@ -156,8 +156,7 @@ async function strike(kind: (typeof KINDS)[number], host: Host): Promise<void> {
   }
 }
 
-// Never tried again: what was lost once is lost.
-describe(`${KILLS} kills of seed ${SEED}`, { retry: 0 }, () => {
+describe(`${KILLS} kills of seed ${SEED}`, () => {
   test(
     'lose nothing that was acknowledged',
     async () => {

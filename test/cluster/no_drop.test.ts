@@ -183,7 +183,7 @@ async function patience(host: Host): Promise<readonly number[]> {
 }
 
 // A request that failed once is a defect, whatever a second try says.
-describe('a constant load', { timeout: TEST_LIMIT_MS, retry: 0 }, () => {
+describe('a constant load', { timeout: TEST_LIMIT_MS }, () => {
   let resting: readonly Load[] = [];
   let restingSince = 0;
 

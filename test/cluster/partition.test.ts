@@ -42,8 +42,7 @@ async function changesOfLead(): Promise<readonly string[]> {
   return logs.flat().filter((line) => /this manager is (no longer )?the leader/.test(line));
 }
 
-// Never tried again: the second look at a kernel is not the first.
-describe('a partition', { retry: 0 }, () => {
+describe('a partition', () => {
   let cutOff: Host = 'h1';
   let others: readonly Host[] = [];
 

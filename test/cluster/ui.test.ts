@@ -63,7 +63,7 @@ beforeAll(async () => {
   measured('first picture of three nodes', await page.evaluate('performance.now()'));
 });
 
-describe('the web page', { retry: 0 }, () => {
+describe('the web page', () => {
   test('filters the map by keyboard, and says node by node why a task waits', async () => {
     await page.keyboard.type('/picky');
     await expect.poll(() => page.locator('.box').count(), { timeout: 10_000 }).toBe(1);

@@ -26,5 +26,5 @@ it('a file that stands still is ended and counts as failed', { timeout: LIMIT_MS
   expect(stderr).toMatch(/STALLED: .*loading.test.js was not loaded/);
   expect(stderr).toMatch(/STALLED: .*running.test.js/);
   const tally = await run(process.execPath, [join(ROOT, 'test/tally.mjs'), 'counts', report]);
-  expect(tally.stdout).toBe('0 2\n');
+  expect(tally.stdout).toBe('0 2 0\n');
 });
