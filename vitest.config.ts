@@ -12,7 +12,7 @@ const NOT_UNITS = [
   'test/sim/**',
 ];
 
-/** These replace modules, change the namespaces, signals or environment of their process, or measure its time. */
+/** These replace modules, change the namespaces, signals or environment of their process. */
 const ALONE = [
   'worker/**/*.test.ts',
   'shared/rpc/**/*.test.ts',
@@ -27,11 +27,11 @@ const ALONE = [
 
 export default defineConfig({
   test: {
-    testTimeout: 20_000,
+    // These limits only end a test that hangs.
+    testTimeout: 90_000,
     // Some files also run on an emulated processor (test/lab/kernel_units.test.ts), and projects ignore the flag for this.
     hookTimeout: 90_000,
-    // A condition on real processes and sockets may take a second on a busy machine, as a connection's second try does.
-    expect: { poll: { timeout: 5_000 } },
+    expect: { poll: { timeout: 30_000 } },
     pool: 'forks',
     // Left to itself vitest spares a processor, which of two is half of them.
     maxWorkers: '100%',

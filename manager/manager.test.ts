@@ -100,7 +100,7 @@ it('managers that were off for longer than their certificates live come back and
   await saveIdentity(two.certificates, joined);
   await run(two, { kind: 'join', managers: [one.address] });
   const voters = () => raft?.status().members.filter(({ learner }) => !learner).length;
-  await expect.poll(voters, { timeout: 10_000 }).toBe(2);
+  await expect.poll(voters).toBe(2);
   await switchOff();
 
   passedMs = 100 * DAY_MS;

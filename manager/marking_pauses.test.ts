@@ -28,9 +28,9 @@ it('a pause ends with the collection, and a small heap has none', async () => {
   const ofLargeHeaps = markingPauses(clock, { leastHeapBytes: 2 ** 40, mostMs: MOST_MS });
   const { end } = await nextPause(pauses);
   expect(ofLargeHeaps()).toBeUndefined();
-  await expect.poll(() => pauses() === end, { timeout: 10_000 }).toBe(false);
+  await expect.poll(() => pauses() === end).toBe(false);
   await end;
-}, 30_000);
+});
 
 it('a pause ends at its limit while V8 still marks', async () => {
   const clock = new VirtualClock();
@@ -45,4 +45,4 @@ it('a pause ends at its limit while V8 still marks', async () => {
   timers.at(-1)?.fire();
   expect(pauses()).toBeUndefined();
   await end;
-}, 30_000);
+});

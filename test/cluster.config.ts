@@ -21,7 +21,7 @@ const LONGER = files([
   'test/compat/compose.test.ts',
   'test/compat/build_judge.test.ts',
 );
-/** These mostly wait and measure no speed. So two run at a time, each on a lab of its own. */
+/** These mostly wait and make no load. So two run at a time, each on a lab of its own. */
 const PAIRED = files([
   'attachable',
   'autolock',
@@ -33,16 +33,23 @@ const PAIRED = files([
   'diagnosis',
   'encrypted',
   'full_disk',
+  'host_loss',
   'host_networks',
   'images',
   'ipv6_only',
   'local_services',
+  'main_job',
   'network_features',
   'network_truth',
+  'network_use',
   'nodes',
+  'overlay',
+  'propagation',
   'refusals',
   'root_rotation',
   'secrets',
+  'ui',
+  'ui_large',
   'update',
   'upgrade',
   'volumes',

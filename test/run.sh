@@ -32,7 +32,8 @@ trap finish EXIT
 trap 'exit 130' INT TERM
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
-# start_simulator N runs N histories of the whole control plane. A long search is `npm run sim -- --seeds 20000`.
+# start_simulator N [ARGS…] runs its tests, with ARGS for vitest, and N histories of the whole control plane.
+# A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   set -m
   chrt --idle 0 timeout --kill-after=30 6000 sh -c '

@@ -176,7 +176,7 @@ it('a session scales, survives a lost leader, and restores the terminal on a sig
       },
     }),
   });
-  const screen = () => expect.poll(() => stripVTControlCharacters(written), { timeout: 10_000 });
+  const screen = () => expect.poll(() => stripVTControlCharacters(written));
   try {
     stdin.write('Gs4\r');
     await screen().toContain('Done: skein service scale --detach web=4');

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type ApiBed, apiBed, SELF } from '../../test/support/api_bed.ts';
 import { service, serviceSpec } from '../../test/support/objects.ts';
 import { call, text } from '../../test/support/socket_client.ts';
@@ -97,7 +97,7 @@ describe('over a socket', () => {
     expect([...frame.subarray(0, 8)]).toEqual([2, 0, 0, 0, 0, 0, 0, payload.length]);
     expect(String(frame.subarray(8))).toBe(payload);
     answer.destroy();
-    await vi.waitFor(() => expect(bed.node.subscriptionsAborted).toBe(1));
+    await expect.poll(() => bed.node.subscriptionsAborted).toBe(1);
   });
 
   it('logs that cannot be read to the end say why in the stream', async () => {

@@ -13,7 +13,7 @@ import {
 import { createConnection, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { canTakeDescriptors } from '../../worker/kernel/descriptor.ts';
@@ -22,7 +22,6 @@ import { ApiSocket, type ApiSocketOptions } from './api_socket.ts';
 
 /** Much shorter than a test, and long enough to start the next one in. */
 const SOON_S = 0.2;
-const WAIT = { timeout: 10_000, interval: 20 };
 
 let directory: string;
 let stops: (() => Promise<void>)[];
@@ -114,8 +113,8 @@ describe.runIf(canTakeDescriptors())('a socket that outlives its daemon', () => 
   it('leaves nothing behind when no daemon comes back', async () => {
     const { stop } = await startDaemon('one');
     await stop();
-    await vi.waitFor(() => expect(existsSync(at('docker.sock'))).toBe(false), WAIT);
-    await vi.waitFor(() => expect(existsSync(at('run/api.holder'))).toBe(false), WAIT);
+    await expect.poll(() => existsSync(at('docker.sock'))).toBe(false);
+    await expect.poll(() => existsSync(at('run/api.holder'))).toBe(false);
     expect(existsSync(at('run/skein.sock')) || existsSync(at('run/api.sock'))).toBe(false);
   });
 
@@ -130,7 +129,7 @@ describe.runIf(canTakeDescriptors())('a socket that outlives its daemon', () => 
     // conmon itself writes no line end.
     writeFileSync(at('run/containers/a/conmon.pid'), `${monitor.pid}`);
     await stop();
-    await vi.waitFor(() => expect(existsSync(at('docker.sock'))).toBe(false), WAIT);
+    await expect.poll(() => existsSync(at('docker.sock'))).toBe(false);
     await startDaemon('two');
     expect(await ask(at('docker.sock'))).toBe('two');
     expect(statSync(at('docker.sock')).ino).toBe(inode);

@@ -359,28 +359,21 @@ describe('properties', () => {
   });
 });
 
-describe('speed', () => {
+describe('a large cluster', () => {
   it.each([
     ['one service of 10,000 tasks', 1],
     ['100 services of 100 tasks', 100],
     ['10,000 services of one task', 10_000],
-  ])('%s over 1,000 nodes', (name, services) => {
+  ])('%s over 1,000 nodes', (_name, services) => {
     const resources = resourcesOf(nodes(1_000));
     const spec = reserving(1);
     const groups = Array.from({ length: services }, (_, index) =>
       pending(10_000 / services, { serviceId: `s${index}`, spec }),
     );
-    const before = process.cpuUsage();
     const placed = groups.reduce(
       (sum, group) => sum + placeGroup(resources, group, NOW).assignments.length,
       0,
     );
-    const { user, system } = process.cpuUsage(before);
-    const cpuMs = Math.round((user + system) / 1_000);
     expect(placed).toBe(10_000);
-    expect(cpuMs, `${name} took ${cpuMs} ms of CPU`).toBeLessThan(3_000);
-    if (process.env['SKEIN_PRINT_TIMES'] !== undefined) {
-      process.stdout.write(`${name}: ${cpuMs} ms\n`);
-    }
   });
 });

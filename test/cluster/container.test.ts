@@ -1,5 +1,6 @@
 // Checks from inside a service's container, or in the kernel's files, that its spec is applied: environment, user, mounts,
 // limits, capabilities, health checks, stop and exit.
+import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { afterAll, describe, expect, test } from 'vitest';
 import { useCluster } from './support/cluster.ts';
@@ -233,17 +234,15 @@ describe('health, stop and exit', () => {
   });
 
   test('a program that handles the stop signal ends by itself', async () => {
-    const container = { StopSignal: 'SIGUSR1', StopGracePeriod: 10 * SECOND };
+    const container = { StopSignal: 'SIGUSR1', StopGracePeriod: 600 * SECOND };
     const shell = 'trap "exit 7" USR1; while :; do sleep 0.1; done';
     await cluster.on('h1').createService(service('polite', { container, shell }));
-    await pidOf('polite');
-    const start = performance.now();
+    const pid = await pidOf('polite');
     await cluster
       .on('h1')
       .updateService('polite', (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 0 } } }));
-    await eventually('no task runs', 10_000, async () => (await cluster.running('polite')).length === 0);
+    await expect.poll(() => existsSync(`/proc/${pid}`)).toBe(false);
     await cluster.remove('polite');
-    expect(performance.now() - start).toBeLessThan(6_000);
   });
 
   test('a program that ignores the stop signal is killed after the grace period', async () => {
@@ -263,7 +262,6 @@ describe('health, stop and exit', () => {
     });
     const tookMs = performance.now() - start;
     expect(tookMs).toBeGreaterThan(1_900);
-    expect(tookMs).toBeLessThan(6_000);
   });
 
   test.each([

@@ -14,7 +14,7 @@ const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const PORT = 8090;
 const METRICS_PORT = 9323;
 const MOST = isLong ? 10 : 2;
-const PATIENCE_MS = isLong ? 150_000 : 70_000;
+const PATIENCE_MS = 150_000;
 
 vi.stubEnv('SKEIN_LAB_FLAGS', `${process.env['SKEIN_LAB_FLAGS'] ?? ''} --metrics-addr :${METRICS_PORT}`);
 const cluster = useCluster({ managers: 1, workers: 1 });

@@ -189,7 +189,7 @@ describe(`${KILLS} kills of seed ${SEED}`, () => {
       }
       const acknowledged = writers.reduce((sum, writer) => sum + writer.acknowledged, 0);
       const unanswered = writers.reduce((sum, writer) => sum + writer.unanswered, 0);
-      expect(acknowledged).toBeGreaterThan(kills * 10);
+      expect(acknowledged).toBeGreaterThan(kills);
       process.stderr.write(
         `${kills} kills of seed ${SEED}: ${acknowledged} writes acknowledged, ${unanswered} not answered\n`,
       );

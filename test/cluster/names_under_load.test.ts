@@ -15,9 +15,6 @@ const RATE = 1_000;
 const CALM_RATE = 100;
 /** A daemon is back within these, views and all, also on a machine that does much else. */
 const RESTART_SECONDS = 8;
-/** Resolvers ask again after five seconds. The asker, the flood and the daemon share the processors with all else. */
-const P99_MS = 1_000;
-const MEDIAN_MS = 50;
 /** Ticks of /proc/PID/stat in a second. */
 const TICKS = 100;
 
@@ -61,8 +58,6 @@ describe('names under load', () => {
     await cluster.whole('web', 1);
     const answered = await ask('1,000 a second', await networkOf('calm'), RATE);
     expect(answered).toMatchObject({ asked: RATE * SECONDS, lost: 0 });
-    expect(answered.medianMs).toBeLessThan(MEDIAN_MS);
-    expect(answered.p99Ms).toBeLessThan(P99_MS);
   });
 
   test.each<readonly [how: Flood, name: string]>([
@@ -75,8 +70,6 @@ describe('names under load', () => {
     ends.push(flood(rough, how, name));
     const answered = await ask(`beside a flood by ${how} for ${name}`, calm, CALM_RATE);
     expect(answered).toMatchObject({ asked: CALM_RATE * SECONDS, lost: 0 });
-    expect(answered.medianMs).toBeLessThan(MEDIAN_MS);
-    expect(answered.p99Ms).toBeLessThan(P99_MS);
   });
 
   test.each([

@@ -29,8 +29,8 @@ const LEAST_ANSWERS = isLong ? 100_000 : 2_000;
 /** The work is repeated until the load has lasted so long. */
 const LEAST_LOAD_MS = isLong ? 70_000 : 0;
 /** wrk counts only at its end. So on a slow machine, another load follows until the answers are enough. */
-const MOST_LOADS = 3;
-const TEST_LIMIT_MS = isLong ? 400_000 : 120_000;
+const MOST_LOADS = 10;
+const TEST_LIMIT_MS = 400_000;
 /** The load goes on for so long when the work is done. */
 const AFTERWARDS_MS = isLong ? 1_500 : 700;
 const CONNECTIONS = isLong ? 12 : 4;

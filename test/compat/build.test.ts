@@ -268,7 +268,7 @@ it('service create --build makes a running service of a folder, and update --bui
   const path = project('FROM box:1\nCOPY src /site\nSTOPSIGNAL KILL\nCMD ["httpd", "-f", "-h", "/site"]');
   const { stdout } = await skein(['service', 'create', '-d', '--publish', '8080:80', '--build', path, 'web']);
   expect(await docker.ok(['service', 'inspect', '-f', '{{.ID}}', 'web'])).toBe(stdout.trim());
-  const page = () => fetch(`http://${addressOf('h1')}:8080/a.txt`, { signal: AbortSignal.timeout(1000) });
+  const page = () => fetch(`http://${addressOf('h1')}:8080/a.txt`, { signal: AbortSignal.timeout(5_000) });
   await expect.poll(async () => (await page()).text(), WAIT).toBe('a\n');
   writeFiles(path, { 'src/a.txt': 'new' });
   await skein(['service', 'update', '-d', '--build', path, 'web']);

@@ -41,8 +41,8 @@ describe.each(dockerClients())('docker $version', (client) => {
     const format = '{{.Name}} {{.CPUPerc}} {{.MemUsage}} {{.PIDs}} {{.NetIO}}';
     const line = await docker.ok(['stats', '--no-stream', '--format', format]);
     const [, cpu = ''] = /^busy ([\d.]+)% [\d.]+[KM]iB \/ 64MiB 1 [\d.]+k?B \/ [\d.]+k?B$/.exec(line) ?? [];
-    expect(Number(cpu), line).toBeGreaterThan(5);
-    expect(Number(cpu), line).toBeLessThan(35);
+    expect(Number(cpu), line).toBeGreaterThan(0);
+    expect(Number(cpu), line).toBeLessThan(60);
     const { stdout } = await skein('stats', '--no-stream', '--format', format, 'busy');
     expect(stdout).toMatch(/^busy [\d.]+% [\d.]+[KM]iB \/ 64MiB 1 /);
   });

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { SELF } from '../support/api_bed.ts';
 import { dockerClients, linesOf } from '../support/docker_client.ts';
 import { table, useDockerFace } from '../support/docker_face.ts';
@@ -269,8 +269,7 @@ describe.each(dockerClients())('docker $version', (client) => {
       expect(said).toMatch(message);
     });
 
-    it('an image that no registry knows gets a warning at once', async () => {
-      const began = Date.now();
+    it('an image that no registry knows gets a warning', async () => {
       const { code, stderr } = await face.docker.run([
         'service',
         'create',
@@ -281,7 +280,6 @@ describe.each(dockerClients())('docker $version', (client) => {
       ]);
       expect(code).toBe(0);
       expect(stderr).toContain('image nowhere:1 could not be accessed on a registry to record');
-      expect(Date.now() - began).toBeLessThan(5_000);
       await face.docker.ok(['service', 'rm', 'far']);
     });
 
@@ -304,7 +302,7 @@ describe.each(dockerClients())('docker $version', (client) => {
       );
       logs.kill();
       await once(logs, 'exit');
-      await vi.waitFor(() => expect(face.bed.node.subscriptionsAborted).toBe(1));
+      await expect.poll(() => face.bed.node.subscriptionsAborted).toBe(1);
     });
 
     it('rm removes several services and names unknown ones', async () => {

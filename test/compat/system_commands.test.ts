@@ -9,7 +9,7 @@ import { table } from '../support/docker_face.ts';
 const ARCHIVE = `/tmp/${labName}-compat-system.tar`;
 
 /** The managers' events arrive a moment after their command. The docker command would cut `0s` to whole seconds. */
-const soon = (): string => String((Date.now() + 200) / 1000);
+const soon = (): string => String((Date.now() + 1_000) / 1000);
 
 beforeAll(async () => {
   await lab.down();

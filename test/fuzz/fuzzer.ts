@@ -7,7 +7,7 @@ import { mutate, pick } from './mutate.ts';
 import type { FuzzTarget } from './target.ts';
 
 /** A normal input is decoded within milliseconds. The rest is for stalls of a busy machine. */
-const SLOW_MS = 5_000;
+const SLOW_MS = 15_000;
 /** Inputs for one target before the next has its turn. */
 const TURN = 25;
 /** The limit for buffers outside the heap, MiB. An input has at most a quarter of one. */

@@ -24,6 +24,8 @@ const MAKE_ROOT = `
   chown 12:34 . etc/skein usr/share usr/lib/systemd
   chmod 2750 . etc/skein usr/share usr/lib/systemd
   ln ../skein.tar.gz .`;
+/** This machine's dpkg may leave out manual pages. The npm packages only cost time. */
+const DPKG_PATHS = '--path-include="/usr/share/*" --path-exclude="/usr/lib/skein/node_modules/*"';
 const SETTINGS = 'etc/skein/skeind.env etc/skein/daemon.json etc/systemd/system/skeind.service';
 
 const folder = mkdtempSync(join(tmpdir(), 'skt-packages-'));
@@ -36,7 +38,7 @@ const settings = () => sh(`stat -c '%n %a %u:%g' ${SETTINGS}; cat ${SETTINGS}`);
 const byTar = () =>
   run('chroot', [root, 'sh', '-ec', `umask 077\n${documentedTarCommands('/skein.tar.gz')}`]);
 const byDpkg = () =>
-  sh('dpkg --root="$0" --log=/dev/null --force-depends,unsafe-io --path-include="*" -i ../skein.deb');
+  sh(`dpkg --root="$0" --log=/dev/null --force-depends,unsafe-io ${DPKG_PATHS} -i ../skein.deb`);
 
 // A script stands for Node.js, because the real one takes long to compress.
 beforeAll(() => makePackages(folder, `#!/bin/sh\nexec ${process.execPath} "$@"\n`), BUILD_LIMIT_MS);

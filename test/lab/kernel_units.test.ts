@@ -24,7 +24,7 @@ mount -t overlay -o lowerdir=/opt/skein,upperdir=/tmp/layer/upper,workdir=/tmp/l
 cd /mnt
 /etc/lab/skeind stop
 export SKEIN_TEST_BALANCER=ipvs
-node node_modules/vitest/vitest.mjs run --config vitest.config.ts --testTimeout 60000 \\
+node node_modules/vitest/vitest.mjs run --config vitest.config.ts \\
   --no-file-parallelism --reporter=verbose --reporter=json --outputFile.json=/tmp/report.json ${FILES.join(' ')} >&2 || true
 cat /tmp/report.json
 `;

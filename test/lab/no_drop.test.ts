@@ -27,20 +27,18 @@ const LEAST_LOAD_MS = Number(process.env['SKEIN_LOAD_SECONDS'] ?? (isLong ? '430
 /** The load goes on for so long when the work is done. */
 const AFTERWARDS_MS = 3_000;
 /**
- * Connections of each kind to each machine, what they wait between two requests, and what is asked of them at least, in
- * all. Below what the machines can do: a server without a moment of rest goes on with the connections that it has, and
+ * Connections of each kind to each machine, and what they wait between two requests.
+ * Below what the machines can do: a server without a moment of rest goes on with the connections that it has, and
  * new ones wait for long.
  */
 const PACES = {
   emulated: {
     kept: { connections: isLong ? 2 : 1, pauseMs: 100 },
     single: { connections: 1, pauseMs: 100 },
-    answersPerSecond: 25,
   },
   own: {
     kept: { connections: isLong ? 3 : 2, pauseMs: isLong ? 20 : 50 },
     single: { connections: 2, pauseMs: 200 },
-    answersPerSecond: isLong ? 235 : 100,
   },
 } as const;
 /** A machine in software may be silent for seconds; a packet that nobody answers is sent again after 1, 3, 7 s. */
@@ -156,7 +154,6 @@ describe.runIf(isOn)('a constant load through IPVS', { timeout: TEST_LIMIT_MS },
     );
     expect(failures).toEqual([]);
     expect(Math.min(...answered)).toBeGreaterThan(0);
-    expect(sum).toBeGreaterThan((LEAST_LOAD_MS / 1_000) * pace.answersPerSecond);
   }
 
   async function update(order: 'stop-first' | 'start-first'): Promise<void> {

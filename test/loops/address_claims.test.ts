@@ -316,5 +316,5 @@ describe('a hostile worker', () => {
     await scene.write((tx) => tx.remove('node', 'n2'));
     await scene.clock.advance(10_000);
     expect(scene.store.view.tasksByNode('n2')).toEqual([]);
-  }, 20_000);
+  });
 });

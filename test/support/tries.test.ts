@@ -45,21 +45,28 @@ it('tests of safety have one try, and other cluster tests two, which the output 
   }
   writeTest(join(root, BROKEN), 2);
   const script = 'cd "$0"; reports=.; . "$1"; suite all 100 --config config.mjs .test.ts; sum_up';
-  const { code, stdout } = await run('bash', ['-c', script, root, join(ROOT, 'test/steps.sh')], { mayFail: true });
+  const { code, stdout } = await run('bash', ['-c', script, root, join(ROOT, 'test/steps.sh')], {
+    mayFail: true,
+  });
 
   const tries = (file: string) => readFileSync(join(root, `${file}.tries`)).length;
   expect(ONE_TRY.filter((file) => tries(file) !== 1)).toEqual([]);
   expect([UNSTEADY, BROKEN].map(tries)).toEqual([2, 2]);
   expect(/^run twice, look why: (.*)/m.exec(stdout)?.[1]?.split(' ').sort()).toEqual([UNSTEADY, BROKEN]);
   expect(stdout).toMatch(/^all tests took \d+ s$/m);
-  expect(stdout.split('\n').at(-2)).toBe(`1 passed, ${ONE_TRY.length + 1} failed, ${ONE_TRY.length + 2} skipped`);
+  expect(stdout.split('\n').at(-2)).toBe(
+    `1 passed, ${ONE_TRY.length + 1} failed, ${ONE_TRY.length + 2} skipped`,
+  );
   expect(code).toBe(1);
 });
 
 it('no test and no config makes vitest itself try again', async () => {
   const search = ['-rnE', String.raw`\bretry: ([1-9]|\{)|--retry[= ][1-9]`, '--exclude-dir=node_modules'];
   const files = ['*.test.ts', '*.config.ts', 'run.sh', 'steps.sh'].map((name) => `--include=${name}`);
-  expect(await run('grep', [...search, ...files, ROOT], { mayFail: true })).toMatchObject({ code: 1, stdout: '' });
+  expect(await run('grep', [...search, ...files, ROOT], { mayFail: true })).toMatchObject({
+    code: 1,
+    stdout: '',
+  });
 });
 
 it('npm test says what to run in a fresh clone', async () => {

@@ -23,12 +23,12 @@ describe('npm run generate:check', () => {
 
   it('passes: the generated types are up to date', async () => {
     await expect(check()).resolves.toBeDefined();
-  }, 30_000);
+  });
 
   it('fails on a generated file that differs, and says what to do', async () => {
     copy = await mkdtemp(join(tmpdir(), 'skein-generated-'));
     await cp(join(root, 'shared/wire/generated'), copy, { recursive: true });
     await appendFile(join(copy, 'skein/v1/Task.ts'), 'export type Stale = true;\n');
     await expect(check(copy)).rejects.toThrow(/npm run generate/);
-  }, 30_000);
+  });
 });

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { canRunContainers } from '../runtime/test/able.ts';
 import { BusyboxHost } from '../runtime/test/busybox.ts';
 import { shellTask, taskId } from './test/samples.ts';
@@ -19,7 +19,7 @@ describe.runIf(canRunContainers)('the events of a task’s container', () => {
     node.assign(shellTask(taskId(1), 'exit 4'));
     await node.until('failed');
     node.assign();
-    await vi.waitFor(() => expect(host.events).toContain('destroy'), { timeout: 10_000, interval: 5 });
+    await expect.poll(() => host.events, { interval: 5 }).toContain('destroy');
     expect(host.events).toEqual(['create', 'start', 'die 0 4', 'destroy']);
   });
 

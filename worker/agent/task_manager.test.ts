@@ -47,7 +47,7 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     first.assign(task);
     await first.until('failed');
     first.assign({ ...task, desiredState: 'shutdown' });
-    await expect.poll(() => first.runtime.get(task.id)?.cleaned, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => first.runtime.get(task.id)?.cleaned).toBe(true);
     await first.shutDown();
     const second = await TestNode.boot(host);
     second.assign({ ...task, desiredState: 'shutdown' });
@@ -113,9 +113,9 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     node.assign(task);
     await node.until('running');
     node.assign({ ...task, desiredState: 'shutdown' });
-    await vi.waitFor(() => expect(node.log.at(-1)).toBe('shut task1'), { timeout: 4_000, interval: 5 });
+    await expect.poll(() => node.log.at(-1), { interval: 5 }).toBe('shut task1');
     const shutAt = Date.now();
-    await vi.waitFor(() => expect(node.log.at(-1)).toBe('farewell task1'), 4_000);
+    await expect.poll(() => node.log.at(-1)).toBe('farewell task1');
     // Connections that arrived just before are still accepted.
     expect((node.runtime.get(task.id)?.exit?.at ?? 0) - shutAt).toBeGreaterThanOrEqual(90);
     expect(node.runtime.get(task.id)?.phase).toBe('exited');
@@ -134,7 +134,7 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     node.assign(task);
     await node.until('running');
     node.assign({ ...task, desiredState: 'shutdown' });
-    await vi.waitFor(() => expect(node.log.at(-1)).toBe('shut task1'), { timeout: 4_000, interval: 5 });
+    await expect.poll(() => node.log.at(-1), { interval: 5 }).toBe('shut task1');
     node.tasks.drained([task.id]);
     await node.until('shutdown');
     expect(node.runtime.get(task.id)?.exit?.code).toBe(137);
@@ -154,7 +154,7 @@ describe.runIf(canRunContainers)('a task of a node', () => {
       await node.database.flush();
       expect(readdirSync(directory)).not.toContain(taskId(1));
       rmSync(filler);
-      await expect.poll(() => readdirSync(directory), { timeout: 15_000 }).toContain(taskId(1));
+      await expect.poll(() => readdirSync(directory)).toContain(taskId(1));
       await node.shutDown();
       const again = await TestNode.boot(host);
       expect(again.runtime.get(taskId(1))?.phase).toBe('running');
@@ -340,7 +340,7 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     await node.shutDown();
     log.push('stopped');
     expect(log).toEqual(['stopping', 'cleaned true', 'stopped']);
-    await expect.poll(runs, { timeout: 10_000 }).toBe(false);
+    await expect.poll(runs).toBe(false);
   });
 
   it('has a file without secrets', async () => {

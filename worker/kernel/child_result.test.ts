@@ -22,12 +22,11 @@ it('gives a child its input, and returns its output and exit code', async () => 
 
 it('does not wait for a child that its own child survives', async () => {
   const late = (): Error => new Error('too slow');
-  const child = shell('sleep 2 & wait');
-  const started = performance.now();
+  // It holds the pipes as long as this process lives.
+  const child = shell(`tail --pid=${process.pid} -f /dev/null & wait`);
   await expect(childResult(child, { clock: systemClock, limitMs: 10, late }, streams)).rejects.toThrow(
     'too slow',
   );
-  expect(performance.now() - started).toBeLessThan(1500);
   expect(await child.exited).toEqual({ signal: 9 });
 });
 

@@ -100,7 +100,7 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-describe.runIf(process.getuid?.() === 0)('translated connections', { timeout: 5_000 }, () => {
+describe.runIf(process.getuid?.() === 0)('translated connections', () => {
   beforeEach(() => {
     createNamespace(path);
     sh(`for a in ${VIP} ${OLD} ${NEW}; do ip addr add $a/32 dev lo; done; ip link set lo up`);

@@ -53,7 +53,7 @@ describe.runIf(able)('plain containers', () => {
     return lines.join('\n');
   };
   const becomes = (container: PlainContainer, status: string): Promise<void> =>
-    vi.waitFor(() => expect(container.view().status).toBe(status), { timeout: 10_000, interval: 5 });
+    expect.poll(() => container.view().status, { interval: 5 }).toBe(status);
 
   it('docker run --rm: attached before the start, waited for, and nothing is left of it', async () => {
     const box = await create('echo out; echo err >&2; exit 7', { autoRemove: true });
@@ -91,7 +91,7 @@ describe.runIf(able)('plain containers', () => {
     });
     expect(await box.wait('not-running', never)).toEqual({ exitCode: 3, error: '' });
     await box.start();
-    await vi.waitFor(async () => expect(await logOf(box)).toBe('ready\nmine\nready'));
+    await expect.poll(() => logOf(box)).toBe('ready\nmine\nready');
     await box.kill('KILL');
     expect(box.record.exitCode).toBe(137);
     await box.remove({ force: false, volumes: true });
@@ -240,7 +240,7 @@ describe.runIf(able)('plain containers', () => {
     expect(box.record.run?.attachments).toMatchObject([{ networkId: 'net1', addresses: ['10.0.0.2/24'] }]);
     await host.untilLog(node.runtime, box.id, 'ready\n');
     node.lose(box.id);
-    await vi.waitFor(() => expect(box.record.restartCount).toBe(1), { timeout: 10_000 });
+    await expect.poll(() => box.record.restartCount).toBe(1);
     await becomes(box, 'running');
     await box.remove({ force: true, volumes: false });
     const run = ['claim', 'attach', 'detach', 'unclaim'];
@@ -300,7 +300,7 @@ describe.runIf(able)('plain containers', () => {
     await box.start();
     await host.untilLog(node.runtime, box.id, 'run\n');
     await box.restart({ graceSeconds: 0 });
-    await vi.waitFor(async () => expect(await logOf(box)).toBe('run\nrun\nrun'));
+    await expect.poll(() => logOf(box)).toBe('run\nrun\nrun');
     const removed = box.wait('removed', never);
     await box.kill('KILL');
     expect(await removed).toMatchObject({ exitCode: 137 });
@@ -318,7 +318,7 @@ describe.runIf(able)('plain containers', () => {
       const waited = box.wait('not-running', never);
       await box.stop({ graceSeconds: 0 });
       expect([await waited, box.view().status]).toEqual([{ exitCode: 137, error: '' }, 'exited']);
-      await vi.waitFor(() => expect(again.record.restartCount).toBeGreaterThan(1), { timeout: 10_000 });
+      await expect.poll(() => again.record.restartCount).toBeGreaterThan(1);
     } finally {
       save.mockRestore();
     }

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import { BusyboxHost } from '../runtime/test/busybox.ts';
 import { Node, shell } from './test/node.ts';
@@ -40,7 +40,7 @@ describe.runIf(able)('the events of a plain container', () => {
     const seen: string[] = [];
     host.onEvent = (event) => seen.push(`${event}: ${node.containers.find(box.id)?.view().status ?? 'gone'}`);
     await box.start();
-    await vi.waitFor(() => expect(seen).toHaveLength(3), { timeout: 10_000, interval: 5 });
+    await expect.poll(() => seen, { interval: 5 }).toHaveLength(3);
     expect(seen).toEqual(['start: running', 'die 0 0: exited', 'destroy: dead']);
   });
 });

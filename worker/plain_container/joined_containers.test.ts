@@ -1,5 +1,5 @@
 // Containers that share namespaces with another one. Real containers, whose network is simulated; needs root.
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import { BusyboxHost } from '../runtime/test/busybox.ts';
 import type { ContainerConfig } from './api.ts';
@@ -22,7 +22,7 @@ describe.runIf(able)('a container that joins another one', () => {
   const run = async (name: string, script: string, change: Partial<ContainerConfig>): Promise<string> => {
     const box = await node.containers.create(shell(script, change), name);
     await box.start();
-    await vi.waitFor(() => expect(box.view().status).toBe('exited'), { timeout: 10_000 });
+    await expect.poll(() => box.view().status).toBe('exited');
     const text = host.log(node.runtime, box.id).trim();
     await box.remove({ force: true, volumes: true });
     return text;
@@ -34,7 +34,7 @@ describe.runIf(able)('a container that joins another one', () => {
       'donor',
     );
     await donor.start();
-    await vi.waitFor(() => expect(host.existsIn(donor.view().pid, '/dev/shm/note')).toBe(true));
+    await expect.poll(() => host.existsIn(donor.view().pid, '/dev/shm/note')).toBe(true);
     const modes = { pidMode: 'container:donor', ipcMode: `container:${donor.id}` };
     const text = await run('joins', 'cat /proc/1/cmdline /dev/shm/note; hostname; cat /etc/hostname', {
       host: modes,

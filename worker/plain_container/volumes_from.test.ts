@@ -1,7 +1,7 @@
 // `--volumes-from` and anonymous volumes on real containers. Needs root.
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import { anonymousVolumeName } from '../runtime/spec_mounts.ts';
 import { BusyboxHost } from '../runtime/test/busybox.ts';
@@ -53,7 +53,7 @@ describe.runIf(able)('volumes of containers', () => {
       volume('hidden', '/mine'),
     ]);
     await donor.start();
-    await vi.waitFor(() => expect(donor.view().status).toBe('exited'), { timeout: 10_000 });
+    await expect.poll(() => donor.view().status).toBe('exited');
     const heir = await create(
       'heir',
       'cat /named/a /own/a; echo x 2>&1 > /own/b; ls /mine',
@@ -61,7 +61,7 @@ describe.runIf(able)('volumes of containers', () => {
       ['donor:ro'],
     );
     await heir.start();
-    await vi.waitFor(() => expect(heir.view().status).toBe('exited'), { timeout: 10_000 });
+    await expect.poll(() => heir.view().status).toBe('exited');
     expect(host.log(node.runtime, heir.id)).toMatch(/^named\nown\n.*Read-only file system\n$/s);
     expect(heir.record.config.inheritedTargets).toEqual(['/named', '/own']);
     // The volume without a name stays, because the heir has it too.

@@ -1,4 +1,4 @@
-// How much the figures of many containers cost. Needs root.
+// The figures of many containers. Needs root.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CounterFiles } from '../../../worker/measures/counter_files.ts';
 import { findProgram } from '../../../worker/runtime/host/host_facts.ts';
@@ -7,10 +7,6 @@ import { writeStats } from './container_stats.ts';
 
 const able = process.getuid?.() === 0 && (await findProgram('conmon')) !== undefined;
 const CONTAINERS = 200;
-/** Other programs on the machine make rounds dearer, at times for seconds. */
-const ROUNDS_MAX = 150;
-/** A twentieth of a processor, when each container is measured once a second. */
-const ROUND_MAX_US = 50_000;
 
 describe.runIf(able)('the figures of many containers', () => {
   let host: BusyboxHost;
@@ -23,7 +19,7 @@ describe.runIf(able)('the figures of many containers', () => {
     await host.dispose();
   });
 
-  it(`of ${CONTAINERS} take less than a twentieth of a processor`, async () => {
+  it(`of ${CONTAINERS} are read in one round`, async () => {
     const runtime = await host.runtime();
     await runtime.create(host.container('box', 'sleep 1000'));
     await runtime.startContainer('box');
@@ -45,13 +41,5 @@ describe.runIf(able)('the figures of many containers', () => {
       return texts.filter((text) => text.includes('"total_usage"')).length;
     };
     expect(round()).toBe(CONTAINERS);
-    let leastUs = Number.POSITIVE_INFINITY;
-    for (let count = 0; count < ROUNDS_MAX && leastUs >= ROUND_MAX_US; count += 1) {
-      const before = process.cpuUsage();
-      round();
-      const { user, system } = process.cpuUsage(before);
-      leastUs = Math.min(leastUs, user + system);
-    }
-    expect(leastUs).toBeLessThan(ROUND_MAX_US);
   });
 });

@@ -22,7 +22,7 @@ export const NPM_ENV = {
   NODE_EXTRA_CA_CERTS: process.env['SKEIN_NPM_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'] ?? '',
 };
 
-const DEFAULT_TIMEOUT_MS = 30_000;
+const DEFAULT_TIMEOUT_MS = 90_000;
 
 /** @throws Error with command and output when the program fails (unless it may) or outlives its time-out */
 export function run(

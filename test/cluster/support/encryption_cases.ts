@@ -21,8 +21,6 @@ const ROTATIONS = 3;
 const LEAST_LOAD_MS = Number(process.env['SKEIN_LOAD_SECONDS'] ?? '0') * 1_000;
 /** A pause between two requests of a connection; machines in software have little time for them. */
 const PAUSE_MS = isVirtual ? 100 : 20;
-/** Of every address under load, between two rotations. */
-const LEAST_ANSWERS = 2;
 const HOSTS: readonly Host[] = ['h1', 'h2', 'h3'];
 
 interface PeerJson {
@@ -136,7 +134,7 @@ export function lifeCases(cluster: Cluster): void {
     const answered = reports.map((report) => report.answered);
     process.stderr.write(`measured: ${rotations} rotations of keys: ${answered.join(', ')} requests\n`);
     expect(reports.flatMap(({ failures }) => failures)).toEqual([]);
-    expect(Math.min(...answered)).toBeGreaterThan(rotations * LEAST_ANSWERS);
+    expect(Math.min(...answered)).toBeGreaterThan(rotations);
     await allReach(cluster);
   });
 

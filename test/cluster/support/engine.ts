@@ -4,7 +4,7 @@ import { type Host, isVirtual, socketOf } from './lab.ts';
 
 const PREFIX = '/v1.41';
 /** Above the longest a daemon waits for an election (5 s). */
-const DEFAULT_TIMEOUT_MS = isVirtual ? 90_000 : 20_000;
+const DEFAULT_TIMEOUT_MS = isVirtual ? 90_000 : 45_000;
 
 const UPDATE_ATTEMPTS = 5;
 

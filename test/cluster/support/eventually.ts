@@ -4,6 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 /** Machines in software are some 13 times slower and share two cores: every wait is longer there. */
 const SLOWNESS = process.env['SKEIN_LAB_KIND'] === 'vm' ? 6 : 1;
+/** Added to every wait, because a shared machine stalls for seconds. So no wait asserts a speed. */
+const SLACK_MS = 15_000;
 const POLL_MS = 50 * SLOWNESS;
 
 /**
@@ -16,7 +18,8 @@ export async function eventually<T>(
   timeoutMs: number,
   condition: () => Promise<T | undefined | false> | T | undefined | false,
 ): Promise<T> {
-  const end = performance.now() + timeoutMs * SLOWNESS;
+  const limitMs = timeoutMs * SLOWNESS + SLACK_MS;
+  const end = performance.now() + limitMs;
   let last = 'the condition was false';
   for (;;) {
     try {
@@ -29,7 +32,7 @@ export async function eventually<T>(
       last = error instanceof Error ? error.message : String(error);
     }
     if (performance.now() >= end) {
-      throw new Error(`waited ${timeoutMs * SLOWNESS} ms in vain for: ${what} (${last})`);
+      throw new Error(`waited ${limitMs} ms in vain for: ${what} (${last})`);
     }
     await delay(POLL_MS);
   }

@@ -24,7 +24,7 @@ const WRITE_PAUSE_MS = 20;
 const TRAFFIC_PAUSE_MS = 60;
 /** Managers are asked this often who leads. */
 const LOOK_MS = 20;
-const LOOK_LIMIT_MS = 500;
+const LOOK_LIMIT_MS = 1_000;
 /** A strike after which nobody leads for so long is a finding. */
 const LEADER_LIMIT_MS = 20_000;
 const WHOLE_LIMIT_MS = 45_000;

@@ -35,7 +35,7 @@ socket.connect(53, SERVER, () => {
       began.set(sent, performance.now());
       socket.send(query(sent, name));
     }
-    if (sent >= rate * seconds) { clearInterval(timer); setTimeout(end, 3000); }
+    if (sent >= rate * seconds) { clearInterval(timer); setTimeout(end, 20000); }
   }, 1);
 });
 const end = () => {
@@ -75,7 +75,7 @@ for (let n = 0; n < 64; n += 1) open();
 
 export type Flood = keyof typeof FLOOD;
 
-/** Asks for the name so often a second; an answer that comes three seconds after the last question counts as lost. */
+/** Asks for the name so often a second; an answer that comes 20 seconds after the last question counts as lost. */
 export async function askSteadily(
   namespace: string,
   name: string,

@@ -13,7 +13,7 @@ import { bare, type Endpoint, readWorld, type World } from './truth/world.ts';
 /** Nodes are back and replicas replaced by then, or the cluster is not whole: the caller's finding. */
 const REST_LIMIT_MS = 45_000;
 /** From the store's last change until every kernel follows: far more than views take, and than it takes to notice drift. */
-const FOLLOW_LIMIT_MS = 4_000;
+const FOLLOW_LIMIT_MS = 12_000;
 /** What a daemon logs when its comparison (every 30 s, and when asked) finds the kernel otherwise than it left it. */
 const MENDED = 'the network differed from its plan: mended';
 

@@ -3,9 +3,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { get } from 'node:http';
 import { beside, run } from './command.ts';
-import { addressOf, type Host, isVirtual, namespaceOf } from './lab.ts';
+import { addressOf, type Host, namespaceOf } from './lab.ts';
 
-const ASK_TIMEOUT_MS = isVirtual ? 10_000 : 3_000;
+const ASK_TIMEOUT_MS = 10_000;
 
 /** What the web image's page says. */
 export interface WebAnswer {

@@ -1,12 +1,14 @@
 // Which packets count as queries, and the answers to them.
-import { encode } from 'dns-packet';
-import { describe, expect, it } from 'vitest';
+import { decode, encode } from 'dns-packet';
+import { describe, expect, it, vi } from 'vitest';
 import { views } from '../test/named_views.ts';
 import { decide, parseQuery } from './answer.ts';
 
 const webQuery = { type: 'query' as const, id: 1, questions: [{ type: 'A' as const, name: 'web' }] };
 const record = { type: 'A' as const, name: 'web', data: '10.5.0.2' };
 const HEADER_BYTES = 12;
+
+vi.mock('dns-packet', { spy: true });
 
 describe('a query', () => {
   it('starts with another address each time, and has no AAAA records without IPv6', () => {
@@ -54,13 +56,10 @@ describe('a query', () => {
       [1, 0, 0, questions],
       [1, 0, 0, 0],
     ];
-    const before = process.cpuUsage();
+    vi.mocked(decode).mockClear();
     for (const counts of bad) {
-      for (let round = 0; round < 10; round += 1) {
-        expect(parseQuery(Buffer.concat([header(counts), body]))).toBeUndefined();
-      }
+      expect(parseQuery(Buffer.concat([header(counts), body]))).toBeUndefined();
     }
-    // Microseconds. Reading all questions takes 100,000 each time.
-    expect(process.cpuUsage(before).user).toBeLessThan(300_000);
+    expect(decode).not.toHaveBeenCalled();
   });
 });

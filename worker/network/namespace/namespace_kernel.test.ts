@@ -14,7 +14,7 @@ import { NamespaceKernel } from './namespace_kernel.ts';
 
 const root = process.getuid?.() === 0;
 /** The kernel announces links late. */
-const POLL = { timeout: 5_000, interval: 10 };
+const POLL = { interval: 10 };
 
 describe.runIf(root)('a namespace and its links', () => {
   const directory = mkdtempSync(join(tmpdir(), `skt-${process.pid}-`));

@@ -50,7 +50,7 @@ describe.runIf(process.getuid?.() === 0)('a network', () => {
   it('that is removed again while its last removal is under way keeps the namespace of its third life', async () => {
     setView(NET, '10.9.4.0/24', 5001);
     setView(OTHER, '10.9.5.0/24', 5002);
-    await expect.poll(() => checkNetworks(plane), { timeout: 15_000 }).toEqual({});
+    await expect.poll(() => checkNetworks(plane)).toEqual({});
     expect(isNamespace(namespace)).toBe(true);
     plane.removeView(NET);
     setView(NET, '10.9.4.0/24', 5001);

@@ -65,6 +65,6 @@ describe.runIf(process.getuid?.() === 0)('a host whose name servers change', () 
       );
     expect(await answers()).toEqual([OLD, OLD]);
     writeFileSync(resolvConf, `nameserver ${NEW}\n`);
-    await expect.poll(answers, { timeout: 10_000 }).toEqual([NEW, OLD]);
+    await expect.poll(answers).toEqual([NEW, OLD]);
   });
 });

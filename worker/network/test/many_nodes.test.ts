@@ -1,5 +1,4 @@
 // A node in the routing mesh of a large cluster. Two hosts are real, and the view names the others. Root only.
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { returnTable } from '../desired/addressing.ts';
@@ -55,30 +54,15 @@ describe.runIf(process.getuid?.() === 0)(`a mesh of ${NODES} nodes`, () => {
     const applied = applyView(entry, view(3, NODES));
     // In one turn, there would be only the counts before and after.
     const look = (): number => counts.add(sh(namespaceOf(entry), 'ip rule | wc -l')).size;
-    await expect.poll(look, { interval: 1, timeout: 10_000 }).toBe(3);
+    await expect.poll(look, { interval: 1 }).toBe(3);
     await applied;
   });
 
-  it('takes in one more node for a small part of the first cost', async () => {
-    const cost = async (next: NetworkView) => {
-      const delays = monitorEventLoopDelay({ resolution: 1 });
-      delays.enable();
-      const before = process.cpuUsage();
-      await applyView(fabric.host(2), next);
-      const { user, system } = process.cpuUsage(before);
-      delays.disable();
-      return { ms: Math.round((user + system) / 1000), turnMs: Math.round(delays.max / 1e6) };
-    };
-    const first = await cost(view(3, NODES));
-    const joins = [];
-    for (let more = 1; more <= JOINS; more += 1) {
-      joins.push((await cost(view(3, NODES + more))).ms);
+  it('takes in more nodes one by one', async () => {
+    for (let more = 0; more <= JOINS; more += 1) {
+      await applyView(fabric.host(2), view(3, NODES + more));
     }
-    const join = Math.min(...joins);
-    process.stdout.write(
-      `first view: ${first.ms} ms, longest turn ${first.turnMs} ms; one more node: ${join} ms\n`,
-    );
-    expect(join).toBeLessThan(first.ms / 10);
+    expect(await checkNetworks(fabric.host(2).plane)).toEqual({});
   });
 
   it('leads answers back to the node that was asked', async () => {

@@ -72,7 +72,7 @@ describe.runIf(process.getuid?.() === 0)('an nft', () => {
       expect(told.get(NET)).toEqual([expect.stringMatching(reason)]);
 
       rmSync(hindrance);
-      await expect.poll(() => plane.hindrance, { timeout: 15_000 }).toBe('');
+      await expect.poll(() => plane.hindrance).toBe('');
       const { netnsPath } = await plane.attach(requestOf(TASK.id, [[NET, TASK.address]]), never);
       fabric.serve(netnsPath, TASK.id, 80);
       // The tables follow an attachment; without them a task cannot call itself through the virtual address.

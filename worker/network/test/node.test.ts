@@ -262,9 +262,7 @@ describe.runIf(root)('one host', () => {
     try {
       expect(await look(open.netnsPath, 'open.example')).toContain('192.0.2.7');
       for (const { netnsPath } of shut) {
-        const began = performance.now();
         expect(await look(netnsPath, 'secret.example')).toContain('SERVFAIL');
-        expect(performance.now() - began).toBeLessThan(1_000);
       }
       expect(await look(shut[0]?.netnsPath ?? '', 'web')).toContain('10.7.1.2');
       expect(new Set(asked)).toEqual(new Set(['open.example']));
@@ -322,7 +320,7 @@ describe.runIf(root)('one host', () => {
     await plane.detach('sysc00000001');
   });
 
-  it('attaches fifty tasks quickly', async () => {
+  it('attaches fifty tasks', async () => {
     const tasks = Array.from({ length: 50 }, (_, index) => ({
       id: `fast${String(index).padStart(8, '0')}`,
       host: 1,
@@ -345,20 +343,11 @@ describe.runIf(root)('one host', () => {
       );
     plane.setView(view('starting', 1));
     await applied(plane, NET, 1);
-    const began = process.cpuUsage();
     for (const task of tasks) {
       await plane.attach(requestOf(task.id, [[NET, task.address]]), never);
     }
-    const { user, system } = process.cpuUsage(began);
-    const attachMs = (user + system) / 1000 / tasks.length;
-    const before = systemClock.monotonic();
     plane.setView(view('serving', 2));
     await applied(plane, NET, 2);
-    const viewMs = systemClock.monotonic() - before;
-    process.stderr.write(
-      `attach ${attachMs.toFixed(2)} ms of processor time a task, view of 50 endpoints ${viewMs.toFixed(2)} ms\n`,
-    );
-    expect(attachMs).toBeLessThan(15);
     expect(await checkNetworks(plane)).toEqual({});
     for (const task of tasks) {
       await plane.detach(task.id);

@@ -20,7 +20,7 @@ describe.runIf(process.getuid?.() === 0)('connections of one client port through
 
   function connect(number: number): Socket {
     const socket = new Socket({ fd: connectSocket(fabric.client, fabric.host(number).address, 8080) });
-    socket.setEncoding('utf8').setTimeout(3_000, () => socket.destroy(new Error('silence')));
+    socket.setEncoding('utf8').setTimeout(20_000, () => socket.destroy(new Error('silence')));
     sockets.push(socket);
     return socket;
   }
@@ -69,14 +69,14 @@ describe.runIf(process.getuid?.() === 0)('connections of one client port through
     }
   });
 
-  it('follow one another at once', async () => {
+  it('follow one another, and no connection request must be sent again', async () => {
+    const sentAgain = () => sh(fabric.client, 'nstat -asz TcpExtTCPSynRetrans').match(/Retrans +\d+/)?.[0];
+    const before = sentAgain() ?? expect.unreachable();
     for (const number of [1, 2, 3, 1, 2, 3]) {
-      const begin = performance.now();
       const socket = connect(number);
       expect(await next(socket)).toBe('10.77.0.250');
       await close(socket);
-      // A connection request that must be sent again costs a second.
-      expect(performance.now() - begin).toBeLessThan(900);
+      expect(sentAgain()).toBe(before);
     }
   });
 

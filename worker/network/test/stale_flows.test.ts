@@ -46,7 +46,7 @@ describe.runIf(root)('a program that sends datagrams from one port all the time'
   /** Waits until the kernel tracks the sender. */
   async function remembered(namespace: string, to: number): Promise<void> {
     const count = () => sh(namespace, `grep -c 'dport=${to} ' /proc/net/nf_conntrack || true`).trim();
-    await expect.poll(count, { timeout: 10_000 }).not.toBe('0');
+    await expect.poll(count).not.toBe('0');
   }
 
   async function show(state: TestTask['state']): Promise<void> {
@@ -84,17 +84,17 @@ describe.runIf(root)('a program that sends datagrams from one port all the time'
     const request = requestOf('cons00000003', [], { hostPorts: [port(8081, 'host')] });
     const { netnsPath } = await plane.attach(request, never);
     fabric.serve(netnsPath, 'port', 80);
-    await expect.poll(early, { timeout: 10_000 }).toBe('port 10.77.0.250');
+    await expect.poll(early).toBe('port 10.77.0.250');
 
     sh(namespace, 'nft flush ruleset');
     const late = send(fabric.client, address, 8081);
     await remembered(namespace, 8081);
     await checkNetworks(plane);
-    await expect.poll(late, { timeout: 10_000 }).toBe('port 10.77.0.250');
+    await expect.poll(late).toBe('port 10.77.0.250');
 
     await plane.detach('cons00000003');
     fabric.serve(namespace, 'host', 8081);
-    await expect.poll(late, { timeout: 10_000 }).toBe('host 10.77.0.250');
+    await expect.poll(late).toBe('host 10.77.0.250');
   });
 
   it('reaches a service whose first endpoint comes later, by its address and by its port', async () => {
@@ -109,7 +109,7 @@ describe.runIf(root)('a program that sends datagrams from one port all the time'
     await remembered(network, 80);
     await remembered(network, 8514);
     await show('serving');
-    await expect.poll(inside, { timeout: 10_000 }).toBe(`log ${caller.address}`);
-    await expect.poll(outside, { timeout: 10_000 }).toBe('log 10.77.0.250');
+    await expect.poll(inside).toBe(`log ${caller.address}`);
+    await expect.poll(outside).toBe('log 10.77.0.250');
   });
 });

@@ -22,7 +22,7 @@ import { type LogMessage, MAX_MESSAGE_BYTES, MessageCutter } from './message.ts'
 import * as syslog from './syslog.ts';
 
 const tools = { clock: systemClock, random: seededRandom(1) };
-const SOON = { timeout: 10_000, interval: 5 };
+const SOON = { interval: 5 };
 const directory = mkdtempSync(join(tmpdir(), 'skt-drivers-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 

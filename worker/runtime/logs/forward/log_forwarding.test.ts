@@ -6,7 +6,7 @@ import { canRunContainers } from '../../test/able.ts';
 import { BusyboxHost } from '../../test/busybox.ts';
 import { originOf, receiver } from '../test/receiver.ts';
 
-const SOON = { timeout: 15_000, interval: 10 };
+const SOON = { interval: 10 };
 
 describe.runIf(canRunContainers)('a container with a log server', () => {
   let host: BusyboxHost;
