@@ -122,7 +122,7 @@ describe('the cache', () => {
     expect(await docker.ok(args)).toBe(before);
     const cacheSize = async () =>
       (await docker.ok(['system', 'df', '--format', '{{.Size}}'])).split('\n').at(-1);
-    expect(await docker.ok(['images', '-q', '--no-trunc'])).toContain(before);
+    expect(await docker.ok(['images', '-q', '--no-trunc', '-f', 'dangling=true'])).toContain(before);
     expect(await cacheSize()).not.toBe('0B');
     await docker.ok(['system', 'prune', '-f']);
     expect(await cacheSize()).toBe('0B');

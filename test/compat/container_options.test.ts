@@ -169,7 +169,11 @@ describe('skein run', () => {
         timeout: 60_000,
       },
     );
-    expect([status, stdout]).toEqual([3, expect.stringMatching(/\/dev\/pts\/0\r\n33 99\r\n$/)]);
+    // `script` ends its input with a character that the terminal may echo at any time.
+    expect([status, stdout.replace('^@', '')]).toEqual([
+      3,
+      expect.stringMatching(/\/dev\/pts\/0\r\n33 99\r\n$/),
+    ]);
   });
 });
 

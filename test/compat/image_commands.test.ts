@@ -25,7 +25,9 @@ describe.each(dockerClients())('docker $version', (client) => {
       expect(id).toMatch(/^sha256:[0-9a-f]{64}$/);
       expect(await face.docker.ok(['import', '-', 'motd:stdin'], await tinyRootfs())).toMatch(/^sha256:/);
       await face.docker.ok(['tag', 'motd:1', '10.0.0.5:5000/motd:2']);
-      const rows = table(await face.docker.ok(['images', 'motd']));
+      expect(await face.docker.ok(['images', 'motd'])).toMatch(/^motd[: ]+stdin /m);
+      // With this flag, docker 29 prints the same table as earlier versions.
+      const rows = table(await face.docker.ok(['images', '--no-trunc', 'motd']));
       expect(rows[0]?.slice(0, 3)).toEqual(['REPOSITORY', 'TAG', 'IMAGE ID']);
       expect(
         rows

@@ -118,7 +118,8 @@ describe.each(dockerClients())('docker $version', (client) => {
         /Args:\s+httpd -f/,
         /Target:\s+\/data/,
         /Memory:\s+64MiB/,
-        /Networks:\s+front/,
+        // docker 29 prints the id, whatever a daemon answers.
+        client.version.startsWith('29.') ? /Networks:\s+(front|\w{25})/ : /Networks:\s+front/,
         /Healthcheck:\n {2}Interval = 5s/,
       ]) {
         expect(printed).toMatch(pattern);
