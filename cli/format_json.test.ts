@@ -1,9 +1,10 @@
 // Every command that prints data has --format json, and then prints JSON and nothing else. Commands without the flag are
 // listed here with the reason.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Group, isGroup, type Leaf, ROOT } from './tree.ts';
+import { ROOT } from './tree.ts';
 import { type Answers, FakeDaemon, skein } from './test/fake_daemon.ts';
 import { node, service, task } from './test/objects.ts';
+import { type Group, isGroup, type Leaf } from './tree_entry.ts';
 
 const ID = 'an id or name a line: for programs as it is';
 const NOTHING = 'says that it was done, or nothing';

@@ -1,7 +1,7 @@
 // The help of `skein` itself and of its nouns: what commands there are.
 import type { FlagTable } from './flags/flag.ts';
 import { flagLines, nameLines } from './help.ts';
-import { type Group, isGroup, listedEntries } from './tree.ts';
+import { type Group, isGroup, listedEntries } from './tree_entry.ts';
 
 export function groupHelp(path: readonly string[], group: Group, flags: FlagTable, columns = 80): string {
   const name = ['skein', ...path].join(' ');

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FakeDaemon, skein } from './test/fake_daemon.ts';
+import { isGroup } from './tree_entry.ts';
 
 let daemon: FakeDaemon;
 let directory: string;
@@ -107,7 +108,7 @@ describe('help', () => {
   it('every command has a summary, flags and an example that begins with its name', {
     timeout: 60_000,
   }, async () => {
-    const { ROOT, isGroup } = await import('./tree.ts');
+    const { ROOT } = await import('./tree.ts');
     for (const [noun, entry] of Object.entries(ROOT.entries)) {
       const leaves = isGroup(entry)
         ? Object.entries(entry.entries).map(([verb, leaf]) => [`${noun} ${verb}`, leaf] as const)

@@ -6,7 +6,8 @@ import type { Context, Output } from './context.ts';
 import { CliError, EXIT_FAILURE, EXIT_USAGE, UsageError } from './errors.ts';
 import { list, text, toggle } from './flags/flag.ts';
 import { HelpRequested, parseFlags } from './flags/parse.ts';
-import { type Entry, entryOf, type Group, isGroup, ROOT } from './tree.ts';
+import { ROOT } from './tree.ts';
+import { type Entry, entryOf, type Group, isGroup } from './tree_entry.ts';
 import { unknownCommand } from './unknown_command.ts';
 import { SKEIN_VERSION } from './version.ts';
 

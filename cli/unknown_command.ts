@@ -2,7 +2,8 @@
 // at the top level that skein has below a noun, or that only the docker command knows.
 import { CliError, EXIT_USAGE } from './errors.ts';
 import { closest } from './suggest.ts';
-import { type Group, isGroup, leafOf, ROOT } from './tree.ts';
+import { ROOT } from './tree.ts';
+import { type Group, isGroup, leafOf } from './tree_entry.ts';
 
 /** Docker's commands that neither skein nor its daemon has. A similar word would do something else. */
 const UNSERVED_WORDS = ['buildx', 'compose', 'context', 'manifest', 'plugin', 'trust'];

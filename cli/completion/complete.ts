@@ -2,7 +2,8 @@
 // kind of names to ask the daemon for.
 import type { Command } from '../command.ts';
 import { type FlagTable, listedFlags } from '../flags/flag.ts';
-import { type Entry, entryOf, type Group, isGroup, listedEntries, ROOT } from '../tree.ts';
+import { ROOT } from '../tree.ts';
+import { type Entry, entryOf, type Group, isGroup, listedEntries } from '../tree_entry.ts';
 
 export interface Candidate {
   readonly word: string;

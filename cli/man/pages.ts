@@ -2,7 +2,8 @@
 import type { Command } from '../command.ts';
 import { type FlagTable, listedFlags } from '../flags/flag.ts';
 import { flagHead } from '../help.ts';
-import { type Group, isGroup, listedEntries, ROOT } from '../tree.ts';
+import { ROOT } from '../tree.ts';
+import { type Group, isGroup, listedEntries } from '../tree_entry.ts';
 import { SKEIN_VERSION } from '../version.ts';
 import { plain, header, item, section, verbatim } from './roff.ts';
 

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Flag, listedFlags } from '../../cli/flags/flag.ts';
 import { skein } from '../../cli/test/fake_daemon.ts';
-import { type Group, isGroup, type Leaf, ROOT } from '../../cli/tree.ts';
+import { ROOT } from '../../cli/tree.ts';
+import { type Group, isGroup, type Leaf } from '../../cli/tree_entry.ts';
 import { type ApiBed, apiBed } from '../support/api_bed.ts';
 
 const REFUSED = /not implemented|is not supported/;

@@ -8,22 +8,7 @@ import { createNamespace, homeNamespace, inNamespace, openNamespace, removeNames
 import { decodeMessages, encodeMessage } from './netlink_message.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from './netlink_socket.ts';
 import { applyNft, listNft } from './nft.ts';
-import {
-  addRule,
-  addVeth,
-  addVxlan,
-  deleteForwarding,
-  deleteLink,
-  deleteNeighbour,
-  deleteRoute,
-  deleteRule,
-  putAddress,
-  putForwarding,
-  putNeighbour,
-  putRoute,
-  setLink,
-  setProxyDelayZero,
-} from './rtnetlink.ts';
+import { addVeth, addVxlan, deleteLink, putAddress, setLink, setProxyDelayZero } from './rtnetlink.ts';
 import {
   addressText,
   findLink,
@@ -34,6 +19,16 @@ import {
   readRoutes,
   readRules,
 } from './rtnetlink_read.ts';
+import {
+  addRule,
+  deleteForwarding,
+  deleteNeighbour,
+  deleteRoute,
+  deleteRule,
+  putForwarding,
+  putNeighbour,
+  putRoute,
+} from './rtnetlink_routes.ts';
 import { addressBytes } from './socket.ts';
 import { differingSysctls, writeSysctls } from './sysctl.ts';
 

@@ -10,10 +10,12 @@ import {
 } from './netlink_message.ts';
 import type { NetlinkSocket } from './netlink_socket.ts';
 import { hasErrno } from './errors.ts';
+import type { RouteSpec, RuleSpec } from './rtnetlink_routes.ts';
 import { addressBytes } from './socket.ts';
 import {
   AF,
   FRA,
+  getLinkByName,
   IFF_UP,
   IFLA,
   INFO,
@@ -23,10 +25,7 @@ import {
   RTM,
   RTN,
   RTPROT_KERNEL,
-  type RouteSpec,
-  type RuleSpec,
   VXLAN,
-  getLinkByName,
 } from './rtnetlink.ts';
 
 export interface LinkState {

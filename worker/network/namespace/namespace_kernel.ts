@@ -7,22 +7,7 @@ import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { NetlinkListener } from '../../kernel/netlink_listener.ts';
 import type { Message, Request } from '../../kernel/netlink_message.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import {
-  AF,
-  RTM,
-  addRule,
-  deleteAddress,
-  deleteForwarding,
-  deleteLink,
-  deleteNeighbour,
-  deleteRoute,
-  deleteRule,
-  putAddress,
-  putForwarding,
-  putNeighbour,
-  putRoute,
-  setLink,
-} from '../../kernel/rtnetlink.ts';
+import { AF, deleteAddress, deleteLink, putAddress, RTM, setLink } from '../../kernel/rtnetlink.ts';
 import {
   type LinkState,
   readAddresses,
@@ -33,6 +18,16 @@ import {
   readRules,
   toLink,
 } from '../../kernel/rtnetlink_read.ts';
+import {
+  addRule,
+  deleteForwarding,
+  deleteNeighbour,
+  deleteRoute,
+  deleteRule,
+  putForwarding,
+  putNeighbour,
+  putRoute,
+} from '../../kernel/rtnetlink_routes.ts';
 import { LOOPBACK, UPLINK, VXLAN_LINK, isTaskLink } from '../desired/addressing.ts';
 import type { Change, KernelObject, LinkObject } from '../desired/kernel_state.ts';
 import { keyOf, linkOf, sameObject, stateOf } from '../desired/kernel_state.ts';
