@@ -23,7 +23,9 @@ describe('who may import whom', () => {
     ['manager/control/x.ts', "import { a } from '../../shared/wire/generated/a.ts';"],
     ['worker/network/desired/x.ts', "import { a } from '../host/a.ts';"],
     ['worker/network/host/x.ts', "import { a } from '../namespace/a.ts';"],
+    ['worker/build/x.ts', "import { a } from '../agent/a.ts';"],
     ['somewhere/x.ts', ''],
+    ['manager/somewhere/x.ts', ''],
   ])('refuses %s with %s', (path, text) => {
     expect(layeringViolations([{ path, text }])).toHaveLength(1);
   });

@@ -22,6 +22,21 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
   'shared/wire': ['shared/model', 'shared/protocol', 'shared/rpc', ...GROUND],
+  'shared/async': [...GROUND],
+  'shared/autoscale': [...GROUND, 'shared/formats', 'shared/model'],
+  'shared/container': [
+    ...GROUND,
+    'shared/formats',
+    'shared/model',
+    'shared/amount_text.ts',
+    'shared/json_fields.ts',
+    'shared/long_json.ts',
+    'shared/mount_target.ts',
+    'shared/text.ts',
+  ],
+  'shared/enrolment': [...GROUND, 'shared/identity', 'shared/model', 'shared/protocol', 'shared/rpc'],
+  'shared/metrics': [...GROUND],
+  'shared/schedule': [...GROUND, 'shared/formats', 'shared/model'],
   shared: ['shared'],
   'shared/template': [],
   'manager/raft/core': [],
@@ -41,6 +56,13 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/network_keys': ['shared', 'manager/store'],
   'manager/ca': ['shared', 'manager/store'],
   'manager/membership': ['shared', 'manager/store', 'manager/raft/api.ts'],
+  'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
+  'manager/backup': ['shared', 'manager/control', 'manager/homes', 'manager/raft', 'manager/store'],
+  'manager/channels': ['shared'],
+  'manager/hosts': ['shared', 'manager/dispatcher', 'manager/raft'],
+  'manager/leader': ['shared', 'manager/raft'],
+  'manager/metrics': ['shared', 'manager/dispatcher', 'manager/raft', 'manager/store'],
+  'manager/overview': ['shared', 'manager/control', 'manager/store'],
   manager: ['shared', 'manager'],
   'worker/kernel': ['shared'],
   'worker/tar': [],
@@ -109,8 +131,34 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'worker/runtime',
     'worker/plain_container',
   ],
-  'worker/agent': ['shared', 'worker'],
-  worker: ['shared', 'worker'],
+  'worker/build': [
+    'shared',
+    'worker/container_files',
+    'worker/file_tree',
+    'worker/image',
+    'worker/kernel',
+    'worker/plain_container',
+    'worker/runtime',
+    'worker/tar',
+  ],
+  'worker/agent': [
+    'shared',
+    'worker/address_claim',
+    'worker/image',
+    'worker/kernel',
+    'worker/network',
+    'worker/runtime',
+    'worker/volume',
+  ],
+  'daemon/api': ['shared', 'worker', 'daemon/doctor', 'daemon/flags', 'daemon/host', 'daemon/workload'],
+  'daemon/doctor': ['shared', 'worker', 'daemon/api', 'daemon/host', 'daemon/node'],
+  'daemon/flags': ['shared', 'worker', 'daemon/host'],
+  'daemon/host': ['shared', 'worker', 'daemon/api', 'daemon/flags', 'daemon/workload'],
+  'daemon/listening': ['shared', 'worker', 'daemon/flags'],
+  'daemon/metrics': ['shared', 'worker', 'daemon/api', 'daemon/host', 'daemon/parts.ts'],
+  'daemon/node': ['shared', 'worker', 'daemon/api', 'daemon/host'],
+  'daemon/root': ['shared', 'worker'],
+  'daemon/workload': ['shared', 'worker', 'daemon/host', 'daemon/node'],
   daemon: ['shared', 'worker'],
   cli: [
     'shared/formats',
@@ -136,6 +184,9 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   test: ['shared', 'manager', 'worker', 'daemon', 'cli', 'bench'],
 };
 
+/** Their rows count only for their own files. Each folder in them needs a row. */
+const DIVIDED = ['shared', 'manager', 'daemon'];
+
 /** Only `shared/wire` may import generated code. */
 const ONLY_WIRE_IMPORTS = 'shared/wire/generated';
 
@@ -159,7 +210,7 @@ function within(path: string, prefix: string): boolean {
 
 function ruleFor(path: string): string | undefined {
   return Object.keys(ALLOWED)
-    .filter((prefix) => within(path, prefix))
+    .filter((prefix) => (DIVIDED.includes(prefix) ? posix.dirname(path) === prefix : within(path, prefix)))
     .sort((left, right) => right.length - left.length)[0];
 }
 
@@ -172,7 +223,7 @@ export function layeringViolations(files: readonly SourceFile[]): string[] {
     }
     const rule = ruleFor(file.path);
     if (rule === undefined) {
-      violations.push(`${file.path}: lies in no known folder`);
+      violations.push(`${file.path}: its folder has no row in test/rules/layering.ts`);
       continue;
     }
     for (const specifier of importsOf(file)) {
