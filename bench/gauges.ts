@@ -75,7 +75,10 @@ export function requests(wire: Wire, seconds: number): Promise<number> {
   return withServer(wire, [process.execPath, '-e', HTTP_SERVER], () => wrk(wire, seconds, CONNECTIONS, true));
 }
 
-/** Connections a second, one request each. */
+/**
+ * Connections a second, one request each. The figure can halve if the client has just used its ports on the same server by
+ * another address. The server then refuses each old port for up to a second (`TcpExtPAWSTimewait`).
+ */
 export function connections(wire: Wire, seconds: number): Promise<number> {
   return withServer(wire, [process.execPath, '-e', HTTP_SERVER], () =>
     wrk(wire, seconds, CONNECTIONS, false),
