@@ -1,21 +1,24 @@
-// Connections to the other managers, one for each address and node. They open when first needed. The oldest one is
+// Connections to the other managers, by address, node and purpose. They open when first needed. The oldest one is
 // closed when there are too many.
 import type { Clock } from '../shared/clock.ts';
 import type { CurrentIdentity } from '../shared/identity/identity.ts';
 import type { Id } from '../shared/model/meta.ts';
-import type { RaftTransportService } from '../shared/protocol/raft.ts';
+import type { CallContext } from '../shared/protocol/peer.ts';
+import type { RaftSnapshotPart, RaftTransportService } from '../shared/protocol/raft.ts';
 import { client } from '../shared/rpc/client.ts';
 import { RpcConnection } from '../shared/rpc/connection.ts';
 import type { Trust } from '../shared/rpc/credentials.ts';
-import { upload } from '../shared/rpc/upload.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
+import { marked } from './raft/transport/snapshot_marks.ts';
 
 export interface PeerConnectionsDependencies {
   readonly clock: Clock;
   readonly identity: CurrentIdentity;
 }
 
-/** More than the managers of any cluster, with room for addresses that changed. */
+type Purpose = 'calls' | 'raft';
+
+/** Two for each manager of any cluster, with room for addresses that changed. */
 const MAX_CONNECTIONS = 64;
 
 export class PeerConnections {
@@ -27,8 +30,8 @@ export class PeerConnections {
   }
 
   /** @param nodeId the node that the certificate must name; empty accepts any manager of the cluster */
-  get(address: string, nodeId: Id): RpcConnection {
-    const key = `${address} ${nodeId}`;
+  get(address: string, nodeId: Id, purpose: Purpose = 'calls'): RpcConnection {
+    const key = `${address} ${nodeId} ${purpose}`;
     const known = this.connections.get(key);
     if (known !== undefined) {
       return known;
@@ -47,19 +50,12 @@ export class PeerConnections {
     return new RpcConnection({ clock }, { target, isBulk: true });
   }
 
-  /** Raft's messages travel as an upload, because every commit waits for two of them. Earlier releases get an ordinary call. */
+  /** Raft's messages have a connection of their own, so that they never wait behind a snapshot or a list. */
   raftTransport(address: string, nodeId: Id): RaftTransportService {
-    const ordinary = () => client(raftTransportMethods, this.get(address, nodeId));
     return {
-      messages: async (batches, context) => {
-        const options = { address, trust: this.trustIn(nodeId), signal: context.signal };
-        if (
-          (await upload(this.dependencies, raftTransportMethods.messages, batches, options)) === 'unknown'
-        ) {
-          await ordinary().messages(batches, context);
-        }
-      },
-      snapshot: (parts, context) => ordinary().snapshot(parts, context),
+      messages: (batches, context) =>
+        client(raftTransportMethods, this.get(address, nodeId, 'raft')).messages(batches, context),
+      snapshot: (parts, context) => sendSnapshot(this.open(address, nodeId), parts, context),
     };
   }
 
@@ -80,5 +76,21 @@ export class PeerConnections {
       oldest[1].close();
       this.connections.delete(oldest[0]);
     }
+  }
+}
+
+/** A failure cuts the connection before the call is cancelled, because a manager of 1.0.0 does not check the marks. */
+async function sendSnapshot(
+  connection: RpcConnection,
+  parts: AsyncIterable<RaftSnapshotPart>,
+  context: CallContext,
+): Promise<void> {
+  const cut = () => connection.cut();
+  context.signal.addEventListener('abort', cut);
+  try {
+    await client(raftTransportMethods, connection).snapshot(marked(parts, cut), context);
+  } finally {
+    context.signal.removeEventListener('abort', cut);
+    connection.close();
   }
 }

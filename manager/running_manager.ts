@@ -39,7 +39,6 @@ import { BackupMaker } from './backup/service.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
-import { MISSED_PERIODS } from './dispatcher/heartbeat.ts';
 import { clusterWatch } from './hosts/cluster_watch.ts';
 import type { HostWatch } from './hosts/host_watch.ts';
 import { hostLives, sendProbe } from './hosts/probe.ts';
@@ -60,6 +59,7 @@ import { Spools } from './images/spools.ts';
 import { managerParts } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
 import { ConsensusNode } from './raft/node.ts';
+import { checkingMarks } from './raft/transport/snapshot_marks.ts';
 import { realDisk } from './raft/storage/disk.ts';
 import { openDataKey } from './raft/storage/key.ts';
 import { RaftStorage } from './raft/storage/storage.ts';
@@ -153,9 +153,7 @@ export class RunningManager {
       },
       hostAndPort(config.listenAddress),
     );
-    // A stalled daemon may answer a ping late. The limit is one period below that of its heartbeats.
-    const patienceMs = () => (MISSED_PERIODS - 1) * dispatcher.periodMs();
-    this.cluster = new RpcServer({ listener: this.listener, clock, log, patienceMs });
+    this.cluster = new RpcServer({ listener: this.listener, clock, log });
     this.local = new RpcServer({ listener: new UnixListener({}, { path: config.socket }), clock, log });
     const manager: ManagerService = { getState: async () => this.state() };
     const atLeaderControl = guardEarlierLeader(atLeader(controlMethods, control), {
@@ -207,7 +205,7 @@ export class RunningManager {
     this.cluster.serve(dispatcherMethods, dispatcher);
     this.cluster.serve(electionMethods, electionService(raft));
     this.cluster.serve(figureReportMethods, figures);
-    this.cluster.serve(raftTransportMethods, this.lateTransport());
+    this.cluster.serve(raftTransportMethods, checkingMarks(this.lateTransport()));
     store.watch((event) => {
       if (event.kind === 'commit') {
         dependencies.onCommit?.(event.commit);

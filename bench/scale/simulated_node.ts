@@ -1,5 +1,4 @@
 // A worker without containers: a real certificate and a real session, in which every task runs at once.
-import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
@@ -15,11 +14,9 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/view.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { systemRandom as random } from '../../shared/random.ts';
-import { openArrivals } from '../../shared/rpc/arrivals.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { contextOf } from '../../shared/rpc/credentials.ts';
-import { READ_PACE, ReadPace } from '../../shared/rpc/read_pace.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
@@ -38,13 +35,10 @@ const NODES_PER_GPU_HOST = 10;
 const GPUS = ['a', 'b'].map((value) => ({ type: 'named', kind: 'gpu', value }) as const);
 
 /**
- * Node.js reads on while thousands of sockets are ready, and runs no timer meanwhile. All nodes would then miss their
- * heartbeats, because they share one event loop. Real agents do not.
+ * Assignments that are answered in one turn of the event loop. Thousands in one turn would make all nodes miss their
+ * heartbeats, because they share that loop. Real agents do not.
  */
-const reads = new ReadPace(
-  { clock, log: silentLogger, openArrivals, patienceMs: () => Number.POSITIVE_INFINITY },
-  { ...READ_PACE, turnMs: 100, group: 512, longestWaitMs: Number.POSITIVE_INFINITY },
-);
+const answers = new Semaphore(200);
 
 /**
  * Tries that begin in one turn of the event loop. The first TLS message costs this process up to 1.5 ms. So thousands of
@@ -66,8 +60,6 @@ export class SimulatedNode {
   private readonly identity: CurrentIdentity;
   private readonly book: ManagerBook;
   private readonly connections = new Map<string, RpcConnection>();
-  /** For `reads`, by the address of the manager. */
-  private readonly onHeard = new Map<string, () => void>();
   private readonly ending = new AbortController();
   private sequence = 0;
   private wantedRoots = '';
@@ -77,9 +69,9 @@ export class SimulatedNode {
 
   constructor(number: number, identity: Identity, address: string) {
     this.number = number;
-    // Reading the key belongs to the start of a node, and takes this one process as long as the handshake.
-    contextOf(identity);
     this.identity = new CurrentIdentity(identity);
+    // Reading the key belongs to the start of a node, and takes this one process as long as the handshake.
+    this.identity.derived(contextOf);
     this.book = new ManagerBook({ random }, [{ nodeId: '', address }]);
   }
 
@@ -162,12 +154,8 @@ export class SimulatedNode {
   private connection(): RpcConnection {
     const trust = { kind: 'member', identity: this.identity } as const;
     const target = { kind: 'tcp', address: this.managerAddress, trust } as const;
-    const watch = (socket: Socket): void => {
-      watchPeerHost(socket);
-      this.onHeard.set(target.address, reads.add(socket, this.identity.get().nodeId));
-    };
     const connection =
-      this.connections.get(target.address) ?? new RpcConnection({ clock, watchPeerHost: watch }, { target });
+      this.connections.get(target.address) ?? new RpcConnection({ clock, watchPeerHost }, { target });
     this.connections.set(target.address, connection);
     return connection;
   }
@@ -192,7 +180,6 @@ export class SimulatedNode {
     };
     try {
       for await (const message of dispatcher.session(said, { peer: { kind: 'local' }, signal })) {
-        this.onHeard.get(this.managerAddress)?.();
         beat.noteHeard();
         if (message.kind === 'registered' || message.kind === 'heartbeat') {
           beat.setPeriod(message.heartbeatPeriodMs);
@@ -203,6 +190,7 @@ export class SimulatedNode {
         } else if (message.kind === 'assignments') {
           this.isReady = true;
           onReady();
+          await answers.run(() => setImmediate());
           this.answer(message.changes, say);
         }
       }

@@ -175,7 +175,7 @@ function shareImages({ leader }: ClusterImages, agent: Agent, connections: Manag
     },
     onSession: (listener) => agent.onSession(listener),
     catalog: (address) => connections.imageCatalog(address),
-    relay: (address, isLarge) => connections.imageRelay(address, isLarge),
+    relay: (address) => connections.imageRelay(address),
   });
 }
 

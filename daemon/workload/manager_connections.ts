@@ -1,4 +1,4 @@
-// The agent's connections to managers, one for each address. They stay open, because the agent may return to an
+// The agent's connections to managers, by address and purpose. They stay open, because the agent may return to an
 // earlier manager.
 import type { Clock } from '../../shared/clock.ts';
 import type { CurrentIdentity } from '../../shared/identity/identity.ts';
@@ -18,10 +18,9 @@ import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/method
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
 import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
-import { downloadingRelay } from './downloading_relay.ts';
 
-/** More managers than a cluster should have, and the addresses of some that moved. */
-const MAX_CONNECTIONS = 16;
+/** Three for each of seven managers, and for the addresses of some that moved. */
+const MAX_CONNECTIONS = 32;
 
 export class ManagerConnections implements ManagerDialer {
   private readonly dependencies: { readonly clock: Clock; readonly identity: CurrentIdentity };
@@ -56,12 +55,8 @@ export class ManagerConnections implements ManagerDialer {
     return client(imageCatalogMethods, this.get(address));
   }
 
-  /** @param isLarge the part is worth a connection of its own */
-  imageRelay(address: string, isLarge: boolean): ImageRelayService {
-    const { identity } = this.dependencies;
-    const ordinary = client(imageRelayMethods, this.get(address, 'channels'));
-    const target = { address, trust: { kind: 'member', identity } } as const;
-    return isLarge ? downloadingRelay(this.dependencies, target, ordinary) : ordinary;
+  imageRelay(address: string): ImageRelayService {
+    return client(imageRelayMethods, this.get(address, 'layers'));
   }
 
   close(): void {
@@ -84,8 +79,7 @@ export class ManagerConnections implements ManagerDialer {
     }
     const { clock, identity } = this.dependencies;
     const connection = new RpcConnection(
-      // A session has heartbeats to notice a manager that hangs. A channel has only the pings.
-      purpose === '' ? { clock, watchPeerHost } : { clock },
+      { clock, watchPeerHost },
       { target: { kind: 'tcp', address, trust: { kind: 'member', identity } }, isBulk: purpose !== '' },
     );
     this.connections.set(key, connection);

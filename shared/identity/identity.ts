@@ -20,6 +20,7 @@ export interface Identity {
 export class CurrentIdentity {
   private current: Identity;
   private readonly listeners = new Set<(identity: Identity) => void>();
+  private readonly derivations = new Map<unknown, unknown>();
 
   constructor(identity: Identity) {
     this.current = identity;
@@ -29,9 +30,18 @@ export class CurrentIdentity {
     return this.current;
   }
 
+  /** The result of `derive` for the present identity, computed once. Pass the same function each time. */
+  derived<T>(derive: (identity: Identity) => T): T {
+    if (!this.derivations.has(derive)) {
+      this.derivations.set(derive, derive(this.current));
+    }
+    return this.derivations.get(derive) as T;
+  }
+
   /** Replaces the identity and tells every listener; existing connections stay. */
   set(identity: Identity): void {
     this.current = identity;
+    this.derivations.clear();
     for (const listener of this.listeners) {
       listener(identity);
     }

@@ -1,16 +1,14 @@
 // One call on the server: the signal that ends it, and how its errors become a status.
+import type { StatusObject } from '@grpc/grpc-js';
 import { SkeinError } from '../errors.ts';
 import type { Logger } from '../log.ts';
 import type { CallContext, Peer } from '../protocol/peer.ts';
 import { CallEnd } from './call_end.ts';
-import { cancelled } from './errors.ts';
-import type { AdmittedCaller } from './gate.ts';
-import type { IncomingCall } from './incoming_call.ts';
+import { cancelled, messageTooLarge } from './errors.ts';
+import type { AllowedCaller } from './gate.ts';
+import { MAX_ANSWER_BYTES } from './limits.ts';
 import type { AnyMethod } from './method_entries.ts';
-import { type StatusWithTrailer, toStatus } from './status.ts';
-
-/** A call of gRPC, or a bare one. */
-export type Cancellable = Pick<IncomingCall, 'cancelled' | 'onCancelled'>;
+import { toStatus } from './status.ts';
 
 export class CallScope {
   private readonly method: AnyMethod;
@@ -18,25 +16,16 @@ export class CallScope {
   private readonly ending = new CallEnd();
   private finished = false;
 
-  constructor(dependencies: { readonly log: Logger }, options: { method: AnyMethod; call: Cancellable }) {
+  constructor(dependencies: { readonly log: Logger }, options: { readonly method: AnyMethod }) {
     this.log = dependencies.log;
     this.method = options.method;
-    const onCancelled = () => {
-      if (!this.finished) {
-        this.ending.end(cancelled());
-      }
-    };
-    options.call.onCancelled(onCancelled);
-    if (options.call.cancelled) {
-      onCancelled();
-    }
   }
 
   get signal(): AbortSignal {
     return this.ending.signal;
   }
 
-  contextFor(caller: AdmittedCaller): CallContext {
+  contextFor(caller: AllowedCaller): CallContext {
     return new ReceivedContext(caller, this.ending);
   }
 
@@ -58,8 +47,17 @@ export class CallScope {
     }
   }
 
+  /** Throws `message-too-large`. */
+  encodeResponse(response: unknown): Buffer {
+    const bytes = this.method.encodeResponse(response);
+    if (bytes.length > MAX_ANSWER_BYTES) {
+      throw messageTooLarge(`the answer has ${bytes.length} bytes, at most ${MAX_ANSWER_BYTES} can be sent`);
+    }
+    return bytes;
+  }
+
   /** The status for any error. An error that is not a SkeinError is logged here, and the caller gets no details. */
-  statusOf(error: unknown): StatusWithTrailer {
+  statusOf(error: unknown): StatusObject {
     if (error instanceof SkeinError) {
       return toStatus(error);
     }
@@ -72,6 +70,13 @@ export class CallScope {
         `${this.method.path} failed unexpectedly: see the log of this manager`,
       ),
     );
+  }
+
+  /** The caller went away. */
+  cancel(): void {
+    if (!this.finished) {
+      this.ending.end(cancelled());
+    }
   }
 
   /** The server is stopping. */
@@ -92,7 +97,7 @@ class ReceivedContext implements CallContext {
   readonly forwarded?: boolean;
   private readonly ending: CallEnd;
 
-  constructor(caller: AdmittedCaller, ending: CallEnd) {
+  constructor(caller: AllowedCaller, ending: CallEnd) {
     this.peer = caller.peer;
     if (caller.forwarded) {
       this.forwarded = true;

@@ -1,19 +1,19 @@
-// The client side of RPC: makes an object with the functions of a service, which call it over a connection. Errors
+// The client side of RPC: makes an object with the functions of a service, which call it by grpc-js. Errors
 // come back as the SkeinError that the server threw.
 import { setMaxListeners } from 'node:events';
-import type { OutgoingHttpHeaders } from 'node:http2';
+import type { Writable } from 'node:stream';
+import { type Client, Metadata, type requestCallback, type StatusObject, status } from '@grpc/grpc-js';
 import type { Timer } from '../clock.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import type { ClientLink } from './client_link.ts';
 import type { RpcConnection } from './connection.ts';
-import { connectionLost, deadlineExceeded, messageTooLarge } from './errors.ts';
-import { writeAll } from './flow.ts';
-import { forwardingHeaders } from './forwarded_peer.ts';
-import { framed, framedParts } from './incoming_call.ts';
+import { deadlineExceeded, messageTooLarge } from './errors.ts';
+import { sameBytes, writeAll } from './flow.ts';
+import { forwardingMetadata } from './forwarded_peer.ts';
 import { MAX_MESSAGE_BYTES } from './limits.ts';
 import type { MethodTable } from './method.ts';
-import { type AnyMethod, methodEntries } from './method_entries.ts';
-import type { OutgoingCall } from './outgoing_call.ts';
+import { type AnyMethod, answersMany, methodEntries, sendsMany } from './method_entries.ts';
+import { errorOfStatus } from './status.ts';
 
 /** Nobody sees this reason. Without one, each abort would make an error with a stack. */
 const OVER = 'the call is over';
@@ -48,19 +48,11 @@ function call(
   context: CallContext,
   options: ClientOptions,
 ): unknown {
-  const headers = {
-    ':method': 'POST',
-    ':path': method.path,
-    'content-type': 'application/grpc',
-    te: 'trailers',
-    ...(options.forwardPeer === true && forwardingHeaders(context.peer)),
-  };
+  const metadata = options.forwardPeer === true ? forwardingMetadata(context.peer) : new Metadata();
   // One signal, such as the daemon's own, often ends hundreds of calls. So many listeners are not a leak.
   setMaxListeners(0, context.signal);
   const exchange = new Exchange(connection, method, context.signal);
-  return method.kind === 'unary' || method.kind === 'client-stream'
-    ? exchange.one(headers, request)
-    : exchange.many(headers, request);
+  return answersMany(method) ? exchange.many(metadata, request) : exchange.one(metadata, request);
 }
 
 /** One call from its wait for the connection to its last answer. */
@@ -69,7 +61,8 @@ class Exchange {
   private readonly method: AnyMethod;
   private readonly signal: AbortSignal;
   private link: ClientLink | undefined;
-  private call: OutgoingCall | undefined;
+  /** Until it has its status. */
+  private call: { cancel(): void } | undefined;
   private deadline: Timer | undefined;
   private sending: AbortController | undefined;
   private stopWaiting: ((reason: unknown) => void) | undefined;
@@ -82,35 +75,73 @@ class Exchange {
     this.signal = signal;
   }
 
-  async one(headers: OutgoingHttpHeaders, request: unknown): Promise<unknown> {
+  async one(metadata: Metadata, request: unknown): Promise<unknown> {
+    const { method, connection } = this;
     try {
-      const { answers } = await this.begin(headers, request);
-      const answer = await answers.next();
-      if (answer === undefined || (await answers.next()) !== undefined) {
-        throw connectionLost(this.connection.address, 'the call must have one answer');
-      }
-      return this.method.decodeResponse(answer);
+      const only = sendsMany(method) ? undefined : this.encode(request);
+      const client = await this.connect();
+      const answer = await this.wait<Buffer>((resolve, reject) => {
+        const onAnswer: requestCallback<Buffer> = (error, bytes) => {
+          this.call = undefined;
+          return error === null ? resolve(bytes as Buffer) : reject(errorOfStatus(error, connection.address));
+        };
+        this.call =
+          only === undefined
+            ? this.send(
+                request,
+                client.makeClientStreamRequest(method.path, sameBytes, sameBytes, metadata, onAnswer),
+              )
+            : client.makeUnaryRequest(method.path, sameBytes, sameBytes, only, metadata, onAnswer);
+      });
+      return method.decodeResponse(answer);
     } finally {
       this.end();
     }
   }
 
-  async *many(headers: OutgoingHttpHeaders, request: unknown): AsyncGenerator<unknown, void, undefined> {
+  async *many(metadata: Metadata, request: unknown): AsyncGenerator<unknown, void, undefined> {
+    const { method, connection } = this;
     try {
-      const { answers } = await this.begin(headers, request);
-      for (let answer = await answers.next(); answer !== undefined; answer = await answers.next()) {
-        yield this.method.decodeResponse(answer);
+      const only = sendsMany(method) ? undefined : this.encode(request);
+      const client = await this.connect();
+      this.throwIfAborted();
+      const call =
+        only === undefined
+          ? this.send(request, client.makeBidiStreamRequest(method.path, sameBytes, sameBytes, metadata))
+          : client.makeServerStreamRequest(method.path, sameBytes, sameBytes, only, metadata);
+      this.call = call;
+      let outcome: StatusObject | undefined;
+      let wake: (() => void) | undefined;
+      // The stream's own iterator would throw an error before the answers that came earlier.
+      call.on('error', () => undefined);
+      call.on('readable', () => wake?.());
+      call.once('status', (received: StatusObject) => {
+        this.call = undefined;
+        outcome = received;
+        wake?.();
+      });
+      while (outcome === undefined || call.readableLength > 0) {
+        const answer: Buffer | null = call.read();
+        if (answer === null) {
+          await this.wait<void>((resolve) => {
+            wake = resolve;
+          });
+        } else {
+          yield method.decodeResponse(answer);
+        }
+        this.throwIfAborted();
+      }
+      if (outcome.code !== status.OK) {
+        throw errorOfStatus(outcome, connection.address);
       }
     } finally {
       this.end();
     }
   }
 
-  /** The time for connecting counts as part of the call. */
-  private async begin(headers: OutgoingHttpHeaders, request: unknown): Promise<OutgoingCall> {
+  /** The time for connecting counts as part of the call. A deadline of gRPC would follow the wall clock, which can jump. */
+  private async connect(): Promise<Client> {
     const { connection, method, signal } = this;
-    const only =
-      method.kind === 'unary' || method.kind === 'server-stream' ? framed(this.encode(request)) : undefined;
     signal.throwIfAborted();
     const link = connection.enter();
     this.link = link;
@@ -121,31 +152,41 @@ class Exchange {
       );
     }
     if (!link.isConnected) {
-      await new Promise((resolve, reject) => {
-        this.stopWaiting = reject;
-        link.connected.then(resolve, reject);
-      });
+      await this.wait<void>((resolve, reject) => link.connected.then(resolve, reject));
     }
+    this.throwIfAborted();
+    return link.nextCall();
+  }
+
+  /** A promise that `abort` rejects. */
+  private wait<T>(
+    begin: (resolve: (value: T) => void, reject: (reason: unknown) => void) => void,
+  ): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.throwIfAborted();
+      this.stopWaiting = reject;
+      begin(resolve, reject);
+    });
+  }
+
+  private throwIfAborted(): void {
     if (this.failure !== undefined) {
       throw this.failure.reason;
     }
-    this.call = link.call(headers, only === undefined);
-    if (only === undefined) {
-      this.send(this.call, request as AsyncIterable<unknown>);
-    } else {
-      this.call.stream.end(only);
-    }
-    return this.call;
   }
 
-  private send({ stream }: OutgoingCall, messages: AsyncIterable<unknown>): void {
+  private send<Call extends Writable>(messages: unknown, call: Call): Call {
     const sending = new AbortController();
     this.sending = sending;
     // The reader may come late, or never. The source must not be read into a closed stream meanwhile.
-    stream.once('close', () => sending.abort(OVER));
-    writeAll(messages, stream, (message) => framedParts([this.encode(message)]), sending.signal).catch(
-      (error: unknown) => (sending.signal.aborted ? undefined : this.abort(error)),
-    );
+    call.once('status', () => sending.abort(OVER));
+    writeAll(
+      messages as AsyncIterable<unknown>,
+      call,
+      (message) => this.encode(message),
+      sending.signal,
+    ).catch((error: unknown) => (sending.signal.aborted ? undefined : this.abort(error)));
+    return call;
   }
 
   private encode(message: unknown): Buffer {
@@ -162,7 +203,6 @@ class Exchange {
   private abort(reason: unknown): void {
     this.failure ??= { reason };
     this.stopWaiting?.(reason);
-    this.call?.answers.abort(reason);
     this.end();
   }
 
@@ -170,7 +210,7 @@ class Exchange {
     this.signal.removeEventListener('abort', this.onAbort);
     this.deadline?.cancel();
     this.sending?.abort(OVER);
-    this.call?.leave();
+    this.call?.cancel();
     this.link?.leave();
     [this.call, this.link] = [undefined, undefined];
   }

@@ -1,23 +1,23 @@
-// One attempt to connect, and the HTTP/2 connection that it makes. A link that is given up closes after its last call.
-import { once } from 'node:events';
-import { type ClientHttp2Session, connect as connectHttp2, type OutgoingHttpHeaders } from 'node:http2';
-import { connect, type Socket } from 'node:net';
+// One attempt to connect, and the channel of grpc-js that it makes. A link never connects twice, so the back-off of grpc-js
+// delays no call. A link that is given up closes after its last call.
+import { isIPv6, type Socket } from 'node:net';
+import { type ChannelOptions, Client, connectivityState } from '@grpc/grpc-js';
 import type { Clock, Timer } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
 import { type Trust, TrustCredentials } from './credentials.ts';
 import { connectionLost, unreachable } from './errors.ts';
 import { unlessAborted } from './flow.ts';
 import { hostAndPort } from './host_and_port.ts';
-import { keepAlive } from './keepalive.ts';
 import {
   BULK_WINDOW_BYTES,
   CONNECT_TIMEOUT_MS,
   KEEPALIVE_PERIOD_MS,
   KEEPALIVE_TIMEOUT_MS,
+  MAX_ANSWER_BYTES,
   PATIENT_CONNECT_MS,
   PATIENT_KEEPALIVE_MS,
 } from './limits.ts';
-import { OutgoingCall } from './outgoing_call.ts';
+import { SocketCredentials } from './socket_credentials.ts';
 
 /** `address` is `host:port`. `path` is a unix socket, whose file mode decides who may use it. */
 export type RpcTarget =
@@ -41,8 +41,19 @@ export interface LinkOptions {
 
 /** HTTP/2 has 2^30 numbers for a client's streams. */
 const CALLS_MAX = 1_000_000_000;
-const PINGS = { periodMs: KEEPALIVE_PERIOD_MS, timeoutMs: KEEPALIVE_TIMEOUT_MS };
-const PATIENT_PINGS = { periodMs: PATIENT_KEEPALIVE_MS, timeoutMs: PATIENT_KEEPALIVE_MS };
+const CHANNEL_OPTIONS: ChannelOptions = {
+  // `https_proxy` is meant for registries.
+  'grpc.enable_http_proxy': 0,
+  // A name is looked up like any other, without a query for TXT records.
+  'grpc.service_config_disable_resolution': 1,
+  // Only the caller knows whether a call may be repeated. So no sent message is kept either.
+  'grpc.enable_retries': 0,
+  'grpc.per_rpc_retry_buffer_size': 0,
+  // No link inherits the connection or the back-off of another.
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.enable_channelz': 0,
+  'grpc.max_receive_message_length': MAX_ANSWER_BYTES,
+};
 
 export class ClientLink {
   /** Undefined for unix sockets. */
@@ -55,7 +66,13 @@ export class ClientLink {
   private readonly options: LinkOptions;
   private readonly address: string;
   private readonly attempt = new AbortController();
-  private session: ClientHttp2Session | undefined;
+  /** A name with several addresses may lead to several sockets. grpc-js keeps one. */
+  private readonly sockets: Socket[] = [];
+  private client: Client | undefined;
+  private timeLimit: Timer | undefined;
+  /** grpc-js would keep only the text of this error. */
+  private handshakeError: unknown;
+  private wasReady = false;
   private users = 0;
   private calls = 0;
   private isGivenUp = false;
@@ -72,14 +89,12 @@ export class ClientLink {
   }
 
   get isConnected(): boolean {
-    return this.session !== undefined;
+    return this.wasReady;
   }
 
   /** It was connected, and takes no more calls. */
   get isOver(): boolean {
-    return (
-      this.session !== undefined && (this.session.closed || this.session.destroyed || this.calls >= CALLS_MAX)
-    );
+    return this.wasReady && (!this.isReady() || this.calls >= CALLS_MAX);
   }
 
   get isUsed(): boolean {
@@ -96,15 +111,13 @@ export class ClientLink {
     this.closeUnused();
   }
 
-  /** @throws SkeinError `connection-lost` */
-  call(headers: OutgoingHttpHeaders, sendsMany: boolean): OutgoingCall {
-    const { session, address } = this;
-    if (session === undefined || session.closed || session.destroyed) {
-      throw connectionLost(address, 'it closed before the call');
+  /** The client for one call. @throws SkeinError `connection-lost` */
+  nextCall(): Client {
+    if (this.client === undefined || !this.isReady()) {
+      throw connectionLost(this.address, 'it closed before the call');
     }
     this.calls += 1;
-    const reset = sendsMany ? new AbortController() : undefined;
-    return new OutgoingCall(session.request(headers, reset && { signal: reset.signal }), address, reset);
+    return this.client;
   }
 
   /** No more callers will come. */
@@ -116,13 +129,21 @@ export class ClientLink {
   /** Ends it with all its calls. */
   cut(): void {
     this.attempt.abort(connectionLost(this.address, 'it was closed here'));
-    this.session?.destroy();
+    this.client?.close();
+    // Node.js would wait for the server to close its side, which a dead host never does.
+    for (const socket of this.sockets.splice(0)) {
+      socket.destroy();
+    }
+  }
+
+  private isReady(): boolean {
+    return this.client?.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
 
   private closeUnused(): void {
     if (this.isGivenUp && !this.isUsed) {
-      this.attempt.abort(connectionLost(this.address, 'it was closed here'));
-      this.session?.close();
+      // The last frames leave first.
+      setImmediate(() => this.cut());
     }
   }
 
@@ -131,66 +152,95 @@ export class ClientLink {
    * more rarely, so a new attempt works sooner.
    */
   private async connect(): Promise<void> {
-    const { clock, watchPeerHost } = this.dependencies;
-    const { target } = this.options;
-    const { signal } = this.attempt;
-    const isPatient = target.kind === 'tcp' && watchPeerHost !== undefined;
-    let timer = this.abortAfter(CONNECT_TIMEOUT_MS);
-    let socket: Socket | undefined;
+    this.abortAfter(CONNECT_TIMEOUT_MS);
     try {
-      const plain = connect(target.kind === 'tcp' ? hostAndPort(target.address) : { path: target.path });
-      socket = plain.on('error', () => undefined);
-      await once(plain, 'connect', { signal });
-      if (isPatient) {
-        watchPeerHost(plain);
-        timer.cancel();
-        timer = this.abortAfter(PATIENT_CONNECT_MS);
-      }
-      const session = await unlessAborted(signal, () => this.greet(plain));
-      if (target.kind === 'tcp') {
-        keepAlive(clock, session, () => (isPatient ? PATIENT_PINGS : PINGS));
-      }
-      this.session = session;
-      this.closeUnused();
+      const credentials = new SocketCredentials((socket) => this.secure(socket));
+      const client = new Client(uriOf(this.options.target), credentials, this.channelOptions());
+      this.client = client;
+      await unlessAborted(this.attempt.signal, () => firstAttempt(client));
+      this.wasReady = true;
     } catch (error) {
-      socket?.destroy();
-      this.failedAt = clock.monotonic();
-      signal.throwIfAborted();
-      throw error instanceof SkeinError ? error : unreachable(this.address, 'nothing answers there', error);
+      this.failedAt = this.dependencies.clock.monotonic();
+      this.cut();
+      const cause = this.handshakeError ?? error;
+      throw cause instanceof SkeinError ? cause : unreachable(this.address, 'nothing answers there', cause);
     } finally {
-      timer.cancel();
+      this.timeLimit?.cancel();
     }
   }
 
-  private abortAfter(limitMs: number): Timer {
-    return this.dependencies.clock.after(limitMs, () =>
+  private channelOptions(): ChannelOptions {
+    const { target, isBulk = target.kind === 'unix' } = this.options;
+    const options = { ...CHANNEL_OPTIONS };
+    if (isBulk) {
+      options['grpc-node.flow_control_window'] = BULK_WINDOW_BYTES;
+    }
+    if (target.kind === 'tcp') {
+      const isPatient = this.dependencies.watchPeerHost !== undefined;
+      options['grpc.keepalive_time_ms'] = isPatient ? PATIENT_KEEPALIVE_MS : KEEPALIVE_PERIOD_MS;
+      options['grpc.keepalive_timeout_ms'] = isPatient ? PATIENT_KEEPALIVE_MS : KEEPALIVE_TIMEOUT_MS;
+      options['grpc.keepalive_permit_without_calls'] = 1;
+    }
+    return options;
+  }
+
+  /** grpc-js has connected the socket, and destroys it if this rejects. */
+  private async secure(plain: Socket): Promise<Socket> {
+    const { watchPeerHost } = this.dependencies;
+    plain.on('error', () => undefined);
+    if (this.wasReady || this.attempt.signal.aborted) {
+      throw new Error('its attempt is over');
+    }
+    this.sockets.push(plain);
+    if (this.credentials === undefined) {
+      return plain;
+    }
+    try {
+      if (watchPeerHost !== undefined) {
+        watchPeerHost(plain);
+        this.abortAfter(PATIENT_CONNECT_MS);
+      }
+      const secured = await this.credentials.upgrade(plain, { isTimed: false });
+      this.sockets.unshift(secured);
+      return secured;
+    } catch (error) {
+      this.handshakeError = error;
+      throw error;
+    }
+  }
+
+  private abortAfter(limitMs: number): void {
+    this.timeLimit?.cancel();
+    this.timeLimit = this.dependencies.clock.after(limitMs, () =>
       this.attempt.abort(unreachable(this.address, `no answer within ${limitMs / 1000} s`)),
     );
   }
+}
 
-  /** Resolves with the server's settings, because only they show that it has accepted the connection. */
-  private async greet(plain: Socket): Promise<ClientHttp2Session> {
-    const { target, isBulk = target.kind === 'unix' } = this.options;
-    const socket = (await this.credentials?.upgrade(plain, { isTimed: false })) ?? plain;
-    const session = connectHttp2(`http${this.credentials === undefined ? '' : 's'}://skein`, {
-      createConnection: () => socket,
-      settings: { enablePush: false, ...(isBulk && { initialWindowSize: BULK_WINDOW_BYTES }) },
-      // Windows limit the memory. Node's own limit would refuse normal streams.
-      maxSessionMemory: Number.MAX_SAFE_INTEGER,
-    });
-    // What breaks a connection closes it and its calls.
-    session.on('error', () => undefined);
-    await new Promise((resolve, reject) => {
-      session.once('remoteSettings', resolve);
-      session.once('close', () => reject(new Error('the server closed the connection')));
-    });
-    if (isBulk && !session.destroyed) {
-      session.setLocalWindowSize(BULK_WINDOW_BYTES);
+/** Unlike `waitForReady`, this rejects at the first failure. */
+async function firstAttempt(client: Client): Promise<void> {
+  const channel = client.getChannel();
+  const { IDLE, CONNECTING, READY } = connectivityState;
+  channel.getConnectivityState(true);
+  for (const passing of [IDLE, CONNECTING]) {
+    if (channel.getConnectivityState(false) === passing) {
+      await new Promise((resolve) =>
+        channel.watchConnectivityState(passing, Number.POSITIVE_INFINITY, resolve),
+      );
     }
-    // Node would wait for the server to close its side, which a dead host never does.
-    session.once('close', () => socket.destroy());
-    return session;
   }
+  if (channel.getConnectivityState(false) !== READY) {
+    throw new Error('the connection failed');
+  }
+}
+
+/** With its scheme, so that a host named `unix` is still a host. grpc-js looks up no IP address. */
+function uriOf(target: RpcTarget): string {
+  if (target.kind === 'unix') {
+    return `unix:${target.path}`;
+  }
+  const { host, port } = hostAndPort(target.address);
+  return `dns:${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }
 
 export function addressOf(target: RpcTarget): string {

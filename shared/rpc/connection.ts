@@ -68,6 +68,14 @@ export class RpcConnection {
     this.dropLink();
   }
 
+  /** Ends all running calls, without another byte to the server. The next call connects again. */
+  cut(): void {
+    this.dropLink();
+    for (const link of this.former) {
+      link.cut();
+    }
+  }
+
   /** Makes the next call connect again. Running calls continue with the certificate with which they began. */
   private dropLink(): void {
     const { link } = this;

@@ -1,7 +1,7 @@
 // TLS towards a known peer. It presents this node's certificate and checks that the other end is the right node: by
 // root, cluster and role, never by host name. Each new connection uses the present identity.
 import type { X509Certificate } from 'node:crypto';
-import type { OnReadOpts, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import {
   type ConnectionOptions,
   type SecureContext,
@@ -16,7 +16,6 @@ import { certificateRefused } from '../identity/errors.ts';
 import type { CurrentIdentity, Identity } from '../identity/identity.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeRole } from '../model/node.ts';
-import { hostAndPort } from './host_and_port.ts';
 import { HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 import { peerChain } from './peer_chain.ts';
 import { TLS_SETTINGS } from './tls_settings.ts';
@@ -35,22 +34,13 @@ export type Trust =
   /** A joining node that asks for the root, to check it against its token. */
   | { readonly kind: 'unverified' };
 
-/** Cached, because reading a certificate and its key costs as much as a handshake. */
-const contexts = new WeakMap<Identity, SecureContext>();
-
-let lastRoots: { readonly pem: string; readonly parsed: readonly X509Certificate[] } | undefined;
-
-function rootsOf(pem: string): readonly X509Certificate[] {
-  lastRoots = lastRoots?.pem === pem ? lastRoots : { pem, parsed: parseCertificates(pem) };
-  return lastRoots.parsed;
+function rootsOf(identity: Identity): readonly X509Certificate[] {
+  return parseCertificates(identity.rootPem);
 }
 
+/** Reading a certificate and its key costs as much as a handshake, so callers use `CurrentIdentity.derived`. */
 export function contextOf(identity: Identity): SecureContext {
-  const context =
-    contexts.get(identity) ??
-    createSecureContext({ ...TLS_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
-  contexts.set(identity, context);
-  return context;
+  return createSecureContext({ ...TLS_SETTINGS, cert: identity.certificateChainPem, key: identity.keyPem });
 }
 
 export class TrustCredentials {
@@ -83,15 +73,6 @@ export class TrustCredentials {
       new TLSSocket(socket, { ...options, secureContext: this.secureContext() }),
       'secure',
     );
-  }
-
-  /**
-   * Connects for another protocol. Nothing may be sent before `verified` has resolved.
-   * @param address `host:port`
-   */
-  dial(address: string, options: { readonly ALPNProtocols: string[]; readonly onread: OnReadOpts }) {
-    const socket = this.secure({ ...options, ...hostAndPort(address) });
-    return { socket, verified: this.handshake(socket) };
   }
 
   private secure(options: ConnectionOptions): TLSSocket {
@@ -131,7 +112,7 @@ export class TrustCredentials {
 
   private secureContext(): SecureContext {
     return this.trust.kind === 'member'
-      ? contextOf(this.trust.identity.get())
+      ? this.trust.identity.derived(contextOf)
       : createSecureContext(TLS_SETTINGS);
   }
 
@@ -150,8 +131,8 @@ export class TrustCredentials {
       return;
     }
     const { identity, nodeId, role } = this.trust;
-    const { rootPem, clusterId } = identity.get();
-    const facts = verifyCertificate({ chain, roots: rootsOf(rootPem), now, clusterId });
+    const { clusterId } = identity.get();
+    const facts = verifyCertificate({ chain, roots: identity.derived(rootsOf), now, clusterId });
     checkRole(facts.role, role ?? 'manager');
     if (nodeId !== undefined && facts.nodeId !== nodeId) {
       throw certificateRefused(

@@ -67,9 +67,9 @@ export function compressionRefused(): SkeinError {
   return new SkeinError('not-implemented', 'compression-refused', 'compressed messages are not taken');
 }
 
-/** `request-incomplete` (invalid): the call takes exactly one message. */
-export function requestIncomplete(problem: string): SkeinError {
-  return new SkeinError('invalid', 'request-incomplete', `the request ${problem}`);
+/** `too-many-messages` (invalid): the call takes exactly one message. */
+export function tooManyMessages(): SkeinError {
+  return new SkeinError('invalid', 'too-many-messages', 'the request has more than its one message');
 }
 
 /** `too-many-calls` (exhausted): one worker has more calls open than any needs. */

@@ -1,118 +1,80 @@
-// Moves messages between async iterables and HTTP/2 streams at the speed of the slower side.
-import type { ByteSink } from './call_stream.ts';
-import type { Inbox } from './inbox.ts';
+// Moves messages between async iterables and the streams of grpc-js at the speed of the slower side.
+import type { Readable, Writable } from 'node:stream';
+import { cancelled } from './errors.ts';
 
-export interface WritePace {
-  /** Asked for each message. A larger one leaves in pieces, each after the one before has reached the socket. */
-  readonly pieceBytes?: () => number | undefined;
-  /** A full sink takes so many more bytes before the writer waits. Absent: 0. */
-  readonly burstBytes?: number;
+/** The codec that grpc-js gets. Client and server run the method's own, because grpc-js would turn its errors into text. */
+export function sameBytes(bytes: Buffer): Buffer {
+  return bytes;
 }
 
 /**
- * Writes all messages of `source` to `sink`, waits whenever the sink is full, and then ends it. Rejects with the
- * error of the source or the reason of the signal. The source is closed in both cases.
+ * Writes all messages of `source` to `sink`, and then ends it. It waits for each write, because the sink would buffer 16
+ * messages of any size. Rejects with the error of the source or the reason of the signal. The source is closed in both cases.
  */
 export async function writeAll(
   source: AsyncIterable<unknown>,
-  sink: ByteSink,
-  encode: (message: unknown) => readonly Uint8Array[],
+  sink: Writable,
+  encode: (message: unknown) => Buffer,
   signal: AbortSignal,
-  { pieceBytes, burstBytes = 0 }: WritePace = {},
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();
   const waits = new AbortableWaits(signal);
-  let exhausted = false;
-  let excessBytes = 0;
-  /** Settles when the next message may follow. Undefined if it may follow at once. */
-  const send = (parts: readonly Uint8Array[]): Promise<void> | undefined => {
-    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-    const most = pieceBytes?.() ?? bytes;
-    if (bytes > most) {
-      return sendPieces(sink, piecesOf(parts, most), waits);
-    }
-    excessBytes = write(sink, parts) ? 0 : excessBytes + bytes;
-    if (excessBytes <= burstBytes) {
-      return undefined;
-    }
-    excessBytes = 0;
-    return waits.wait(() => drained(sink));
-  };
   try {
     while (true) {
       const next = await waits.wait(() => iterator.next());
       if (next.done === true) {
-        exhausted = true;
         break;
       }
-      const sending = send(encode(next.value));
-      if (sending !== undefined) {
-        await sending;
-      }
+      await waits.wait(() => new Promise((resolve) => sink.write(encode(next.value), resolve)));
     }
     sink.end();
+  } catch (error) {
+    // A busy source closes only later. Do not wait for that.
+    Promise.resolve(iterator.return?.()).catch(() => undefined);
+    throw error;
   } finally {
     waits.end();
-    if (!exhausted) {
-      // A busy source closes only later. Do not wait for that.
-      Promise.resolve(iterator.return?.()).catch(() => undefined);
-    }
-  }
-}
-
-/** @returns false when the sink is full */
-function write(sink: ByteSink, parts: readonly Uint8Array[], onWritten?: () => void): boolean {
-  sink.cork();
-  const rooms = parts.map((part, at) => sink.write(part, at === parts.length - 1 ? onWritten : undefined));
-  sink.uncork();
-  return rooms.every(Boolean);
-}
-
-/** The same bytes in pieces of at most this size, without a copy. */
-function* piecesOf(parts: readonly Uint8Array[], pieceBytes: number): Generator<readonly Uint8Array[]> {
-  let piece: Uint8Array[] = [];
-  let room = pieceBytes;
-  for (let rest of parts) {
-    while (rest.length > room) {
-      yield [...piece, rest.subarray(0, room)];
-      [rest, piece, room] = [rest.subarray(room), [], pieceBytes];
-    }
-    piece.push(rest);
-    room -= rest.length;
-  }
-  yield piece;
-}
-
-async function sendPieces(
-  sink: ByteSink,
-  pieces: Iterable<readonly Uint8Array[]>,
-  waits: AbortableWaits,
-): Promise<void> {
-  for (const piece of pieces) {
-    await waits.wait(() => new Promise<void>((resolve) => write(sink, piece, resolve)));
   }
 }
 
 /**
- * The decoded messages of an inbox. Throws the reason of the signal when that ended them. This is no generator, because the
- * promises of thousands of waiting generators would all reach the old heap.
+ * The decoded messages of a call on the server, for one reader. Throws when the call is cut.
+ * @param readNext makes `call` emit one message, or its end
  */
 export function readAll(
-  inbox: Pick<Inbox, 'next'>,
+  call: Readable,
+  readNext: () => void,
   decode: (bytes: Buffer) => unknown,
   signal: AbortSignal,
-): AsyncIterator<unknown> {
-  const onMessage = (bytes: Buffer | undefined): IteratorResult<unknown> => {
+): AsyncIterable<unknown> {
+  let ending: 'complete' | 'cut' | undefined;
+  let deliver: ((bytes?: Buffer) => void) | undefined;
+  const end = (how: typeof ending): void => {
+    ending ??= how;
+    deliver?.();
+  };
+  call.on('data', (bytes: Buffer) => deliver?.(bytes));
+  // A stream that is reset ends too, just before grpc-js reports the cancellation.
+  call.once('end', () => setImmediate(end, 'complete'));
+  call.once('cancelled', () => end('cut'));
+  const arrival = () =>
+    new Promise<Buffer | undefined>((resolve) => {
+      deliver = resolve;
+      readNext();
+    });
+  const next = async (): Promise<IteratorResult<unknown>> => {
+    const bytes = ending === undefined ? await arrival() : undefined;
+    deliver = undefined;
     if (bytes !== undefined) {
       return { done: false, value: decode(bytes) };
     }
     signal.throwIfAborted();
+    if (ending === 'cut') {
+      throw cancelled();
+    }
     return { done: true, value: undefined };
   };
-  const onError = (error: unknown): never => {
-    throw signal.aborted ? signal.reason : error;
-  };
-  return { next: () => inbox.next().then(onMessage, onError) };
+  return { [Symbol.asyncIterator]: () => ({ next }) };
 }
 
 /** Makes a series of waits abortable with a single listener, because a stream waits for each message. */
@@ -157,17 +119,5 @@ export function unlessAborted<T>(signal: AbortSignal, action: () => Promise<T>):
     action()
       .then(resolve, reject)
       .finally(() => signal.removeEventListener('abort', onAbort));
-  });
-}
-
-function drained(sink: ByteSink): Promise<void> {
-  return new Promise<void>((resolve) => {
-    const settle = () => {
-      sink.off('drain', settle);
-      sink.off('close', settle);
-      resolve();
-    };
-    sink.once('drain', settle);
-    sink.once('close', settle);
   });
 }

@@ -2,7 +2,7 @@
 import type { CallContext } from '../protocol/peer.ts';
 import { leaderMoved, noLeader } from './errors.ts';
 import type { MethodTable } from './method.ts';
-import { type MethodEntry, methodEntries } from './method_entries.ts';
+import { answersMany, methodEntries } from './method_entries.ts';
 
 /** Where the leader is at this moment. The service of `elsewhere` must forward the peer (`ClientOptions`). */
 export type LeaderRoute<Service> =
@@ -21,17 +21,13 @@ export function toLeader<Service extends object>(
 ): Service {
   const functions: Record<string, unknown> = {};
   for (const entry of methodEntries(table)) {
-    functions[entry.name] = isStream(entry)
+    functions[entry.name] = answersMany(entry.method)
       ? async function* (...args: readonly unknown[]) {
           yield* invoke(choose(local, route(), args), entry.name, args) as AsyncIterable<unknown>;
         }
       : async (...args: readonly unknown[]) => invoke(choose(local, route(), args), entry.name, args);
   }
   return functions as Service;
-}
-
-function isStream(entry: MethodEntry): boolean {
-  return entry.method.kind === 'server-stream' || entry.method.kind === 'bidi';
 }
 
 function choose<Service>(local: Service, route: LeaderRoute<Service>, args: readonly unknown[]): Service {

@@ -1,5 +1,5 @@
 // The metadata with which a forwarding manager tells the leader who the original caller is.
-import type { IncomingHttpHeaders } from 'node:http2';
+import { Metadata } from '@grpc/grpc-js';
 import { isId } from '../ids.ts';
 import type { Peer } from '../protocol/peer.ts';
 import { forwardUntrusted } from './errors.ts';
@@ -7,24 +7,25 @@ import { membersOf } from './untrusted_json.ts';
 
 const FORWARDED_PEER = 'skein-forwarded-peer-bin';
 
-/** The headers of a forwarded call. */
-export function forwardingHeaders(peer: Peer): Readonly<Record<string, string>> {
-  return { [FORWARDED_PEER]: Buffer.from(JSON.stringify(peer)).toString('base64') };
+export function forwardingMetadata(peer: Peer): Metadata {
+  const metadata = new Metadata();
+  metadata.set(FORWARDED_PEER, Buffer.from(JSON.stringify(peer)));
+  return metadata;
 }
 
 /**
  * Returns the original caller; undefined when the call was not forwarded. Throws `forward-untrusted` unless a
  * manager forwarded it.
  */
-export function forwardedPeer(headers: IncomingHttpHeaders, connectionPeer: Peer): Peer | undefined {
-  const value = headers[FORWARDED_PEER];
+export function forwardedPeer(metadata: Metadata, connectionPeer: Peer): Peer | undefined {
+  const [value] = metadata.get(FORWARDED_PEER);
   if (value === undefined) {
     return undefined;
   }
-  if (connectionPeer.kind !== 'node' || connectionPeer.role !== 'manager' || typeof value !== 'string') {
+  if (connectionPeer.kind !== 'node' || connectionPeer.role !== 'manager' || typeof value === 'string') {
     throw forwardUntrusted();
   }
-  const peer = parsePeer(Buffer.from(value, 'base64'));
+  const peer = parsePeer(value);
   if (peer === undefined || (peer.kind === 'node' && peer.clusterId !== connectionPeer.clusterId)) {
     throw forwardUntrusted();
   }

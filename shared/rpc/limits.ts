@@ -29,11 +29,10 @@ export const STRANGER_GRACE_MS = 2_000;
  * first.
  */
 export const MAX_CONNECTIONS_PER_WORKER = 16;
-/**
- * Open calls on one connection without an accepted certificate. A join makes one call after the other. With the
- * number of such connections and the size of a message, this limits the memory for unknown callers to 32 MiB.
- */
+/** Open calls on one connection without an accepted certificate. A join makes one call after the other. */
 export const MAX_CALLS_PER_STRANGER = 8;
+/** Memory for the pieces of a stranger's message. All calls of all strangers then hold 96 MiB at most. */
+export const MAX_UNREAD_BYTES_PER_STRANGER_CALL = 96 * 1024;
 /** A certificate request of 16 KiB (manager/ca takes no longer one), a token, and the frame around them. */
 export const MAX_STRANGER_MESSAGE_BYTES = 32 * 1024;
 /** A worker publishes to every log subscription there is (256), and has a few other calls. */
@@ -43,27 +42,12 @@ export const MAX_CALLS_PER_WORKER = 320;
  */
 export const MAX_UNREAD_BYTES_PER_WORKER = 16 * 1024 * 1024;
 /**
- * Bytes that may be under way on a connection for copies, layers or lists. HTTP/2's own 64 KiB allow only 6 MB/s at a round
+ * Bytes that may be under way towards a client of copies, layers or lists. HTTP/2's own 64 KiB allow only 6 MB/s at a round
  * trip of 10 ms. A ping waits behind these bytes, so they must pass within its time-out: that needs 2 Mbit/s.
  */
 export const BULK_WINDOW_BYTES = 512 * 1024;
-/**
- * About what a leader encodes in one slice of a list. A stream is full after 16 KiB, and a wait for room takes a turn of
- * the event loop. With such waits, a list would use only a fraction of each slice.
- */
-export const LIST_BURST_BYTES = 256 * 1024;
-/** Memory for a new message of a copy. Most fit at once, and 128 stalled copies stay within a worker's unread bytes. */
-export const BULK_FIRST_BYTES = 96 * 1024;
-/** Downloads of one worker, each on a connection of its own. A further one is refused, and travels as an ordinary call. */
-export const MAX_DOWNLOADS_PER_WORKER = 12;
-/** The request of a download names an image and a part of it. That of an upload is empty. */
-export const MAX_BARE_REQUEST_BYTES = 32 * 1024;
-/** A caller that sends no request or takes no bytes for this long is cut. */
-export const BARE_IDLE_MS = 60_000;
-/** The server of an upload shows this often that it lives. */
-export const UPLOAD_BEAT_MS = 1_000;
-/** The caller ends an upload after so many missed beats. That is as long as a ping and its time-out. */
-export const UPLOAD_MISSED_BEATS = 4;
+/** Answers of one call that may wait for the socket before the service must wait: one window of HTTP/2. */
+export const MAX_UNSENT_BYTES = 64 * 1024;
 /** Time for the two calls of a join. Then the connection is cut. */
 export const STRANGER_LIFE_MS = 30_000;
 /** A TLS handshake takes tens of milliseconds on a busy machine. This limit is for silent peers. */
@@ -72,8 +56,6 @@ export const HANDSHAKE_TIMEOUT_MS = 5_000;
 export const HANDSHAKE_GRACE_MS = 1_000;
 /** Handshakes that run at a time. With the registration that follows, each costs a turn of the event loop up to 6 ms. */
 export const MAX_RUNNING_HANDSHAKES = 4;
-/** After so many handshakes have ended in one turn of the event loop, the others wait for the next. */
-export const MAX_HANDSHAKES_PER_TURN = 3;
 /** A slower handshake goes on without its place. So distant or hostile callers still leave 160 places a second. */
 export const HANDSHAKE_PLACE_MS = 25;
 /** A caller that got no place within this time steps aside, because it may give up before it is served. */
@@ -84,12 +66,10 @@ export const HANDSHAKE_ASIDE_MS = 2_000;
 export const HANDSHAKE_LONG_WAIT_MS = 45_000;
 /** What a caller may send before its handshake begins: one TLS record. */
 export const MAX_HELLO_BYTES = 17 * 1024;
-/** A silent peer is noticed after both times together, at the latest. */
+/** A client notices a silent server after both times together, at the latest. */
 export const KEEPALIVE_PERIOD_MS = 2_000;
 export const KEEPALIVE_TIMEOUT_MS = 2_000;
-/** A server with many connections stretches both times, so that it sends no more pings than this. */
-export const MAX_PINGS_PER_SECOND = 200;
-/** Both times for a client whose kernel watches the server's host. Its pings only have to find a process that hangs. */
+/** Both times for a server, and for a client whose kernel watches the server's host. Their pings only have to find a process that hangs. */
 export const PATIENT_KEEPALIVE_MS = 30_000;
 /** A manager that does not answer within this is taken as unreachable. */
 export const CONNECT_TIMEOUT_MS = 5_000;
@@ -113,8 +93,3 @@ export const RECHECK_GAP_MS = 50;
 export const STOP_GRACE_MS = 1_000;
 /** Longer error texts are cut, because the HTTP/2 trailers that carry them are limited. */
 export const MAX_ERROR_TEXT_BYTES = 4 * 1024;
-
-/** A connection keeps a buffer of Node's TLS as large as its largest write. This much fits into the usual one of 16 KiB. */
-export const PIECE_BYTES = 16_000;
-/** With at most this many connections, sessions write whole messages. That is faster, and costs about 50 MiB. */
-export const FEW_CONNECTIONS = 1_000;

@@ -1,7 +1,6 @@
 // The interface between a server and the source of its connections. Sockets speak plain HTTP/2 when the server gets
 // them.
 import type { Duplex } from 'node:stream';
-import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
 
 /** The addresses of one connection as node reports them; unix sockets have none. */
@@ -20,21 +19,12 @@ export function connectionKey(ends: ConnectionEnds): string {
 /** A connection as it is handed over. */
 export interface AcceptedConnection {
   readonly socket: Duplex;
-  /** By which `authenticate` knows it. */
-  readonly key: string;
   /** True when the other end has no certificate, or a refused one. */
   readonly isStranger: boolean;
-  /** Only if the other end is a worker. */
-  readonly workerId?: Id | undefined;
-  /** It carries one bare call, and no HTTP/2. */
-  readonly isBare?: boolean;
 }
 
 export interface RpcListener {
-  /**
-   * True if only skeind's user can connect. Such connections get the HTTP/2 of `local/`. They need no keepalive,
-   * because the kernel reports when the other end is gone.
-   */
+  /** True for a unix socket. It needs no pings, because the kernel reports when the other end is gone. */
   readonly isLocal: boolean;
   /** Begins to accept; throws `address-in-use`, `address-not-available` or `permission-denied`. */
   start(accept: (connection: AcceptedConnection) => void): Promise<void>;

@@ -20,14 +20,12 @@ import type { Id } from '../model/meta.ts';
 import type { Peer } from '../protocol/peer.ts';
 import { Admission, type AdmissionDependencies } from './admission.ts';
 import { Crowd } from './crowd.ts';
-import { BARE_PROTOCOL } from './bare_frames.ts';
-import { HandshakePace } from './handshake_pace.ts';
 import {
   HANDSHAKE_GRACE_MS,
   HANDSHAKE_TIMEOUT_MS,
+  KEEPALIVE_PERIOD_MS,
   MAX_CONNECTIONS,
   MAX_CONNECTIONS_PER_WORKER,
-  MAX_DOWNLOADS_PER_WORKER,
   MAX_HANDSHAKES,
   MAX_STRANGER_CONNECTIONS,
   RECHECK_GAP_MS,
@@ -80,8 +78,6 @@ export class TlsListener implements RpcListener {
   private readonly strangers: Crowd;
   /** The connections of each worker, oldest first. */
   private readonly ofWorkers = new Map<Id, Set<TLSSocket>>();
-  /** The number of each node's bare calls. */
-  private readonly bareCalls = new Map<Id, number>();
   private readonly rechecks: PassLoop;
   private server: Server | undefined;
   private boundAddress = '';
@@ -115,20 +111,17 @@ export class TlsListener implements RpcListener {
       requestCert: true,
       rejectUnauthorized: false,
       // Node.js would copy `ALPNProtocols` for each connection, and each copy keeps a pool of buffers alive.
-      // The caller of an upload also offers HTTP/2, for earlier releases. So that comes last.
-      ALPNCallback: ({ protocols }) => [BARE_PROTOCOL, 'h2'].find((one) => protocols.includes(one)),
+      ALPNCallback: ({ protocols }) => protocols.find((one) => one === 'h2'),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
     });
-    const pace = new HandshakePace();
-    const begin = (socket: Socket): void => {
-      pace.begin(connectionKey(socket), socket);
-      tls.emit('connection', socket);
-    };
-    const admission = new Admission({ clock, handOver, begin });
-    const server = createTcpServer({ noDelay: true }, (socket) => this.onArrival(socket, admission));
+    const admission = new Admission({ clock, handOver, begin: (socket) => tls.emit('connection', socket) });
+    // The kernel's probes find a dead host long before the server's pings, and a stall of either process does not fail them.
+    const server = createTcpServer(
+      { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_PERIOD_MS },
+      (socket) => this.onArrival(socket, admission),
+    );
     server.maxConnections = MAX_CONNECTIONS;
     tls.on('secureConnection', (socket) => {
-      pace.end(connectionKey(socket));
       admission.release(connectionKey(socket));
       this.onConnection(socket, accept);
     });
@@ -252,8 +245,7 @@ export class TlsListener implements RpcListener {
     const key = connectionKey(socket);
     this.handshakes.dismiss(key);
     socket.on('error', () => socket.destroy());
-    const isBare = socket.alpnProtocol === BARE_PROTOCOL;
-    if ((socket.alpnProtocol !== 'h2' && !isBare) || socket.remoteAddress === undefined) {
+    if (socket.alpnProtocol !== 'h2' || socket.remoteAddress === undefined) {
       socket.destroy();
       return;
     }
@@ -264,20 +256,15 @@ export class TlsListener implements RpcListener {
       verified: undefined,
     };
     const peer = this.acceptedPeer(connection);
-    if (isBare && !this.admitBareCall(peer, socket)) {
-      socket.destroy();
-      return;
-    }
     if (peer === undefined && !this.limit(key, connection)) {
       return;
     }
-    const workerId = peer?.kind === 'node' && peer.role === 'worker' ? peer.nodeId : undefined;
-    if (workerId !== undefined && !isBare) {
-      this.countWorker(workerId, socket);
+    if (peer?.kind === 'node' && peer.role === 'worker') {
+      this.countWorker(peer.nodeId, socket);
     }
     this.connections.set(key, connection);
     socket.once('close', () => this.connections.delete(key));
-    accept({ socket, key, isStranger: peer === undefined, workerId, isBare });
+    accept({ socket, isStranger: peer === undefined });
   }
 
   /** Undefined for peers without an accepted certificate. Their calls get the reason as an answer. */
@@ -304,27 +291,6 @@ export class TlsListener implements RpcListener {
     }
     const timer = clock.after(STRANGER_LIFE_MS, () => socket.destroy());
     socket.once('close', () => timer.cancel());
-    return true;
-  }
-
-  /** Only members may make bare calls. These count apart, so that none displaces the connection of a session. */
-  private admitBareCall(peer: Peer | undefined, socket: TLSSocket): boolean {
-    if (peer?.kind !== 'node') {
-      return false;
-    }
-    const { nodeId, role } = peer;
-    const count = this.bareCalls.get(nodeId) ?? 0;
-    if (role === 'worker' && count >= MAX_DOWNLOADS_PER_WORKER) {
-      return false;
-    }
-    this.bareCalls.set(nodeId, count + 1);
-    socket.once('close', () => {
-      const left = (this.bareCalls.get(nodeId) ?? 1) - 1;
-      this.bareCalls.set(nodeId, left);
-      if (left === 0) {
-        this.bareCalls.delete(nodeId);
-      }
-    });
     return true;
   }
 

@@ -8,8 +8,6 @@ import { listenError } from './listen_error.ts';
 import type { AcceptedConnection, RpcListener } from './listener.ts';
 
 const SOCKET_MODE = 0o600;
-/** All connections are the same caller's. */
-const LOCAL_KEY = '';
 
 export class UnixListener implements RpcListener {
   readonly isLocal = true;
@@ -39,7 +37,7 @@ export class UnixListener implements RpcListener {
       this.sockets.add(socket);
       socket.once('close', () => this.sockets.delete(socket));
       socket.on('error', () => socket.destroy());
-      accept({ socket, key: LOCAL_KEY, isStranger: false });
+      accept({ socket, isStranger: false });
     });
     server.maxConnections = MAX_CONNECTIONS;
     // Bind it under another name first, so that the socket never has a wider mode under its real name.

@@ -25,24 +25,14 @@ export interface UnaryMethod<Request, Response> extends MethodBase<Request, Resp
 
 export interface ServerStreamMethod<Request, Response> extends MethodBase<Request, Response> {
   readonly kind: 'server-stream';
-  /** The method may also be called as a download, which sends only these bytes of each answer. */
-  readonly bytesOf?: (response: Response) => Uint8Array;
-  /** The answers are a long list, so the server writes LIST_BURST_BYTES at a time. */
-  readonly isList?: true;
 }
 
 export interface ClientStreamMethod<Request, Response> extends MethodBase<Request, Response> {
   readonly kind: 'client-stream';
-  /** The method may also be called as an upload, which has no answer. */
-  readonly takesUpload?: true;
 }
 
 export interface BidiMethod<Request, Response> extends MethodBase<Request, Response> {
   readonly kind: 'bidi';
-  /** It carries much data, so its connection gets BULK_WINDOW_BYTES. */
-  readonly isBulk?: true;
-  /** The bytes of `encodeResponse` in parts, which the server sends without copying them. */
-  readonly responseParts?: (response: Response) => readonly Uint8Array[];
 }
 
 /** Marks a function that takes only the context. At run time nothing else shows that. */

@@ -26,3 +26,11 @@ export function methodEntries<Service>(table: MethodTable<Service>): readonly Me
   const methods = Object.entries(table) as unknown as readonly [string, AnyMethod][];
   return methods.map(([name, method]) => ({ name, method, takesRequest: !('noRequest' in method) }));
 }
+
+export function sendsMany({ kind }: AnyMethod): boolean {
+  return kind === 'client-stream' || kind === 'bidi';
+}
+
+export function answersMany({ kind }: AnyMethod): boolean {
+  return kind === 'server-stream' || kind === 'bidi';
+}

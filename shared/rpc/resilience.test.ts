@@ -1,18 +1,23 @@
 // Dead peers, floods and changes under load: what keeps one bad connection from hurting the rest.
 import { type Server, type Socket, connect, createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { CurrentIdentity, type Identity } from '../identity/identity.ts';
 import { type TestCluster, testCluster } from '../identity/test/test_cluster.ts';
 import { AsyncQueue } from '../async/queue.ts';
+import { systemClock } from '../clock.ts';
+import { client } from './client.ts';
+import { RpcConnection } from './connection.ts';
 import {
   KEEPALIVE_PERIOD_MS,
+  KEEPALIVE_TIMEOUT_MS,
   MAX_CALLS_PER_STRANGER,
   MAX_FORMER_CLIENTS,
   MAX_STRANGER_CONNECTIONS,
+  PATIENT_KEEPALIVE_MS,
 } from './limits.ts';
-import { callContext, echoService } from './test/echo.ts';
+import { callContext, echoMethods, echoService } from './test/echo.ts';
 import { Harness } from './test/harness.ts';
 
 const harness = new Harness();
@@ -66,33 +71,58 @@ class Wire {
   }
 }
 
-describe('a peer that falls silent', () => {
-  it('is noticed by both ends within five seconds', async () => {
-    let serverNoticed = 0;
+describe('pings', () => {
+  // grpc-js uses the timers of the process.
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+  afterEach(() => vi.useRealTimers());
+
+  it('find a silent peer, first at the client and then at the server', async () => {
+    let serverNoticed = false;
     const service = echoService({
       async *chat(_messages, { signal }) {
         yield 'hello';
         await new Promise((resolve) => signal.addEventListener('abort', resolve));
-        serverNoticed = performance.now();
+        serverNoticed = true;
       },
     });
-    const { address } = await harness.server(manager, service);
-    const wire = new Wire(address);
-    try {
-      const echo = harness.member(await wire.listen(), worker);
-      const answers = echo.chat(silence(), callContext())[Symbol.asyncIterator]();
-      await answers.next();
-      const cutAt = performance.now();
-      wire.cut();
-      await expect(answers.next()).rejects.toMatchObject({ kind: 'unavailable', code: 'connection-lost' });
-      const clientNoticed = performance.now();
-      await expect.poll(() => serverNoticed, { timeout: 6_000 }).toBeGreaterThan(0);
-      expect(clientNoticed - cutAt).toBeLessThan(5_000);
-      expect(serverNoticed - cutAt).toBeLessThan(5_000);
-    } finally {
-      wire.close();
-    }
+    const wire = new Wire((await harness.server(manager, service)).address);
+    onTestFinished(() => wire.close());
+    const echo = harness.member(await wire.listen(), worker);
+    const answers = echo.chat(silence(), callContext())[Symbol.asyncIterator]();
+    await answers.next();
+    wire.cut();
+    vi.advanceTimersByTime(KEEPALIVE_PERIOD_MS + KEEPALIVE_TIMEOUT_MS);
+    await expect(answers.next()).rejects.toMatchObject({ kind: 'unavailable', code: 'connection-lost' });
+    vi.advanceTimersByTime(2 * PATIENT_KEEPALIVE_MS);
+    await expect.poll(() => serverNoticed).toBe(true);
   });
+
+  it('cut no agent when the server stands still for 25 s with a ping under way', async () => {
+    const { address } = await harness.server(manager);
+    const trust = { kind: 'member', identity: new CurrentIdentity(worker) } as const;
+    const connection = new RpcConnection(
+      { clock: systemClock, watchPeerHost: () => undefined },
+      { target: { kind: 'tcp', address, trust } },
+    );
+    onTestFinished(() => connection.close());
+    const words = new AsyncQueue<string>(1);
+    const answers = client(echoMethods, connection).chat(words, callContext())[Symbol.asyncIterator]();
+    words.push('before');
+    await answers.next();
+    // Timers fire, and no socket is read.
+    vi.advanceTimersByTime(PATIENT_KEEPALIVE_MS + 25_000);
+    words.push('after');
+    expect((await answers.next()).value).toBe('you said after');
+  });
+});
+
+it('a client finds a server by its name, and ignores the proxy of the environment', async () => {
+  const { address } = await harness.server(manager);
+  // This server is no proxy, so a client that asked it would fail.
+  vi.stubEnv('grpc_proxy', `http://${address}`).stubEnv('no_grpc_proxy', 'other.invalid');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const echo = harness.member(address.replace('127.0.0.1', 'localhost'), worker);
+  expect(await echo.whoAmI(callContext())).toMatchObject({ peer: `worker ${worker.nodeId}` });
 });
 
 describe('a renewed identity', () => {

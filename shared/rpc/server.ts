@@ -1,59 +1,75 @@
-// The server side of RPC. It finds the function for each call, runs it and sends the result. The gate decides who
-// may call.
-import type { IncomingHttpHeaders } from 'node:http2';
+// The server side of RPC, on grpc-js. The listener hands over each accepted socket, and the gate decides who may call.
+// This file runs the function for each call and sends the result.
+import {
+  type Metadata,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+  type ServerInterceptingCallInterface,
+  type ServerOptions,
+  logVerbosity,
+  type sendUnaryData,
+  setLogVerbosity,
+} from '@grpc/grpc-js';
+import { namedWork } from '../async/stall_alarm.ts';
+import { endsWithin } from '../async/time_limit.ts';
 import type { Clock } from '../clock.ts';
-import { SkeinError, assert } from '../errors.ts';
+import { assert } from '../errors.ts';
 import type { Startable } from '../lifecycle.ts';
 import type { Logger } from '../log.ts';
-import { namedWork } from '../async/stall_alarm.ts';
 import type { CallContext } from '../protocol/peer.ts';
-import { CallScope, type Cancellable } from './call_scope.ts';
-import type { CallStream, ConnectionHooks, ServedConnection } from './call_stream.ts';
-import { readAll, unlessAborted, writeAll } from './flow.ts';
-import { type AdmittedCaller, Gate } from './gate.ts';
-import { framedParts, IncomingCall, isGrpc, turnAway } from './incoming_call.ts';
-import { openArrivals } from './arrivals.ts';
-import { BareCall } from './bare_call.ts';
+import { CallScope } from './call_scope.ts';
+import { readAll, sameBytes, writeAll } from './flow.ts';
+import { Gate } from './gate.ts';
+import { type AllowedCall, GuardedCall } from './guarded_call.ts';
 import {
-  BULK_FIRST_BYTES,
-  FEW_CONNECTIONS,
-  LIST_BURST_BYTES,
   MAX_CALLS_PER_STRANGER,
+  MAX_MESSAGE_BYTES,
+  MAX_STRANGER_MESSAGE_BYTES,
   MAX_STREAMS_PER_CONNECTION,
-  PIECE_BYTES,
+  PATIENT_KEEPALIVE_MS,
   STOP_GRACE_MS,
 } from './limits.ts';
-import type { AcceptedConnection, RpcListener } from './listener.ts';
-import { LocalConnection } from './local/local_connection.ts';
+import type { RpcListener } from './listener.ts';
 import type { MethodTable } from './method.ts';
-import { type AnyMethod, type MethodEntry, methodEntries } from './method_entries.ts';
-import { ReadPace } from './read_pace.ts';
-import { ServerConnection } from './server_connection.ts';
-import { METHOD_NOT_SERVED, toStatus } from './status.ts';
+import { type AnyMethod, answersMany, type MethodEntry, methodEntries, sendsMany } from './method_entries.ts';
 
 export interface RpcServerDependencies {
   readonly listener: RpcListener;
   readonly clock: Clock;
   readonly log: Logger;
-  /** A peer may take at least this long to answer a ping. */
-  readonly patienceMs?: () => number;
 }
 
 /** Runs the implementation with (request or messages, context), or with the context alone. */
 type Invoke = (request: unknown, context: CallContext) => unknown;
 
-interface Served {
-  readonly method: AnyMethod;
-  readonly invoke: Invoke;
-  readonly run: (call: IncomingCall, caller: AdmittedCaller) => void;
-}
+/** What grpc-js gives a handler. Only a call with one message has `request`, and only the others can be read. */
+type Call = ServerDuplexStream<Buffer, Buffer> & { readonly request?: Buffer };
+
+/** They need no pings, because the listener cuts them after a short time. */
+const STRANGERS: ServerOptions = {
+  'grpc.max_concurrent_streams': MAX_CALLS_PER_STRANGER,
+  'grpc.max_receive_message_length': MAX_STRANGER_MESSAGE_BYTES,
+};
+const MEMBERS: ServerOptions = {
+  'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION,
+  'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+};
+/** Slow, because grpc-js counts a stall of this process against the peer. */
+const PINGS: ServerOptions = {
+  'grpc.keepalive_time_ms': PATIENT_KEEPALIVE_MS,
+  'grpc.keepalive_timeout_ms': PATIENT_KEEPALIVE_MS,
+};
 
 export class RpcServer implements Startable {
   private readonly dependencies: RpcServerDependencies;
   private readonly gate: Gate;
-  private readonly workerReads: ReadPace;
-  private readonly served = new Map<string, Served>();
-  private readonly connections = new Set<ServedConnection>();
+  private readonly members: Server;
+  private readonly strangers: Server;
+  /** By path. */
+  private readonly methods = new Map<string, AnyMethod>();
+  /** Calls on their way from the interceptor to their handler. */
+  private readonly allowed = new WeakMap<Metadata, AllowedCall>();
   private readonly scopes = new Set<CallScope>();
   private idle: (() => void) | undefined;
   private isStopping = false;
@@ -61,7 +77,8 @@ export class RpcServer implements Startable {
   constructor(dependencies: RpcServerDependencies, _options: Readonly<Record<string, never>> = {}) {
     this.dependencies = dependencies;
     this.gate = new Gate(dependencies);
-    this.workerReads = new ReadPace({ ...dependencies, openArrivals });
+    this.members = this.newServer(dependencies.listener.isLocal ? MEMBERS : { ...MEMBERS, ...PINGS });
+    this.strangers = this.newServer(STRANGERS);
   }
 
   /** Where it listens, once started. */
@@ -72,15 +89,40 @@ export class RpcServer implements Startable {
   /** Offers a service. Call it before `start`, and once for each path. */
   serve<Service extends object>(table: MethodTable<Service>, implementation: Service): void {
     for (const entry of methodEntries(table)) {
-      const { method } = entry;
-      assert(!this.served.has(method.path), `${method.path} is served once`);
+      const { name, method } = entry;
+      assert(!this.methods.has(method.path), `${method.path} is served once`);
+      this.methods.set(method.path, method);
+      const definition = {
+        path: method.path,
+        requestStream: sendsMany(method),
+        responseStream: answersMany(method),
+        requestSerialize: sameBytes,
+        requestDeserialize: sameBytes,
+        responseSerialize: sameBytes,
+        responseDeserialize: sameBytes,
+      };
       const invoke = invoker(implementation, entry);
-      this.served.set(method.path, { method, invoke, run: this.runner(method, invoke) });
+      const handle = (call: Call, answer?: sendUnaryData<Buffer>) =>
+        void this.run(method, invoke, call, answer);
+      for (const server of [this.members, this.strangers]) {
+        server.addService({ [name]: definition }, { [name]: handle });
+      }
     }
   }
 
   async start(): Promise<void> {
-    await this.dependencies.listener.start((accepted) => this.connect(accepted));
+    // grpc-js would print every malformed header, so a stranger could fill the log.
+    setLogVerbosity(logVerbosity.NONE);
+    // The listener has done TLS already.
+    const members = this.members.createConnectionInjector(ServerCredentials.createInsecure());
+    const strangers = this.strangers.createConnectionInjector(ServerCredentials.createInsecure());
+    await this.dependencies.listener.start(({ socket, isStranger }) => {
+      if (this.isStopping) {
+        socket.destroy();
+      } else {
+        (isStranger ? strangers : members).injectConnection(socket);
+      }
+    });
   }
 
   /**
@@ -91,22 +133,11 @@ export class RpcServer implements Startable {
     const { clock, listener } = this.dependencies;
     this.isStopping = true;
     await listener.stop();
-    const grace = clock.after(STOP_GRACE_MS, () => this.cut());
-    await this.endCalls();
-    await Promise.all(Array.from(this.connections, (connection) => connection.close()));
-    grace.cancel();
-    await this.workerReads.stop();
+    await endsWithin(clock, STOP_GRACE_MS, this.drain());
+    listener.closeConnections();
   }
 
-  private cut(): void {
-    this.idle?.();
-    this.dependencies.listener.closeConnections();
-    for (const connection of this.connections) {
-      connection.destroy();
-    }
-  }
-
-  private async endCalls(): Promise<void> {
+  private async drain(): Promise<void> {
     for (const scope of this.scopes) {
       scope.stop();
     }
@@ -115,160 +146,63 @@ export class RpcServer implements Startable {
         this.idle = resolve;
       });
     }
+    const servers = [this.members, this.strangers];
+    await Promise.all(servers.map((server) => new Promise((resolve) => server.tryShutdown(resolve))));
   }
 
-  private connect({ socket, key, isStranger, workerId, isBare }: AcceptedConnection): void {
-    const { clock, listener, patienceMs } = this.dependencies;
-    if (this.isStopping) {
-      socket.destroy();
-      return;
-    }
-    if (isBare === true) {
-      const call = new BareCall({ clock }, socket);
-      this.takeBare(key, call).catch((error: unknown) => call.end(toStatus(asRefusal(error))));
-      return;
-    }
-    const hooks: ConnectionHooks = {
-      onCall: (stream, headers) => this.take(connection, key, stream, headers),
-      onClosed: () => this.connections.delete(connection),
-    };
-    const connection: ServedConnection = listener.isLocal
-      ? new LocalConnection(socket, hooks)
-      : new ServerConnection(
-          { clock, patienceMs, connectionCount: () => this.connections.size },
-          { socket, maxCalls: isStranger ? MAX_CALLS_PER_STRANGER : MAX_STREAMS_PER_CONNECTION },
-          { onHeard: workerId === undefined ? undefined : this.workerReads.add(socket, workerId), ...hooks },
-        );
-    this.connections.add(connection);
+  private newServer(options: ServerOptions): Server {
+    return new Server({
+      ...options,
+      'grpc.enable_channelz': 0,
+      interceptors: [({ path }, call) => this.guard(path, call)],
+    });
   }
 
-  /** Accepts or refuses a call. Only its headers are read before. */
-  private take(
-    connection: ServedConnection,
-    key: string,
-    stream: CallStream,
-    headers: IncomingHttpHeaders,
-  ): void {
-    if (!isGrpc(stream, headers['content-type'])) {
-      return;
-    }
-    const served = this.served.get(headers[':path'] ?? '');
-    if (served === undefined) {
-      turnAway(stream, METHOD_NOT_SERVED);
-      return;
-    }
-    let caller: AdmittedCaller;
-    try {
-      caller = this.gate.admit(key, headers, served.method);
-    } catch (error) {
-      turnAway(stream, toStatus(asRefusal(error)));
-      return;
-    }
-    const isBulk = served.method.kind === 'bidi' && served.method.isBulk === true;
-    if (isBulk) {
-      connection.widen?.();
-    }
-    const firstBytes = Math.max(caller.admission.firstBytes, isBulk ? BULK_FIRST_BYTES : 0);
-    served.run(new IncomingCall(stream, { ...caller.admission, firstBytes }), caller);
+  private guard(path: string, call: ServerInterceptingCallInterface): GuardedCall {
+    const method = this.methods.get(path);
+    assert(method !== undefined, 'grpc-js refuses unknown paths itself');
+    return new GuardedCall(
+      { call, gate: this.gate, onAllowed: (metadata, allowed) => this.allowed.set(metadata, allowed) },
+      { method },
+    );
   }
 
-  /** Rejects when the call is refused. */
-  private async takeBare(key: string, call: BareCall): Promise<void> {
-    const { path, bytes } = await call.request();
-    const served = this.served.get(path);
-    const run = served && bareRunner(served, call, bytes);
-    if (served === undefined || run === undefined) {
-      throw new SkeinError('not-implemented', 'download-refused', 'this server has no such download');
-    }
-    const caller = this.gate.admit(key, {}, served.method);
-    const scope = this.open(served.method, call);
-    try {
-      await run(scope, caller);
-      call.end();
-    } catch (error) {
-      call.end(scope.statusOf(error));
-    } finally {
-      caller.admission.leave();
-      this.close(scope);
-    }
-  }
-
-  private runner(method: AnyMethod, invoke: Invoke): Served['run'] {
-    switch (method.kind) {
-      case 'unary':
-        return (call, caller) =>
-          call.receiveOne(
-            (bytes) =>
-              void this.answerOnce(method, call, (scope) =>
-                invoke(scope.decodeRequest(bytes), scope.contextFor(caller)),
-              ),
-            (error) => call.refuse(toStatus(asRefusal(error))),
-          );
-      case 'client-stream':
-        return (call, caller) =>
-          void this.answerOnce(method, call, (scope) =>
-            invoke(messagesOf(scope, call), scope.contextFor(caller)),
-          );
-      case 'server-stream':
-        return (call, caller) =>
-          call.receiveOne(
-            (bytes) =>
-              void this.answerMany(method, call, (scope) =>
-                invoke(scope.decodeRequest(bytes), scope.contextFor(caller)),
-              ),
-            (error) => call.refuse(toStatus(asRefusal(error))),
-          );
-      case 'bidi':
-        return (call, caller) =>
-          void this.answerMany(method, call, (scope) =>
-            invoke(messagesOf(scope, call), scope.contextFor(caller)),
-          );
-    }
-  }
-
-  /** Never rejects. */
-  private async answerOnce(
+  /** Never rejects. @param answer absent if the answers are a stream */
+  private async run(
     method: AnyMethod,
-    call: IncomingCall,
-    run: (scope: CallScope) => unknown,
+    invoke: Invoke,
+    call: Call,
+    answer?: sendUnaryData<Buffer>,
   ): Promise<void> {
     const scope = this.open(method, call);
     try {
-      call.answer(method.encodeResponse(await run(scope)));
+      const allowed = this.allowed.get(call.metadata);
+      assert(allowed !== undefined, 'the gate has seen every call');
+      this.allowed.delete(call.metadata);
+      const request =
+        call.request === undefined
+          ? readAll(call, allowed.readNext, (bytes) => scope.decodeRequest(bytes), scope.signal)
+          : scope.decodeRequest(call.request);
+      const result = invoke(request, scope.contextFor(allowed.caller));
+      if (answer === undefined) {
+        await writeAll(asIterable(result), call, (one) => scope.encodeResponse(one), scope.signal);
+      } else {
+        answer(null, scope.encodeResponse(await result));
+      }
     } catch (error) {
-      call.refuse(scope.statusOf(error));
-    } finally {
-      this.close(scope);
-    }
-  }
-
-  /** Never rejects. */
-  private async answerMany(
-    method: AnyMethod,
-    call: IncomingCall,
-    run: (scope: CallScope) => unknown,
-  ): Promise<void> {
-    const scope = this.open(method, call);
-    try {
-      const responses = asIterable(run(scope));
-      const partsOf = method.kind === 'bidi' ? method.responseParts : undefined;
-      const encode = (one: unknown) => framedParts(partsOf?.(one) ?? [method.encodeResponse(one)]);
-      const pieceBytes = () =>
-        partsOf !== undefined && this.connections.size > FEW_CONNECTIONS ? PIECE_BYTES : undefined;
-      const burstBytes = method.kind === 'server-stream' && method.isList === true ? LIST_BURST_BYTES : 0;
-      await writeAll(responses, call.open(), encode, scope.signal, { pieceBytes, burstBytes });
-      call.finish();
-    } catch (error) {
-      if (!call.cancelled) {
-        call.refuse(scope.statusOf(error));
+      if (answer !== undefined) {
+        answer(scope.statusOf(error));
+      } else if (!call.cancelled) {
+        call.emit('error', scope.statusOf(error));
       }
     } finally {
       this.close(scope);
     }
   }
 
-  private open(method: AnyMethod, call: Cancellable): CallScope {
-    const scope = new CallScope({ log: this.dependencies.log }, { method, call });
+  private open(method: AnyMethod, call: Call): CallScope {
+    const scope = new CallScope({ log: this.dependencies.log }, { method });
+    call.once('cancelled', () => scope.cancel());
     this.scopes.add(scope);
     if (this.isStopping) {
       scope.stop();
@@ -283,46 +217,6 @@ export class RpcServer implements Startable {
       this.idle?.();
     }
   }
-}
-
-/** Runs a download or an upload. Undefined for a method that allows neither. */
-function bareRunner(
-  { method, invoke }: Served,
-  call: BareCall,
-  request: Buffer,
-): ((scope: CallScope, caller: AdmittedCaller) => Promise<unknown>) | undefined {
-  if (method.kind === 'client-stream' && method.takesUpload === true) {
-    return async (scope, caller) =>
-      invoke(
-        messagesOf(scope, { messages: () => call.messages(caller.admission) }),
-        scope.contextFor(caller),
-      );
-  }
-  const bytesOf = method.kind === 'server-stream' ? method.bytesOf : undefined;
-  if (bytesOf === undefined) {
-    return undefined;
-  }
-  return async (scope, caller) => {
-    for await (const response of asIterable(invoke(scope.decodeRequest(request), scope.contextFor(caller)))) {
-      await unlessAborted(scope.signal, () => call.send(bytesOf(response)));
-    }
-  };
-}
-
-function messagesOf(scope: CallScope, call: Pick<IncomingCall, 'messages'>): AsyncIterable<unknown> {
-  let iterator: AsyncIterator<unknown> | undefined;
-  return {
-    [Symbol.asyncIterator]: () => {
-      iterator ??= readAll(call.messages(), (bytes) => scope.decodeRequest(bytes), scope.signal);
-      return iterator;
-    },
-  };
-}
-
-function asRefusal(error: unknown): SkeinError {
-  return error instanceof SkeinError
-    ? error
-    : new SkeinError('internal', 'internal', 'the caller could not be checked', { cause: error });
 }
 
 function invoker<Service extends object>(implementation: Service, entry: MethodEntry): Invoke {

@@ -81,7 +81,7 @@ describe.each([
     await answers.return?.(undefined);
   });
 
-  it('the server never takes an aborted stream for a complete one', async () => {
+  it('reading an aborted stream fails on the server', async () => {
     let outcome = '';
     const service = echoService({
       async *chat(messages) {

@@ -1,7 +1,6 @@
 import type { FuzzTarget } from './target.ts';
 import { diskTargets } from './targets/disk.ts';
 import { identityTargets } from './targets/identity.ts';
-import { localSocketTarget } from './targets/local_socket.ts';
 import { registryTarget, uploadTarget } from './targets/registry.ts';
 import { restTarget } from './targets/rest.ts';
 import { wireTargets } from './targets/wire.ts';
@@ -11,7 +10,6 @@ export async function allTargets(): Promise<readonly FuzzTarget[]> {
   return [
     ...diskTargets(),
     ...identityTargets(),
-    localSocketTarget(),
     restTarget(),
     registryTarget(),
     uploadTarget(),

@@ -11,7 +11,7 @@ import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { MAX_STRANGER_CONNECTIONS } from '../../shared/rpc/limits.ts';
 import { managerMethods } from '../../shared/wire/methods/manager.ts';
-import { CALL_ATTACKS, CONNECTION_ATTACKS, MALFORMED_REQUESTS, trickle } from './support/attacks.ts';
+import { CALL_ATTACKS, CONNECTION_ATTACKS, flood, MALFORMED_REQUESTS, trickle } from './support/attacks.ts';
 import { answerOf, framed, GRPC_OK, RawClient } from './support/raw_client.ts';
 import { FrameConnection } from './support/raw_frames.ts';
 import {
@@ -83,6 +83,10 @@ describe.each(['stranger', 'worker'])('sent by a %s', (who) => {
     expect(outcomes).toEqual(attacks.map(([name]) => [name, 'cut']));
   });
 
+  it('floods of frames disturb no other caller and take little memory', async () => {
+    await undisturbed(() => flood(attacker()));
+  });
+
   it('a call that is not gRPC gets a status, and the other calls of its connection continue', async () => {
     const attacks = Object.entries(CALL_ATTACKS);
     const { statuses, held } = await undisturbed(async () => {
@@ -128,7 +132,7 @@ describe.each(['stranger', 'worker'])('sent by a %s', (who) => {
   });
 });
 
-it('a message in one-byte pieces needs little more memory than its bytes', async () => {
+it('messages in one-byte pieces stay within the quota of memory', async () => {
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');
   const heap = () => {

@@ -8,7 +8,6 @@ import type { LogMessage, LogPublish } from '../../shared/protocol/logs.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
-import { upload } from '../../shared/rpc/upload.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
@@ -162,14 +161,4 @@ it("a manager's certificate cannot remove another manager from raft, or speak fo
   const speak = client(raftTransportMethods, connection).messages(batches(), localCall());
   await expect(speak).rejects.toMatchObject({ kind: 'denied' });
   connection.close();
-});
-
-it("a worker cannot upload raft's messages", async () => {
-  async function* batches() {
-    yield { from: 1, address: '', messages: [] };
-  }
-  const trust = { kind: 'member', identity: new CurrentIdentity(mallory.identity) } as const;
-  const options = { address: target.address, trust, signal: localCall().signal };
-  const sent = upload({ clock: systemClock }, raftTransportMethods.messages, batches(), options);
-  await expect(sent).rejects.toMatchObject({ code: 'caller-not-allowed' });
 });

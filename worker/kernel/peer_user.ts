@@ -1,8 +1,8 @@
 // Asks the kernel who is at the other end of a unix socket.
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { descriptorOf } from '../../shared/rpc/socket_handle.ts';
 import { raw } from './libc.ts';
+import { descriptorOf } from './socket_descriptor.ts';
 
 const SOL_SOCKET = 1;
 const SO_PEERCRED = 17;

@@ -1,9 +1,9 @@
 // Lets the kernel find out that the host at the other end of a TCP connection is gone. That host's kernel answers, so it
 // costs the process there nothing, and a process that stands still keeps its connections.
 import type { Socket } from 'node:net';
-import { descriptorOf } from '../../shared/rpc/socket_handle.ts';
 import { IP_PROTOCOL } from './ip_protocol.ts';
 import { check, raw } from './libc.ts';
+import { descriptorOf } from './socket_descriptor.ts';
 
 const TCP_KEEPINTVL = 5;
 const TCP_USER_TIMEOUT = 18;

@@ -15,9 +15,6 @@ export interface Echo {
 
 export const EVERYBODY: readonly Caller[] = ['stranger', 'worker', 'manager', 'local'];
 
-/** As a download, `count` sends a page for each number. */
-export const PAGE_BYTES = 50_000;
-
 const json = {
   encodeRequest: (request: unknown) => Buffer.from(JSON.stringify(request)),
   decodeRequest: (bytes: Buffer) => JSON.parse(bytes.toString()),
@@ -39,9 +36,8 @@ export const echoMethods: MethodTable<Echo> = {
     path: '/test.Echo/Count',
     allow: EVERYBODY,
     ...json,
-    bytesOf: (number) => Buffer.alloc(PAGE_BYTES, number),
   },
-  sum: { kind: 'client-stream', path: '/test.Echo/Sum', allow: EVERYBODY, ...json, takesUpload: true },
+  sum: { kind: 'client-stream', path: '/test.Echo/Sum', allow: EVERYBODY, ...json },
   chat: { kind: 'bidi', path: '/test.Echo/Chat', allow: EVERYBODY, ...json },
 };
 

@@ -9,14 +9,8 @@ import { streamMethods, unaryMethods } from './build.ts';
 const ANNOUNCE_TIMEOUT_MS = 5_000;
 
 export const channelMethods: MethodTable<ChannelService> = {
-  open: {
-    ...streamMethods('Channels', ['manager', 'local']).bidi('Open', channelMessage, channelMessage),
-    isBulk: true,
-  },
-  join: {
-    ...streamMethods('Channels', ['worker', 'manager']).bidi('Join', channelMessage, channelMessage),
-    isBulk: true,
-  },
+  open: streamMethods('Channels', ['manager', 'local']).bidi('Open', channelMessage, channelMessage),
+  join: streamMethods('Channels', ['worker', 'manager']).bidi('Join', channelMessage, channelMessage),
 };
 
 export const channelAnnouncerMethods: MethodTable<ChannelAnnouncer> = {

@@ -79,7 +79,7 @@ export const controlMethods: MethodTable<ControlService> = {
   tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),
 
   listTasks: control.read('ListTasks', listTasksRequest, taskList),
-  streamTasks: { ...streams.serverStream('StreamTasks', streamTasksRequest, taskSlice), isList: true },
+  streamTasks: streams.serverStream('StreamTasks', streamTasksRequest, taskSlice),
   getTask: control.read('GetTask', reference, task),
   explainTask: control.read('ExplainTask', reference, taskExplanation),
 

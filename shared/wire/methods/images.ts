@@ -31,12 +31,9 @@ export const imageCatalogMethods: MethodTable<ImageCatalogService> = {
 };
 
 export const imageRelayMethods: MethodTable<ImageRelayService> = {
-  fetch: {
-    ...streamMethods('ImageRelay', ['worker', 'manager']).serverStream(
-      'Fetch',
-      fetchImageRequest,
-      channelMessage,
-    ),
-    bytesOf: (message) => (message.kind === 'data' ? message.data : new Uint8Array()),
-  },
+  fetch: streamMethods('ImageRelay', ['worker', 'manager']).serverStream(
+    'Fetch',
+    fetchImageRequest,
+    channelMessage,
+  ),
 };

@@ -8,6 +8,6 @@ import { streamMethods } from './build.ts';
 const transport = streamMethods('RaftTransport', ['manager']);
 
 export const raftTransportMethods: MethodTable<RaftTransportService> = {
-  messages: { ...transport.clientStream('Messages', raftBatch, emptyResponse), takesUpload: true },
+  messages: transport.clientStream('Messages', raftBatch, emptyResponse),
   snapshot: transport.clientStream('Snapshot', raftSnapshotPart, emptyResponse),
 };

@@ -1,10 +1,10 @@
 // Every request and response of every method, and the objects and batches that raft replicates. The inputs are made
 // from the .proto descriptions.
+import { Metadata } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/proto-loader';
 import { type ModelObjects, TABLE_NAMES } from '../../../shared/model/objects.ts';
 import type { Random } from '../../../shared/random.ts';
 import { forwardedPeer } from '../../../shared/rpc/forwarded_peer.ts';
-import { MessageReader } from '../../../shared/rpc/message_reader.ts';
 import { decodeObject, encodeObject } from '../../../shared/wire/objects.ts';
 import { storeCodec } from '../../../shared/wire/store.ts';
 import { methodsOfAllTables } from '../../support/method_tables.ts';
@@ -85,19 +85,10 @@ function otherTargets(protos: Protos): readonly FuzzTarget[] {
       form: 'json',
       seeds: () => [Buffer.from(`\n${JSON.stringify(manager)}`), Buffer.from('\n{"kind":"local"}')],
       run: (input) => {
-        forwardedPeer({ 'skein-forwarded-peer-bin': input.toString('base64') }, manager);
-      },
-    },
-    {
-      name: 'gRPC frames',
-      form: 'bytes',
-      seeds: () => [Buffer.from([0, 0, 0, 0, 3, 1, 2, 3, 0, 0, 0, 0, 0]), Buffer.alloc(600)],
-      run: (input) => {
-        const budget = { take: () => true, give: () => undefined };
-        const reader = new MessageReader({ budget }, { maxMessageBytes: 4096, firstBytes: 64 });
-        for (let at = 0; at < input.length; at += 7) {
-          reader.write(input.subarray(at, at + 7));
-        }
+        forwardedPeer(
+          Metadata.fromHttp2Headers({ 'skein-forwarded-peer-bin': input.toString('base64') }),
+          manager,
+        );
       },
     },
   ];

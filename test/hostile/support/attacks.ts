@@ -1,7 +1,8 @@
 // For tests: malformed HTTP/2 and gRPC, sent to a server that the test started. Each function resolves when the server has
 // answered, closed the connection, or let the time pass. The caller checks the result.
+import type { Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { type Answer, answerOf, framed, RawClient } from './raw_client.ts';
+import { type Answer, answerOf, framed, RawClient, written } from './raw_client.ts';
 import {
   type Attacker,
   AUTHORITY,
@@ -21,11 +22,30 @@ import {
 /** What came of a connection: `open` where the server still listens. */
 export type Outcome = 'cut' | 'open';
 
+const FRAME_HEAD_BYTES = 9;
+const GOAWAY = 7;
+
+/** After some errors, Node.js sends GOAWAY and reads no more, but leaves the socket to the server's pings. */
+function endOf(socket: Socket): Promise<Outcome> {
+  return new Promise((resolve) => {
+    let rest = Buffer.alloc(0);
+    socket.once('close', () => resolve('cut'));
+    socket.on('data', (bytes: Buffer) => {
+      rest = Buffer.concat([rest, bytes]);
+      while (rest.length >= FRAME_HEAD_BYTES && rest.length >= FRAME_HEAD_BYTES + rest.readUIntBE(0, 3)) {
+        if (rest[3] === GOAWAY) {
+          resolve('cut');
+        }
+        rest = rest.subarray(FRAME_HEAD_BYTES + rest.readUIntBE(0, 3));
+      }
+    });
+  });
+}
+
 /** Writes the bytes and waits for the cut; `open` when the server bears them. */
 async function sendBytes(attacker: Attacker, bytes: Iterable<Buffer>, patienceMs: number): Promise<Outcome> {
   const socket = await rawSocket(attacker);
-  const cut = new Promise<Outcome>((resolve) => socket.once('close', () => resolve('cut')));
-  socket.resume();
+  const cut = endOf(socket);
   const patience = new AbortController();
   try {
     for (const chunk of bytes) {
@@ -33,7 +53,10 @@ async function sendBytes(attacker: Attacker, bytes: Iterable<Buffer>, patienceMs
         break;
       }
       if (!socket.write(chunk)) {
-        await Promise.race([new Promise((resolve) => socket.once('drain', resolve)), cut]);
+        const drained = new Promise((resolve) => socket.once('drain', resolve));
+        if ((await Promise.race([drained, cut])) === 'cut') {
+          break;
+        }
       }
     }
     return await Promise.race([cut, timeout(patienceMs, patience.signal)]);
@@ -50,8 +73,10 @@ function timeout(ms: number, signal: AbortSignal): Promise<Outcome> {
   });
 }
 
-/** The server's keepalive, unanswered, cuts after 4 s what nothing else has cut. */
+/** The cut comes at once. */
 const CUT_MS = 10_000;
+/** A flood's connection stays open this long after its last frame. */
+const FLOOD_MS = 1_000;
 /** A refusal comes at once. */
 const ANSWER_MS = 5_000;
 
@@ -130,14 +155,18 @@ export const CONNECTION_ATTACKS: Readonly<Record<string, (attacker: Attacker) =>
     ),
   'headers of a megabyte': (attacker) =>
     sendBytes(attacker, started(headers(1, Buffer.concat([HEADER_BLOCK, ...fields(250, 4_000)]))), CUT_MS),
-  'a flood of settings': (attacker) =>
-    sendBytes(attacker, started(repeated(frame(FRAME.settings, 0, 0, Buffer.alloc(0)), 20_000)), CUT_MS),
-  'a flood of pings': (attacker) =>
-    sendBytes(attacker, started(repeated(frame(FRAME.ping, 0, 0, Buffer.alloc(8)), 50_000)), CUT_MS),
-  'five thousand streams that never end': (attacker) =>
-    sendBytes(attacker, started(openStreams(5_000)), CUT_MS),
-  'streams opened and reset at once': (attacker) => sendBytes(attacker, started(rapidResets()), CUT_MS),
 };
+
+/** Frames that HTTP/2 allows, in great numbers. The server may bear them or cut the connection. */
+export function flood(attacker: Attacker): Promise<unknown> {
+  const floods = [
+    repeated(frame(FRAME.settings, 0, 0, Buffer.alloc(0)), 20_000),
+    repeated(frame(FRAME.ping, 0, 0, Buffer.alloc(8)), 50_000),
+    openStreams(5_000),
+    rapidResets(),
+  ];
+  return Promise.all(floods.map((frames) => sendBytes(attacker, started(frames), FLOOD_MS)));
+}
 
 /**
  * A call for each stream, each a message that claims to be large and grows by frames of one byte. `onSent` looks at
@@ -155,7 +184,7 @@ export async function trickle(
     }
     for (let sent = 0; sent < options.frames; sent += streams.length) {
       await Promise.all(
-        streams.map((stream) => new Promise((resolve) => stream.write(Buffer.alloc(1), resolve))),
+        streams.filter(({ closed }) => !closed).map((stream) => written(stream, Buffer.alloc(1))),
       );
     }
     options.onSent();

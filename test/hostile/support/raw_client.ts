@@ -80,6 +80,17 @@ export class RawClient {
   }
 }
 
+/** Resolves when the bytes have left, or when the server has ended the stream. */
+export function written(stream: ClientHttp2Stream, bytes: Buffer): Promise<void> {
+  return new Promise((resolve) => {
+    const settle = () => {
+      stream.off('close', settle);
+      resolve();
+    };
+    stream.resume().on('close', settle).write(bytes, settle);
+  });
+}
+
 export function answerOf(stream: ClientHttp2Stream, patienceMs = 5_000): Promise<Answer> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];

@@ -27,8 +27,7 @@ const PARALLEL_LAYERS = 3;
 /** The list of an image with the most layers has 25 kB. */
 const CONTENTS_MAX_BYTES = 256 * 1024;
 
-/** A chunk is valid until the next one is taken. */
-export type ReadPart = (part: string, signal: AbortSignal, sizeBytes?: number) => AsyncIterable<Buffer>;
+export type ReadPart = (part: string, signal: AbortSignal) => AsyncIterable<Buffer>;
 
 export interface CopyOptions {
   readonly read: ReadPart;
@@ -118,7 +117,7 @@ export class Copier {
     if (isHere) {
       onBytes(size);
     } else {
-      await content.write(limited(read(digest, signal, size), size, onBytes), digest, `layer ${diffId}`);
+      await content.write(limited(read(digest, signal), size, onBytes), digest, `layer ${diffId}`);
     }
     if (digest === diffId) {
       await layers.ensure(diffId, content.path(digest), signal, isHere ? undefined : digest);
@@ -139,7 +138,7 @@ export class Copier {
 async function contentsOf({ read, signal }: CopyOptions): Promise<Manifest> {
   const chunks: Buffer[] = [];
   for await (const chunk of limited(read(CONTENTS, signal), CONTENTS_MAX_BYTES)) {
-    chunks.push(Buffer.from(chunk));
+    chunks.push(chunk);
   }
   return parseManifest(parseJson(Buffer.concat(chunks), 'the list of layers'), 'the list of layers');
 }

@@ -30,8 +30,6 @@ const BUSY_LIMIT_MS = 30 * 60_000;
 /** A source that sends fewer bytes in this time is given up. */
 const STALL_MS = 30_000;
 const STALL_BYTES = 256 * 1024;
-/** From this size on, a connection of its own saves more processor time than its handshake takes. */
-const LARGE_BYTES = 2 * 1024 * 1024;
 
 export interface FetchProgress {
   readonly hostname: string;
@@ -142,8 +140,7 @@ export class Fetcher {
     const address = this.failedRounds % 2 === 0 ? relay : '';
     return {
       signal: options.signal,
-      read: (part, signal, sizeBytes = 0) =>
-        this.read(leader.relay(address, sizeBytes >= LARGE_BYTES), { wanted, nodeId, part }, signal),
+      read: (part, signal) => this.read(leader.relay(address), { wanted, nodeId, part }, signal),
       onProgress: (currentBytes, totalBytes) => options.onProgress({ hostname, currentBytes, totalBytes }),
     };
   }

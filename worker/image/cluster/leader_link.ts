@@ -22,8 +22,7 @@ export interface Managers {
   readonly session: () => { readonly managerAddress: string; readonly sessionId: string } | undefined;
   readonly onSession: (listener: () => void) => () => void;
   readonly catalog: (address: string) => ImageCatalogService;
-  /** @param isLarge the part is worth a connection of its own */
-  readonly relay: (address: string, isLarge: boolean) => ImageRelayService;
+  readonly relay: (address: string) => ImageRelayService;
 }
 
 export interface LeaderLinkDependencies {
@@ -75,9 +74,9 @@ export class LeaderLink {
   }
 
   /** @param address empty for the leader. @throws SkeinError `no-session` */
-  relay(address: string, isLarge: boolean): ImageRelayService {
+  relay(address: string): ImageRelayService {
     const { managers, leader } = this.connected();
-    return managers.relay(address || leader, isLarge);
+    return managers.relay(address || leader);
   }
 
   /** By image id. Empty outside a cluster. @throws SkeinError when the leader cannot be asked */
