@@ -30,7 +30,7 @@ export interface LinkDependencies {
    * Makes a socket fail when the server's host is gone. With it, a server that stands still keeps the connection, and
    * an attempt keeps its place in the queue of a busy server (admission.ts).
    */
-  readonly watchPeerHost?: (socket: Socket) => void;
+  readonly watchPeerHost?: (socket: Socket, clock: Clock) => void;
 }
 
 export interface LinkOptions {
@@ -186,7 +186,7 @@ export class ClientLink {
 
   /** grpc-js has connected the socket, and destroys it if this rejects. */
   private async secure(plain: Socket): Promise<Socket> {
-    const { watchPeerHost } = this.dependencies;
+    const { clock, watchPeerHost } = this.dependencies;
     plain.on('error', () => undefined);
     if (this.wasReady || this.attempt.signal.aborted) {
       throw new Error('its attempt is over');
@@ -197,7 +197,7 @@ export class ClientLink {
     }
     try {
       if (watchPeerHost !== undefined) {
-        watchPeerHost(plain);
+        watchPeerHost(plain, clock);
         this.abortAfter(PATIENT_CONNECT_MS);
       }
       const secured = await this.credentials.upgrade(plain, { isTimed: false });
