@@ -176,6 +176,7 @@ export class RunningManager {
       random,
       announcer: atLeader(channelAnnouncerMethods, dispatcher),
       self: () => ({ nodeId: this.identity.get().nodeId, address: config.advertiseAddress }),
+      isDown: (nodeId) => store.view.get('node', nodeId)?.status.state === 'down',
     });
     for (const server of [this.cluster, this.local]) {
       server.serve(channelMethods, switchboard);

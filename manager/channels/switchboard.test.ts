@@ -22,10 +22,12 @@ function scene(joinsAs?: string) {
   /** Why the node's end failed. */
   const nodeFailures: unknown[] = [];
   const announced: ChannelAnnouncement[] = [];
+  const down = new Set<string>();
   const switchboard: Switchboard = new Switchboard({
     clock,
     random: systemRandom,
     self: () => MANAGER,
+    isDown: (nodeId) => down.has(nodeId),
     announcer: {
       announce: async (announcement) => {
         announced.push(announcement);
@@ -46,7 +48,7 @@ function scene(joinsAs?: string) {
     end.receive(switchboard.open(end.outgoing({ kind: 'open', nodeId }), context));
     return end;
   };
-  return { clock, open, nodeEnds, nodeFailures, announced };
+  return { clock, open, nodeEnds, nodeFailures, announced, down };
 }
 
 /** Reads to the end and leaves the stream open: the consumers of node:stream would close both directions. */
@@ -100,6 +102,21 @@ describe('a channel', () => {
     await expect.poll(() => nodeEnds.length).toBe(1);
     client.destroy();
     await expect.poll(() => nodeFailures).toMatchObject([{ code: 'channel-cut' }]);
+  });
+
+  it('outlives a short outage of its node, and is cut when the node stays down', async () => {
+    const { clock, open, nodeEnds, down } = scene('node-a');
+    const client = open('node-a').resume();
+    const failed = failure(client);
+    await expect.poll(() => nodeEnds.length).toBe(1);
+    down.add('node-a');
+    await clock.advance(2_000);
+    down.clear();
+    await clock.advance(10_000);
+    expect(client.destroyed).toBe(false);
+    down.add('node-a');
+    await clock.advance(4_000);
+    expect(await failed).toMatchObject({ code: 'channel-cut' });
   });
 
   it('is refused to any other node', async () => {

@@ -17,6 +17,8 @@ const MAX_CHANNELS = 1_024;
 const MAX_CHANNELS_PER_NODE = 128;
 /** A node answers in milliseconds; one that just lost its manager connects again within seconds. */
 const JOIN_WAIT_MS = 10_000;
+/** A channel is cut when its node is down at two checks in a row. The server's pings would need a minute. */
+const NODE_CHECK_MS = 2_000;
 
 type Messages = AsyncIterator<ChannelMessage>;
 
@@ -27,6 +29,7 @@ export interface SwitchboardDependencies {
   readonly announcer: ChannelAnnouncer;
   /** How nodes reach this manager. */
   readonly self: () => ManagerPeer;
+  readonly isDown: (nodeId: Id) => boolean;
 }
 
 /** One channel between its opener and a node. */
@@ -153,12 +156,30 @@ export class Switchboard implements ChannelService {
     }
     const fromOpener = channel.join(fromNode);
     const release = endWith(context, channel, 'node');
+    const endWatch = this.watchNode(channel);
     try {
       yield* channel.relay('client', fromOpener);
     } finally {
+      endWatch();
       release();
       channel.over.abort(channelCut('node'));
     }
+  }
+
+  /** @returns a function that ends the watch */
+  private watchNode({ nodeId, over }: Channel): () => void {
+    const { clock, isDown } = this.dependencies;
+    let wasDown = false;
+    const check = (): void => {
+      if (wasDown && isDown(nodeId)) {
+        over.abort(channelCut('node'));
+      } else {
+        wasDown = isDown(nodeId);
+        timer = clock.after(NODE_CHECK_MS, check);
+      }
+    };
+    let timer = clock.after(NODE_CHECK_MS, check);
+    return () => timer.cancel();
   }
 
   private async nodeOf(channel: Channel): Promise<Messages> {
