@@ -10,7 +10,7 @@ import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { NodeDescription } from '../shared/model/node.ts';
 import type { Random } from '../shared/random.ts';
-import { DirectChannels } from '../shared/rpc/direct_channel.ts';
+import { DirectChannels } from '../shared/rpc/channels/direct_channel.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
 import { ClaimFile } from '../worker/address_claim/claim_file.ts';
 import { NodeClaims } from '../worker/address_claim/node_claims.ts';

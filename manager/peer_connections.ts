@@ -7,7 +7,7 @@ import type { CallContext } from '../shared/protocol/peer.ts';
 import type { RaftSnapshotPart, RaftTransportService } from '../shared/protocol/raft.ts';
 import { client } from '../shared/rpc/client.ts';
 import { RpcConnection } from '../shared/rpc/connection.ts';
-import type { Trust } from '../shared/rpc/credentials.ts';
+import type { Trust } from '../shared/rpc/tls/credentials.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { marked } from './raft/transport/snapshot_marks.ts';
 

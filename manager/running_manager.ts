@@ -18,7 +18,7 @@ import type { Random } from '../shared/random.ts';
 import { client } from '../shared/rpc/client.ts';
 import { type LeaderRoute, toLeader } from '../shared/rpc/forward.ts';
 import { hostAndPort } from '../shared/rpc/host_and_port.ts';
-import { TlsListener, type TlsListenerDependencies } from '../shared/rpc/listener_tls.ts';
+import { TlsListener, type TlsListenerDependencies } from '../shared/rpc/tls/listener_tls.ts';
 import { UnixListener } from '../shared/rpc/listener_unix.ts';
 import type { MethodTable } from '../shared/rpc/method.ts';
 import { RpcServer } from '../shared/rpc/server.ts';

@@ -16,7 +16,7 @@ import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/
 import { systemRandom as random } from '../../shared/random.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
-import { contextOf } from '../../shared/rpc/credentials.ts';
+import { contextOf } from '../../shared/rpc/tls/credentials.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';

@@ -16,7 +16,7 @@ import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
 import type { Random } from '../../shared/random.ts';
-import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
+import { ChannelStream } from '../../shared/rpc/channels/channel_stream.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import type {
   InitRequest,

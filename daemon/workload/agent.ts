@@ -12,7 +12,7 @@ import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
-import { joinDirectly } from '../../shared/rpc/direct_channel.ts';
+import { joinDirectly } from '../../shared/rpc/channels/direct_channel.ts';
 import { Agent } from '../../worker/agent/agent.ts';
 import { ChannelJoiner } from '../../worker/agent/channel_joiner.ts';
 import { ElectionListener } from '../../worker/agent/election_listener.ts';

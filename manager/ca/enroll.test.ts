@@ -18,7 +18,7 @@ import { systemRandom } from '../../shared/random.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { toLeader } from '../../shared/rpc/forward.ts';
-import { TlsListener } from '../../shared/rpc/listener_tls.ts';
+import { TlsListener } from '../../shared/rpc/tls/listener_tls.ts';
 import { RpcServer } from '../../shared/rpc/server.ts';
 import { caMethods } from '../../shared/wire/methods/ca.ts';
 import type { Store } from '../store/api.ts';

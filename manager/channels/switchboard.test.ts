@@ -5,7 +5,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { ChannelAnnouncement } from '../../shared/protocol/channels.ts';
 import type { Peer } from '../../shared/protocol/peer.ts';
 import { systemRandom } from '../../shared/random.ts';
-import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
+import { ChannelStream } from '../../shared/rpc/channels/channel_stream.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { Switchboard } from './switchboard.ts';
 

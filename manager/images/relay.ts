@@ -9,7 +9,7 @@ import {
   type ImageRelayService,
 } from '../../shared/protocol/images.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
+import { ChannelStream } from '../../shared/rpc/channels/channel_stream.ts';
 import { callerOf } from './catalog.ts';
 import { sourceBusy, sourceFailed } from './errors.ts';
 import type { Spools } from './spools.ts';

@@ -5,7 +5,7 @@ import type { Logger } from '../log.ts';
 import type { CallContext, Peer } from '../protocol/peer.ts';
 import { CallEnd } from './call_end.ts';
 import { cancelled, messageTooLarge } from './errors.ts';
-import type { AllowedCaller } from './gate.ts';
+import type { AllowedCaller } from './guard/gate.ts';
 import { MAX_ANSWER_BYTES } from './limits.ts';
 import type { AnyMethod } from './method_entries.ts';
 import { toStatus } from './status.ts';

@@ -4,7 +4,7 @@ import { isIPv6, type Socket } from 'node:net';
 import { type ChannelOptions, Client, connectivityState } from '@grpc/grpc-js';
 import type { Clock, Timer } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
-import { type Trust, TrustCredentials } from './credentials.ts';
+import { type Trust, TrustCredentials } from './tls/credentials.ts';
 import { connectionLost, unreachable } from './errors.ts';
 import { unlessAborted } from './flow.ts';
 import { hostAndPort } from './host_and_port.ts';
@@ -17,7 +17,7 @@ import {
   PATIENT_CONNECT_MS,
   PATIENT_KEEPALIVE_MS,
 } from './limits.ts';
-import { SocketCredentials } from './socket_credentials.ts';
+import { SocketCredentials } from './tls/socket_credentials.ts';
 
 /** `address` is `host:port`. `path` is a unix socket, whose file mode decides who may use it. */
 export type RpcTarget =

@@ -3,7 +3,7 @@
 import type { Clock } from '../clock.ts';
 import { SkeinError } from '../errors.ts';
 import { addressOf, ClientLink, type LinkDependencies, type LinkOptions } from './client_link.ts';
-import type { TrustCredentials } from './credentials.ts';
+import type { TrustCredentials } from './tls/credentials.ts';
 import { MAX_FORMER_CLIENTS, RECONNECT_PAUSE_MS } from './limits.ts';
 
 export class RpcConnection {

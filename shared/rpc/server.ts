@@ -20,8 +20,8 @@ import type { Logger } from '../log.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import { CallScope } from './call_scope.ts';
 import { readAll, sameBytes, writeAll } from './flow.ts';
-import { Gate } from './gate.ts';
-import { type AllowedCall, GuardedCall } from './guarded_call.ts';
+import { Gate } from './guard/gate.ts';
+import { type AllowedCall, GuardedCall } from './guard/guarded_call.ts';
 import {
   MAX_CALLS_PER_STRANGER,
   MAX_MESSAGE_BYTES,

@@ -6,8 +6,8 @@ import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ChannelService } from '../../shared/protocol/channels.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
-import { ChannelStream } from '../../shared/rpc/channel_stream.ts';
-import { type joinDirectly, ticketIn } from '../../shared/rpc/direct_channel.ts';
+import { ChannelStream } from '../../shared/rpc/channels/channel_stream.ts';
+import { type joinDirectly, ticketIn } from '../../shared/rpc/channels/direct_channel.ts';
 
 /** Below MAX_CALLS_PER_WORKER, because the session and the logs need calls too. */
 const CHANNELS_MAX = 200;

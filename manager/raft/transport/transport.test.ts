@@ -7,7 +7,7 @@ import { silentLogger } from '../../../shared/log.ts';
 import { systemRandom } from '../../../shared/random.ts';
 import { client } from '../../../shared/rpc/client.ts';
 import { RpcConnection } from '../../../shared/rpc/connection.ts';
-import { TlsListener } from '../../../shared/rpc/listener_tls.ts';
+import { TlsListener } from '../../../shared/rpc/tls/listener_tls.ts';
 import { RpcServer } from '../../../shared/rpc/server.ts';
 import { raftTransportMethods } from '../../../shared/wire/methods/raft.ts';
 import type { Member, Message, MessageOf } from '../core/types.ts';

@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../test/support/virtual_clock.ts';
+import { VirtualClock } from '../../../test/support/virtual_clock.ts';
 import { Crowd } from './crowd.ts';
 
 const GRACE_MS = 1_000;

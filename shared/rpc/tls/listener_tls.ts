@@ -3,23 +3,23 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { type TLSSocket, createServer } from 'node:tls';
-import { PassLoop } from '../async/pass_loop.ts';
-import { inSlices, type Sliced } from '../async/slices.ts';
-import type { Clock, Timer } from '../clock.ts';
-import { SkeinError, assert } from '../errors.ts';
+import { PassLoop } from '../../async/pass_loop.ts';
+import { inSlices, type Sliced } from '../../async/slices.ts';
+import type { Clock, Timer } from '../../clock.ts';
+import { SkeinError, assert } from '../../errors.ts';
 import {
   type CertificateFacts,
   checkValidity,
   parseCertificates,
   verifyCertificate,
-} from '../identity/certificate.ts';
-import { certificateRefused } from '../identity/errors.ts';
-import type { CurrentIdentity, Identity } from '../identity/identity.ts';
-import type { Logger } from '../log.ts';
-import type { Id } from '../model/meta.ts';
-import type { Peer } from '../protocol/peer.ts';
-import { Admission, type AdmissionDependencies } from './admission.ts';
-import { Crowd } from './crowd.ts';
+} from '../../identity/certificate.ts';
+import { certificateRefused } from '../../identity/errors.ts';
+import type { CurrentIdentity, Identity } from '../../identity/identity.ts';
+import type { Logger } from '../../log.ts';
+import type { Id } from '../../model/meta.ts';
+import type { Peer } from '../../protocol/peer.ts';
+import { Admission, type AdmissionDependencies } from '../guard/admission.ts';
+import { Crowd } from '../guard/crowd.ts';
 import {
   HANDSHAKE_GRACE_MS,
   HANDSHAKE_TIMEOUT_MS,
@@ -32,9 +32,9 @@ import {
   RECHECK_PERIOD_MS,
   STRANGER_GRACE_MS,
   STRANGER_LIFE_MS,
-} from './limits.ts';
-import { listenError } from './listen_error.ts';
-import { type AcceptedConnection, type RpcListener, connectionKey } from './listener.ts';
+} from '../limits.ts';
+import { listenError } from '../listen_error.ts';
+import { type AcceptedConnection, type RpcListener, connectionKey } from '../listener.ts';
 import { peerChain } from './peer_chain.ts';
 import { TLS_SETTINGS } from './tls_settings.ts';
 

@@ -1,7 +1,7 @@
 // Charges a stranger or a worker for the memory that grpc-js holds for one of its calls. It changes no byte.
 import type { Duplex } from 'node:stream';
-import type { SkeinError } from '../errors.ts';
-import { readingTooMuch, tooManyMessages } from './errors.ts';
+import type { SkeinError } from '../../errors.ts';
+import { readingTooMuch, tooManyMessages } from '../errors.ts';
 import type { Allowance } from './quota.ts';
 
 /** grpc-js keeps each piece of an unfinished message as an object of at most this size. */

@@ -1,13 +1,13 @@
 // Checks every call before any of its messages is read. The listener says who calls, the method table says whether
 // the caller may, and the quota limits how much it may have open.
 import type { Metadata } from '@grpc/grpc-js';
-import type { Peer } from '../protocol/peer.ts';
-import { callerNotAllowed, messageTooLarge } from './errors.ts';
-import { forwardedPeer } from './forwarded_peer.ts';
-import { MAX_HEADER_BYTES } from './limits.ts';
-import type { RpcListener } from './listener.ts';
-import type { Caller } from './method.ts';
-import type { AnyMethod } from './method_entries.ts';
+import type { Peer } from '../../protocol/peer.ts';
+import { callerNotAllowed, messageTooLarge } from '../errors.ts';
+import { forwardedPeer } from '../forwarded_peer.ts';
+import { MAX_HEADER_BYTES } from '../limits.ts';
+import type { RpcListener } from '../listener.ts';
+import type { Caller } from '../method.ts';
+import type { AnyMethod } from '../method_entries.ts';
 import { type Allowance, CallerQuota } from './quota.ts';
 
 /** HTTP/2 counts this for each field, besides its name and value (RFC 9113, 6.5.2). */

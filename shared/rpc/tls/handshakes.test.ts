@@ -1,13 +1,13 @@
 // A client holds a place among the handshakes only until its own handshake ends.
 import { connect, type Socket } from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
-import { testCluster } from '../identity/test/test_cluster.ts';
-import { callContext } from './test/echo.ts';
-import { Harness } from './test/harness.ts';
+import { testCluster } from '../../identity/test/test_cluster.ts';
+import { callContext } from '../test/echo.ts';
+import { Harness } from '../test/harness.ts';
 
 const { PLACES } = vi.hoisted(() => ({ PLACES: 2 }));
-vi.mock('./limits.ts', async (original) => ({
-  ...(await original<typeof import('./limits.ts')>()),
+vi.mock('../limits.ts', async (original) => ({
+  ...(await original<typeof import('../limits.ts')>()),
   MAX_HANDSHAKES: PLACES,
 }));
 

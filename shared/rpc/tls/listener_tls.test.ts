@@ -1,11 +1,11 @@
 // What time does to open connections: strangers are cut, certificates run out. Driven by a virtual clock.
 import { afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { settle, VirtualClock } from '../../test/support/virtual_clock.ts';
-import { CurrentIdentity, type Identity } from '../identity/identity.ts';
-import { type TestCluster, testCluster } from '../identity/test/test_cluster.ts';
-import { MAX_CONNECTIONS_PER_WORKER, RECHECK_PERIOD_MS, STRANGER_LIFE_MS } from './limits.ts';
-import { callContext } from './test/echo.ts';
-import { Harness } from './test/harness.ts';
+import { settle, VirtualClock } from '../../../test/support/virtual_clock.ts';
+import { CurrentIdentity, type Identity } from '../../identity/identity.ts';
+import { type TestCluster, testCluster } from '../../identity/test/test_cluster.ts';
+import { MAX_CONNECTIONS_PER_WORKER, RECHECK_PERIOD_MS, STRANGER_LIFE_MS } from '../limits.ts';
+import { callContext } from '../test/echo.ts';
+import { Harness } from '../test/harness.ts';
 
 const HOUR_MS = 60 * 60_000;
 const harness = new Harness();

@@ -1,7 +1,7 @@
 // Limits the number of unknown connections. When there are too many, the address with the most connections loses
 // one, so that no address can keep the others out.
 import type { Socket } from 'node:net';
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../../clock.ts';
 
 export interface CrowdOptions {
   /** Connections at once. */

@@ -8,18 +8,18 @@ import {
   GRPC_UNIMPLEMENTED,
   RawClient,
   written,
-} from '../../test/hostile/support/raw_client.ts';
-import type { Identity } from '../identity/identity.ts';
-import { testCluster } from '../identity/test/test_cluster.ts';
+} from '../../../test/hostile/support/raw_client.ts';
+import type { Identity } from '../../identity/identity.ts';
+import { testCluster } from '../../identity/test/test_cluster.ts';
 import {
   MAX_CALLS_PER_WORKER,
   MAX_HEADER_BYTES,
   MAX_MESSAGE_BYTES,
   MAX_STRANGER_MESSAGE_BYTES,
   MAX_UNREAD_BYTES_PER_WORKER,
-} from './limits.ts';
-import { callContext, echoService } from './test/echo.ts';
-import { Harness } from './test/harness.ts';
+} from '../limits.ts';
+import { callContext, echoService } from '../test/echo.ts';
+import { Harness } from '../test/harness.ts';
 
 const SAY = '/test.Echo/Say';
 const harness = new Harness();

@@ -1,9 +1,9 @@
 // One end of a channel as a Node.js stream, so that HTTP can run over it. Both the daemon that opens a channel and the
 // node that joins it use this. Knows nothing of what the bytes mean.
 import { Duplex } from 'node:stream';
-import { systemClock, type Timer } from '../clock.ts';
-import { SkeinError } from '../errors.ts';
-import { type ChannelMessage, MAX_CHANNEL_DATA_BYTES } from '../protocol/channels.ts';
+import { systemClock, type Timer } from '../../clock.ts';
+import { SkeinError } from '../../errors.ts';
+import { type ChannelMessage, MAX_CHANNEL_DATA_BYTES } from '../../protocol/channels.ts';
 
 type Done = (error?: Error | null) => void;
 

@@ -5,9 +5,9 @@
 // queue would reach those just as they leave. So a caller that has waited too long steps aside until such callers have left.
 // If it is still there, it joins a second queue. The two queues take turns.
 import type { Socket } from 'node:net';
-import type { Clock, Timer } from '../clock.ts';
-import type { Id } from '../model/meta.ts';
-import { ticketIn } from './direct_channel.ts';
+import type { Clock, Timer } from '../../clock.ts';
+import type { Id } from '../../model/meta.ts';
+import { ticketIn } from '../channels/direct_channel.ts';
 import {
   HANDSHAKE_ASIDE_MS,
   HANDSHAKE_LONG_WAIT_MS,
@@ -16,7 +16,7 @@ import {
   HANDSHAKE_WAIT_MS,
   MAX_HELLO_BYTES,
   MAX_RUNNING_HANDSHAKES,
-} from './limits.ts';
+} from '../limits.ts';
 import { WaitingLine } from './waiting_line.ts';
 
 export interface AdmissionDependencies {

@@ -7,17 +7,17 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { withTimeLimit } from '../async/time_limit.ts';
-import type { Clock } from '../clock.ts';
-import type { CurrentIdentity } from '../identity/identity.ts';
-import { newId } from '../ids.ts';
-import type { Id } from '../model/meta.ts';
-import type { ManagerPeer } from '../protocol/dispatcher.ts';
-import type { Random } from '../random.ts';
-import { TrustCredentials } from './credentials.ts';
-import { unlessAborted } from './flow.ts';
-import { hostAndPort } from './host_and_port.ts';
-import { CONNECT_TIMEOUT_MS } from './limits.ts';
+import { withTimeLimit } from '../../async/time_limit.ts';
+import type { Clock } from '../../clock.ts';
+import type { CurrentIdentity } from '../../identity/identity.ts';
+import { newId } from '../../ids.ts';
+import type { Id } from '../../model/meta.ts';
+import type { ManagerPeer } from '../../protocol/dispatcher.ts';
+import type { Random } from '../../random.ts';
+import { TrustCredentials } from '../tls/credentials.ts';
+import { unlessAborted } from '../flow.ts';
+import { hostAndPort } from '../host_and_port.ts';
+import { CONNECT_TIMEOUT_MS } from '../limits.ts';
 
 /** Neither TLS nor HTTP begins so. A node of an earlier release refuses it at once. */
 const LINE = /^skein-direct\/1 ([0-9a-z]{25})\r\n$/;

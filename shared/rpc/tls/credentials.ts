@@ -9,14 +9,14 @@ import {
   connect,
   createSecureContext,
 } from 'node:tls';
-import type { Clock } from '../clock.ts';
-import { SkeinError, errorMessage } from '../errors.ts';
-import { parseCertificates, readFacts, verifyCertificate } from '../identity/certificate.ts';
-import { certificateRefused } from '../identity/errors.ts';
-import type { CurrentIdentity, Identity } from '../identity/identity.ts';
-import type { Id } from '../model/meta.ts';
-import type { NodeRole } from '../model/node.ts';
-import { HANDSHAKE_TIMEOUT_MS } from './limits.ts';
+import type { Clock } from '../../clock.ts';
+import { SkeinError, errorMessage } from '../../errors.ts';
+import { parseCertificates, readFacts, verifyCertificate } from '../../identity/certificate.ts';
+import { certificateRefused } from '../../identity/errors.ts';
+import type { CurrentIdentity, Identity } from '../../identity/identity.ts';
+import type { Id } from '../../model/meta.ts';
+import type { NodeRole } from '../../model/node.ts';
+import { HANDSHAKE_TIMEOUT_MS } from '../limits.ts';
 import { peerChain } from './peer_chain.ts';
 import { TLS_SETTINGS } from './tls_settings.ts';
 

@@ -3,7 +3,7 @@
 // package.json pins the version. If another one lacks a field, every call is refused.
 import { Duplex } from 'node:stream';
 import type { ServerInterceptingCallInterface } from '@grpc/grpc-js';
-import { assert } from '../errors.ts';
+import { assert } from '../../errors.ts';
 
 export interface CallInternals {
   /** The call's stream of HTTP/2. */

@@ -1,14 +1,14 @@
 // Limits the open calls and the unread messages of each caller. A worker counts by its node id over all its
 // connections. Managers are trusted. Callers without a certificate cannot be told apart, so each of their calls has a
 // small account of its own.
-import type { Id } from '../model/meta.ts';
-import type { Peer } from '../protocol/peer.ts';
-import { tooManyCalls } from './errors.ts';
+import type { Id } from '../../model/meta.ts';
+import type { Peer } from '../../protocol/peer.ts';
+import { tooManyCalls } from '../errors.ts';
 import {
   MAX_CALLS_PER_WORKER,
   MAX_UNREAD_BYTES_PER_STRANGER_CALL,
   MAX_UNREAD_BYTES_PER_WORKER,
-} from './limits.ts';
+} from '../limits.ts';
 
 /** One call's share of its caller's quota. */
 export interface Allowance {

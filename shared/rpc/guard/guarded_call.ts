@@ -1,15 +1,15 @@
 // The server's interceptor. It asks the gate before any message is read, and limits what grpc-js buffers for a call.
 import type { Duplex } from 'node:stream';
 import { type Metadata, ServerInterceptingCall, type ServerInterceptingCallInterface } from '@grpc/grpc-js';
-import { SkeinError } from '../errors.ts';
+import { SkeinError } from '../../errors.ts';
 import { internalsOf } from './call_internals.ts';
 import { CallMeter } from './call_meter.ts';
-import { compressionRefused } from './errors.ts';
+import { compressionRefused } from '../errors.ts';
 import type { AllowedCaller, Gate } from './gate.ts';
-import { MAX_UNSENT_BYTES } from './limits.ts';
-import { connectionKey } from './listener.ts';
-import { type AnyMethod, sendsMany } from './method_entries.ts';
-import { toStatus } from './status.ts';
+import { MAX_UNSENT_BYTES } from '../limits.ts';
+import { connectionKey } from '../listener.ts';
+import { type AnyMethod, sendsMany } from '../method_entries.ts';
+import { toStatus } from '../status.ts';
 
 type Listener = Parameters<ServerInterceptingCallInterface['start']>[0];
 

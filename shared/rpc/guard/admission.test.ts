@@ -2,8 +2,8 @@
 import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../test/support/virtual_clock.ts';
-import type { Clock } from '../clock.ts';
+import { VirtualClock } from '../../../test/support/virtual_clock.ts';
+import type { Clock } from '../../clock.ts';
 import { Admission } from './admission.ts';
 import {
   CONNECT_TIMEOUT_MS,
@@ -15,7 +15,7 @@ import {
   MAX_HELLO_BYTES,
   MAX_RUNNING_HANDSHAKES,
   PATIENT_CONNECT_MS,
-} from './limits.ts';
+} from '../limits.ts';
 
 const UNTIL_PATIENT_MS = HANDSHAKE_WAIT_MS + HANDSHAKE_ASIDE_MS;
 
