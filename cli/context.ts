@@ -4,10 +4,11 @@ import type { Client } from './client/client.ts';
 
 /** Where text goes; a terminal also tells its size. */
 export interface Output {
+  /** Control characters in a string are escaped. Bytes pass as they are. */
   write(chunk: string | Uint8Array): boolean;
   readonly isTTY?: boolean;
-  readonly columns?: number;
-  readonly rows?: number;
+  readonly columns?: number | undefined;
+  readonly rows?: number | undefined;
   once(event: 'drain', listener: () => void): unknown;
 }
 

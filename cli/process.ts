@@ -4,14 +4,15 @@ import type { Context } from './context.ts';
 import { Client } from './client/client.ts';
 import type { Endpoint } from './client/host.ts';
 import { EXIT_INTERRUPTED } from './errors.ts';
+import { GuardedOutput } from './format/controls.ts';
 import { run } from './run.ts';
 
 export function runProcess(words: readonly string[]): Promise<number> {
   // `skein service logs | head` closes the pipe early. That is not a failure.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1));
   return run(words, {
-    stdout: process.stdout,
-    stderr: process.stderr,
+    stdout: new GuardedOutput(process.stdout),
+    stderr: new GuardedOutput(process.stderr),
     env: process.env,
     context: (endpoint) => processContext(endpoint),
   });
@@ -23,8 +24,8 @@ function processContext(endpoint: Endpoint): Context {
     get stdin() {
       return process.stdin;
     },
-    stdout: process.stdout,
-    stderr: process.stderr,
+    stdout: new GuardedOutput(process.stdout),
+    stderr: new GuardedOutput(process.stderr),
     env: process.env,
     api: new Client(endpoint),
     now: () => Date.now(),

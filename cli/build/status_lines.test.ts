@@ -7,7 +7,7 @@ it('running steps stand below the output, fit the terminal, and are gone at the 
   const stdout = {
     columns: 26,
     once: () => undefined,
-    write: (text: string) => text !== '' && written.push(text) > 0,
+    write: (chunk: string | Uint8Array) => chunk.length > 0 && written.push(String(chunk)) > 0,
   };
   const status = new StatusLines(
     { stdout, now: () => now, sleep: () => new Promise(() => undefined) },

@@ -2,6 +2,7 @@
 // has to wait.
 import { Readable } from 'node:stream';
 import type { Context, Output } from '../context.ts';
+import { escaped } from '../format/controls.ts';
 import { humanSize } from '../format/units.ts';
 
 const REDRAW_MS = 200;
@@ -33,12 +34,13 @@ export class StatusLines implements Output {
   }
 
   /** Writes above the lines. */
-  write(text: string): boolean {
+  write(chunk: string | Uint8Array): boolean {
+    const text = typeof chunk === 'string' ? escaped(chunk) : Buffer.from(chunk).toString();
     this.isInLine = text === '' ? this.isInLine : !text.endsWith('\n');
     const erased = this.drawn === 0 ? '' : `\u001b[${this.drawn}A\r\u001b[J`;
     const lines = this.isTTY && !this.isInLine && !this.closing.signal.aborted ? this.lines() : [];
     this.drawn = lines.length;
-    return this.context.stdout.write(erased + text + lines.join(''));
+    return this.context.stdout.write(Buffer.from(erased + text + lines.join('')));
   }
 
   show(steps: readonly string[]): void {

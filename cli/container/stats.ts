@@ -62,7 +62,7 @@ export const command = defineCommand({
     const signal = interrupt.signal();
     const watched = new Watched(api, signal, first);
     while (!signal.aborted) {
-      stdout.write(CLEAR);
+      stdout.write(Buffer.from(CLEAR));
       show(watched.latest);
       await sleep(PERIOD_MS, signal);
       if (args.length > 0 && watched.failure !== undefined && !signal.aborted) {

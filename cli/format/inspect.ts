@@ -4,6 +4,7 @@ import type { Output } from '../context.ts';
 import { CliError, EXIT_FAILURE } from '../errors.ts';
 import { compile } from '../template/template.ts';
 import { withZeroValues } from '../template/zero_values.ts';
+import { writeFormatted } from './controls.ts';
 
 /**
  * @param omitted the fields that the API leaves out of such an object while they are empty: templates find them
@@ -30,7 +31,11 @@ export async function inspect(
     }
   }
   if (template !== undefined) {
-    out.write(found.map((object) => `${template.run(withZeroValues(object, omitted))}\n`).join(''));
+    writeFormatted(
+      out,
+      format ?? '',
+      found.map((object) => `${template.run(withZeroValues(object, omitted))}\n`).join(''),
+    );
   } else {
     out.write(`${format === 'json' ? JSON.stringify(found) : goJson(found)}\n`);
   }

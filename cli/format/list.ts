@@ -3,6 +3,7 @@
 import type { Output } from '../context.ts';
 import { Row } from '../../shared/template/evaluate.ts';
 import { compile } from '../template/template.ts';
+import { oneLine, writeFormatted } from './controls.ts';
 import { alignColumns } from './table.ts';
 
 export interface ListColumns {
@@ -29,13 +30,19 @@ export function printList(
 ): void {
   const { source, isTable } = chooseFormat(columns, options);
   const template = compile(source);
-  const lines = rows.map((fields) => template.run(new Row(fields)));
+  const lines = rows.map((fields) => template.run(new Row(isTable ? asCells(fields) : fields)));
   if (!isTable) {
-    out.write(lines.map((line) => `${line}\n`).join(''));
+    writeFormatted(out, source, lines.map((line) => `${line}\n`).join(''));
     return;
   }
   const header = template.header(new Row(headerFields(columns, rows)));
-  out.write(alignColumns([header, ...lines].flatMap((line) => line.split('\n'))));
+  writeFormatted(out, source, alignColumns([header, ...lines].flatMap((line) => line.split('\n'))));
+}
+
+function asCells(fields: RowFields): RowFields {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [name, typeof value === 'string' ? oneLine(value) : value]),
+  );
 }
 
 function chooseFormat(

@@ -3,6 +3,7 @@
 import type { Output } from '../context.ts';
 import { text } from '../flags/flag.ts';
 import { compile } from '../template/template.ts';
+import { writeFormatted } from './controls.ts';
 
 const MEANING = 'Format output using a custom template: json or TEMPLATE';
 
@@ -14,6 +15,6 @@ export const SHORT_OBJECT_FORMAT = text(MEANING, 'f');
 export function objectPrinter(out: Output, format: string): (value: unknown) => void {
   const template = compile(format === 'json' || format === '' ? '{{json .}}' : format);
   return (value) => {
-    out.write(`${template.run(value)}\n`);
+    writeFormatted(out, format, `${template.run(value)}\n`);
   };
 }

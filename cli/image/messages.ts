@@ -2,6 +2,7 @@
 import { jsonLines } from '../client/json_lines.ts';
 import type { Output } from '../context.ts';
 import { CliError } from '../errors.ts';
+import { oneLine, withColours } from '../format/controls.ts';
 import { humanSize } from '../format/units.ts';
 
 export interface Message {
@@ -35,7 +36,7 @@ export async function showMessages(body: AsyncIterable<unknown>, out: Output, qu
 /** @param drawn ids of the lines that can still be drawn again */
 export function showMessage(message: Message, out: Output, drawn: string[]): void {
   if (message.stream !== undefined) {
-    out.write(message.stream);
+    out.write(withColours(message.stream));
     drawn.length = 0;
     return;
   }
@@ -57,7 +58,7 @@ export function showMessage(message: Message, out: Output, drawn: string[]): voi
 }
 
 function redraw(id: string, line: string, out: Output, drawn: string[]): void {
-  const fitted = line.slice(0, Math.max(1, (out.columns ?? 80) - 1));
+  const fitted = oneLine(line).slice(0, Math.max(1, (out.columns ?? 80) - 1));
   const at = drawn.indexOf(id);
   if (at === -1) {
     drawn.push(id);
@@ -65,7 +66,7 @@ function redraw(id: string, line: string, out: Output, drawn: string[]): void {
     return;
   }
   const up = drawn.length - at;
-  out.write(`\u001b[${up}A\r\u001b[2K${fitted}\u001b[${up}B\r`);
+  out.write(Buffer.from(`\u001b[${up}A\r\u001b[2K${fitted}\u001b[${up}B\r`));
 }
 
 function bar(detail: Message['progressDetail']): string {

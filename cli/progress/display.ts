@@ -1,5 +1,6 @@
 // Prints progress: redrawn in place on a terminal, and as single lines elsewhere.
 import type { Output } from '../context.ts';
+import { oneLine } from '../format/controls.ts';
 import { overallLine, screenLines } from './lines.ts';
 import type { Picture } from './picture.ts';
 
@@ -33,9 +34,11 @@ class TerminalDisplay implements Display {
       columns: this.out.columns ?? DEFAULT_SCREEN.columns,
       rows: this.out.rows ?? DEFAULT_SCREEN.rows,
     };
-    const lines = screenLines(picture, verify, screen);
+    const lines = screenLines(picture, verify, screen).map(oneLine);
     if (lines.join('\n') !== this.drawn.join('\n')) {
-      this.out.write(`${UP(this.drawn.length)}\r${CLEAR_TO_END}${lines.map((line) => `${line}\n`).join('')}`);
+      this.out.write(
+        Buffer.from(`${UP(this.drawn.length)}\r${CLEAR_TO_END}${lines.map((line) => `${line}\n`).join('')}`),
+      );
       this.drawn = lines;
     }
   }

@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import type { Output } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
+import { oneLine } from '../format/controls.ts';
 import { parseTime } from '../opts/time.ts';
 import { writePaced } from '../paced_write.ts';
 import { demultiplex } from './frames.ts';
@@ -120,10 +121,10 @@ async function formatLine(
   data: Buffer,
   prefix: LogPrefix,
   flags: { readonly timestamps: boolean; readonly details: boolean },
-): Promise<string> {
+): Promise<Buffer> {
   const line = data.toString('utf8');
   const cut = flags.timestamps ? line.indexOf(' ') + 1 : 0;
   const { details, text: message } = splitDetails(line.slice(cut));
   const shownDetails = flags.details ? `${details.rest} ` : '';
-  return `${line.slice(0, cut)}${await prefix.of(details)}${shownDetails}${message}`;
+  return Buffer.from(oneLine(`${line.slice(0, cut)}${await prefix.of(details)}${shownDetails}`) + message);
 }

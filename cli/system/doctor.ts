@@ -37,7 +37,7 @@ export const command = defineCommand({
   args: { min: 0, max: 0 },
   async run({ api, stdout, stderr }, { flags: { format } }) {
     const print = format === undefined ? undefined : objectPrinter(stdout, format);
-    const progress = (text: string) => stderr.isTTY && stderr.write(`${text.padEnd(12)}\r`);
+    const progress = (text: string) => stderr.isTTY && stderr.write(Buffer.from(`${text.padEnd(12)}\r`));
     progress('Examining...');
     const report = await ask(api).finally(() => progress(''));
     const code = report.Findings.reduce((worst, { Severity }) => Math.max(worst, EXIT_CODES[Severity]), 0);

@@ -2,6 +2,7 @@
 import { defineCommand } from '../command.ts';
 import { CliError, EXIT_INTERRUPTED } from '../errors.ts';
 import { text } from '../flags/flag.ts';
+import { oneLine } from '../format/controls.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 import { parseTime } from '../opts/time.ts';
 import { jsonLines } from '../client/json_lines.ts';
@@ -34,7 +35,7 @@ export const command = defineCommand({
   async run({ api, stdout, now, interrupt }, { flags }) {
     const print =
       flags.format === undefined
-        ? (event: Event): boolean => stdout.write(`${eventLine(event)}\n`)
+        ? (event: Event): boolean => stdout.write(`${oneLine(eventLine(event))}\n`)
         : objectPrinter(stdout, flags.format);
     const signal = interrupt.signal();
     const time = (value: string | undefined) => (value === undefined ? undefined : parseTime(value, now()));

@@ -8,6 +8,7 @@ import { Readable } from 'node:stream';
 import { Client } from '../client/client.ts';
 import type { Endpoint } from '../client/host.ts';
 import type { Output } from '../context.ts';
+import { GuardedOutput } from '../format/controls.ts';
 import { run } from '../run.ts';
 
 export interface Asked {
@@ -140,6 +141,7 @@ export const NOW = Date.parse('2026-11-20T12:00:00Z');
 export async function skein(words: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const stdout = new Capture(options.terminal);
   const stderr = new Capture();
+  const outputs = { stdout: new GuardedOutput(stdout), stderr: new GuardedOutput(stderr) };
   const env = {
     ...(options.host !== undefined && { SKEIN_HOST: options.host }),
     HOME: '/nonexistent',
@@ -149,8 +151,7 @@ export async function skein(words: readonly string[], options: RunOptions = {}):
   const interrupt = new AbortController();
   const context = (endpoint: Endpoint) => ({
     stdin: Readable.from([Buffer.from(options.stdin ?? '')]),
-    stdout,
-    stderr,
+    ...outputs,
     env,
     api: new Client(endpoint),
     now: () => now,
@@ -164,7 +165,7 @@ export async function skein(words: readonly string[], options: RunOptions = {}):
     onSignal: () => () => undefined,
     setRawTerminal: async () => undefined,
   });
-  const code = await run(words, { stdout, stderr, env, context });
+  const code = await run(words, { ...outputs, env, context });
   return { code, stdout: stdout.text, stderr: stderr.text };
 }
 

@@ -42,7 +42,7 @@ export class Terminal {
     this.forget();
     stdin.setRawMode?.(true);
     stdin.on('data', this.onData).resume();
-    stdout.write(TAKE);
+    stdout.write(Buffer.from(TAKE));
   }
 
   release(): void {
@@ -50,7 +50,7 @@ export class Terminal {
     if (this.isTaken) {
       this.isTaken = false;
       stdin.off('data', this.onData).pause();
-      stdout.write(RELEASE);
+      stdout.write(Buffer.from(RELEASE));
       stdin.setRawMode?.(false);
     }
   }
@@ -72,7 +72,7 @@ export class Terminal {
       .map((line, at) => (line === this.drawn[at] ? '' : `${CSI}${at + 1};1H${line}`))
       .join('');
     if (this.isTaken && changes !== '') {
-      stdout.write(changes);
+      stdout.write(Buffer.from(changes));
       this.drawn = next;
     }
   }
