@@ -17,8 +17,9 @@ async function bed({ isReadOnly = false, url }: { isReadOnly?: boolean; url?: st
   const api = new Client({ kind: 'unix', path: daemon.socket, address: daemon.host });
   const sessions = new Sessions({ now: () => 0, onToken: () => undefined }, { password: undefined });
   const site = planSite({ listen: '0', url, hasTls: false, hasPassword: true });
+  const actions: string[] = [];
   const server = new PageServer(
-    { api, sessions, assets: new Map() },
+    { api, sessions, assets: new Map(), onAction: (...words) => actions.push(words.join(' ')) },
     { site, tls: undefined, isReadOnly, command: 'skein' },
   );
   const origin = `http://127.0.0.1:${await server.start()}`;
@@ -44,7 +45,7 @@ async function bed({ isReadOnly = false, url }: { isReadOnly?: boolean; url?: st
     );
     return messages;
   };
-  return { daemon, sessions, ask, read };
+  return { daemon, sessions, ask, read, actions };
 }
 
 test('nothing reaches the daemon without a session, from another page or under another name', async () => {
@@ -139,4 +140,10 @@ test.each([
 ])('skein ui %s says: %s', async (words, reason) => {
   const { daemon } = await bed();
   expect((await skein(['ui', ...words.split(' ')], { host: daemon.host })).stderr).toContain(reason);
+});
+
+test('an action is logged with the address of its browser', async () => {
+  const { ask, actions } = await bed();
+  await ask('POST /api/action', SCALE);
+  expect(actions).toEqual([`127.0.0.1 scale ${SCALE.id} ${SCALE.replicas}`]);
 });

@@ -46,6 +46,8 @@ const FEEDS: ReadonlyMap<string, Feed> = new Map([
 export interface PageServerDependencies {
   readonly api: Client;
   readonly sessions: Sessions;
+  /** Hears of each change and shell. The daemon's log knows only the user who runs this server. */
+  readonly onAction: (browser: string, action: string) => void;
   readonly assets: ReadonlyMap<string, Asset>;
 }
 
@@ -178,9 +180,12 @@ export class PageServer {
         return api.get(`/skein/tasks/${checkedId(query.get('task'))}/explain`);
       case 'GET api/history':
         return api.get('/skein/figures/history', { query: { node: checkedId(query.get('node')) } });
-      case 'POST api/action':
+      case 'POST api/action': {
         this.requireWritable();
-        return { warnings: await perform(api, readAction(await readBody(request))) };
+        const action = readAction(await readBody(request));
+        this.dependencies.onAction(request.socket.remoteAddress ?? '', Object.values(action).join(' '));
+        return { warnings: await perform(api, action) };
+      }
       default:
         throw new Refusal(404, 'page not found');
     }
@@ -206,6 +211,7 @@ export class PageServer {
       }
       if (feed === shellFeed) {
         this.requireWritable();
+        this.dependencies.onAction(request.socket.remoteAddress ?? '', `shell ${query.get('task')}`);
       }
       this.upgrader.handleUpgrade(request, connection, head, (socket) => {
         this.sockets.set(socket, key);

@@ -7,6 +7,7 @@ import { ApiError, type Client } from '../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
+import { oneLine } from '../format/controls.ts';
 import { readTextFile } from '../opts/text_file.ts';
 import { readAssets } from './assets.ts';
 import { PageServer, type PageServerOptions } from './server.ts';
@@ -31,7 +32,7 @@ export const command = defineCommand({
     url: text('Address that people open, such as https://ops.example.com/skein/'),
   },
   args: { min: 0, max: 0 },
-  async run({ api, stdout, now, interrupt }, { flags }) {
+  async run({ api, stdout, stderr, now, interrupt }, { flags }) {
     const tls = await readTls(flags.cert, flags.key);
     const password = await readPassword(flags['password-file']);
     const listen = flags.listen ?? DEFAULT_LISTEN;
@@ -47,8 +48,10 @@ export const command = defineCommand({
       stdout.write(`\nA browser signed in. For another one:\n\n  ${address}#token=${token}\n`);
     const sessions = new Sessions({ now, onToken }, { password });
     const command = api.endpoint.kind === 'unix' ? 'skein' : `skein -H ${api.endpoint.address}`;
+    const onAction = (browser: string, action: string) =>
+      stderr.write(`${new Date(now()).toISOString()} ${browser} ${oneLine(action)}\n`);
     const server = new PageServer(
-      { api, sessions, assets },
+      { api, sessions, assets, onAction },
       { site, tls, isReadOnly: flags['read-only'], command },
     );
     const port = await server.start().catch((cause: NodeJS.ErrnoException) => {

@@ -9,6 +9,7 @@ import fastify, {
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type Random, systemRandom } from '../../shared/random.ts';
+import { logChanges } from './audit.ts';
 import { httpStatus } from './errors.ts';
 import { Forwarder } from './remote/forwarder.ts';
 import { type Backend, ROUTE_GROUPS } from './routes.ts';
@@ -84,6 +85,8 @@ export async function buildApi(
   const forwarder = forwards ? new Forwarder({ backend, log }, app) : undefined;
   const forward: Forwarder['forwardUpgrade'] | undefined =
     forwarder && ((upgrade) => forwarder.forwardUpgrade(upgrade));
+  // After the forwarder, which logs the calls that it takes.
+  logChanges(app, log);
   const tools = {
     log,
     random: dependencies.random ?? systemRandom,

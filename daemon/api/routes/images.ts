@@ -169,7 +169,9 @@ function loadImages(
   return withUpload(request, (archive) =>
     answerWithProgress(reply, log, async (send) => {
       try {
-        sendLoaded(await images.load(archive, { signal }), send);
+        const loaded = await images.load(archive, { signal });
+        request.made = loaded.map(({ id, repoTags }) => repoTags.join(' ') || id).join(' ');
+        sendLoaded(loaded, send);
       } catch (error) {
         archive.destroy();
         await drain(request.raw);
