@@ -1,4 +1,5 @@
 // Builds one stage: its instructions one after the other. Each becomes an image, or is found in the cache.
+import { setImmediate } from 'node:timers/promises';
 import type { Semaphore } from '../../shared/async/semaphore.ts';
 import { withoutPasswords } from '../file_tree/git_checkout.ts';
 import type { LocalImage } from '../image/api.ts';
@@ -35,9 +36,18 @@ export interface StageOptions {
   readonly steps: number;
 }
 
+/**
+ * Each image repeats the config and history of the one before, so their cost grows with the square of their number. After this
+ * many steps, neighbours that change only the config share one image.
+ */
+const SEPARATE_STEPS = 50;
+const FILE_KEYWORDS: readonly string[] = ['RUN', 'COPY', 'ADD', 'WORKDIR'];
+
 export class StageBuilder {
   private readonly dependencies: StageDependencies;
   private readonly options: StageOptions;
+  /** The instructions that wait for the next image. */
+  private readonly folded: string[] = [];
 
   constructor(dependencies: StageDependencies, options: StageOptions) {
     this.dependencies = dependencies;
@@ -62,7 +72,15 @@ export class StageBuilder {
     }
     this.say(` ---> ${shortId(state.image.id)}\n`);
     for (const [at, instruction] of instructions.entries()) {
-      state = await this.step(state, instruction, this.announce(at + 1, instruction.original));
+      const title = this.announce(at + 1, instruction.original);
+      if (at >= SEPARATE_STEPS && changesOnlyConfig(instruction) && changesOnlyConfig(instructions[at + 1])) {
+        const { request, plan } = this.dependencies;
+        state = changeState(state, instruction, { ...request, ...plan });
+        this.folded.push(instruction.original);
+        await setImmediate();
+        continue;
+      }
+      state = await this.step(state, instruction, title);
       this.say(` ---> ${shortId(state.image.id)}\n`);
     }
     return state.image;
@@ -121,8 +139,9 @@ export class StageBuilder {
   ): Promise<LocalImage> {
     const { cache, images, workers, slots, output, signal } = this.dependencies;
     const config = configSection(state.config);
+    const folded = this.folded.splice(0);
     const once = (own: unknown, make: () => Promise<LocalImage>) =>
-      cache.once(stepKey([state.image.id, config, original, own]), make, signal);
+      cache.once(stepKey([state.image.id, config, original, own, ...folded]), make, signal);
     let isNew = false;
     const commit = (performed?: Performed): Promise<LocalImage> => {
       isNew = true;
@@ -134,6 +153,7 @@ export class StageBuilder {
         config,
         signal,
         createdBy: withoutPasswords(original),
+        earlierSteps: folded.map(withoutPasswords),
       });
     };
     const work = async (): Promise<LocalImage> => {
@@ -153,6 +173,10 @@ export class StageBuilder {
     }
     return image;
   }
+}
+
+function changesOnlyConfig(instruction: Instruction | undefined): boolean {
+  return instruction !== undefined && !FILE_KEYWORDS.includes(instruction.keyword);
 }
 
 async function stepOf(

@@ -33,6 +33,11 @@ export async function addLayer(
     ...(comment !== '' && { comment }),
     ...(isEmpty && { empty_layer: true }),
   };
+  const earlier = (options.earlierSteps ?? []).map((text) => ({
+    created,
+    created_by: text,
+    empty_layer: true,
+  }));
   const diffIds = [...base.layers.map(({ diffId }) => diffId), ...(isEmpty ? [] : [added.diffId])];
   const history = Array.isArray(document['history']) ? document['history'] : [];
   const changed = {
@@ -42,7 +47,7 @@ export async function addLayer(
     comment,
     config,
     rootfs: { type: 'layers', diff_ids: diffIds },
-    history: [...history, step],
+    history: [...history, ...earlier, step],
   };
   return await assembler.fromConfig(changed, isEmpty ? stored : [...stored, added.layer], signal);
 }

@@ -115,6 +115,8 @@ export interface CommitOptions {
   readonly comment: string;
   /** The command that made the layer, for `docker history`. */
   readonly createdBy: string;
+  /** Commands before that one which changed only the config, and got no image of their own. */
+  readonly earlierSteps?: readonly string[];
   /** The `config` section of the image's config, in its JSON names. Fields that it lacks stay as they are in the other image. */
   readonly config: Readonly<Record<string, unknown>>;
   /** Dockerfile instructions that change the config. */

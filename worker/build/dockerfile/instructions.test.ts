@@ -10,6 +10,7 @@ import { parseDockerfile } from './parse.ts';
 import { readRun } from './run.ts';
 import { changeState, firstState } from './stage_state.ts';
 import { neededStages, planStages } from './stages.ts';
+import { expandWord } from './words.ts';
 
 const BASE: LocalImage = {
   id: 'base',
@@ -140,4 +141,9 @@ it.each([
   ['u-w+s', false, 0o4400],
 ])('--chmod=%s changes 600 (directory: %s)', (text, isDirectory, mode) => {
   expect(changeMode(text, 0o600, isDirectory)).toBe(mode);
+});
+
+it('an error repeats only the beginning of a long text', () => {
+  const options = { escapeSign: '\\', variables: new Map() };
+  expect(() => expandWord(`"${'a'.repeat(60_000)}`, options)).toThrow(/^.{300,400}not closed$/);
 });

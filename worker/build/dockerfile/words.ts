@@ -6,6 +6,8 @@ export type Variables = ReadonlyMap<string, string>;
 
 /** `${a:-${b:-…}}` */
 const DEPTH_MAX = 20;
+/** An error repeats this much of a text. */
+const SHOWN_MAX_LENGTH = 300;
 /** What the variables in one text may hold together. The kernel passes no longer argument to a program. */
 const EXPANDED_MAX_LENGTH = 128 * 1024;
 /** `${a%pattern}` may compare each character of the value with each of the pattern. */
@@ -275,5 +277,13 @@ function patternText(pattern: string, isGreedy: boolean): string {
 }
 
 function badSubstitution(text: string, problem: string): SkeinError {
-  return new SkeinError('invalid', 'bad-substitution', `failed to process "${text}": ${problem}`);
+  return new SkeinError(
+    'invalid',
+    'bad-substitution',
+    `failed to process "${shortened(text)}": ${shortened(problem)}`,
+  );
+}
+
+function shortened(text: string): string {
+  return text.length > SHOWN_MAX_LENGTH ? `${text.slice(0, SHOWN_MAX_LENGTH)}…` : text;
 }
