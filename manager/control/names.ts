@@ -1,4 +1,5 @@
 // Checks the names and labels of objects, with Docker's error texts. Pure.
+import { labelsProblem } from '../../shared/container/labels.ts';
 import type { Annotations } from '../../shared/model/meta.ts';
 import { invalid } from './errors.ts';
 
@@ -10,9 +11,6 @@ const MAX_DNS_NAME_LENGTH = 63;
 const DATA_NAME = /^[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?$/;
 /** Swarm's limit for secrets and configs. */
 const MAX_DATA_NAME_LENGTH = 64;
-
-/** All labels of one object: far above real use, far below the size of a raft entry. */
-const MAX_LABELS_BYTES = 256 * 1024;
 
 /** The name of a service or network. */
 export function checkDnsName(name: string): void {
@@ -39,14 +37,10 @@ export function checkDataName(name: string): void {
 }
 
 export function checkLabels(annotations: Annotations): void {
-  let bytes = 0;
-  for (const [key, value] of Object.entries(annotations.labels)) {
-    if (key === '') {
-      throw invalid('labels: a key must not be empty');
-    }
-    bytes += Buffer.byteLength(key) + Buffer.byteLength(value);
-  }
-  if (bytes > MAX_LABELS_BYTES) {
-    throw invalid(`labels take ${bytes} bytes: at most ${MAX_LABELS_BYTES} are allowed`);
+  const problem = Object.hasOwn(annotations.labels, '')
+    ? 'labels: a key must not be empty'
+    : labelsProblem(annotations.labels);
+  if (problem !== undefined) {
+    throw invalid(problem);
   }
 }

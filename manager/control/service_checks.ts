@@ -1,6 +1,7 @@
 // Refuses values of a service that no node could use. The user then gets the error from the command, not from a rejected
 // task.
 import { endpointProblems } from '../../shared/container/endpoint_options.ts';
+import { labelSetsOf, labelsProblem } from '../../shared/container/labels.ts';
 import { subpathProblem } from '../../shared/container/mounts.ts';
 import { valueProblems } from '../../shared/container/values.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -71,6 +72,7 @@ function inContainer<Part>(
 
 const CHECKS: readonly ServiceCheck[] = [
   inContainer(({ image }) => [image], imageProblem),
+  inContainer(labelSetsOf, labelsProblem),
   checkParts(
     ({ task }) => {
       const ownNetwork = !task.networks.some(({ target }) => target === 'host');

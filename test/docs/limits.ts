@@ -1,6 +1,7 @@
 // The limits of the product that its users can reach: what is limited, the constant that holds the value, and what
 // happens beyond it. docs/reference.md is made from this table.
 import { CONFIGS, SECRETS } from '../../manager/control/data_objects.ts';
+import { MAX_DOCUMENT_BYTES } from '../../worker/image/content.ts';
 import { readSources } from '../rules/sources.ts';
 
 type Unit = 'count' | 'bytes' | 'ms';
@@ -40,12 +41,24 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'The next rebalance makes the rest.',
     ],
     ['Published ports of a service', 'manager/control', 'MAX_PORTS', 'count', REFUSED],
-    ['Name of a service or network, characters', 'manager/control', 'MAX_DNS_NAME_LENGTH', 'count', REFUSED],
+    [
+      'Name of a service or a network of the cluster, characters',
+      'manager/control',
+      'MAX_DNS_NAME_LENGTH',
+      'count',
+      REFUSED,
+    ],
     ['Name of a secret or config, characters', 'manager/control', 'MAX_DATA_NAME_LENGTH', 'count', REFUSED],
     ['Hostname, bytes', 'shared/container', 'HOSTNAME_BYTES_MAX', 'count', REFUSED],
     ['Content of a secret', 'manager/control', SECRETS.maxBytes, 'bytes', REFUSED],
     ['Content of a config', 'manager/control', CONFIGS.maxBytes, 'bytes', REFUSED],
-    ['Labels of one object together', 'manager/control', 'MAX_LABELS_BYTES', 'bytes', REFUSED],
+    [
+      'Labels of one object together, except an image',
+      'shared/container',
+      'MAX_LABELS_BYTES',
+      'bytes',
+      REFUSED,
+    ],
     [
       'Values with placeholders in a service, characters',
       'manager/control',
@@ -54,6 +67,7 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       REFUSED,
     ],
     ['One change, with the whole spec of its object', 'manager/store', 'MAX_ENTRY_BYTES', 'bytes', REFUSED],
+    ['JSON of one request', 'daemon/api', 'BODY_LIMIT_BYTES', 'bytes', REFUSED],
     ['Smallest memory limit', 'manager/control', 'MIN_MEMORY_BYTES', 'bytes', 'A smaller one is refused.'],
     [
       'Ended tasks kept for each slot, unless `--task-history-limit` says otherwise',
@@ -227,7 +241,13 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'count',
       REFUSED,
     ],
-    ['Aliases of a plain container on a network', 'shared/model', 'MAX_CLAIM_ALIASES', 'count', REFUSED],
+    [
+      'Aliases of a plain container on an overlay network',
+      'shared/model',
+      'MAX_CLAIM_ALIASES',
+      'count',
+      REFUSED,
+    ],
     [
       'Names that a container looks up at once',
       'worker/network/dns',
@@ -250,8 +270,20 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'The rest waits for two seconds, and then fails.',
     ],
   ],
+  Builds: [
+    ['Size of a Dockerfile', 'worker/build/dockerfile', 'FILE_MAX_BYTES', 'bytes', REFUSED],
+    ['Instructions of a Dockerfile', 'worker/build/dockerfile', 'INSTRUCTIONS_MAX', 'count', REFUSED],
+    ['Files in a build context', 'worker/build/context', 'FILES_MAX', 'count', REFUSED],
+  ],
   'Images and volumes': [
     ['Layers of an image', 'worker/image', 'MAX_LAYERS', 'count', 'The image is refused.'],
+    [
+      'Config of an image, with its labels',
+      'worker/image',
+      MAX_DOCUMENT_BYTES,
+      'bytes',
+      'The image is refused.',
+    ],
     ['Files in a layer', 'worker/image', 'MAX_ENTRIES', 'count', 'The image is refused.'],
     ['Attempts to fetch a layer', 'worker/image/registry', 'LAYER_ATTEMPTS', 'count', 'The pull fails.'],
     [

@@ -9,7 +9,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { ArchivedImage, ArchivedLayer } from './archive.ts';
 import { applyChanges } from './changes.ts';
 import { type Compression, decompressed, fileCompression } from './compression.ts';
-import type { ContentStore } from './content.ts';
+import { type ContentStore, MAX_DOCUMENT_BYTES } from './content.ts';
 import { MEDIA, type ParsedConfig, parseImageConfig } from './documents.ts';
 import { damaged } from './errors.ts';
 import type { ImageRecord, LayerRecord } from './index_file.ts';
@@ -159,6 +159,12 @@ export class Assembler {
     signal: AbortSignal,
   ): Promise<ArchivedParts> {
     const bytes = Buffer.from(JSON.stringify(document));
+    if (bytes.length > MAX_DOCUMENT_BYTES) {
+      throw damaged(
+        'the image config',
+        `its labels, variables and history take more than ${MAX_DOCUMENT_BYTES} bytes`,
+      );
+    }
     const config = parseImageConfig(bytes, 'the image config');
     const { digest, sizeBytes } = await this.dependencies.content.put(bytes);
     return await this.finish(digest, sizeBytes, config, stored, undefined, signal);

@@ -1,6 +1,7 @@
 // Reads the body of POST /containers/create: Docker's Config, HostConfig and NetworkingConfig. A field that skein
 // does not support is refused by name if it would change the container.
 import { healthcheckProblem } from '../../../shared/container/healthcheck.ts';
+import { labelSetsOf, limitedLabels } from '../../../shared/container/labels.ts';
 import { mountProblem, subpathProblem } from '../../../shared/container/mounts.ts';
 import { valueProblems } from '../../../shared/container/values.ts';
 import { SkeinError } from '../../../shared/errors.ts';
@@ -39,6 +40,7 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
     throw badConfig("can't create 'AutoRemove' container with restart policy");
   }
   const spec = readSpec(json, host);
+  labelSetsOf(spec).forEach(limitedLabels);
   refuseBadValues(spec, networking.kind !== 'host' && networking.kind !== 'container');
   const exposedPorts = readExposedPorts(json.section('ExposedPorts'));
   const shell = json.stringOrStrings('Shell');

@@ -1,4 +1,5 @@
 // Networks between the Engine API's JSON and the model.
+import { limitedLabels } from '../../../shared/container/labels.ts';
 import { notImplemented } from '../errors.ts';
 import type { Network, NetworkSpec } from '../../../shared/model/network.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -34,7 +35,7 @@ export function readNetworkSpec(json: Fields): NetworkSpec {
   const ipam = json.section('IPAM');
   return {
     name: json.string('Name'),
-    labels: json.stringMap('Labels'),
+    labels: limitedLabels(json.stringMap('Labels')),
     driver,
     driverOptions: json.stringMap('Options'),
     ipv6: json.boolean('EnableIPv6'),

@@ -1,4 +1,5 @@
 // Volumes between the Engine API's JSON and this node's own.
+import { limitedLabels } from '../../../shared/container/labels.ts';
 import type { CreateVolume, LocalVolume } from '../../../worker/volume/api.ts';
 import { ANONYMOUS_LABEL } from '../../../worker/volume/api.ts';
 import { notImplemented } from '../errors.ts';
@@ -12,7 +13,7 @@ export function readVolume(json: Fields, newName: () => string): CreateVolume {
     );
   }
   const name = json.string('Name');
-  const labels = json.stringMap('Labels');
+  const labels = limitedLabels(json.stringMap('Labels'));
   return {
     name: name === '' ? newName() : name,
     driver: json.string('Driver') || 'local',
