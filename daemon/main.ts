@@ -2,10 +2,8 @@
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage } from '../shared/errors.ts';
-import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger } from '../shared/log.ts';
 import { SKEIN_VERSION } from './api/version.ts';
-import { paceCompiler } from './compile_pace.ts';
 import { Daemon } from './daemon.ts';
 import { isMachineStopping, takeEndMark } from './host/machine_state.ts';
 import { type DaemonOptions, parseOptions, USAGE } from './flags/options.ts';
@@ -19,7 +17,6 @@ function fail(error: unknown): never {
 }
 
 async function run(options: DaemonOptions): Promise<void> {
-  paceCompiler();
   setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
   const log = createLogger(options.logLevel, { process: 'skeind' });
   const daemon = new Daemon({ log }, options);
@@ -60,7 +57,6 @@ async function run(options: DaemonOptions): Promise<void> {
     process.exit(1);
   });
   await daemon.start();
-  sizeHeapRoom();
 }
 
 function main(): void {

@@ -1,10 +1,14 @@
 // Gives free memory back to the kernel. The C library keeps what closed connections and old log entries have used, because
 // it shrinks its heap only from the end. A former leader of 5,000 nodes would keep hundreds of megabytes.
-import { PerformanceObserver } from 'node:perf_hooks';
+import {
+  constants,
+  type NodeGCPerformanceDetail,
+  type PerformanceEntry,
+  PerformanceObserver,
+} from 'node:perf_hooks';
 import { promisify } from 'node:util';
 import { PassLoop } from '../shared/async/pass_loop.ts';
 import type { Clock } from '../shared/clock.ts';
-import { fullCollections } from '../shared/heap_room.ts';
 import type { Logger } from '../shared/log.ts';
 
 /** A process with less outside V8's heap has little to give back, and need not load koffi. */
@@ -27,10 +31,17 @@ export function returnFreeMemory(clock: Clock, log: Logger): void {
   };
   const loop = new PassLoop({ clock, log, pass }, { gapMs: GAP_MS, retryMs: GAP_MS });
   new PerformanceObserver((list) => {
-    if (fullCollections(list.getEntries()).length > 0) {
+    if (list.getEntries().some(isFullCollection)) {
       loop.wake();
     }
   }).observe({ type: 'gc' });
+}
+
+function isFullCollection(entry: PerformanceEntry): boolean {
+  return (
+    'detail' in entry &&
+    (entry.detail as NodeGCPerformanceDetail).kind === constants.NODE_PERFORMANCE_GC_MAJOR
+  );
 }
 
 /** See malloc_trim(3). */

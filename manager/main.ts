@@ -3,22 +3,17 @@
 import type { Socket } from 'node:net';
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { createInterface } from 'node:readline';
-import { setFlagsFromString } from 'node:v8';
 import { systemClock } from '../shared/clock.ts';
 import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
-import { sizeHeapRoom } from '../shared/heap_room.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
-import { pauseLongWork } from '../shared/async/slices.ts';
 import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { Id } from '../shared/model/meta.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
-import { CompilePace, pacesOf } from './compile_pace.ts';
 import { emptyCoreDumps } from './core_dump.ts';
 import { returnFreeMemory } from './free_memory.ts';
 import { Manager } from './manager.ts';
-import { markingPauses } from './marking_pauses.ts';
 
 /** A longer stop is cut short. That is safe because the log on disk is complete at any moment. */
 const STOP_TIMEOUT_MS = 8_000;
@@ -26,26 +21,22 @@ const STOP_TIMEOUT_MS = 8_000;
 const FAILED_STOP_TIMEOUT_MS = 2_000;
 /** Connections that wait for the daemon. Strangers can make them too. A refused copy takes an ordinary channel. */
 const HANDOVERS_MAX = 64;
-/** With more room, new connections reach V8's limit of 64 MiB for buffers first. V8 then marks the heap in a few long turns. */
-const HEAP_ROOM_BYTES = 80 * 1024 * 1024;
-const HURRIED_HEAP_ROOM_BYTES = 48 * 1024 * 1024;
-
-const paces = pacesOf(process.versions.v8);
-const compilePace = paces && new CompilePace({ clock: systemClock, setFlags: setFlagsFromString }, paces);
-let handovers = 0;
 
 /** Gives the connection of a direct channel to the daemon. */
-function handOver(ticket: Id, socket: Socket): void {
-  if (process.send === undefined || handovers >= HANDOVERS_MAX) {
-    socket.destroy();
-    return;
-  }
-  handovers += 1;
-  // Without `keepOpen`, this process would read on until the daemon has confirmed.
-  process.send(ticket, socket, { keepOpen: true }, () => {
-    handovers -= 1;
-    socket.destroy();
-  });
+function handingOver(): (ticket: Id, socket: Socket) => void {
+  let handovers = 0;
+  return (ticket, socket) => {
+    if (process.send === undefined || handovers >= HANDOVERS_MAX) {
+      socket.destroy();
+      return;
+    }
+    handovers += 1;
+    // Without `keepOpen`, this process would read on until the daemon has confirmed.
+    process.send(ticket, socket, { keepOpen: true }, () => {
+      handovers -= 1;
+      socket.destroy();
+    });
+  };
 }
 
 function report(line: ManagerReport): void {
@@ -82,8 +73,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
       random: systemRandom,
       log,
       onLock: (lockKey) => report({ event: 'lock', lockKey: Buffer.from(lockKey).toString('base64') }),
-      onCommit: ({ changes }) => compilePace?.countCommit(changes.length),
-      handOver,
+      handOver: handingOver(),
       onFatal: (error) => {
         log.error(
           { error: error instanceof Error ? (error.stack ?? error.message) : String(error) },
@@ -126,11 +116,6 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
 
 emptyCoreDumps();
 setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
-// V8 would drop the compiled code that a follower does not run. It needs that code at once when it is elected.
-setFlagsFromString('--no-flush-bytecode');
-pauseLongWork(systemClock, markingPauses(systemClock));
-compilePace?.start();
-sizeHeapRoom(HEAP_ROOM_BYTES, HURRIED_HEAP_ROOM_BYTES);
 const input = createInterface({ input: process.stdin });
 input.once('line', (line) => {
   const config: ManagerConfig = JSON.parse(line);

@@ -34,6 +34,7 @@ let running: Manager[];
 let passedMs: number;
 const clock: Clock = {
   now: () => systemClock.now() + passedMs,
+  slices: systemClock.slices,
   monotonic: () => systemClock.monotonic(),
   after: (delayMs, callback) => systemClock.after(delayMs, callback),
   sleep: (delayMs, signal) => systemClock.sleep(delayMs, signal),

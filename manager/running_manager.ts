@@ -1,6 +1,5 @@
 // The composition root of a manager: builds the store, the services, the servers and raft. `manager.ts` decides
 // when each part starts.
-import { skippingFullTurn } from '../shared/async/slices.ts';
 import type { Clock } from '../shared/clock.ts';
 import { isRevoked } from '../shared/model/cluster.ts';
 import { CurrentIdentity, type Identity } from '../shared/identity/identity.ts';
@@ -65,7 +64,7 @@ import { openDataKey } from './raft/storage/key.ts';
 import { RaftStorage } from './raft/storage/storage.ts';
 import { StreamTransport } from './raft/transport/transport.ts';
 import { requireFreeDisk } from './free_disk.ts';
-import type { Commit, StoreChange } from './store/api.ts';
+import type { StoreChange } from './store/api.ts';
 import { clusterOf } from './store/the_cluster.ts';
 import type { ReplicatedStore } from './store/store.ts';
 
@@ -77,7 +76,6 @@ export interface ManagerDependencies extends Pick<TlsListenerDependencies, 'hand
   readonly onFatal: (error: unknown) => void;
   /** Called when autolock is turned on. The daemon seals the certificate's key with this lock key. */
   readonly onLock: (lockKey: Uint8Array) => void;
-  readonly onCommit?: (commit: Commit) => void;
 }
 
 export class RunningManager {
@@ -123,7 +121,7 @@ export class RunningManager {
       random,
       log,
       raft,
-      defer: skippingFullTurn(clock, setImmediate),
+      defer: setImmediate,
       identity: () => this.identity.get(),
       leaderAddress: () => this.leaderAddress(),
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
@@ -208,9 +206,6 @@ export class RunningManager {
     this.cluster.serve(figureReportMethods, figures);
     this.cluster.serve(raftTransportMethods, checkingMarks(this.lateTransport()));
     store.watch((event) => {
-      if (event.kind === 'commit') {
-        dependencies.onCommit?.(event.commit);
-      }
       if (event.kind === 'restored' || event.commit.changes.some((change) => change.table === 'cluster')) {
         this.listener.recheck();
       }
@@ -243,7 +238,7 @@ export class RunningManager {
         storage,
         transport: this.transport,
         stateMachine: this.store,
-        defer: skippingFullTurn(clock, setImmediate),
+        defer: setImmediate,
         onFatal,
       },
       {

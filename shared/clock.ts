@@ -1,4 +1,5 @@
 // Time as an argument. Only this file touches the real clock and the real timers.
+import { SliceQueue } from './async/slice_queue.ts';
 
 export interface Timer {
   cancel(): void;
@@ -12,6 +13,8 @@ export interface Clock {
   after(delayMs: number, callback: () => void): Timer;
   /** Resolves after the delay; rejects with the signal's reason when it is aborted first. */
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>;
+  /** The long work that waits for a turn of this clock's event loop. */
+  readonly slices: SliceQueue;
   /** Length of a slice of long work (`async/slices.ts`). The simulator sets 0 to interrupt such work after each step. */
   readonly sliceMs?: number | undefined;
 }
@@ -39,6 +42,8 @@ export function sleepBy(clock: Pick<Clock, 'after'>, delayMs: number, signal?: A
 }
 
 class SystemClock implements Clock {
+  readonly slices: SliceQueue = new SliceQueue(this);
+
   now(): number {
     return Date.now();
   }

@@ -1,6 +1,6 @@
 // Stores the code that V8 compiles for skein and skeind, so that their users need not wait for that. V8 compiles a function
-// when it first runs. So this runs common commands, which end because no daemon answers, and lets skeind load all its modules.
-// `compile_manager.ts` then does the manager's part.
+// when it first runs. So this runs common commands, which end because no daemon answers, and lets skeind and the manager load
+// all their modules.
 //   node warm_programs.js FOLDER     FOLDER has skein's bin and dist
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -37,10 +37,15 @@ async function warm(folder: string, runs: readonly (readonly string[])[], expect
   writeFileSync(compiledFile, script.createCachedData());
 }
 
-const socket = join(home, 'absent.sock');
-const commands = COMMANDS.map((command) => [`--host=unix://${socket}`, ...command.split(' ')]);
-await warm('cli', commands, socket);
-await warm('daemon', [['--version']], 'skeind version');
-const compileManager = join(import.meta.dirname, 'compile_manager.js');
-execFileSync(process.execPath, [...MANAGER_NODE_ARGUMENTS, compileManager, home], { stdio: 'inherit' });
+if (process.argv[3] === 'manager') {
+  // The manager ends, because its input is empty.
+  await warm('manager', [[]], '');
+} else {
+  const socket = join(home, 'absent.sock');
+  const commands = COMMANDS.map((command) => [`--host=unix://${socket}`, ...command.split(' ')]);
+  await warm('cli', commands, socket);
+  await warm('daemon', [['--version']], 'skeind version');
+  // V8 refuses code that was stored under other flags.
+  execFileSync(process.execPath, [...MANAGER_NODE_ARGUMENTS, import.meta.filename, home, 'manager']);
+}
 process.exitCode = 0;

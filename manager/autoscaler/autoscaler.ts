@@ -1,6 +1,6 @@
 // The shell of the autoscaler. Once a period it reads the figures, decides for each service that scales itself, and
 // writes the number of replicas. The orchestrator does the rest. Without such a service it does nothing at all.
-import { filtered, inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
+import { inSlices, type Sliced } from '../../shared/async/slices.ts';
 import { policySource, readPolicy } from '../../shared/autoscale/policy.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -108,27 +108,27 @@ export class Autoscaler implements Startable {
   private *judgeAll(nodes: readonly NodeFigures[]): Sliced<readonly (readonly [Service, Outcome])[]> {
     const services = this.services();
     const figures = new Map(services.map(({ id }): [Id, TaskFigures[]] => [id, []]));
-    yield* visited(nodes, ({ tasks }) => {
+    for (const { tasks } of nodes) {
       for (const task of tasks) {
         figures.get(task.serviceId)?.push(task);
       }
-    });
+    }
     const other = otherAutoscaler(this.dependencies.store.view);
     const outcomes: (readonly [Service, Outcome])[] = [];
     for (const service of services) {
       if (outcomes.length > 0) {
         yield;
       }
-      outcomes.push([service, yield* this.judge(service, figures.get(service.id) ?? [], other)]);
+      outcomes.push([service, this.judge(service, figures.get(service.id) ?? [], other)]);
     }
     return outcomes;
   }
 
-  private *judge(
+  private judge(
     { id, spec, updateStatus, autoscale }: Service,
     figures: readonly TaskFigures[],
     other: string | undefined,
-  ): Sliced<Outcome> {
+  ): Outcome {
     const { store, clock } = this.dependencies;
     const { policy, problem } = readPolicy(spec);
     if (policy === undefined || spec.mode.kind !== 'replicated') {
@@ -138,10 +138,13 @@ export class Autoscaler implements Startable {
       return { note: `left to the service ${other}, which reads the swarm.autoscaler labels` };
     }
     const before = this.watched.get(id);
-    const running = new Set<Id>();
-    yield* visited(store.view.tasksByService(id), (task) => isRunning(task) && running.add(task.id));
-    const settled = yield* filtered(
-      figures,
+    const running = new Set(
+      store.view
+        .tasksByService(id)
+        .filter(isRunning)
+        .map((task) => task.id),
+    );
+    const settled = figures.filter(
       ({ taskId }) => running.has(taskId) && before?.running.has(taskId) === true,
     );
     const from = spec.mode.replicas;

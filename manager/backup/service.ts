@@ -11,7 +11,7 @@ import { clusterOf } from '../store/the_cluster.ts';
 import { type BackupSecret, sealBackup } from './format.ts';
 
 export interface BackupMakerDependencies {
-  /** `snapshot` freezes the state, and `version` is its raft index. */
+  /** `snapshot` captures the state, and `version` is its raft index. */
   readonly store: { readonly view: ReadView; readonly version: number; snapshot(): Iterable<Uint8Array> };
   readonly raft: Pick<RaftNode, 'readBarrier' | 'status'>;
   readonly clock: Clock;

@@ -38,6 +38,7 @@ let managerTimeOffsetMs = 0;
 const dependencies = { clock: systemClock, caMethods };
 const shifted = (offsetMs: () => number): Clock => ({
   now: () => systemClock.now() + offsetMs(),
+  slices: systemClock.slices,
   monotonic: () => systemClock.monotonic(),
   after: (delayMs, callback) => systemClock.after(delayMs, callback),
   sleep: (delayMs, stop) => systemClock.sleep(delayMs, stop),

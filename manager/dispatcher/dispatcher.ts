@@ -1,7 +1,6 @@
 // The dispatcher holds the sessions of all agents at the leader. It opens and ends them, and passes each message to one of
 // its parts. `distribution` tells sessions what changed, `liveness` knows which nodes are silent, and the writers commit.
 // It decides nothing about tasks.
-import { inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
@@ -118,26 +117,22 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       }),
     };
     const nodes = [...store.view.all('node')];
-    const watched = inSlices(clock, this.watchAbsent(nodes, this.leaderState));
+    this.watchAbsent(nodes, this.leaderState);
     const ready = nodes.filter(({ status }) => status.state === 'ready').map(({ id }) => id);
     await writeUnknown(store, ready).catch((error: unknown) => {
       log.warn({ error: errorMessage(error) }, 'nodes could not be marked as unknown');
     });
-    await watched;
   }
 
-  /** Between two slices, a node may register or be removed, and the leadership may end. */
-  private watchAbsent(nodes: readonly Node[], leaderState: LeaderState): Sliced<void> {
+  private watchAbsent(nodes: readonly Node[], leaderState: LeaderState): void {
     const graceMs = (MISSED_PERIODS + unansweredBeats(nodes.length)) * this.periodMs();
-    return visited(nodes, ({ id }) => {
-      const isAbsent = this.leaderState === leaderState && !this.liveness.isExpected(id);
-      const node = isAbsent ? this.store.view.get('node', id) : undefined;
-      if (node?.status.state === 'down') {
-        leaderState.orphans.watch(id, node.meta.updatedAt);
-      } else if (node?.description !== undefined && node.status.state !== 'disconnected') {
+    for (const node of nodes) {
+      if (node.status.state === 'down') {
+        leaderState.orphans.watch(node.id, node.meta.updatedAt);
+      } else if (node.description !== undefined && node.status.state !== 'disconnected') {
         leaderState.awaited.expect(node, graceMs);
       }
-    });
+    }
   }
 
   async stop(): Promise<void> {

@@ -9,7 +9,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, TASK_STATES, type Task } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { PassLoop } from '../../shared/async/pass_loop.ts';
-import { inSlices, Slice, type Sliced, visited } from '../../shared/async/slices.ts';
+import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
 import type { Store, StoreChange, StoreEvent } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { presentTasks } from '../store/task_scans.ts';
@@ -311,7 +311,9 @@ export class Distribution {
       yield* this.views.readAhead(networkId);
       const nodeIds = this.views.rebuild(networkId, this.storeVersion);
       mostNodes = Math.max(mostNodes, nodeIds.size);
-      yield* visited(nodeIds, (nodeId) => this.mark(nodeId, (marks) => marks.views.add(networkId)));
+      for (const nodeId of nodeIds) {
+        this.mark(nodeId, (marks) => marks.views.add(networkId));
+      }
       this.drainsTouched = true;
       yield;
     }

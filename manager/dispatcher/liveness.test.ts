@@ -10,6 +10,7 @@ function setUp() {
   const liveness = new Liveness({
     clock: {
       now: () => clock.now(),
+      slices: clock.slices,
       monotonic: () => clock.monotonic() + stalledMs,
       sleep: (ms) => clock.sleep(ms),
       // Timers fire early, as those do that were set before a stall.

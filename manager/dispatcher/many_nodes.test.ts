@@ -97,8 +97,8 @@ it('a new leader marks nodes as unknown although their descriptions exceed one e
   expect(new Set(Array.from(view.all('node'), ({ status }) => status.state))).toEqual(new Set(['unknown']));
 });
 
-/** A new leader that has given deadlines only to the first nodes. */
-async function halfStarted() {
+/** A new leader that none of its nodes has reached yet. */
+async function newLeader() {
   const { dispatcher, newDispatcher, write, clock } = await setUpCluster(0);
   await dispatcher.stop();
   for (let number = 100; number < 400; number += 1) {
@@ -110,14 +110,12 @@ async function halfStarted() {
     probed.add(address);
     return false;
   });
-  clock.sliceMs = 0;
-  const started = next.start().then(() => 'started');
-  expect(await Promise.race([started, settle()])).toBeUndefined();
+  await next.start();
   return { next, clock, probed };
 }
 
-it('a new leader sets deadlines in slices, and a node that registers meanwhile keeps its own', async () => {
-  const { next, clock, probed } = await halfStarted();
+it('a new leader probes the absent nodes, but not one that has registered', async () => {
+  const { next, clock, probed } = await newLeader();
   const restarting = new TestAgent(next, 'n399');
   restarting.say({
     kind: 'register',
@@ -132,8 +130,8 @@ it('a new leader sets deadlines in slices, and a node that registers meanwhile k
   expect([...probed].sort()).toEqual(Array.from({ length: 299 }, (_, at) => `host ${100 + at}`));
 });
 
-it('a leader that stops while it sets deadlines leaves no timer', async () => {
-  const { next, clock } = await halfStarted();
+it('a leader that stops while nodes are absent leaves no timer', async () => {
+  const { next, clock } = await newLeader();
   await Promise.all([next.stop(), clock.advance(100)]);
   expect(clock.timers).toBe(0);
 });

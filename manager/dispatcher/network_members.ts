@@ -1,6 +1,6 @@
 // The tasks that are placed on one network, with their endpoints by service. It reads only the tasks that it is told of, so
 // a change costs the same among ten thousand replicas as among ten. views.ts knows which changes concern a task.
-import { atOnce, type Sliced, visited } from '../../shared/async/slices.ts';
+import type { Sliced } from '../../shared/async/slices.ts';
 import { adjust } from '../../shared/model/counts.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Network } from '../../shared/model/network.ts';
@@ -71,7 +71,7 @@ export class NetworkMembers {
 
   /** Does most of the work of the next `refresh`. Commits may come in between. */
   *readAhead(view: ReadView): Sliced<void> {
-    yield* this.findStale(view);
+    this.findStale(view);
     for (const [at, taskId] of [...this.stale].entries()) {
       this.read(view, taskId);
       if ((at + 1) % EDITS_AT_ONCE === 0) {
@@ -83,7 +83,7 @@ export class NetworkMembers {
 
   /** The getters are true only after this, until the next commit. */
   refresh(view: ReadView): this {
-    atOnce(this.findStale(view));
+    this.findStale(view);
     for (const taskId of this.stale) {
       this.read(view, taskId);
     }
@@ -91,14 +91,14 @@ export class NetworkMembers {
     return this;
   }
 
-  private *findStale(view: ReadView): Sliced<void> {
+  private findStale(view: ReadView): void {
     const mark = ({ id }: Task) => this.mark(id);
     if (this.isNew) {
-      yield* visited(view.tasksByNetwork(this.network.id), mark);
+      view.tasksByNetwork(this.network.id).forEach(mark);
       this.isNew = false;
     }
-    for (const serviceId of [...this.staleServices]) {
-      yield* visited(view.tasksByService(serviceId), mark);
+    for (const serviceId of this.staleServices) {
+      view.tasksByService(serviceId).forEach(mark);
       this.staleServices.delete(serviceId);
     }
   }

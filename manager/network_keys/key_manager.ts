@@ -1,6 +1,5 @@
 // Makes and rotates the keys of encrypted networks. Runs on the leader. The keys are in the cluster object, and
 // each node object has the newest key of that node. No log line contains a key.
-import { inSlices, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -69,7 +68,7 @@ export class KeyManager implements Startable {
     const now = store.now();
     const isDue = decide(store.view, [], now).action === 'rotate';
     // A node that gets its first task after this also gets the next key with its first view.
-    const nodeIds = isDue ? await inSlices(clock, nodesWithKeys(store)) : [];
+    const nodeIds = isDue ? nodesWithKeys(store) : [];
     const decision = decide(store.view, nodeIds, now);
     if (decision.action === 'create' || decision.action === 'rotate') {
       const epoch = await store.update((tx) => {
@@ -117,19 +116,18 @@ function encryptedNetworks(view: ReadView): readonly Network[] {
 }
 
 /** Nodes with a live task on an encrypted network, or all nodes for the ingress network. */
-function* nodesWithKeys(store: Store): Sliced<readonly Id[]> {
+function nodesWithKeys(store: Store): readonly Id[] {
   const nodeIds = new Set<Id>();
   for (const { id, spec } of encryptedNetworks(store.view)) {
     const { view } = store;
     for (const node of spec.ingress ? view.all('node') : []) {
       nodeIds.add(node.id);
     }
-    yield* visited(view.tasksByNetwork(id), ({ nodeId, status }) => {
+    for (const { nodeId, status } of view.tasksByNetwork(id)) {
       if (nodeId !== '' && !isTerminal(status.state)) {
         nodeIds.add(nodeId);
       }
-    });
-    yield;
+    }
   }
   return [...nodeIds].sort();
 }

@@ -15,7 +15,7 @@ export interface AppliedEntry {
  */
 export interface StateMachine {
   apply(entry: AppliedEntry): void;
-  /** Freezes the state now and yields it in chunks of at most 64 KiB, as the reader asks for them. */
+  /** Captures the state now and yields it in chunks of at most 64 KiB, as the reader asks for them. */
   snapshot(): Iterable<Uint8Array>;
   /** Replaces the state with a snapshot taken at `index`. */
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>;

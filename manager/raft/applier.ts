@@ -1,6 +1,5 @@
 // Applies committed entries in order, and restores received snapshots between them. It works in short slices, so
 // that heartbeats are not delayed.
-import { pauseOf } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { StateMachine } from './api.ts';
 import type { Entry, SnapshotMeta } from './core/types.ts';
@@ -87,11 +86,6 @@ export class Applier {
 
   private async applyAll(entries: readonly Entry[]): Promise<void> {
     for (let at = 0; at < entries.length && !this.stopped; ) {
-      const pause = pauseOf(this.clock);
-      if (pause !== undefined) {
-        await pause;
-        continue;
-      }
       at = this.applySlice(entries, at);
       if (at < entries.length) {
         await this.hooks.breathe();

@@ -1,9 +1,16 @@
 import { expect, it } from 'vitest';
+import { systemClock } from '../../shared/clock.ts';
 import { paced } from './pacing.ts';
 
 it('the event loop turns whenever the reader has used up a slice', async () => {
   let now = 0;
-  const clock = { now: () => now, monotonic: () => now, after: unused, sleep: unused };
+  const clock = {
+    now: () => now,
+    slices: systemClock.slices,
+    monotonic: () => now,
+    after: unused,
+    sleep: unused,
+  };
   const seen: string[] = [];
   const breathe = async (): Promise<void> => {
     seen.push(`turn at ${now}`);
@@ -31,7 +38,13 @@ it('the event loop turns whenever the reader has used up a slice', async () => {
 
 it('the event loop also turns within a chunk that takes longer than a slice', async () => {
   let now = 0;
-  const clock = { now: () => now, monotonic: () => now, after: unused, sleep: unused };
+  const clock = {
+    now: () => now,
+    slices: systemClock.slices,
+    monotonic: () => now,
+    after: unused,
+    sleep: unused,
+  };
   let turns = 0;
   const breathe = async (): Promise<void> => {
     turns += 1;

@@ -1,7 +1,6 @@
-// Takes snapshots of the state. The state is frozen at once and written in slices, so that the event loop keeps
+// Takes snapshots of the state. The state is captured at once and written in slices, so that the event loop keeps
 // turning. Then the log before the snapshot is cut.
 import { BackOff } from '../../shared/async/back_off.ts';
-import { pauseOf } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -92,7 +91,7 @@ export class Snapshotter {
   }
 
   /**
-   * Freezes the state now, at `meta.index`, and writes it. A failure is logged. After a pause, the next applied
+   * Captures the state now, at `meta.index`, and writes it. A failure is logged. After a pause, the next applied
    * entry makes a snapshot due again.
    * @param floor entries after this index are kept in any case, because a follower will need them
    */
@@ -136,7 +135,6 @@ export class Snapshotter {
         await writer.write(chunk);
         if (clock.monotonic() >= sliceEnd) {
           await breathe();
-          await pauseOf(clock);
           sliceEnd = clock.monotonic() + SLICE_MS;
         }
       }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Clock } from '../../shared/clock.ts';
+import { type Clock, systemClock } from '../../shared/clock.ts';
 import { Ticker } from './ticker.ts';
 
 it('ticks once a period and makes up for at most two after a stall', () => {
@@ -7,6 +7,7 @@ it('ticks once a period and makes up for at most two after a stall', () => {
   let pending: (() => void) | undefined;
   const clock: Clock = {
     now: () => now,
+    slices: systemClock.slices,
     monotonic: () => now,
     after: (_, callback) => {
       pending = callback;

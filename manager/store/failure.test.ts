@@ -2,6 +2,7 @@
 // successful, and the log must lead a replica to the same state.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { systemClock } from '../../shared/clock.ts';
 import { service } from '../../test/support/objects.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { storeCodec } from '../../shared/wire/store.ts';
@@ -10,6 +11,7 @@ import { ReplicatedStore } from './store.ts';
 
 const clock = {
   now: () => 1_000,
+  slices: systemClock.slices,
   monotonic: () => 0,
   after: () => ({ cancel: () => undefined }),
   sleep: () => Promise.resolve(),

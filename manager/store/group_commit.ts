@@ -1,7 +1,7 @@
 // Group commit. Waiting transactions run in order, each on top of those before it, and share one raft entry. Each
 // still succeeds or fails on its own. While one group is on its way to a majority, the next one runs on top of it
 // (`pipeline.ts`). So the log has the changes in the order in which they were computed.
-import { pauseOf, Slice } from '../../shared/async/slices.ts';
+import { Slice } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { assert, SkeinError } from '../../shared/errors.ts';
 import { MAX_ENTRY_BYTES, type WriteTransaction } from './api.ts';
@@ -129,18 +129,10 @@ export class GroupCommit {
   private ask(): void {
     if (!this.asked && this.mayRun()) {
       this.asked = true;
-      this.defer(() => this.runAfterPause());
-    }
-  }
-
-  private runAfterPause(): void {
-    // Carried transactions have run already. In a pause, another leader could change what they read.
-    const pause = this.carried.length > 0 ? undefined : pauseOf(this.clock);
-    if (pause === undefined) {
-      this.asked = false;
-      this.run();
-    } else {
-      void pause.then(() => this.defer(() => this.runAfterPause()));
+      this.defer(() => {
+        this.asked = false;
+        this.run();
+      });
     }
   }
 

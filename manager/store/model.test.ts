@@ -1,4 +1,5 @@
 // Compares the store with a simple model: plain maps and full scans.
+import { systemClock } from '../../shared/clock.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -322,6 +323,7 @@ test.each([
     codec: storeCodec,
     clock: {
       now: () => 0,
+      slices: systemClock.slices,
       monotonic: () => 0,
       after: () => ({ cancel: () => undefined }),
       sleep: async () => undefined,

@@ -1,12 +1,19 @@
 // Groups of transactions that run on top of others that are not committed yet, as transcripts.
 import { describe, expect, test } from 'vitest';
+import { systemClock } from '../../shared/clock.ts';
 import { jsonCodec } from '../../test/support/json_codec.ts';
 import { service } from '../../test/support/objects.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { WriteTransaction } from './api.ts';
 import { ReplicatedStore } from './store.ts';
 
-const clock = { now: () => 1_000, monotonic: () => 0, after: never, sleep: never };
+const clock = {
+  now: () => 1_000,
+  slices: systemClock.slices,
+  monotonic: () => 0,
+  after: never,
+  sleep: never,
+};
 
 function never(): never {
   throw new Error('the store needs no timer');

@@ -20,27 +20,27 @@ const MAX_CHUNK_BYTES = 64 * 1024;
 const MAX_RECORD_BYTES = 4 * 1024 * 1024;
 const LENGTH_BYTES = 4;
 
-/** Freezes the present tables, and encodes them as the reader asks for chunks. */
+/** Captures the present tables, and encodes them as the reader asks for chunks. */
 export function writeSnapshot(state: State, codec: StoreCodec): Iterable<Uint8Array> {
-  const frozen = TABLE_NAMES.map((table) => ({ table, objects: state.freeze(table) }));
+  const captured = TABLE_NAMES.map((table) => ({ table, objects: state.capture(table) }));
   const isCompact = hasCompactLog(state);
-  return { [Symbol.iterator]: () => chunked(pieces(frozen, codec, isCompact)) };
+  return { [Symbol.iterator]: () => chunked(pieces(captured, codec, isCompact)) };
 }
 
-interface FrozenTable {
+interface CapturedTable {
   readonly table: TableName;
   readonly objects: Iterable<Tables[TableName]>;
 }
 
 function* pieces(
-  frozen: readonly FrozenTable[],
+  captured: readonly CapturedTable[],
   codec: StoreCodec,
   isCompact: boolean,
 ): Generator<Uint8Array, void, undefined> {
   yield isCompact ? COMPACT_MAGIC : MAGIC;
   const siblings = new Siblings();
   let count = 0;
-  for (const { table, objects } of frozen) {
+  for (const { table, objects } of captured) {
     for (const object of objects) {
       // Table and object match, but the compiler cannot see that.
       const whole = { table, object } as ObjectRecord;

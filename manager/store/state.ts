@@ -56,7 +56,7 @@ export class State implements Source {
 
   *scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]> {
     const rows: Table<T> = this.tables[table];
-    yield* rows.freeze(range);
+    yield* rows.capture(range);
   }
 
   prefix<T extends TableName>(table: T, prefix: string): readonly Tables[T][] {
@@ -80,9 +80,9 @@ export class State implements Source {
   }
 
   /** The present objects of a table, for one later iteration. Later changes do not appear in it. */
-  freeze<T extends TableName>(table: T): Iterable<Tables[T]> {
+  capture<T extends TableName>(table: T): Iterable<Tables[T]> {
     const rows: Table<T> = this.tables[table];
-    return rows.freeze({});
+    return rows.capture({});
   }
 
   /** Sets an object, or removes it when `object` is undefined. Returns the former one. */

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
+import { systemClock } from '../../shared/clock.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { jsonCodec } from '../../test/support/json_codec.ts';
 import { config, secret, service, task } from '../../test/support/objects.ts';
@@ -7,7 +8,13 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { StoreEvent } from './api.ts';
 import { ReplicatedStore } from './store.ts';
 
-const clock = { now: () => 1_000, monotonic: () => 0, after: never, sleep: never };
+const clock = {
+  now: () => 1_000,
+  slices: systemClock.slices,
+  monotonic: () => 0,
+  after: never,
+  sleep: never,
+};
 
 function never(): never {
   throw new Error('the store needs no timer');

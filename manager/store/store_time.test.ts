@@ -1,6 +1,6 @@
 // The time of transactions when clocks are wrong.
 import { expect, it } from 'vitest';
-import type { Clock } from '../../shared/clock.ts';
+import { type Clock, systemClock } from '../../shared/clock.ts';
 import { StoreTime } from './store_time.ts';
 
 /** A clock whose wall time, monotonic time and newest stored time the test sets. */
@@ -11,6 +11,7 @@ function hands() {
   };
   const clock: Clock = {
     now: () => state.wall,
+    slices: systemClock.slices,
     monotonic: () => state.monotonic,
     after: unused,
     sleep: unused,

@@ -5,7 +5,6 @@ import { slotOf } from '../../shared/model/task.ts';
 import type { Range, TableName, Tables } from './api.ts';
 import { INDEX_NAMES, type IndexName } from './index_names.ts';
 import { INDEXES, keepsKeys, keysOf } from './indexes.ts';
-import { prefetched } from './prefetch.ts';
 import { RANKS, rankOfText, SortedRows } from './sorted_rows.ts';
 import { SplitMap } from './split_map.ts';
 
@@ -58,11 +57,17 @@ export class Table<T extends TableName> {
   }
 
   /** The present objects, in order. This copies only pointers, so it is fast. */
-  freeze({ after = '', within }: Range): Iterable<Tables[T]> {
+  capture({ after = '', within }: Range): Iterable<Tables[T]> {
     const held = within === undefined ? this.sorted : this.held(within.index, within.key);
     // No id lies between a text and the same text with a zero at its end.
     const chunks = held?.copy(rankOfText(after), `${after}\0`) ?? [];
-    return { [Symbol.iterator]: () => prefetched(this.name, chunks) };
+    return {
+      *[Symbol.iterator]() {
+        for (const chunk of chunks) {
+          yield* chunk;
+        }
+      },
+    };
   }
 
   /** Sets an object, or removes it when `object` is undefined. Returns the former one. */

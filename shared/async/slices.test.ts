@@ -1,18 +1,8 @@
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
-import { beginPause } from '../../test/support/pause.ts';
 import type { Clock } from '../clock.ts';
-import {
-  begunInFreeTurn,
-  filtered,
-  inFreeTurn,
-  inSlices,
-  ownTurn,
-  pauseOf,
-  Slice,
-  type Sliced,
-  skippingFullTurn,
-} from './slices.ts';
+import { SliceQueue } from './slice_queue.ts';
+import { begunInFreeTurn, filtered, inFreeTurn, inSlices, Slice, type Sliced } from './slices.ts';
 
 /** Each step of work takes 1 ms. `turns` has the steps of each turn of the event loop. */
 function setUp() {
@@ -20,6 +10,8 @@ function setUp() {
   const turns = [''];
   let workedMs = 0;
   const clock: Clock = {
+    sliceMs: 4,
+    slices: new SliceQueue({ after: (delayMs, callback) => clock.after(delayMs, callback) }),
     now: () => timers.now(),
     monotonic: () => workedMs,
     sleep: (delayMs, signal) => timers.sleep(delayMs, signal),
@@ -100,44 +92,4 @@ it('ends a slice early for work that follows later', () => {
   expect(slice.isOver).toBe(false);
   slice.charge(1);
   expect(slice.isOver).toBe(true);
-});
-
-it('begins neither slices nor passes in a pause, and keeps their order', async () => {
-  const { clock, timers, step, work, worked } = setUp();
-  const long = inSlices(clock, work('a', 6));
-  const end = beginPause(clock);
-  inFreeTurn(clock, () => step('p'));
-  await timers.advance(10);
-  expect(worked()).toEqual(['aaaa']);
-  end();
-  await timers.advance(10);
-  await long;
-  expect(worked()).toEqual(['aaaa', 'aa', 'p']);
-});
-
-it.each([
-  ['pauses shortly', 50, true],
-  ['does not pause long', 150, false],
-])('%s after the last slice', async (_what, idleMs, isPaused) => {
-  const clock = new VirtualClock();
-  void new Slice(clock).next();
-  await clock.advance(idleMs);
-  beginPause(clock);
-  expect(pauseOf(clock) !== undefined).toBe(isPaused);
-});
-
-it.each([
-  ['runs at the end of a short turn', 5, 1],
-  ['skips a full turn, but no second one', 20, 2],
-  ['skips no turn long after the last slice', 500, 1],
-])('deferred work %s', async (_title, sinceSliceMs, expectedTurn) => {
-  const clock = new VirtualClock();
-  await ownTurn(clock);
-  await clock.advance(sinceSliceMs);
-  let turn = 0;
-  const defer = skippingFullTurn(clock, (callback) => {
-    turn += 1;
-    callback();
-  });
-  expect(await new Promise((resolve) => defer(() => resolve(turn)))).toBe(expectedTurn);
 });

@@ -1,113 +1,20 @@
 // Splits long work into slices of a few milliseconds, and gives each turn of the event loop one slice at most. A slice is
 // measured in time, because the same work takes ten times as long while V8 marks the heap.
+// A turn should stay near 250 ms at 5,000 nodes and 150,000 tasks. Work that fits this budget needs no slices.
 import type { Clock } from '../clock.ts';
 
-/** The step that is under way when a slice ends comes on top. */
-const SLICE_MS = 4;
+/** Far below the budget of a turn, because a call or a commit needs several turns, and each may have a slice. */
+const SLICE_MS = 10;
 /** Cheap items between two looks at the clock. */
 const ITEMS_AT_ONCE = 256;
-/** A process counts as busy for so long after a slice. */
-const BUSY_MS = 100;
-/** A turn that has lasted so long is full. One more slice and a garbage collection must still fit into 50 ms. */
-const FULL_TURN_MS = 12;
-
-/** Returns the end of the pause that is due now, if any. The promise never rejects. */
-export type Pauses = () => Promise<void> | undefined;
-
-/** The long work of one process, which takes turns in the order of its arrival. */
-class Turns {
-  pauses: Pauses | undefined;
-  private readonly clock: Clock;
-  private readonly waiting: (() => void)[] = [];
-  private isTaken = false;
-  private releasedMs = Number.NEGATIVE_INFINITY;
-
-  constructor(clock: Clock) {
-    this.clock = clock;
-  }
-
-  /** Counts from the last release, which begins a turn. After a turn without a slice, that overstates the time. */
-  get isFull(): boolean {
-    const lastedMs = this.clock.monotonic() - this.releasedMs;
-    return lastedMs >= FULL_TURN_MS && lastedMs < BUSY_MS;
-  }
-
-  /** Begins a pause that is due, unless the process has no long work. */
-  pause(): Promise<void> | undefined {
-    const isBusy = this.isTaken || this.clock.monotonic() - this.releasedMs < BUSY_MS;
-    const end = isBusy ? this.pauses?.() : undefined;
-    if (end !== undefined) {
-      this.take();
-    }
-    return end;
-  }
-
-  run(work: () => void): void {
-    if (this.isTaken || this.pause() !== undefined) {
-      this.waiting.push(work);
-    } else {
-      work();
-    }
-  }
-
-  take(): void {
-    if (!this.isTaken) {
-      this.isTaken = true;
-      this.clock.after(0, () => this.release());
-    }
-  }
-
-  private release(): void {
-    const pause = this.pause();
-    if (pause !== undefined) {
-      void pause.then(() => this.clock.after(0, () => this.release()));
-      return;
-    }
-    this.releasedMs = this.clock.monotonic();
-    this.isTaken = false;
-    while (!this.isTaken && this.waiting.length > 0) {
-      this.waiting.shift()?.();
-    }
-  }
-}
-
-const turnsByClock = new WeakMap<Clock, Turns>();
-
-function turnsOf(clock: Clock): Turns {
-  const turns = turnsByClock.get(clock) ?? new Turns(clock);
-  turnsByClock.set(clock, turns);
-  return turns;
-}
-
-/** In these pauses, a busy process begins no slice. */
-export function pauseLongWork(clock: Clock, pauses: Pauses): void {
-  turnsOf(clock).pauses = pauses;
-}
-
-/** For work that does not take turns, but waits in a pause. Resolves at its end; undefined outside a pause. */
-export function pauseOf(clock: Clock): Promise<void> | undefined {
-  return turnsOf(clock).pause();
-}
-
-type Defer = (callback: () => void) => void;
-
-/**
- * For work that does not take turns. It skips one full turn, and never a second one, so that other work cannot starve it.
- * @param defer runs a callback at the end of this turn, or of the next one if it is called there
- */
-export function skippingFullTurn(clock: Clock, defer: Defer): Defer {
-  const turns = turnsOf(clock);
-  return (callback) => defer(() => (turns.isFull ? defer(callback) : callback()));
-}
 
 /** Runs work that may be long: at once, unless this turn has had its slice. */
 export function inFreeTurn(clock: Clock, work: () => void): void {
-  const turns = turnsOf(clock);
-  turns.run(() => {
+  clock.slices.run(() => {
     const slice = new Slice(clock);
     work();
     if (slice.isOver) {
-      turns.take();
+      clock.slices.take();
     }
   });
 }
@@ -145,7 +52,7 @@ export class Slice {
 
   /** Resolves in a later turn, with a new slice. */
   async next(): Promise<void> {
-    turnsOf(this.clock).take();
+    this.clock.slices.take();
     await ownTurn(this.clock);
     this.begin();
   }
@@ -225,10 +132,9 @@ export function* visited<T>(items: Iterable<T>, visit: (item: T) => void): Slice
 
 /** For work of which hundreds of pieces may begin together. Resolves at once, unless this turn has had its piece. */
 export function ownTurn(clock: Clock): Promise<void> {
-  const turns = turnsOf(clock);
   return new Promise((resolve) =>
-    turns.run(() => {
-      turns.take();
+    clock.slices.run(() => {
+      clock.slices.take();
       resolve();
     }),
   );

@@ -10,6 +10,8 @@ import type { LogLevel } from '../log.ts';
 const MAX_OLD_SPACE_MIB = 4096;
 /** A collection of young objects stops a busy leader for 10 to 15 ms. With 32 MiB, it takes about 20 ms. */
 const MAX_SEMI_SPACE_MIB = 16;
+/** What the heap may gain between two full collections. V8 by itself lets a large leader's heap grow fourfold. */
+const HEAP_GROWTH_PERCENT = 100;
 
 /** For Node.js 20. Node.js does not start with a flag that its V8 lacks. */
 const V8_11_ARGUMENTS = [
@@ -24,6 +26,7 @@ const V8_13_ARGUMENTS = ['--external-memory-accounted-in-global-limit'];
 export const MANAGER_NODE_ARGUMENTS: readonly string[] = [
   `--max-old-space-size=${MAX_OLD_SPACE_MIB}`,
   `--max-semi-space-size=${MAX_SEMI_SPACE_MIB}`,
+  `--heap-growing-percent=${HEAP_GROWTH_PERCENT}`,
   ...(process.versions.v8.startsWith('11.') ? V8_11_ARGUMENTS : []),
   ...(process.versions.v8.startsWith('13.') ? V8_13_ARGUMENTS : []),
 ];

@@ -40,6 +40,7 @@ export class Scene {
   now = 1_700_000_000_000;
   /** Pauses take no time. */
   readonly clock: Clock = {
+    slices: systemClock.slices,
     monotonic: () => systemClock.monotonic(),
     after: (ms, callback) => systemClock.after(ms, callback),
     now: () => this.now,

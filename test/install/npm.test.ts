@@ -1,6 +1,6 @@
 // Installs skein with npm into an empty folder, checks its files, and runs a swarm of three hosts on it. The usual run installs
 // an archive of the present build. SKEIN_LONG_TESTS=1 installs the last commit from a git URL, which builds it anew.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -92,12 +92,6 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
     const files = [join(installed, 'bin/cached_script.js'), join(installed, 'dist', program, 'bundle.js')];
     const { stdout } = await run(process.execPath, [...flags, '--print', code, ...files]);
     expect(stdout.trim()).toBe('false');
-  });
-
-  it('has all functions of the manager compiled', () => {
-    // Without the functions' bodies, the code is a third of its source.
-    const bundle = join(installed, 'dist/manager/bundle.js');
-    expect(statSync(`${bundle}.${process.arch}`).size).toBeGreaterThan(statSync(bundle).size);
   });
 
   it('runs a service of three replicas on three hosts', async () => {

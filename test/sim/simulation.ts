@@ -102,7 +102,6 @@ export class Simulation implements FaultHost {
     this.operator = new Operator({ world: this.world, scope: this.harness, fleet: this.fleet });
     this.world.hasFeatures = options.life ?? options.seed % 2 === 0;
     this.world.hasProbes = options.probes ?? this.world.hasFeatures;
-    this.world.hasPauses = options.seed % 3 === 0;
     this.life = this.world.hasFeatures
       ? new LifeUser({ world: this.world, scope: this.harness, fleet: this.fleet })
       : undefined;

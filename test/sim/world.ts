@@ -1,5 +1,6 @@
 // Virtual time, and one queue for all events. Events run one after the other, and all promises settle in between.
 // So a history depends only on its seed. It knows no nodes and no protocol.
+import { SliceQueue } from '../../shared/async/slice_queue.ts';
 import { type Clock, sleepBy, type Timer } from '../../shared/clock.ts';
 import { type Random, seededRandom } from '../../shared/random.ts';
 import { bytesHash, Fingerprint, textHash, valueHash } from './fingerprint.ts';
@@ -86,8 +87,6 @@ export class World {
   hasFeatures = false;
   /** Whether managers probe hosts and agents follow elections. Otherwise only heartbeats show a dead host. */
   hasProbes = false;
-  /** Whether some managers pause long work now and then. */
-  hasPauses = false;
   events = 0;
   /** Called after each event, when all promises have settled. */
   afterEvent: (scope: Scope) => void = () => undefined;
@@ -275,6 +274,7 @@ const EPOCH_MS = 1_790_000_000_000;
 
 /** The clock of one process on one machine. */
 export class SimClock implements Clock {
+  readonly slices: SliceQueue = new SliceQueue(this);
   private readonly world: World;
   private readonly scope: Scope;
   private readonly time: HostTime;

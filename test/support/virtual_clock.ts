@@ -1,5 +1,6 @@
 // For tests: a clock that only moves when the test says so. Timers fire in order. Pending promises run between two timers,
 // so code that waits for both behaves as in real time.
+import { SliceQueue } from '../../shared/async/slice_queue.ts';
 import { type Clock, sleepBy, type Timer } from '../../shared/clock.ts';
 
 interface Pending {
@@ -12,6 +13,7 @@ interface Pending {
 const SETTLE_TURNS = 4;
 
 export class VirtualClock implements Clock {
+  readonly slices: SliceQueue = new SliceQueue(this);
   sliceMs: number | undefined;
   private time: number;
   private order = 0;

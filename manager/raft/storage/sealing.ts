@@ -1,27 +1,16 @@
 // Seals the records of one file with AES-256-GCM. Each file has its own key, derived (HKDF-SHA256) from the data
 // key and the file's random salt. The record number is the nonce. No nonce is used twice, because a file is never
 // written again after it was cut: the log continues in a new file.
-import {
-  type CipherGCM,
-  createCipheriv,
-  createDecipheriv,
-  createSecretKey,
-  hkdfSync,
-  type KeyObject,
-} from 'node:crypto';
+import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 
 export const SALT_BYTES = 32;
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 export const TAG_BYTES = 16;
-/** Ciphers are made in a row, because a lone one finds its code out of the processor's cache. That saves a lone write 2 %. */
-const CIPHERS_AHEAD = 32;
 
 export class Sealer {
   private readonly key: KeyObject;
   private readonly purpose: Buffer;
-  /** Unused ciphers by the number of their record. */
-  private readonly ciphers = new Map<number, CipherGCM>();
 
   /** @param purpose ties the records to their kind of file and its place, for example `wal 17` */
   constructor(dataKey: Uint8Array, salt: Uint8Array, purpose: string) {
@@ -33,8 +22,7 @@ export class Sealer {
 
   /** Returns the cipher text and the tag of the record with this number. */
   seal(record: number, plain: Uint8Array): readonly [Buffer, Buffer] {
-    const cipher = this.ciphers.get(record) ?? this.makeCiphers(record);
-    this.ciphers.delete(record);
+    const cipher = createCipheriv('aes-256-gcm', this.key, nonce(record)).setAAD(this.purpose);
     const text = cipher.update(plain);
     cipher.final();
     return [text, cipher.getAuthTag()];
@@ -48,17 +36,6 @@ export class Sealer {
     const plain = decipher.update(sealed.subarray(0, end));
     decipher.final();
     return plain;
-  }
-
-  /** Returns the cipher of this record, and keeps those of the next ones. A short file gets few. */
-  private makeCiphers(record: number): CipherGCM {
-    const make = (number: number) =>
-      createCipheriv('aes-256-gcm', this.key, nonce(number)).setAAD(this.purpose);
-    this.ciphers.clear();
-    for (let next = record + 1; next < record + Math.min(record, CIPHERS_AHEAD); next += 1) {
-      this.ciphers.set(next, make(next));
-    }
-    return make(record);
   }
 }
 

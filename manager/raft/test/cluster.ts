@@ -27,9 +27,9 @@ export class ListMachine implements StateMachine {
   }
 
   *snapshot(): Iterable<Uint8Array> {
-    const frozen = [...this.items];
-    for (let at = 0; at < frozen.length; at += 100) {
-      yield Buffer.from(`${frozen.slice(at, at + 100).join('\n')}\n`);
+    const captured = [...this.items];
+    for (let at = 0; at < captured.length; at += 100) {
+      yield Buffer.from(`${captured.slice(at, at + 100).join('\n')}\n`);
     }
   }
 

@@ -93,6 +93,7 @@ function registriesAt(port: number): Registries {
     {
       clock: {
         now: () => systemClock.now(),
+        slices: systemClock.slices,
         monotonic: () => systemClock.monotonic(),
         after: (delayMs, callback) => systemClock.after(delayMs, callback),
         sleep: () => Promise.resolve(),

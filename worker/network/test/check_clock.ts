@@ -1,8 +1,10 @@
 // Keeps a plane's regular comparison from repairing a test's damage before the test has seen it.
+import { SliceQueue } from '../../../shared/async/slice_queue.ts';
 import { type Clock, systemClock } from '../../../shared/clock.ts';
 
 /** The real clock, except that timers of 30 s fire when the test says so. */
 export class CheckClock implements Clock {
+  readonly slices: SliceQueue = new SliceQueue(this);
   private check: (() => void) | undefined;
 
   now = () => systemClock.now();

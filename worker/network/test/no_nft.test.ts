@@ -17,6 +17,7 @@ const TASK = { id: 'tasknonft001', host: 1, address: '10.9.0.11' };
 const HASTE = 4;
 const hastyClock: Clock = {
   now: () => systemClock.now(),
+  slices: systemClock.slices,
   monotonic: () => systemClock.monotonic() * HASTE,
   after: (delayMs, callback) => systemClock.after(delayMs / HASTE, callback),
   sleep: (delayMs, signal) => systemClock.sleep(delayMs / HASTE, signal),

@@ -1,7 +1,9 @@
 // For tests: a clock whose `sleep` returns at once. It records the waits.
+import { SliceQueue } from '../../../../shared/async/slice_queue.ts';
 import { type Clock, systemClock } from '../../../../shared/clock.ts';
 
 export class EagerClock implements Clock {
+  readonly slices: SliceQueue = new SliceQueue(this);
   readonly waits: number[] = [];
   readonly after = systemClock.after.bind(systemClock);
 
