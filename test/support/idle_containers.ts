@@ -20,7 +20,7 @@ export async function idleRuntime(root: string, emit?: EmitContainerEvent): Prom
       random: seededRandom(3),
       log: silentLogger,
       host: await readHostFacts(),
-      programs: { name: 'runc', path: '/bin/false', conmon: '/bin/false', hideUnified: undefined },
+      programs: { name: 'runc', path: '/bin/false', conmon: '/bin/false', hideUnified: undefined, abilities: { recursiveReadOnly: true, compiledFilters: false } },
       appArmor: NO_APP_ARMOR,
       ...(emit !== undefined && { emit }),
     },

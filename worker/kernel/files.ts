@@ -4,7 +4,7 @@ import { kernelError } from './errors.ts';
 import { check, lastErrno } from './libc.ts';
 
 const libc = koffi.load('libc.so.6');
-const mknodCall = libc.func('int mknod(const uint8_t *path, uint32_t mode, uint64_t device)');
+const mknodCall = bindMknod();
 const lsetxattrCall = libc.func(
   'int lsetxattr(const uint8_t *path, const char *name, const uint8_t *value, size_t size, int flags)',
 );
@@ -42,6 +42,16 @@ export function terminated(path: Path): Uint8Array {
 
 export function shown(path: Path): string {
   return typeof path === 'string' ? path : Buffer.from(path).toString();
+}
+
+/** Before version 2.33, glibc exports only `__xmknod`. Its first argument is 0 on x86-64 and arm64. */
+function bindMknod(): (path: Uint8Array, mode: number, device: bigint) => number {
+  try {
+    return libc.func('int mknod(const uint8_t *path, uint32_t mode, uint64_t device)');
+  } catch {
+    const call = libc.func('int __xmknod(int version, const uint8_t *path, uint32_t mode, const uint64_t *device)');
+    return (path, mode, device) => call(0, path, mode, BigUint64Array.of(device));
+  }
 }
 
 /** Like makedev(3) of glibc. */

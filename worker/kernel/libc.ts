@@ -50,6 +50,7 @@ export const raw = {
   moveMount: bind(
     'int syscall(int64_t number, int64_t from, const char *path, int64_t to, const char *target, int64_t flags)',
   ),
+  getpagesize: bind('int getpagesize()'),
   prctl: bind('int prctl(int option, unsigned long value)'),
   setfsuid: bind('int setfsuid(uint32_t uid)'),
   setfsgid: bind('int setfsgid(uint32_t gid)'),

@@ -37,9 +37,8 @@ export async function checkContainer(
   desired: DesiredContainer,
 ): Promise<void> {
   checkProcessors(desired, host);
-  if (programs !== undefined) {
-    runtimeFor(programs, desired.host?.runtime);
-  }
+  const name = programs && runtimeFor(programs, desired.host?.runtime);
+  const runtime = name === programs?.name ? programs : programs?.other;
   remap?.appliesTo(desired);
   if (commandOf(desired)[0] === '') {
     throw badSpec('exec: "": executable file not found in $PATH: the command is an empty text');
@@ -53,6 +52,7 @@ export async function checkContainer(
   buildConfig({
     desired,
     host,
+abilities: runtime?.abilities,
     user: ANY_USER,
     files: containerFiles('/'),
     rootPath: '/',

@@ -4,6 +4,7 @@
 // container-not-found     no container of that id on this node
 // limit-unsupported       a limit asks for a cgroup controller that this host lacks
 // runtime-missing         runc, crun or conmon is not installed
+// runtime-too-old         conmon lacks an option that skein needs
 // init-missing            `init` was asked for and no init program is installed
 // runtime-failed          the OCI runtime or conmon failed, and the message is its own
 // bad-container-spec      the spec has an impossible value (unknown user, capability, ulimit …)
@@ -43,6 +44,10 @@ export function runtimeMissing(program: string, debianPackage: string): SkeinErr
     `${program} was not found; install it (apt-get install ${debianPackage})`,
     { data: { program }, retryable: false },
   );
+}
+
+export function monitorTooOld(path: string, missing: readonly string[]): SkeinError {
+  return new SkeinError('unavailable', 'runtime-too-old', `${path} lacks ${missing.join(', ')}: install conmon 2.1 or later`, { retryable: false });
 }
 
 export function initMissing(): SkeinError {

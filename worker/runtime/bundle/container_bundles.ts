@@ -171,6 +171,7 @@ export class ContainerBundles {
       files,
       rootPath,
       host: this.host,
+abilities: this.oci.abilitiesFor(desired.id),
       cgroupsPath: state.cgroupsPath,
       appArmorProfile: await this.appArmor.profileFor(desired),
       devices: await findDevices(desired.host ?? {}, desired.limits, this.host.cdiFolders),
@@ -196,7 +197,7 @@ export class ContainerBundles {
   /** Deletes a container whose init has ended, and removes its traces. */
   async clean(id: string, cgroupsPath: string): Promise<void> {
     const isEmpty = await removeCgroup(this.host, cgroupsPath);
-    await this.deletions.run(() => this.oci.delete(id, isEmpty));
+    await this.deletions.run(() => this.oci.delete(id));
     await (isEmpty ? this.removeFiles(id) : this.removeTraces(id, cgroupsPath));
   }
 

@@ -2,12 +2,12 @@
 // are on a tmpfs only.
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { MS, mount } from '../../kernel/mount.ts';
+import { pageBytes } from '../../kernel/page_size.ts';
 import type { DesiredContainer, FilePayload } from '../api.ts';
 import { type ContainerFiles, payloadPath, SHM_BYTES } from '../spec/container_mounts.ts';
 import { badSpec } from '../errors.ts';
 import { writeSmallFile } from '../../kernel/small_file.ts';
 
-const TMPFS_PAGE_BYTES = 4096;
 /** The largest uid or gid that the kernel takes. */
 const ID_MAX = 2 ** 31 - 1;
 
@@ -69,8 +69,9 @@ export function hostsFile(own: readonly string[], extra: readonly string[]): str
 
 async function writePayloads(desired: DesiredContainer, files: ContainerFiles): Promise<void> {
   const all = [...desired.secrets, ...desired.configs];
+  const page = pageBytes();
   // A file takes whole pages, and so does its entry in the directory.
-  const bytes = all.reduce((sum, file) => sum + file.data.length + 2 * TMPFS_PAGE_BYTES, TMPFS_PAGE_BYTES);
+  const bytes = all.reduce((sum, file) => sum + file.data.length + 2 * page, page);
   await mkdir(files.payloads, { recursive: true, mode: 0o700 });
   mount(
     'tmpfs',

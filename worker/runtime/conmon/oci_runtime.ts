@@ -12,8 +12,9 @@ import type { ExecResult, ProbeCommand } from '../api.ts';
 import { runtimeFailed } from '../errors.ts';
 import { coverUnified } from '../host/hide_unified.ts';
 import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
+import { type RuntimeAbilities } from '../host/program_abilities.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
-import { CrunShortcuts } from './crun_shortcuts.ts';
+import { CrunFilters } from './crun_filters.ts';
 import { MonitorMounts } from './monitor_mounts.ts';
 import { SealedCrun } from './sealed_crun.ts';
 
@@ -36,7 +37,7 @@ export class OciRuntime {
   private readonly madeBy: (id: string) => string | undefined;
   private readonly clock: Clock;
   private readonly stateRoot: string;
-  private readonly crun: CrunShortcuts;
+  private readonly filters: CrunFilters;
   private readonly sealed: SealedCrun | undefined;
   private readonly mounts: MonitorMounts;
   private readonly starts = new Semaphore(STARTS_AT_ONCE);
@@ -61,7 +62,7 @@ export class OciRuntime {
     this.programs = dependencies.programs;
     this.madeBy = dependencies.madeBy;
     this.stateRoot = join(execRoot, 'oci');
-    this.crun = new CrunShortcuts({ stateRoot: this.stateRoot });
+    this.filters = new CrunFilters({ stateRoot: this.stateRoot });
     const crun = [this.programs, this.programs.other].find((one) => one?.name === 'crun');
     const trial = (file: string) => this.expect('', '--version', { file, args: ['--version'] });
     this.sealed =
@@ -134,13 +135,18 @@ export class OciRuntime {
   async create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
     this.creations += 1;
     try {
-      return await (this.programsOf(id).name === 'crun'
-        ? this.crun.create(id, config, create)
+      return await (this.abilitiesFor(id).compiledFilters
+        ? this.filters.create(id, config, create)
         : create(config));
     } finally {
       this.creations -= 1;
     }
   }
+
+  /** Of the program that runs this container. */
+  abilitiesFor(id: string): RuntimeAbilities {
+return this.programsOf(id).abilities;
+}
 
   /** True while several containers are being created. */
   get isBusy(): boolean {
@@ -148,9 +154,6 @@ export class OciRuntime {
   }
 
   async start(id: string): Promise<void> {
-    if (await this.crun.start(id)) {
-      return;
-    }
     const { file, args } = this.program(id);
     await this.starts.run(() => this.expect(id, 'start', { file, args: [...args, 'start', id] }));
   }
@@ -164,14 +167,8 @@ export class OciRuntime {
     await this.expect(id, 'update', { file, args: [...args, 'update', '--resources', resourcesFile, id] });
   }
 
-  /**
-   * Kills what still runs in the container and deletes it. A missing container is no error.
-   * @param isEmpty its cgroup is removed already, so it has no process
-   */
-  async delete(id: string, isEmpty = false): Promise<void> {
-    if (await this.crun.delete(id, isEmpty)) {
-      return;
-    }
+  /** Kills what still runs in the container and deletes it. A missing container is no error. */
+  async delete(id: string): Promise<void> {
     const { file, args } = this.program(id);
     const result = await this.call({ file, args: [...args, 'delete', '--force', id] }, CALL_TIMEOUT_MS);
     if (result.exitCode !== 0 && !/does not exist|No such file/i.test(result.output)) {

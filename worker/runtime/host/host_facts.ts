@@ -16,6 +16,7 @@ import { CDI_FOLDERS } from './cdi.ts';
 import { hardLimits } from './daemon_limits.ts';
 import { type LimitSupport, readLimitSupport } from './limit_support.ts';
 import { type HideUnified, hideUnifiedWith } from './hide_unified.ts';
+import { askRuntime, checkMonitor, type RuntimeAbilities } from './program_abilities.ts';
 
 const CGROUP_ROOT = '/sys/fs/cgroup';
 /** linux/magic.h */
@@ -59,6 +60,7 @@ export interface HostFacts {
 export interface RuntimePrograms {
   readonly name: OciRuntimeName;
   readonly path: string;
+  readonly abilities: RuntimeAbilities;
   readonly conmon: string;
   /** Undefined: not needed. */
   readonly hideUnified: HideUnified | undefined;
@@ -103,15 +105,17 @@ export async function findPrograms(
   if (conmon === undefined) {
     throw runtimeMissing('conmon', 'conmon');
   }
+  await checkMonitor(conmon);
   const names = ['crun', 'runc', 'busybox', 'unshare', 'sh'];
   const [crun, runc, busybox, unshare, shell] = await Promise.all(names.map(findProgram));
   const mustHide = facts.cgroupMode === 'hybrid' && crun !== undefined;
   const hide = mustHide ? await hideUnifiedWith({ busybox, unshare, shell }) : undefined;
   const crunWorks = crun !== undefined && (facts.cgroupMode !== 'hybrid' || hide !== undefined);
-  const working: readonly RuntimePrograms[] = [
+  const found = [
     ...(crunWorks ? [{ name: 'crun', path: crun, conmon, hideUnified: hide } as const] : []),
     ...(runc === undefined ? [] : [{ name: 'runc', path: runc, conmon, hideUnified: undefined } as const]),
   ];
+  const working = await Promise.all(found.map(async (one) => ({ ...one, abilities: await askRuntime(one.path) })));
   const chosen = working.find(({ name }) => forced === 'auto' || name === forced);
   if (chosen !== undefined) {
     return { ...chosen, other: working.find((one) => one !== chosen) };

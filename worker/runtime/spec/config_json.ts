@@ -7,6 +7,7 @@ import {
 } from '../../../shared/container/seccomp_profile.ts';
 import { sysctlProblem } from '../../../shared/container/sysctls.ts';
 import type { DesiredContainer } from '../api.ts';
+import { type RuntimeAbilities } from '../host/program_abilities.ts';
 import type { ResolvedUser } from './accounts.ts';
 import { resolveCapabilities } from './capabilities.ts';
 import { type ContainerFiles, buildMounts, initTarget } from './container_mounts.ts';
@@ -54,6 +55,8 @@ export interface ConfigInput {
   readonly rootPath: string;
   readonly cgroupsPath: string;
   readonly host: HostFacts;
+  /** Undefined: the config is only checked, and no runtime is chosen. */
+  readonly abilities: RuntimeAbilities | undefined;
   /** Undefined: AppArmor does not confine the container. */
   readonly appArmorProfile: string | undefined;
   readonly devices?: FoundDevices;
@@ -78,6 +81,7 @@ export function buildConfig(input: ConfigInput): BuiltConfig {
   const initPath = spec.init === true ? requireInit(host) : undefined;
   const seccomp = host.seccomp ? seccompOf(desired, host, capabilities) : undefined;
   const oomScoreAdj = oomScore(spec.oomScoreAdj ?? 0, host, warnings);
+  const recursiveReadOnly = input.abilities?.recursiveReadOnly ?? true;
   const sysctl = checkedSysctls(desired);
   const result: OciSpec = {
     ociVersion: '1.0.2',
@@ -102,7 +106,7 @@ export function buildConfig(input: ConfigInput): BuiltConfig {
     },
     root: { path: input.rootPath, readonly: spec.readOnly },
     ...(options.utsMode !== 'host' && { hostname: desired.hostname }),
-    mounts: [...buildMounts(desired, input.files, { ...host, initPath }), ...edits.mounts],
+    mounts: [...buildMounts(desired, input.files, { ...host, initPath, recursiveReadOnly }), ...edits.mounts],
     annotations: options.annotations ?? {},
     ...(Object.keys(edits.hooks).length > 0 && { hooks: edits.hooks }),
     linux: {

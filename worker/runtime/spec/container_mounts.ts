@@ -5,6 +5,7 @@ import { cleanTarget } from '../../../shared/mount_target.ts';
 import type { DesiredContainer, FilePayload, HostMount } from '../api.ts';
 import { badSpec } from '../errors.ts';
 import type { HostFacts } from '../host/host_facts.ts';
+import { type RuntimeAbilities } from '../host/program_abilities.ts';
 import type { HostOptions } from '../host_options.ts';
 import type { OciMount } from './oci_spec.ts';
 
@@ -13,7 +14,7 @@ export const SHM_BYTES = 64 * 1024 * 1024;
 const SHM_TARGET = '/dev/shm';
 /** Docker's default mode of a tmpfs mount, that of /tmp. */
 const TMPFS_MODE = 0o1777;
-/** The first kernel with mount_setattr(2). runc uses it since 1.1, and crun since 1.4. */
+/** The first kernel with mount_setattr(2). */
 const RECURSIVE_READ_ONLY = { major: 5, minor: 12 };
 const INIT_TARGET = '/sbin/docker-init';
 const SECRETS_DIRECTORY = '/run/secrets';
@@ -62,7 +63,7 @@ export interface ContainerFiles {
 export function buildMounts(
   desired: Pick<DesiredContainer, 'spec' | 'mounts' | 'secrets' | 'configs' | 'host' | 'joined'>,
   files: ContainerFiles,
-  host: Pick<HostFacts, 'kernelRelease'> & { readonly initPath: string | undefined },
+  host: Pick<HostFacts, 'kernelRelease'> & Pick<RuntimeAbilities, 'recursiveReadOnly'> & { readonly initPath: string | undefined },
 ): readonly OciMount[] {
   const { readOnly } = desired.spec;
   const { initPath } = host;
@@ -78,7 +79,7 @@ export function buildMounts(
     ),
     ...(initPath === undefined ? [] : [bindFile(initPath, INIT_TARGET, true)]),
   ];
-  const canRecurse = isAtLeast(host.kernelRelease, RECURSIVE_READ_ONLY);
+  const canRecurse = host.recursiveReadOnly && isAtLeast(host.kernelRelease, RECURSIVE_READ_ONLY);
   const wanted = [
     ...desired.mounts.map((mount) => bindDirectory(mount, canRecurse)),
     ...tmpfsMounts(desired.spec, desired.host?.tmpfsOptions),
@@ -172,7 +173,7 @@ function accessOf(
   }
   if (below === 'read-only' && !canRecurse) {
     throw badSpec(
-      `the mount ${target} cannot be made read-only recursively: that needs Linux 5.12 or later (drop ReadOnlyForceRecursive)`,
+      `the mount ${target} cannot be made read-only recursively: that needs Linux 5.12 or later, and runc 1.1 or crun 1.4 (drop ReadOnlyForceRecursive)`,
     );
   }
   return canRecurse && recursive && below !== 'writable' ? 'rro' : 'ro';
