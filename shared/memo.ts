@@ -18,7 +18,7 @@ export function memo<Value extends object, Result>(
 }
 
 /**
- * As `memo`, for texts. It forgets all results when their texts together are longer than `maxLength`.
+ * As `memo`, for texts. A new result replaces all others if their texts together are longer than `maxLength`.
  * The result `undefined` is not remembered, so it takes no room.
  */
 export function memoOfText<Result>(
@@ -42,6 +42,23 @@ export function memoOfText<Result>(
     }
     results.set(text, result);
     length += text.length;
+    return result;
+  };
+}
+
+/** As `memo`, with a second argument that seldom changes. Each value remembers only its last result. */
+export function memoWith<Value extends object, Other, Result>(
+  compute: (value: Value, other: Other) => Result,
+  isSame: (one: Other, another: Other) => boolean = Object.is,
+): (value: Value, other: Other) => Result {
+  const results = new WeakMap<Value, { readonly other: Other; readonly result: Result }>();
+  return (value, other) => {
+    const known = results.get(value);
+    if (known !== undefined && isSame(known.other, other)) {
+      return known.result;
+    }
+    const result = compute(value, other);
+    results.set(value, { other, result });
     return result;
   };
 }

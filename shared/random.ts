@@ -10,24 +10,8 @@ export interface Random {
 export const systemRandom: Random = {
   // Node keeps a pool of bytes for this call, which makes it much cheaper than `randomBytes`.
   next: () => systemInt(2 ** 47) / 2 ** 47,
-  bytes: (length) => (length > POOLED_MAX_BYTES ? randomBytes(length) : fromPool(length)),
+  bytes: (length) => randomBytes(length),
 };
-
-/** Enough for an id. One call to the system for each would take 3 % of a busy leader's time. */
-const POOLED_MAX_BYTES = 16;
-const POOL_BYTES = 4096;
-let pool = Buffer.alloc(0);
-
-/** Nobody else sees these bytes: the caller gets a copy, and the pool forgets them. */
-function fromPool(length: number): Uint8Array {
-  if (pool.length < length) {
-    pool = randomBytes(POOL_BYTES);
-  }
-  const bytes = Buffer.alloc(length);
-  pool.copy(bytes, 0, 0, length);
-  pool = pool.fill(0, 0, length).subarray(length);
-  return bytes;
-}
 
 /** Deterministic stream (SplitMix32): the same seed gives the same values. */
 export function seededRandom(seed: number): Random {

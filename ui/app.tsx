@@ -1,6 +1,7 @@
 // The frame of a signed-in page: navigation, the state of the connection, and the page that the address names.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { ClockLead } from './live/clock.ts';
 import { href, useRoute } from './live/route.ts';
 import { call } from './live/server.ts';
 import { useLiveCluster, useLiveFigures, World } from './live/world.ts';
@@ -33,7 +34,7 @@ interface AppProps {
 
 export function App({ isReadOnly, command, checkSession }: AppProps) {
   const route = useRoute();
-  const { cluster, trouble } = useLiveCluster(checkSession);
+  const { cluster, trouble, clockLead } = useLiveCluster(checkSession);
   const figures = useLiveFigures();
   return (
     <>
@@ -80,8 +81,10 @@ export function App({ isReadOnly, command, checkSession }: AppProps) {
         )}
         {cluster && (
           <World.Provider value={{ cluster, figures, isReadOnly, command }}>
+<ClockLead.Provider value={clockLead}>
             {pageOf(route, cluster) ?? <Missing />}
-          </World.Provider>
+          </ClockLead.Provider>
+</World.Provider>
         )}
       </Main>
     </>

@@ -1,4 +1,5 @@
 // How people read times and sizes: go-units' HumanDuration and HumanSize, which docker's columns use.
+import { once } from '../../shared/once.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -74,15 +75,14 @@ export function shortId(id: string): string {
 /** Digits count as numbers: web2 before web10. */
 export function naturalOrder(a: string, b: string): number {
   if (!PLAIN_NAME.test(a) || !PLAIN_NAME.test(b)) {
-    collator ??= new Intl.Collator('en', { numeric: true, caseFirst: 'upper' });
-    return collator.compare(a, b);
+    return collator().compare(a, b);
   }
   const [left, right] = [sortKey(a), sortKey(b)];
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
 /** Creating a collator takes 20 ms. So plain names use `sortKey` instead. */
-let collator: Intl.Collator | undefined;
+const collator = once(() => new Intl.Collator('en', { numeric: true, caseFirst: 'upper' }));
 const PLAIN_NAME = /^[\w.-]{0,200}$/;
 
 /** The collator's order: `_`, `-`, `.`, numbers by value, letters. Case counts only between otherwise equal names. */

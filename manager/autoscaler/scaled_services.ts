@@ -1,6 +1,7 @@
 // What the autoscaler reads from the store and writes to it. Pure.
 import { policySource, readPolicy } from '../../shared/autoscale/policy.ts';
 import { isMetricRule } from '../../shared/autoscale/rule.ts';
+import { memo } from '../../shared/memo.ts';
 import type { MetricProbe } from '../../shared/model/figures.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { AutoscaleStatus, Service, ServiceSpec } from '../../shared/model/service.ts';
@@ -36,21 +37,13 @@ export function probesOf(view: ReadView, nodeId: Id): readonly MetricProbe[] {
 
 type Reading = Omit<MetricProbe, 'taskId'>;
 
-const readingsBySpec = new WeakMap<ServiceSpec, readonly Reading[]>();
+
 
 /** Empty for a service without a metrics endpoint. */
-function readingsOf(spec: ServiceSpec): readonly Reading[] {
-  let readings = readingsBySpec.get(spec);
-  if (readings === undefined) {
-    const { policy } = readPolicy(spec);
-    readings =
-      policy?.endpoint === undefined
-        ? []
-        : [{ ...policy.endpoint, queries: policy.rules.filter(isMetricRule).map(({ name }) => name) }];
-    readingsBySpec.set(spec, readings);
-  }
-  return readings;
-}
+const readingsOf = memo((spec: ServiceSpec): readonly Reading[] => {
+const { policy } = readPolicy(spec);
+return policy?.endpoint === undefined ? [] : [{ ...policy.endpoint, queries: policy.rules.filter(isMetricRule).map(({ name }) => name) }];
+});
 
 /**
  * Unlike a user's change, this makes no new version of the spec. An update goes on, and a rollback still returns to the

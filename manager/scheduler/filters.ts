@@ -1,4 +1,5 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
+import { memoWith } from '../../shared/memo.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
@@ -136,16 +137,9 @@ function withTag(plugin: string): string {
 }
 
 /** The last answer for each list. Specs never change in place, and most nodes have the same platform. */
-const verdicts = new WeakMap<readonly Platform[], Platform & { readonly isAccepted: boolean }>();
+const accepts = memoWith((accepted: readonly Platform[], actual: Platform) => accepted.some((one) => platformMatches(one, actual)), (one, other) => one.os === other.os && one.architecture === other.architecture);
 
-function accepts(accepted: readonly Platform[], actual: Platform): boolean {
-  let last = verdicts.get(accepted);
-  if (last?.os !== actual.os || last.architecture !== actual.architecture) {
-    last = { ...actual, isAccepted: accepted.some((one) => platformMatches(one, actual)) };
-    verdicts.set(accepted, last);
-  }
-  return last.isAccepted;
-}
+
 
 /** Go's names by those of `uname -m`. */
 const ARCHITECTURE_NAMES: ReadonlyMap<string, string> = new Map([

@@ -1,5 +1,6 @@
 // Groups tasks that the scheduler can place together: same service, spec version and host ports. Nodes are then filtered
 // once for the whole group.
+import { memo } from '../../shared/memo.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../shared/model/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -25,20 +26,13 @@ export function demandOf(task: Task): Demand {
 
 const NO_PORTS: readonly PortConfig[] = [];
 /** Tasks of one version share their ports, which may be thousands. */
-const hostPorts = new WeakMap<
-  readonly PortConfig[],
-  { readonly list: readonly string[]; readonly key: string }
->();
+const hostPortsAmong = memo((ports: readonly PortConfig[]) => {
+const list: readonly string[] = ports.filter((port) => port.mode === 'host' && port.published > 0).map(portKey);
+return { list, key: list.join(',') };
+});
 
 function hostPortsIn({ endpoint }: Task) {
-  const ports = endpoint?.ports ?? NO_PORTS;
-  let known = hostPorts.get(ports);
-  if (known === undefined) {
-    const list = ports.filter((port) => port.mode === 'host' && port.published > 0).map(portKey);
-    known = { list, key: list.join(',') };
-    hostPorts.set(ports, known);
-  }
-  return known;
+return hostPortsAmong(endpoint?.ports ?? NO_PORTS);
 }
 
 export function hostPortsOf(task: Task): readonly string[] {

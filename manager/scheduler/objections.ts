@@ -1,6 +1,7 @@
 // Says in detail what speaks against one node. The filters decide; this file only finds the words. Each sentence continues
 // the node's name. Pure.
 import { bytesText, counted } from '../../shared/amount_text.ts';
+import { memo } from '../../shared/memo.ts';
 import {
   type Condition,
   type Constraint,
@@ -77,14 +78,10 @@ function shortages({ spec }: Demand, { node, used }: NodeEntry): readonly string
 }
 
 /** Parsed once for each list, because a list is checked against every node. Specs never change in place. */
-const parsed = new WeakMap<readonly string[], readonly { constraint: Constraint; condition: Condition }[]>();
+const parsed = memo((list: readonly string[]): readonly { constraint: Constraint; condition: Condition }[] => parseConstraints(list).map((one) => ({ constraint: one, condition: conditionOf(one) })));
 
 function brokenConstraints({ spec }: Demand, { node }: NodeEntry): readonly string[] {
-  const list = spec.placement?.constraints ?? [];
-  const all =
-    parsed.get(list) ??
-    parseConstraints(list).map((one) => ({ constraint: one, condition: conditionOf(one) }));
-  parsed.set(list, all);
+  const all = parsed(spec.placement?.constraints ?? []);
   const values = new Map<string, string>();
   return all
     .filter(({ constraint, condition: { property, read, value } }) => {

@@ -1,5 +1,6 @@
 // Estimates how many bytes objects take in a raft entry, so that control loops split their batches below the limit. A
 // batch above it would be refused at every try.
+import { memo } from '../../shared/memo.ts';
 import { MAX_DESCRIPTION_BYTES, type Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -12,19 +13,11 @@ const OVERHEAD_BYTES = 2048;
 export const MAX_TRANSACTION_WEIGHT = 1024 * 1024;
 
 /** By part. Siblings share their parts, and so do the versions of an object. */
-const weights = new WeakMap<object, number>();
+const jsonLength = memo((part: object) => JSON.stringify(part).length);
 
+/** JSON is wider than the wire form, but counts UTF-16 units: twice its length is never too small. */
 function weightOf(part: object | undefined): number {
-  if (part === undefined) {
-    return 0;
-  }
-  let weight = weights.get(part);
-  if (weight === undefined) {
-    // JSON is wider than the wire form, but counts UTF-16 units: twice its length is never too small.
-    weight = 2 * JSON.stringify(part).length;
-    weights.set(part, weight);
-  }
-  return weight;
+return part === undefined ? 0 : 2 * jsonLength(part);
 }
 
 export function taskWeight(task: Task): number {

@@ -17,6 +17,7 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import { SkeinError } from '../errors.ts';
+import { memoOfText } from '../memo.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeRole } from '../model/node.ts';
 import type { Random } from '../random.ts';
@@ -122,28 +123,22 @@ export async function signNodeCertificate(
   return { certificatePem, notAfter: Date.parse(issued.validTo), serial: issued.serialNumber };
 }
 
-interface Issuer extends RootPair {
+interface Issuer {
   readonly name: X509Certificate['subjectName'];
   readonly signingKey: webcrypto.CryptoKey;
   readonly authorityKey: readonly AuthorityKeyIdentifierExtension[];
 }
 
 /** The root that signed last. Reading it takes as long as signing. */
-let lastIssuer: Issuer | undefined;
+const readIssuer = memoOfText(0, async (pair): Promise<Issuer> => {
+const { certPem, keyPem }: RootPair = JSON.parse(pair);
+const certificate = new X509Certificate(certPem);
+const { privateKey: signingKey } = await importRootKey(keyPem);
+return { signingKey, name: certificate.subjectName, authorityKey: authorityKeyOf(certificate) };
+});
 
-async function issuerOf({ certPem, keyPem }: RootPair): Promise<Issuer> {
-  if (lastIssuer?.certPem !== certPem || lastIssuer.keyPem !== keyPem) {
-    const certificate = new X509Certificate(certPem);
-    const { privateKey: signingKey } = await importRootKey(keyPem);
-    lastIssuer = {
-      certPem,
-      keyPem,
-      signingKey,
-      name: certificate.subjectName,
-      authorityKey: authorityKeyOf(certificate),
-    };
-  }
-  return lastIssuer;
+function issuerOf({ certPem, keyPem }: RootPair): Promise<Issuer> {
+return readIssuer(JSON.stringify({ certPem, keyPem }));
 }
 
 /**

@@ -1,4 +1,5 @@
 // The one Cluster object: cluster-wide settings, the CA's material and the join tokens.
+import { memo } from '../memo.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
 import type { NetworkKeyring } from './network_keys.ts';
 
@@ -78,19 +79,11 @@ export interface RevokedNode {
   readonly expiresAt: number;
 }
 
-const revokedIds = new WeakMap<readonly RevokedNode[], ReadonlySet<Id>>();
+const revokedIds = memo((revoked: readonly RevokedNode[]) => new Set(revoked.map(({ nodeId }) => nodeId)));
 
 /** Managers ask this for every call and every open connection, and the list may have thousands of entries. */
 export function isRevoked(cluster: Pick<Cluster, 'revoked'> | undefined, nodeId: Id): boolean {
-  if (cluster === undefined) {
-    return false;
-  }
-  let ids = revokedIds.get(cluster.revoked);
-  if (ids === undefined) {
-    ids = new Set(cluster.revoked.map((entry) => entry.nodeId));
-    revokedIds.set(cluster.revoked, ids);
-  }
-  return ids.has(nodeId);
+return cluster !== undefined && revokedIds(cluster.revoked).has(nodeId);
 }
 
 export interface Cluster {

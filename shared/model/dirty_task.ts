@@ -1,6 +1,7 @@
 // Decides whether a task is dirty: it differs from its service's spec, so an update must replace it. Changes of
 // labels, scale or update policy make no task dirty. New registry credentials matter only to a task that has not
 // pulled its image.
+import { memoWith } from '../memo.ts';
 import type { EndpointSpec } from './endpoint.ts';
 import type { Service, TaskSpec } from './service.ts';
 import { type Task, taskStateRank } from './task.ts';
@@ -23,7 +24,7 @@ export function isDirty(service: Service, task: Task, nodes: (nodeId: Id) => Nod
   if (task.endpoint !== undefined && !same(task.endpoint.spec, service.spec.endpoint ?? DEFAULT_ENDPOINT)) {
     return true;
   }
-  const { withImage, withoutImage } = comparison(service.spec.task, task.spec);
+  const { withImage, withoutImage } = comparison(task.spec, service.spec.task);
   const difference = hasImage(task) ? withImage : withoutImage;
   return difference === 'constraints' ? !meetsConstraints(service, task, nodes) : difference === 'more';
 }
@@ -31,24 +32,15 @@ export function isDirty(service: Service, task: Task, nodes: (nodeId: Id) => Nod
 type Difference = 'none' | 'constraints' | 'more';
 
 interface Comparison {
-  readonly wanted: TaskSpec;
   readonly withImage: Difference;
   readonly withoutImage: Difference;
 }
 
 /** By the task's spec. Siblings share it, and an update asks about each of them many times. */
-const comparisons = new WeakMap<TaskSpec, Comparison>();
+const comparison = memoWith((actual: TaskSpec, wanted: TaskSpec): Comparison => ({
+withImage: differenceOf(withoutCredentials(wanted), withoutCredentials(actual)), withoutImage: differenceOf(wanted, actual) }));
 
-function comparison(wanted: TaskSpec, actual: TaskSpec): Comparison {
-  const known = comparisons.get(actual);
-  if (known?.wanted === wanted) {
-    return known;
-  }
-  const withImage = differenceOf(withoutCredentials(wanted), withoutCredentials(actual));
-  const made = { wanted, withImage, withoutImage: differenceOf(wanted, actual) };
-  comparisons.set(actual, made);
-  return made;
-}
+
 
 /** As in Swarm: if only the constraints differ, a task stays where its node meets the new ones. */
 function differenceOf(wanted: TaskSpec, actual: TaskSpec): Difference {

@@ -1,6 +1,7 @@
 // Parts of a spec that earlier releases silently drop. Each node lists the parts that it knows among its plugins. A
 // manager accepts such a part only when every node knows it, so that no node runs half of a spec. New forms of the log
 // are listed in the same way.
+import { memo } from '../memo.ts';
 import type { EnginePlugin, Node, NodeDescription } from './node.ts';
 
 const FEATURES = [
@@ -66,17 +67,14 @@ export function upgradeProblem(
 }
 
 /** Each new service asks every node. Lists of plugins never change, and most nodes share one. */
-const featuresByPlugins = new WeakMap<NodeDescription['engine']['plugins'], ReadonlySet<string>>();
+const featuresAmong = memo((plugins: NodeDescription['engine']['plugins']): ReadonlySet<string> => {
+const names = plugins.filter(({ type }) => type === PLUGIN_TYPE).map(({ name }) => name);
+return FEATURES.every((feature) => names.includes(feature)) ? ALL_FEATURES : new Set(names);
+});
 const ALL_FEATURES: ReadonlySet<string> = new Set(FEATURES);
 
-function featuresOf({ engine: { plugins } }: NodeDescription): ReadonlySet<string> {
-  let features = featuresByPlugins.get(plugins);
-  if (features === undefined) {
-    const names = plugins.filter(({ type }) => type === PLUGIN_TYPE).map(({ name }) => name);
-    features = FEATURES.every((feature) => names.includes(feature)) ? ALL_FEATURES : new Set(names);
-    featuresByPlugins.set(plugins, features);
-  }
-  return features;
+function featuresOf({ engine }: NodeDescription): ReadonlySet<string> {
+return featuresAmong(engine.plugins);
 }
 
 /** Like `upgradeProblem`, for what workers need not know. */

@@ -1,4 +1,5 @@
 // A machine of the cluster: the spec that its operator sets, and what the node reports about itself.
+import { memo } from '../memo.ts';
 import { type IpAddress, parseIp } from './cidr.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
 import type { NodeEncryption } from './network_keys.ts';
@@ -89,20 +90,10 @@ export interface Node {
   readonly drainDeadline?: number;
 }
 
-/** Each new network asks every node, and a stored node never changes. */
-const parsedAddresses = new WeakMap<Node, readonly IpAddress[]>();
+
 
 /** The addresses at which other nodes reach this one: for the cluster's own traffic, and for tunnels. */
-export function addressesOf(node: Node): readonly IpAddress[] {
-  let addresses = parsedAddresses.get(node);
-  if (addresses === undefined) {
-    addresses = [parseIp(node.status.address), parseIp(node.vtepAddress ?? '')].filter(
-      (one) => one !== undefined,
-    );
-    parsedAddresses.set(node, addresses);
-  }
-  return addresses;
-}
+export const addressesOf = memo((node: Node): readonly IpAddress[] => [parseIp(node.status.address), parseIp(node.vtepAddress ?? '')].filter((one) => one !== undefined));
 
 export interface NodeCounts {
   readonly nodes: number;

@@ -1,6 +1,7 @@
 // Which nodes a service's placement constraints allow. A list is sorted once by what its constraints read of a node,
 // because specs are frozen and the same one is asked about for every node. So thousands of constraints cost a node no
 // more than a few.
+import { memo } from '../memo.ts';
 import { type Constraint, type Condition, conditionOf, parseConstraints } from './constraint.ts';
 import type { Labels } from './meta.ts';
 import type { Node } from './node.ts';
@@ -16,19 +17,14 @@ interface Rule {
 /** With more labels that are only excluded, it is cheaper to walk the labels that a node has. */
 const FEW_LABELS = 16;
 
-const tests = new WeakMap<readonly string[], (node: Node) => boolean>();
+const testFor = memo((constraints: readonly string[]) => testOf(parseConstraints(constraints)));
 
 /** True when the node satisfies every constraint; no placement allows every node. */
 export function placementAllows(placement: Placement | undefined, node: Node): boolean {
   if (placement === undefined || placement.constraints.length === 0) {
     return true;
   }
-  let test = tests.get(placement.constraints);
-  if (test === undefined) {
-    test = testOf(parseConstraints(placement.constraints));
-    tests.set(placement.constraints, test);
-  }
-  return test(node);
+  return testFor(placement.constraints)(node);
 }
 
 function testOf(constraints: readonly Constraint[]): (node: Node) => boolean {

@@ -1,5 +1,6 @@
 // Reads the schedule of a service from its labels: skein's own, or those of swarm-cronjob. A schedule is no field of the spec,
 // because stack files could not set one, and the docker command would drop it with every update.
+import { memo } from '../memo.ts';
 import { isJob } from '../model/job.ts';
 import type { Labels } from '../model/meta.ts';
 import type { RestartPolicy, ServiceSpec, TaskSpec } from '../model/service.ts';
@@ -30,13 +31,9 @@ interface Reading {
 }
 
 /** Specs never change in place, and checking an expression takes about a millisecond. */
-const readings = new WeakMap<ServiceSpec, Reading>();
+export const readSchedule = memo((spec: ServiceSpec): Reading => hasOwnLabels(spec) ? readOwn(spec) : readCronjob(spec.labels));
 
-export function readSchedule(spec: ServiceSpec): Reading {
-  const reading = readings.get(spec) ?? (hasOwnLabels(spec) ? readOwn(spec) : readCronjob(spec.labels));
-  readings.set(spec, reading);
-  return reading;
-}
+
 
 export function hasOwnLabels({ labels }: ServiceSpec): boolean {
   return ownKeys(labels).length > 0;

@@ -1,4 +1,5 @@
 // Go's text/template, first step: splits a template into text and the tokens between `{{` and `}}`.
+import { once } from '../once.ts';
 import { parsingError } from './template_error.ts';
 
 export type Token =
@@ -22,14 +23,10 @@ function tokenPattern(letters: string, digits: string): RegExp {
 const NOT_ASCII = /[\u0080-\uffff]/;
 const ASCII_TOKEN = tokenPattern('a-zA-Z', '0-9');
 /** Compiling Unicode's letters takes 10 ms, and every list of the command has a template. */
-let anyToken: RegExp | undefined;
+const anyToken = once(() => tokenPattern('\\p{L}', '\\p{N}'));
 
 function patternFor(source: string): RegExp {
-  if (!NOT_ASCII.test(source)) {
-    return ASCII_TOKEN;
-  }
-  anyToken ??= tokenPattern('\\p{L}', '\\p{N}');
-  return anyToken;
+return NOT_ASCII.test(source) ? anyToken() : ASCII_TOKEN;
 }
 
 const SYMBOLS: Readonly<Record<string, 'left' | 'right' | 'pipe' | 'dot' | 'declare' | 'assign' | 'comma'>> =

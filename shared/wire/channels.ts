@@ -73,18 +73,7 @@ function decodeAnnouncement(wire: ChannelAnnouncement__Output): ChannelAnnouncem
   };
 }
 
-const messageCodec = bytesCodec(messages.message('ChannelMessage'), encodeMessage, decodeMessage);
-/** The bytes that each message came as. A manager relays these, and encodes nothing again. */
-const received = new WeakMap<ChannelMessage, Buffer>();
-
-export const channelMessage: typeof messageCodec = {
-  encode: (message) => received.get(message) ?? messageCodec.encode(message),
-  decode: (bytes) => {
-    const message = messageCodec.decode(bytes);
-    received.set(message, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-    return message;
-  },
-};
+export const channelMessage = bytesCodec(messages.message('ChannelMessage'), encodeMessage, decodeMessage);
 export const channelAnnouncement = bytesCodec(
   messages.message('ChannelAnnouncement'),
   encodeAnnouncement,

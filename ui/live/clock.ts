@@ -1,11 +1,9 @@
 // The page's time. It follows the manager's clock, so that ages are right on a laptop whose clock is not.
-import { useEffect, useState } from 'preact/hooks';
+import { createContext } from 'preact';
+import { useContext, useEffect, useState } from 'preact/hooks';
 
-let aheadMs = 0;
-
-export function setManagerTime(time: number): void {
-  aheadMs = time - Date.now();
-}
+/** How far the manager's clock is ahead, ms. It changes without drawing anything again. */
+export const ClockLead = createContext<{ readonly current: number }>({ current: 0 });
 
 /** @returns a function that cancels it */
 export function after(delayMs: number, callback: () => void): () => void {
@@ -17,7 +15,7 @@ export function after(delayMs: number, callback: () => void): () => void {
 export function useNow(everyMs: number): number {
   const [ticks, setTicks] = useState(0);
   useEffect(() => after(everyMs, () => setTicks(ticks + 1)), [everyMs, ticks]);
-  return Date.now() + aheadMs;
+  return Date.now() + useContext(ClockLead).current;
 }
 
 /** The time by which services are judged. A fault may pass without any news from the cluster. */

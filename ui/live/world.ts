@@ -1,10 +1,9 @@
 // What every page reads: the cluster, its figures and the session. Streams keep them current, and nothing polls.
 import { createContext } from 'preact';
-import { useContext, useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ClusterFigures, NodeUse, TaskUse } from '../../cli/client/figures.ts';
 import type { OverviewLine } from '../../shared/overview_json.ts';
 import { applyLine, type Cluster, groupBy, NO_CLUSTER } from '../model/cluster.ts';
-import { setManagerTime } from './clock.ts';
 import { call, follow } from './server.ts';
 
 export interface Figures {
@@ -28,12 +27,13 @@ export const useWorld = () => useContext(World);
 export function useLiveCluster(onBreak: () => void) {
   const [cluster, setCluster] = useState<Cluster>();
   const [trouble, setTrouble] = useState('');
+  const clockLead = useRef(0);
   useLayoutEffect(() => {
     let built = NO_CLUSTER;
     let isWhole = false;
     return follow<OverviewLine>('overview', {
       onMessage(line, isFirst) {
-        setManagerTime(line.Time);
+        clockLead.current = line.Time - Date.now();
         built = applyLine(isFirst ? { ...NO_CLUSTER, looks: built.looks } : built, line);
         isWhole = !line.More || (isWhole && !isFirst);
         if (isWhole) {
@@ -47,7 +47,7 @@ export function useLiveCluster(onBreak: () => void) {
       },
     });
   }, [onBreak]);
-  return { cluster, trouble };
+  return { cluster, trouble, clockLead };
 }
 
 /** A hidden tab reads no figures, so the nodes stop sending them. */

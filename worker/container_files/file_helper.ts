@@ -38,6 +38,7 @@ export class FileHelper {
   private readonly clock: Clock;
   private readonly spare: SpareProcess;
   private readonly processes = new Semaphore(PROCESSES_MAX);
+  private readonly outputs = new WeakMap<SpawnedProcess, HelperOutput>();
 
   constructor(dependencies: { readonly clock: Clock }, options: FileHelperOptions = {}) {
     this.clock = dependencies.clock;
@@ -73,7 +74,7 @@ export class FileHelper {
       killWhenAborted(child, ending.signal);
       const watch = this.watchClient(child, () => ending.abort(clientIdle(IDLE_MAX_MS)));
       try {
-        const last = await follow(child, { ...request, parent: process.pid }, onReady);
+        const last = await this.follow(child, { ...request, parent: process.pid }, onReady);
         isKept = leavesNoTrace(request) && !ending.signal.aborted;
         if (last.kind === 'failed') {
           throw readError(last.error);
@@ -87,6 +88,32 @@ export class FileHelper {
       }
     });
   }
+
+/** @returns the helper's last answer to the request */
+private async follow(
+  child: SpawnedProcess,
+  request: FileRequest,
+  onReady: (work: FileWork) => void,
+): Promise<FileAnswer> {
+  const [input, output, answers] = [child.pipes.get(0), child.pipes.get(1), child.pipes.get(ANSWER_FD)];
+  if (input === undefined || output === undefined || answers === undefined) {
+    throw new Error('the helper has no pipes');
+  }
+  const said = this.outputs.get(child) ?? {
+    answers: linesOf(answers),
+    problem: textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => ''),
+  };
+  this.outputs.set(child, said);
+  child.pipes.get(REQUEST_FD)?.write(`${JSON.stringify(request)}\n`);
+  for (let line = await said.answers.next(); line.done !== true; line = await said.answers.next()) {
+    const answer: FileAnswer = JSON.parse(line.value);
+    if (answer.kind !== 'ready') {
+      return answer;
+    }
+    onReady({ pid: child.pid, ready: answer, input, output });
+  }
+  throw helperFailed(await said.problem);
+}
 
   /** Waits for the end of a helper, because its mounts end with it. */
   private async dismiss(child: SpawnedProcess): Promise<void> {
@@ -122,30 +149,3 @@ interface HelperOutput {
   readonly problem: Promise<string>;
 }
 
-const outputs = new WeakMap<SpawnedProcess, HelperOutput>();
-
-/** @returns the helper's last answer to the request */
-async function follow(
-  child: SpawnedProcess,
-  request: FileRequest,
-  onReady: (work: FileWork) => void,
-): Promise<FileAnswer> {
-  const [input, output, answers] = [child.pipes.get(0), child.pipes.get(1), child.pipes.get(ANSWER_FD)];
-  if (input === undefined || output === undefined || answers === undefined) {
-    throw new Error('the helper has no pipes');
-  }
-  const said = outputs.get(child) ?? {
-    answers: linesOf(answers),
-    problem: textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => ''),
-  };
-  outputs.set(child, said);
-  child.pipes.get(REQUEST_FD)?.write(`${JSON.stringify(request)}\n`);
-  for (let line = await said.answers.next(); line.done !== true; line = await said.answers.next()) {
-    const answer: FileAnswer = JSON.parse(line.value);
-    if (answer.kind !== 'ready') {
-      return answer;
-    }
-    onReady({ pid: child.pid, ready: answer, input, output });
-  }
-  throw helperFailed(await said.problem);
-}

@@ -8,6 +8,7 @@ import {
   repositoryOf,
   withDefaultTag,
 } from '../../shared/image_reference.ts';
+import { memo } from '../../shared/memo.ts';
 import type { ImageIndex, ImageRecord } from './index_file.ts';
 
 /** A short id has at least 4 digits, as in Docker. */
@@ -110,13 +111,7 @@ export function namesOf(index: ImageIndex, id: string): ImageNames {
 }
 
 /** Tables of names never change, so each is turned round once. A search for each image would make lists quadratic. */
-const turned = new WeakMap<object, ReadonlyMap<string, readonly string[]>>();
-
-function byImage(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
-  const known = turned.get(table);
-  if (known !== undefined) {
-    return known;
-  }
+const byImage = memo((table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> => {
   const names = new Map<string, string[]>();
   for (const name of Object.keys(table).sort()) {
     const id = table[name] ?? '';
@@ -124,9 +119,8 @@ function byImage(table: Readonly<Record<string, string>>): ReadonlyMap<string, r
     own.push(name);
     names.set(id, own);
   }
-  turned.set(table, names);
-  return names;
-}
+return names;
+});
 
 /** Whether the image came from a registry as it is, or went there. */
 export function isPublished(index: ImageIndex, { id, ...record }: ImageRecord): boolean {

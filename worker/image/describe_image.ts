@@ -1,5 +1,6 @@
 // Describes an image of this node for the API and the agent, from its record, its config and its names. Pure.
 import { familiarName, parseReference } from '../../shared/image_reference.ts';
+import { memo } from '../../shared/memo.ts';
 import type { LocalImage } from './api.ts';
 import type { ImageNames } from './catalog.ts';
 import type { ParsedConfig } from './documents.ts';
@@ -23,13 +24,9 @@ export function describeImage(record: ImageRecord, config: ParsedConfig, names: 
 }
 
 /** Each event of a container describes its image, and a list of names never changes. */
-const shortened = new WeakMap<readonly string[], readonly string[]>();
+const familiarOnes = memo((names: readonly string[]): readonly string[] => names.map(familiar));
 
-function familiarOnes(names: readonly string[]): readonly string[] {
-  const short = shortened.get(names) ?? names.map(familiar);
-  shortened.set(names, short);
-  return short;
-}
+
 
 /** The short form of a full name. */
 export function familiar(name: string): string {

@@ -2,13 +2,14 @@
 // the node that made it, and the disk policy removes only what can come back. Pure.
 import { createHash } from 'node:crypto';
 import { fullName, type Reference } from '../../shared/image_reference.ts';
+import { memo } from '../../shared/memo.ts';
 import type { ImageName, ImageOrigin, KeptImage } from '../../shared/model/image.ts';
 import { isIn, namesOf } from './catalog.ts';
 import type { ParsedConfig } from './documents.ts';
 import type { ImageIndex } from './index_file.ts';
 import { imagesInUse } from './removal.ts';
 
-const likenesses = new WeakMap<ParsedConfig, string>();
+const likenessOf = memo(({ architecture, diffIds, config }: ParsedConfig) => createHash('sha256').update(JSON.stringify([architecture, diffIds, config])).digest('base64url'));
 
 /** Gives the names to the image, and takes them from others. A copy takes no tag that was made or pulled here. */
 export function withNames(
@@ -77,13 +78,4 @@ export function keptImage(index: ImageIndex, id: string, config: ParsedConfig): 
   return { id, likeness: likenessOf(config), architecture: config.architecture, origin, names };
 }
 
-function likenessOf(image: ParsedConfig): string {
-  const { architecture, diffIds, config } = image;
-  const likeness =
-    likenesses.get(image) ??
-    createHash('sha256')
-      .update(JSON.stringify([architecture, diffIds, config]))
-      .digest('base64url');
-  likenesses.set(image, likeness);
-  return likeness;
-}
+

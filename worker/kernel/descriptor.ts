@@ -1,6 +1,7 @@
 // Copies open descriptors from another process by pidfd_getfd(2) (Linux 5.6). So skeind gets back, after a restart, what
 // conmon kept for it.
 import { readFileSync } from 'node:fs';
+import { once } from '../../shared/once.ts';
 import { hasErrno } from './errors.ts';
 import { check, raw } from './libc.ts';
 
@@ -14,13 +15,9 @@ const YAMA_NOBODY = '3';
 /** No process has so many. */
 const NO_DESCRIPTOR = 0x7fff_fff0;
 
-let able: boolean | undefined;
 
 /** Whether this kernel has the call and allows it to skeind. */
-export function canTakeDescriptors(): boolean {
-  able ??= probe();
-  return able;
-}
+export const canTakeDescriptors = once(probe);
 
 /**
  * Copies a descriptor of another process into this one. The copy is closed on exec.

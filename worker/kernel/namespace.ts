@@ -3,6 +3,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { assert } from '../../shared/errors.ts';
+import { once } from '../../shared/once.ts';
 import { hasErrno } from './errors.ts';
 import { check, raw } from './libc.ts';
 import { MNT, MS, mount, umount2 } from './mount.ts';
@@ -19,15 +20,11 @@ const STACKED_MOUNTS_MAX = 16;
 /** A namespace, by the path of its file or by an open descriptor. */
 export type NamespaceRef = string | number;
 
-let home: number | undefined;
 /** Descriptors of the namespaces that this thread is in. The innermost is last. */
 const entered: number[] = [];
 
 /** A descriptor of the home namespace. It stays open while the process lives. */
-export function homeNamespace(): number {
-  home ??= openSync(OWN_NAMESPACE, 'r');
-  return home;
-}
+export const homeNamespace = once(() => openSync(OWN_NAMESPACE, 'r'));
 
 /** Opens the file of a namespace. The caller must close the descriptor. */
 export function openNamespace(path: string): number {

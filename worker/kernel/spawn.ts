@@ -3,6 +3,7 @@
 import { closeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { assert } from '../../shared/errors.ts';
+import { once } from '../../shared/once.ts';
 import { kernelError } from './errors.ts';
 import { check, raw, rawSpawn } from './libc.ts';
 
@@ -63,7 +64,6 @@ interface Pipe {
 
 /** Children that have not ended, by pid. */
 const living = new Map<number, (status: ExitStatus) => void>();
-let listening = false;
 
 /**
  * Starts a child, and returns when its program is loaded. The child gets the network namespace of the calling thread, default
@@ -181,12 +181,7 @@ function expect(errno: number, { file }: SpawnRequest): void {
   }
 }
 
-function listenForEnds(): void {
-  if (!listening) {
-    listening = true;
-    process.on('SIGCHLD', reap);
-  }
-}
+const listenForEnds = once(() => process.on('SIGCHLD', reap));
 
 /** One SIGCHLD can stand for several children. The kernel names them, because a node has a child for each container. */
 function reap(): void {

@@ -1,4 +1,5 @@
 // Writes JSON answers as Go's encoder does for Docker. Bodies are read by the `Fields` of shared/json_fields.ts.
+import { memoOfText } from '../../../shared/memo.ts';
 export { Fields } from '../../../shared/json_fields.ts';
 
 /** Drops undefined fields, so that absent stays absent in the answer (Go's omitempty). */
@@ -43,24 +44,15 @@ export function timestamp(epochMs: number): string {
   const ms = Math.trunc(epochMs);
   const minute = Math.floor(ms / MINUTE_MS);
   const rest = ms - minute * MINUTE_MS;
-  return `${minuteText(minute)}${SECONDS[Math.floor(rest / 1_000)]}${FRACTIONS[rest % 1_000]}`;
+  return `${minuteText(String(minute))}${SECONDS[Math.floor(rest / 1_000)]}${FRACTIONS[rest % 1_000]}`;
 }
 
 const SECONDS = Array.from({ length: 60 }, (_, second) => String(second).padStart(2, '0'));
 const FRACTIONS = Array.from({ length: 1_000 }, (_, ms) => `.${String(ms).padStart(3, '0')}Z`);
 const MINUTE_MS = 60_000;
-const MAX_MINUTE_TEXTS = 4_096;
+/** About 4,000 minutes are remembered. */
+const MAX_MINUTE_DIGITS = 32_000;
 /** Formatting dates would take a fifth of the time of a long list. */
-const minuteTexts = new Map<number, string>();
+const minuteText = memoOfText(MAX_MINUTE_DIGITS, (minute) => new Date(Number(minute) * MINUTE_MS).toISOString().slice(0, -'00.000Z'.length));
 
-function minuteText(minute: number): string {
-  let text = minuteTexts.get(minute);
-  if (text === undefined) {
-    if (minuteTexts.size === MAX_MINUTE_TEXTS) {
-      minuteTexts.clear();
-    }
-    text = new Date(minute * MINUTE_MS).toISOString().slice(0, -'00.000Z'.length);
-    minuteTexts.set(minute, text);
-  }
-  return text;
-}
+

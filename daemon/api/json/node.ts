@@ -1,6 +1,7 @@
 // Nodes between the Engine API's JSON and the model.
 import 'reflect-metadata';
 import { X509Certificate } from '@peculiar/x509';
+import { memoOfText } from '../../../shared/memo.ts';
 import type { Node, NodeSpec } from '../../../shared/model/node.ts';
 import { compact, type Fields, textOrNothing, timestamp, trueOrNothing } from './fields.ts';
 import { writeResourceSet } from './service.ts';
@@ -68,28 +69,14 @@ export function writeNode(node: Node): Record<string, unknown> {
 /**
  * Root certificates seen last, because every node of a list reports the same one. During a rotation there are two.
  */
-const TLS_INFO_CACHE_SIZE = 2;
-const tlsInfos = new Map<string, Record<string, unknown>>();
+const MAX_REMEMBERED_PEM_LENGTH = 64 * 1024;
+
 
 /**
  * The root that a node trusts as PEM, and the name and public key of its certificate's issuer as DER in base64. During a
  * rotation Docker's clients expect the old root and the new issuer.
  */
-export function writeTlsInfo(rootPem: string): Record<string, unknown> {
-  const known = tlsInfos.get(rootPem);
-  if (known !== undefined) {
-    return known;
-  }
-  const info = rootPem === '' ? {} : readTlsInfo(rootPem);
-  tlsInfos.set(rootPem, info);
-  for (const oldest of tlsInfos.keys()) {
-    if (tlsInfos.size <= TLS_INFO_CACHE_SIZE) {
-      break;
-    }
-    tlsInfos.delete(oldest);
-  }
-  return info;
-}
+export const writeTlsInfo = memoOfText(MAX_REMEMBERED_PEM_LENGTH, (rootPem): Record<string, unknown> => rootPem === '' ? {} : readTlsInfo(rootPem));
 
 /** The text comes from the node. A broken one must not spoil the list of all nodes. */
 function readTlsInfo(rootPem: string): Record<string, unknown> {

@@ -1,6 +1,7 @@
 // IPVS services with weighted destinations, the marks that lead packets to them, and the changes between two such
 // tables. Pure.
 import { isIPv4 } from 'node:net';
+import { memo, memoWith } from '../../../shared/memo.ts';
 import type { IpvsDestination, IpvsRequests, IpvsService } from '../../kernel/genetlink_ipvs.ts';
 import { describeService } from '../../kernel/genetlink_ipvs.ts';
 import { IP_PROTOCOL } from '../../kernel/ip_protocol.ts';
@@ -31,8 +32,8 @@ export function vipMark(address: string): number {
 export function desiredIpvs(balance: DesiredBalance): Map<string, IpvsEntry> {
   const inside = balance.outbound?.source;
   const entries = [
-    ...ipv4Vips(balance).map((vip) => entryOf(vip, '', vipEntry)),
-    ...(inside === undefined ? [] : balance.ports.map((port) => entryOf(port, inside, portEntry))),
+    ...ipv4Vips(balance).map(entryOfVip),
+    ...(inside === undefined ? [] : balance.ports.map((port) => entryOfPort(port, inside))),
   ];
   return new Map(
     entries
@@ -46,26 +47,14 @@ interface NamedEntry {
   /** By `describeService`. */
   readonly name: string;
   readonly entry: IpvsEntry;
-  /** Transfer address of the namespace, where published ports arrive; empty for virtual IPs. */
-  readonly inside: string;
 }
 
 /** Entries by what they were made from. Unchanged ones are reused, so a change costs the same with many services. */
-const madeEntries = new WeakMap<BalancedVip | BalancedPort, NamedEntry>();
+const entryOfVip = memo((vip: BalancedVip) => named(vipEntry(vip)));
+const entryOfPort = memoWith((port: BalancedPort, inside: string) => named(portEntry(port, inside)));
 
-function entryOf<Balanced extends BalancedVip | BalancedPort>(
-  balanced: Balanced,
-  inside: string,
-  make: (balanced: Balanced, inside: string) => IpvsEntry,
-): NamedEntry {
-  const held = madeEntries.get(balanced);
-  if (held?.inside === inside) {
-    return held;
-  }
-  const entry = make(balanced, inside);
-  const made = { name: describeService(entry.service), entry, inside };
-  madeEntries.set(balanced, made);
-  return made;
+function named(entry: IpvsEntry): NamedEntry {
+return { name: describeService(entry.service), entry };
 }
 
 function vipEntry({ address, backends }: BalancedVip): IpvsEntry {

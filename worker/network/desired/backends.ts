@@ -1,4 +1,5 @@
 // The endpoints that virtual IPs and published ports lead to, and the port at each. Pure.
+import { memo } from '../../../shared/memo.ts';
 import type { PortConfig, PortProtocol } from '../../../shared/model/endpoint.ts';
 import type { ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
 import { ipv4Of, ipv6Of } from './addressing.ts';
@@ -36,7 +37,7 @@ function ownPort({ ports }: ViewEndpoint, wanted: PortConfig): Pick<Backend, 'po
   if (ports === undefined) {
     return {};
   }
-  const { byPublished, byTarget } = indexOf(ports, wanted.protocol);
+  const { byPublished, byTarget } = indexesOf(ports)[wanted.protocol];
   const held = byPublished.get(wanted.published) ?? byTarget.get(wanted.target);
   if (held === undefined) {
     return undefined;
@@ -48,20 +49,15 @@ function ownPort({ ports }: ViewEndpoint, wanted: PortConfig): Pick<Backend, 'po
 type PortIndex = Readonly<Record<'byPublished' | 'byTarget', ReadonlyMap<number, PortConfig>>>;
 
 /** A service may have thousands of ports, and each is looked up. */
-const indexes = new WeakMap<readonly PortConfig[], Partial<Record<PortProtocol, PortIndex>>>();
+const indexesOf = memo((ports: readonly PortConfig[]): Record<PortProtocol, PortIndex> => ({
+tcp: makeIndex(ports, 'tcp'), udp: makeIndex(ports, 'udp'), sctp: makeIndex(ports, 'sctp') }));
 
-function indexOf(ports: readonly PortConfig[], protocol: PortProtocol): PortIndex {
-  const known = indexes.get(ports);
-  if (known?.[protocol] !== undefined) {
-    return known[protocol];
-  }
+function makeIndex(ports: readonly PortConfig[], protocol: PortProtocol): PortIndex {
   const own = ports.filter((port) => port.protocol === protocol).reverse();
-  const index = {
+  return {
     byPublished: new Map(own.map((port) => [port.published, port])),
     byTarget: new Map(own.map((port) => [port.target, port])),
   };
-  indexes.set(ports, { ...known, [protocol]: index });
-  return index;
 }
 
 /** Ports that every node of the cluster answers on. Only the ingress network has them. */

@@ -2,6 +2,7 @@
 // of 127.0.0.11. An nft table in the task's namespace rewrites the port of queries and answers.
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+import { memoOfText } from '../../../shared/memo.ts';
 import { hasErrno } from '../../kernel/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { type Request, u16be } from '../../kernel/netlink_message.ts';
@@ -35,7 +36,7 @@ const PROTOCOLS = [
 ] as const;
 
 /** The requests are the same for every task. All name servers have one address. */
-const translations = new Map<string, readonly Request[]>();
+const translationFor = memoOfText(0, translation);
 
 /**
  * Port where a namespace's name server must listen so that programs reach it at port 53 of the address.
@@ -61,8 +62,7 @@ export function listeningPort(log: Logger, namespace: NamespaceRef, address: str
 function translatePort(namespace: NamespaceRef, address: string): void {
   const socket = new NetlinkSocket(namespace, NETLINK_NETFILTER);
   try {
-    const table = translations.get(address) ?? translation(address);
-    translations.set(address, table);
+    const table = translationFor(address);
     try {
       socket.transact(NFNL_SUBSYS_NFTABLES, table);
     } catch (error) {

@@ -2,6 +2,7 @@
 // compared in lower case without a trailing dot.
 import { isIPv4 } from 'node:net';
 import { taskContainerId } from '../../../shared/ids.ts';
+import { memo } from '../../../shared/memo.ts';
 import type { NetworkView, ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
 import { ipv6Of } from '../desired/addressing.ts';
 
@@ -85,13 +86,9 @@ const shortIds = perView(({ services }) =>
 );
 
 /** Kept by endpoint: views change often, but most of their endpoints do not. */
-const containerIds = new WeakMap<ViewEndpoint, string>();
+const shortContainerId = memo(({ taskId }: ViewEndpoint) => shortId(taskContainerId(taskId)));
 
-function shortContainerId(endpoint: ViewEndpoint): string {
-  const id = containerIds.get(endpoint) ?? shortId(taskContainerId(endpoint.taskId));
-  containerIds.set(endpoint, id);
-  return id;
-}
+
 
 function shortId(id: string): string {
   return id.slice(0, SHORT_ID_LENGTH);

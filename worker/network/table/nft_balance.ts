@@ -1,6 +1,8 @@
 // Balancing by nftables: virtual IPs and ports lead to serving endpoints. The kernel names each map in a rule by reading the
 // names of all others, so 8,000 such maps take it 15 s. Therefore few endpoints get no map, and many ports share one. Pure.
 import { isIPv4 } from 'node:net';
+import { memo, memoWith } from '../../../shared/memo.ts';
+import { same } from '../../../shared/model/same.ts';
 import { UPLINK } from '../desired/addressing.ts';
 import type { Backend, BalancedPort, BalancedVip, DesiredBalance } from '../desired/balance.ts';
 import type { NftChain, NftSet } from './nft_table.ts';
@@ -30,17 +32,16 @@ export function nftBalanceRules(balance: DesiredBalance, families = BOTH): Balan
   const picks = new Map<string, NftChain>();
   const hasV4 = families.includes(4);
   const hasV6 = families.includes(6) && balance.hairpin6 !== undefined;
-  const made = hasV4 ? madeChains : madeChains6;
   for (const vip of balance.vips) {
     const isV4 = isIPv4(vip.address);
-    const chain = !(isV4 ? hasV4 : hasV6) ? undefined : chainOf(vip, made, () => vipChain(vip));
+    const chain = !(isV4 ? hasV4 : hasV6) ? undefined : chainOfVip(vip);
     if (chain !== undefined) {
       (isV4 ? vips : vips6).set(vip.address, `goto ${chain.name}`);
       picks.set(chain.name, chain.chain);
     }
   }
   for (const group of groupsOf(balance.ports)) {
-    const chain = chainOf(group[0], made, () => portChain(group, hasV4, hasV6));
+    const chain = chainOfPorts(group[0], { group, hasV4, hasV6 });
     if (chain !== undefined) {
       for (const { protocol, published } of group) {
         ports.set(`${protocol} . ${published}`, `goto ${chain.name}`);
@@ -74,22 +75,15 @@ interface NamedChain {
   readonly chain: NftChain;
 }
 
-/**
- * Chains by what they were made from. Unchanged services keep their chain object, so that no texts are compared. One
- * map is for tables of both families, the other for those of IPv6 alone.
- */
-const madeChains = new WeakMap<object, NamedChain>();
-const madeChains6 = new WeakMap<object, NamedChain>();
+/** Unchanged services keep their chain object, so that no texts are compared. */
+const chainOfVip = memo((vip: BalancedVip) => unlessEmpty(vipChain(vip)));
+const chainOfPorts = memoWith(
+(_first: BalancedPort, { group, hasV4, hasV6 }: { group: PortGroup; hasV4: boolean; hasV6: boolean }) => unlessEmpty(portChain(group, hasV4, hasV6)),
+same);
 
 /** Undefined if no endpoint serves. */
-function chainOf(
-  balanced: object,
-  memory: WeakMap<object, NamedChain>,
-  make: () => NamedChain,
-): NamedChain | undefined {
-  const made = memory.get(balanced) ?? make();
-  memory.set(balanced, made);
-  return made.chain.rules.length === 0 ? undefined : made;
+function unlessEmpty(made: NamedChain): NamedChain | undefined {
+return made.chain.rules.length === 0 ? undefined : made;
 }
 
 function vipChain({ address, backends }: BalancedVip): NamedChain {

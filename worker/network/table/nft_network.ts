@@ -1,5 +1,6 @@
 // The nft table of a network's namespace: the balancer's rules, marks for the origin of mesh connections, and source
 // addresses that are replaced where needed. Pure.
+import { memo } from '../../../shared/memo.ts';
 import { TASK_LINKS, UPLINK, VXLAN_LINK } from '../desired/addressing.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
 import type { HairpinCaller } from '../desired/hairpin.ts';
@@ -44,7 +45,7 @@ export function networkTable(balance: DesiredBalance, balancer: BalanceRules): N
       ],
       ['hairpin', hairpinSet('ipv4_addr', hairpin?.callers ?? [])],
       ...(hairpin6 === undefined ? [] : [['hairpin6', hairpinSet('ipv6_addr', hairpin6.callers)] as const]),
-      ...(marksOrigins(balance) ? originSets(balance) : []),
+      ...(marksOrigins(balance) ? originSets(balance.peers) : []),
     ]),
     chains: new Map<string, NftChain>([
       ...(marksOrigins(balance)
@@ -65,24 +66,17 @@ function marksOrigins({ peers }: DesiredBalance): boolean {
   return peers.length > 0;
 }
 
-/** The sets by their peers, so that unchanged peers are neither rendered nor compared. */
-const madeOrigins = new WeakMap<object, readonly (readonly [string, NftSet])[]>();
+
 
 /** By the MAC of the node that a packet comes from: its mark, and the same number as a zone of connection tracking. */
-function originSets({ peers }: DesiredBalance): readonly (readonly [string, NftSet])[] {
-  const made = madeOrigins.get(peers);
-  if (made !== undefined) {
-    return made;
-  }
+const originSets = memo((peers: DesiredBalance['peers']): readonly (readonly [string, NftSet])[] => {
   const marks = peers.map(({ mac, mark }) => [mac, `0x${mark.toString(16).padStart(8, '0')}`] as const);
   const zones = peers.map(({ mac, mark }) => [mac, `${mark}`] as const);
-  const sets: (readonly [string, NftSet])[] = [
+  return [
     ['peers', { kind: 'map', type: 'ether_addr : mark', elements: new Map(marks) }],
     ['zones', { kind: 'map', type: 'ether saddr : ct zone', byExpressions: true, elements: new Map(zones) }],
   ];
-  madeOrigins.set(peers, sets);
-  return sets;
-}
+});
 
 /**
  * A client may use one of its ports towards several nodes at a time. To the client these are different connections, but

@@ -1,11 +1,11 @@
 // Builds the config.json of a container, which tells the OCI runtime what to do. Pure.
-import { BoundedMap } from '../../../shared/bounded_map.ts';
 import {
   parseSeccompProfile,
   type RuntimeSeccomp,
   seccompFor,
 } from '../../../shared/container/seccomp_profile.ts';
 import { sysctlProblem } from '../../../shared/container/sysctls.ts';
+import { memoOfText } from '../../../shared/memo.ts';
 import type { DesiredContainer } from '../api.ts';
 import { type RuntimeAbilities } from '../host/program_abilities.ts';
 import type { ResolvedUser } from './accounts.ts';
@@ -44,9 +44,9 @@ export const READONLY_PATHS: readonly string[] = [
   '/proc/sysrq-trigger',
 ];
 
-/** A node's containers have a handful of different sets of capabilities. */
-const RULE_SETS_MAX = 32;
-const defaultRules = new BoundedMap<string, RuntimeSeccomp>(RULE_SETS_MAX);
+/** A node's containers have a handful of different sets of capabilities, of about 300 letters each. */
+const MAX_REMEMBERED_LENGTH = 10_000;
+const defaultRules = memoOfText(MAX_REMEMBERED_LENGTH, (subject) => seccompFor(DEFAULT_SECCOMP, JSON.parse(subject)));
 
 export interface ConfigInput {
   readonly desired: DesiredContainer;
@@ -185,10 +185,7 @@ function seccompOf(
   if (mode === 'custom') {
     return seccompFor(parseSeccompProfile(profileJson), subject);
   }
-  const key = JSON.stringify(subject);
-  const rules = defaultRules.get(key) ?? seccompFor(DEFAULT_SECCOMP, subject);
-  defaultRules.set(key, rules);
-  return rules;
+  return defaultRules(JSON.stringify(subject));
 }
 
 function requireInit(host: HostFacts): string {
