@@ -7,7 +7,9 @@ const OLDEST = '2.29';
 module.exports = () => {
   const version = process.report.getReport().header.glibcVersionRuntime;
   if (version === undefined || version.localeCompare(OLDEST, 'en', { numeric: true }) < 0) {
-    process.stderr.write(`skeind: glibc ${OLDEST} or later is needed, and this host has ${version ?? 'another C library'}\n`);
+    process.stderr.write(
+      `skeind: glibc ${OLDEST} or later is needed, and this host has ${version ?? 'another C library'}\n`,
+    );
     process.exit(1);
   }
 };

@@ -81,10 +81,8 @@ export function App({ isReadOnly, command, checkSession }: AppProps) {
         )}
         {cluster && (
           <World.Provider value={{ cluster, figures, isReadOnly, command }}>
-<ClockLead.Provider value={clockLead}>
-            {pageOf(route, cluster) ?? <Missing />}
-          </ClockLead.Provider>
-</World.Provider>
+            <ClockLead.Provider value={clockLead}>{pageOf(route, cluster) ?? <Missing />}</ClockLead.Provider>
+          </World.Provider>
         )}
       </Main>
     </>

@@ -37,12 +37,12 @@ export function probesOf(view: ReadView, nodeId: Id): readonly MetricProbe[] {
 
 type Reading = Omit<MetricProbe, 'taskId'>;
 
-
-
 /** Empty for a service without a metrics endpoint. */
 const readingsOf = memo((spec: ServiceSpec): readonly Reading[] => {
-const { policy } = readPolicy(spec);
-return policy?.endpoint === undefined ? [] : [{ ...policy.endpoint, queries: policy.rules.filter(isMetricRule).map(({ name }) => name) }];
+  const { policy } = readPolicy(spec);
+  return policy?.endpoint === undefined
+    ? []
+    : [{ ...policy.endpoint, queries: policy.rules.filter(isMetricRule).map(({ name }) => name) }];
 });
 
 /**

@@ -137,9 +137,10 @@ function withTag(plugin: string): string {
 }
 
 /** The last answer for each list. Specs never change in place, and most nodes have the same platform. */
-const accepts = memoWith((accepted: readonly Platform[], actual: Platform) => accepted.some((one) => platformMatches(one, actual)), (one, other) => one.os === other.os && one.architecture === other.architecture);
-
-
+const accepts = memoWith(
+  (accepted: readonly Platform[], actual: Platform) => accepted.some((one) => platformMatches(one, actual)),
+  (one, other) => one.os === other.os && one.architecture === other.architecture,
+);
 
 /** Go's names by those of `uname -m`. */
 const ARCHITECTURE_NAMES: ReadonlyMap<string, string> = new Map([

@@ -27,12 +27,14 @@ export function demandOf(task: Task): Demand {
 const NO_PORTS: readonly PortConfig[] = [];
 /** Tasks of one version share their ports, which may be thousands. */
 const hostPortsAmong = memo((ports: readonly PortConfig[]) => {
-const list: readonly string[] = ports.filter((port) => port.mode === 'host' && port.published > 0).map(portKey);
-return { list, key: list.join(',') };
+  const list: readonly string[] = ports
+    .filter((port) => port.mode === 'host' && port.published > 0)
+    .map(portKey);
+  return { list, key: list.join(',') };
 });
 
 function hostPortsIn({ endpoint }: Task) {
-return hostPortsAmong(endpoint?.ports ?? NO_PORTS);
+  return hostPortsAmong(endpoint?.ports ?? NO_PORTS);
 }
 
 export function hostPortsOf(task: Task): readonly string[] {

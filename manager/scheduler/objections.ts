@@ -78,7 +78,9 @@ function shortages({ spec }: Demand, { node, used }: NodeEntry): readonly string
 }
 
 /** Parsed once for each list, because a list is checked against every node. Specs never change in place. */
-const parsed = memo((list: readonly string[]): readonly { constraint: Constraint; condition: Condition }[] => parseConstraints(list).map((one) => ({ constraint: one, condition: conditionOf(one) })));
+const parsed = memo((list: readonly string[]): readonly { constraint: Constraint; condition: Condition }[] =>
+  parseConstraints(list).map((one) => ({ constraint: one, condition: conditionOf(one) })),
+);
 
 function brokenConstraints({ spec }: Demand, { node }: NodeEntry): readonly string[] {
   const all = parsed(spec.placement?.constraints ?? []);

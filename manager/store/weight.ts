@@ -17,7 +17,7 @@ const jsonLength = memo((part: object) => JSON.stringify(part).length);
 
 /** JSON is wider than the wire form, but counts UTF-16 units: twice its length is never too small. */
 function weightOf(part: object | undefined): number {
-return part === undefined ? 0 : 2 * jsonLength(part);
+  return part === undefined ? 0 : 2 * jsonLength(part);
 }
 
 export function taskWeight(task: Task): number {

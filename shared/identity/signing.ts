@@ -131,14 +131,14 @@ interface Issuer {
 
 /** The root that signed last. Reading it takes as long as signing. */
 const readIssuer = memoOfText(0, async (pair): Promise<Issuer> => {
-const { certPem, keyPem }: RootPair = JSON.parse(pair);
-const certificate = new X509Certificate(certPem);
-const { privateKey: signingKey } = await importRootKey(keyPem);
-return { signingKey, name: certificate.subjectName, authorityKey: authorityKeyOf(certificate) };
+  const { certPem, keyPem }: RootPair = JSON.parse(pair);
+  const certificate = new X509Certificate(certPem);
+  const { privateKey: signingKey } = await importRootKey(keyPem);
+  return { signingKey, name: certificate.subjectName, authorityKey: authorityKeyOf(certificate) };
 });
 
 function issuerOf({ certPem, keyPem }: RootPair): Promise<Issuer> {
-return readIssuer(JSON.stringify({ certPem, keyPem }));
+  return readIssuer(JSON.stringify({ certPem, keyPem }));
 }
 
 /**

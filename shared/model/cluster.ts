@@ -83,7 +83,7 @@ const revokedIds = memo((revoked: readonly RevokedNode[]) => new Set(revoked.map
 
 /** Managers ask this for every call and every open connection, and the list may have thousands of entries. */
 export function isRevoked(cluster: Pick<Cluster, 'revoked'> | undefined, nodeId: Id): boolean {
-return cluster !== undefined && revokedIds(cluster.revoked).has(nodeId);
+  return cluster !== undefined && revokedIds(cluster.revoked).has(nodeId);
 }
 
 export interface Cluster {

@@ -37,10 +37,12 @@ interface Comparison {
 }
 
 /** By the task's spec. Siblings share it, and an update asks about each of them many times. */
-const comparison = memoWith((actual: TaskSpec, wanted: TaskSpec): Comparison => ({
-withImage: differenceOf(withoutCredentials(wanted), withoutCredentials(actual)), withoutImage: differenceOf(wanted, actual) }));
-
-
+const comparison = memoWith(
+  (actual: TaskSpec, wanted: TaskSpec): Comparison => ({
+    withImage: differenceOf(withoutCredentials(wanted), withoutCredentials(actual)),
+    withoutImage: differenceOf(wanted, actual),
+  }),
+);
 
 /** As in Swarm: if only the constraints differ, a task stays where its node meets the new ones. */
 function differenceOf(wanted: TaskSpec, actual: TaskSpec): Difference {

@@ -68,13 +68,13 @@ export function upgradeProblem(
 
 /** Each new service asks every node. Lists of plugins never change, and most nodes share one. */
 const featuresAmong = memo((plugins: NodeDescription['engine']['plugins']): ReadonlySet<string> => {
-const names = plugins.filter(({ type }) => type === PLUGIN_TYPE).map(({ name }) => name);
-return FEATURES.every((feature) => names.includes(feature)) ? ALL_FEATURES : new Set(names);
+  const names = plugins.filter(({ type }) => type === PLUGIN_TYPE).map(({ name }) => name);
+  return FEATURES.every((feature) => names.includes(feature)) ? ALL_FEATURES : new Set(names);
 });
 const ALL_FEATURES: ReadonlySet<string> = new Set(FEATURES);
 
 function featuresOf({ engine }: NodeDescription): ReadonlySet<string> {
-return featuresAmong(engine.plugins);
+  return featuresAmong(engine.plugins);
 }
 
 /** Like `upgradeProblem`, for what workers need not know. */

@@ -90,10 +90,10 @@ export interface Node {
   readonly drainDeadline?: number;
 }
 
-
-
 /** The addresses at which other nodes reach this one: for the cluster's own traffic, and for tunnels. */
-export const addressesOf = memo((node: Node): readonly IpAddress[] => [parseIp(node.status.address), parseIp(node.vtepAddress ?? '')].filter((one) => one !== undefined));
+export const addressesOf = memo((node: Node): readonly IpAddress[] =>
+  [parseIp(node.status.address), parseIp(node.vtepAddress ?? '')].filter((one) => one !== undefined),
+);
 
 export interface NodeCounts {
   readonly nodes: number;

@@ -31,9 +31,9 @@ interface Reading {
 }
 
 /** Specs never change in place, and checking an expression takes about a millisecond. */
-export const readSchedule = memo((spec: ServiceSpec): Reading => hasOwnLabels(spec) ? readOwn(spec) : readCronjob(spec.labels));
-
-
+export const readSchedule = memo(
+  (spec: ServiceSpec): Reading => (hasOwnLabels(spec) ? readOwn(spec) : readCronjob(spec.labels)),
+);
 
 export function hasOwnLabels({ labels }: ServiceSpec): boolean {
   return ownKeys(labels).length > 0;

@@ -26,7 +26,7 @@ const ASCII_TOKEN = tokenPattern('a-zA-Z', '0-9');
 const anyToken = once(() => tokenPattern('\\p{L}', '\\p{N}'));
 
 function patternFor(source: string): RegExp {
-return NOT_ASCII.test(source) ? anyToken() : ASCII_TOKEN;
+  return NOT_ASCII.test(source) ? anyToken() : ASCII_TOKEN;
 }
 
 const SYMBOLS: Readonly<Record<string, 'left' | 'right' | 'pipe' | 'dot' | 'declare' | 'assign' | 'comma'>> =

@@ -38,7 +38,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/metrics': [...GROUND],
   'shared/schedule': [...GROUND, 'shared/formats', 'shared/model'],
   shared: ['shared'],
-  'shared/template': [],
+  'shared/template': ['shared/once.ts'],
   'manager/raft/core': [],
   'manager/raft': ['shared'],
   'manager/store': ['shared', 'manager/raft/api.ts'],

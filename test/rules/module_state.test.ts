@@ -19,12 +19,16 @@ const COLLECTION =
 
 function moduleState(files: readonly SourceFile[]): string[] {
   return files.flatMap(({ path, text }) =>
-    [...text.matchAll(VARIABLE), ...text.matchAll(COLLECTION)].map(([, name]) => `${basename(path)}: ${name}`),
+    [...text.matchAll(VARIABLE), ...text.matchAll(COLLECTION)].map(
+      ([, name]) => `${basename(path)}: ${name}`,
+    ),
   );
 }
 
 it('no module keeps state of its own', () => {
-  const files = readSources().filter(isProduct).filter(({ path }) => !path.startsWith('shared/rpc/'));
+  const files = readSources()
+    .filter(isProduct)
+    .filter(({ path }) => !path.startsWith('shared/rpc/'));
   expect(moduleState(files).sort()).toEqual(Object.keys(ONCE_IN_A_PROCESS).sort());
 });
 

@@ -5,6 +5,10 @@ import { useContext, useEffect, useState } from 'preact/hooks';
 /** How far the manager's clock is ahead, ms. It changes without drawing anything again. */
 export const ClockLead = createContext<{ readonly current: number }>({ current: 0 });
 
+export function leadOf(managerTime: number): number {
+  return managerTime - Date.now();
+}
+
 /** @returns a function that cancels it */
 export function after(delayMs: number, callback: () => void): () => void {
   const timer = setTimeout(callback, delayMs);

@@ -4,6 +4,7 @@ import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact
 import type { ClusterFigures, NodeUse, TaskUse } from '../../cli/client/figures.ts';
 import type { OverviewLine } from '../../shared/overview_json.ts';
 import { applyLine, type Cluster, groupBy, NO_CLUSTER } from '../model/cluster.ts';
+import { leadOf } from './clock.ts';
 import { call, follow } from './server.ts';
 
 export interface Figures {
@@ -33,7 +34,7 @@ export function useLiveCluster(onBreak: () => void) {
     let isWhole = false;
     return follow<OverviewLine>('overview', {
       onMessage(line, isFirst) {
-        clockLead.current = line.Time - Date.now();
+        clockLead.current = leadOf(line.Time);
         built = applyLine(isFirst ? { ...NO_CLUSTER, looks: built.looks } : built, line);
         isWhole = !line.More || (isWhole && !isFirst);
         if (isWhole) {

@@ -89,31 +89,31 @@ export class FileHelper {
     });
   }
 
-/** @returns the helper's last answer to the request */
-private async follow(
-  child: SpawnedProcess,
-  request: FileRequest,
-  onReady: (work: FileWork) => void,
-): Promise<FileAnswer> {
-  const [input, output, answers] = [child.pipes.get(0), child.pipes.get(1), child.pipes.get(ANSWER_FD)];
-  if (input === undefined || output === undefined || answers === undefined) {
-    throw new Error('the helper has no pipes');
-  }
-  const said = this.outputs.get(child) ?? {
-    answers: linesOf(answers),
-    problem: textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => ''),
-  };
-  this.outputs.set(child, said);
-  child.pipes.get(REQUEST_FD)?.write(`${JSON.stringify(request)}\n`);
-  for (let line = await said.answers.next(); line.done !== true; line = await said.answers.next()) {
-    const answer: FileAnswer = JSON.parse(line.value);
-    if (answer.kind !== 'ready') {
-      return answer;
+  /** @returns the helper's last answer to the request */
+  private async follow(
+    child: SpawnedProcess,
+    request: FileRequest,
+    onReady: (work: FileWork) => void,
+  ): Promise<FileAnswer> {
+    const [input, output, answers] = [child.pipes.get(0), child.pipes.get(1), child.pipes.get(ANSWER_FD)];
+    if (input === undefined || output === undefined || answers === undefined) {
+      throw new Error('the helper has no pipes');
     }
-    onReady({ pid: child.pid, ready: answer, input, output });
+    const said = this.outputs.get(child) ?? {
+      answers: linesOf(answers),
+      problem: textOf(child.pipes.get(2), PROBLEM_MAX_BYTES).catch(() => ''),
+    };
+    this.outputs.set(child, said);
+    child.pipes.get(REQUEST_FD)?.write(`${JSON.stringify(request)}\n`);
+    for (let line = await said.answers.next(); line.done !== true; line = await said.answers.next()) {
+      const answer: FileAnswer = JSON.parse(line.value);
+      if (answer.kind !== 'ready') {
+        return answer;
+      }
+      onReady({ pid: child.pid, ready: answer, input, output });
+    }
+    throw helperFailed(await said.problem);
   }
-  throw helperFailed(await said.problem);
-}
 
   /** Waits for the end of a helper, because its mounts end with it. */
   private async dismiss(child: SpawnedProcess): Promise<void> {
@@ -148,4 +148,3 @@ interface HelperOutput {
   readonly answers: AsyncGenerator<string>;
   readonly problem: Promise<string>;
 }
-

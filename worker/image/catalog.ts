@@ -119,7 +119,7 @@ const byImage = memo((table: Readonly<Record<string, string>>): ReadonlyMap<stri
     own.push(name);
     names.set(id, own);
   }
-return names;
+  return names;
 });
 
 /** Whether the image came from a registry as it is, or went there. */

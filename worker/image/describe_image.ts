@@ -26,8 +26,6 @@ export function describeImage(record: ImageRecord, config: ParsedConfig, names: 
 /** Each event of a container describes its image, and a list of names never changes. */
 const familiarOnes = memo((names: readonly string[]): readonly string[] => names.map(familiar));
 
-
-
 /** The short form of a full name. */
 export function familiar(name: string): string {
   return familiarName(parseReference(name));

@@ -9,7 +9,11 @@ import type { ParsedConfig } from './documents.ts';
 import type { ImageIndex } from './index_file.ts';
 import { imagesInUse } from './removal.ts';
 
-const likenessOf = memo(({ architecture, diffIds, config }: ParsedConfig) => createHash('sha256').update(JSON.stringify([architecture, diffIds, config])).digest('base64url'));
+const likenessOf = memo(({ architecture, diffIds, config }: ParsedConfig) =>
+  createHash('sha256')
+    .update(JSON.stringify([architecture, diffIds, config]))
+    .digest('base64url'),
+);
 
 /** Gives the names to the image, and takes them from others. A copy takes no tag that was made or pulled here. */
 export function withNames(
@@ -77,5 +81,3 @@ export function keptImage(index: ImageIndex, id: string, config: ParsedConfig): 
   const origin = names.some((name) => name.origin === 'made') ? 'made' : source;
   return { id, likeness: likenessOf(config), architecture: config.architecture, origin, names };
 }
-
-

@@ -15,7 +15,6 @@ const YAMA_NOBODY = '3';
 /** No process has so many. */
 const NO_DESCRIPTOR = 0x7fff_fff0;
 
-
 /** Whether this kernel has the call and allows it to skeind. */
 export const canTakeDescriptors = once(probe);
 

@@ -49,7 +49,9 @@ function bindMknod(): (path: Uint8Array, mode: number, device: bigint) => number
   try {
     return libc.func('int mknod(const uint8_t *path, uint32_t mode, uint64_t device)');
   } catch {
-    const call = libc.func('int __xmknod(int version, const uint8_t *path, uint32_t mode, const uint64_t *device)');
+    const call = libc.func(
+      'int __xmknod(int version, const uint8_t *path, uint32_t mode, const uint64_t *device)',
+    );
     return (path, mode, device) => call(0, path, mode, BigUint64Array.of(device));
   }
 }

@@ -52,7 +52,7 @@ export async function checkContainer(
   buildConfig({
     desired,
     host,
-abilities: runtime?.abilities,
+    abilities: runtime?.abilities,
     user: ANY_USER,
     files: containerFiles('/'),
     rootPath: '/',

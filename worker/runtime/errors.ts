@@ -47,7 +47,12 @@ export function runtimeMissing(program: string, debianPackage: string): SkeinErr
 }
 
 export function monitorTooOld(path: string, missing: readonly string[]): SkeinError {
-  return new SkeinError('unavailable', 'runtime-too-old', `${path} lacks ${missing.join(', ')}: install conmon 2.1 or later`, { retryable: false });
+  return new SkeinError(
+    'unavailable',
+    'runtime-too-old',
+    `${path} lacks ${missing.join(', ')}: install conmon 2.1 or later`,
+    { retryable: false },
+  );
 }
 
 export function initMissing(): SkeinError {

@@ -53,6 +53,6 @@ const MINUTE_MS = 60_000;
 /** About 4,000 minutes are remembered. */
 const MAX_MINUTE_DIGITS = 32_000;
 /** Formatting dates would take a fifth of the time of a long list. */
-const minuteText = memoOfText(MAX_MINUTE_DIGITS, (minute) => new Date(Number(minute) * MINUTE_MS).toISOString().slice(0, -'00.000Z'.length));
-
-
+const minuteText = memoOfText(MAX_MINUTE_DIGITS, (minute) =>
+  new Date(Number(minute) * MINUTE_MS).toISOString().slice(0, -'00.000Z'.length),
+);

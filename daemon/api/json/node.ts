@@ -71,12 +71,14 @@ export function writeNode(node: Node): Record<string, unknown> {
  */
 const MAX_REMEMBERED_PEM_LENGTH = 64 * 1024;
 
-
 /**
  * The root that a node trusts as PEM, and the name and public key of its certificate's issuer as DER in base64. During a
  * rotation Docker's clients expect the old root and the new issuer.
  */
-export const writeTlsInfo = memoOfText(MAX_REMEMBERED_PEM_LENGTH, (rootPem): Record<string, unknown> => rootPem === '' ? {} : readTlsInfo(rootPem));
+export const writeTlsInfo = memoOfText(
+  MAX_REMEMBERED_PEM_LENGTH,
+  (rootPem): Record<string, unknown> => (rootPem === '' ? {} : readTlsInfo(rootPem)),
+);
 
 /** The text comes from the node. A broken one must not spoil the list of all nodes. */
 function readTlsInfo(rootPem: string): Record<string, unknown> {

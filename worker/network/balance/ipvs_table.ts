@@ -54,7 +54,7 @@ const entryOfVip = memo((vip: BalancedVip) => named(vipEntry(vip)));
 const entryOfPort = memoWith((port: BalancedPort, inside: string) => named(portEntry(port, inside)));
 
 function named(entry: IpvsEntry): NamedEntry {
-return { name: describeService(entry.service), entry };
+  return { name: describeService(entry.service), entry };
 }
 
 function vipEntry({ address, backends }: BalancedVip): IpvsEntry {

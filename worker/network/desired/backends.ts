@@ -49,8 +49,13 @@ function ownPort({ ports }: ViewEndpoint, wanted: PortConfig): Pick<Backend, 'po
 type PortIndex = Readonly<Record<'byPublished' | 'byTarget', ReadonlyMap<number, PortConfig>>>;
 
 /** A service may have thousands of ports, and each is looked up. */
-const indexesOf = memo((ports: readonly PortConfig[]): Record<PortProtocol, PortIndex> => ({
-tcp: makeIndex(ports, 'tcp'), udp: makeIndex(ports, 'udp'), sctp: makeIndex(ports, 'sctp') }));
+const indexesOf = memo(
+  (ports: readonly PortConfig[]): Record<PortProtocol, PortIndex> => ({
+    tcp: makeIndex(ports, 'tcp'),
+    udp: makeIndex(ports, 'udp'),
+    sctp: makeIndex(ports, 'sctp'),
+  }),
+);
 
 function makeIndex(ports: readonly PortConfig[], protocol: PortProtocol): PortIndex {
   const own = ports.filter((port) => port.protocol === protocol).reverse();

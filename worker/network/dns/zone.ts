@@ -88,8 +88,6 @@ const shortIds = perView(({ services }) =>
 /** Kept by endpoint: views change often, but most of their endpoints do not. */
 const shortContainerId = memo(({ taskId }: ViewEndpoint) => shortId(taskContainerId(taskId)));
 
-
-
 function shortId(id: string): string {
   return id.slice(0, SHORT_ID_LENGTH);
 }

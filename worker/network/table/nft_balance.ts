@@ -78,12 +78,14 @@ interface NamedChain {
 /** Unchanged services keep their chain object, so that no texts are compared. */
 const chainOfVip = memo((vip: BalancedVip) => unlessEmpty(vipChain(vip)));
 const chainOfPorts = memoWith(
-(_first: BalancedPort, { group, hasV4, hasV6 }: { group: PortGroup; hasV4: boolean; hasV6: boolean }) => unlessEmpty(portChain(group, hasV4, hasV6)),
-same);
+  (_first: BalancedPort, { group, hasV4, hasV6 }: { group: PortGroup; hasV4: boolean; hasV6: boolean }) =>
+    unlessEmpty(portChain(group, hasV4, hasV6)),
+  same,
+);
 
 /** Undefined if no endpoint serves. */
 function unlessEmpty(made: NamedChain): NamedChain | undefined {
-return made.chain.rules.length === 0 ? undefined : made;
+  return made.chain.rules.length === 0 ? undefined : made;
 }
 
 function vipChain({ address, backends }: BalancedVip): NamedChain {

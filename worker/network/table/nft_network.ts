@@ -66,8 +66,6 @@ function marksOrigins({ peers }: DesiredBalance): boolean {
   return peers.length > 0;
 }
 
-
-
 /** By the MAC of the node that a packet comes from: its mark, and the same number as a zone of connection tracking. */
 const originSets = memo((peers: DesiredBalance['peers']): readonly (readonly [string, NftSet])[] => {
   const marks = peers.map(({ mac, mark }) => [mac, `0x${mark.toString(16).padStart(8, '0')}`] as const);

@@ -171,7 +171,7 @@ export class ContainerBundles {
       files,
       rootPath,
       host: this.host,
-abilities: this.oci.abilitiesFor(desired.id),
+      abilities: this.oci.abilitiesFor(desired.id),
       cgroupsPath: state.cgroupsPath,
       appArmorProfile: await this.appArmor.profileFor(desired),
       devices: await findDevices(desired.host ?? {}, desired.limits, this.host.cdiFolders),

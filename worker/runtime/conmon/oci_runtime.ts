@@ -12,7 +12,7 @@ import type { ExecResult, ProbeCommand } from '../api.ts';
 import { runtimeFailed } from '../errors.ts';
 import { coverUnified } from '../host/hide_unified.ts';
 import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
-import { type RuntimeAbilities } from '../host/program_abilities.ts';
+import type { RuntimeAbilities } from '../host/program_abilities.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 import { CrunFilters } from './crun_filters.ts';
 import { MonitorMounts } from './monitor_mounts.ts';
@@ -145,8 +145,8 @@ export class OciRuntime {
 
   /** Of the program that runs this container. */
   abilitiesFor(id: string): RuntimeAbilities {
-return this.programsOf(id).abilities;
-}
+    return this.programsOf(id).abilities;
+  }
 
   /** True while several containers are being created. */
   get isBusy(): boolean {

@@ -115,7 +115,9 @@ export async function findPrograms(
     ...(crunWorks ? [{ name: 'crun', path: crun, conmon, hideUnified: hide } as const] : []),
     ...(runc === undefined ? [] : [{ name: 'runc', path: runc, conmon, hideUnified: undefined } as const]),
   ];
-  const working = await Promise.all(found.map(async (one) => ({ ...one, abilities: await askRuntime(one.path) })));
+  const working = await Promise.all(
+    found.map(async (one) => ({ ...one, abilities: await askRuntime(one.path) })),
+  );
   const chosen = working.find(({ name }) => forced === 'auto' || name === forced);
   if (chosen !== undefined) {
     return { ...chosen, other: working.find((one) => one !== chosen) };

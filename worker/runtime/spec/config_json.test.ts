@@ -52,7 +52,11 @@ function desired(change: ContainerChange = {}): DesiredContainer {
   };
 }
 
-function build(change: ContainerChange = {}, host: Partial<HostFacts> = {}, recursiveReadOnly = true): BuiltConfig {
+function build(
+  change: ContainerChange = {},
+  host: Partial<HostFacts> = {},
+  recursiveReadOnly = true,
+): BuiltConfig {
   return buildConfig({
     desired: desired(change),
     user: { uid: 0, gid: 0, additionalGids: [0], home: '/root' },
@@ -60,7 +64,7 @@ function build(change: ContainerChange = {}, host: Partial<HostFacts> = {}, recu
     rootPath: '/state/merged',
     cgroupsPath: '/skein/t1',
     host: { ...HOST, ...host },
-abilities: { recursiveReadOnly, compiledFilters: false },
+    abilities: { recursiveReadOnly, compiledFilters: false },
     appArmorProfile: undefined,
   });
 }
@@ -228,7 +232,13 @@ describe('config.json', () => {
   });
 
   it('a runtime without `rro` gets `ro`, or refuses a mount that needs more', () => {
-    const mount = { source: '/a', target: '/b', readOnly: true, propagation: 'rprivate', recursive: true } as const;
+    const mount = {
+      source: '/a',
+      target: '/b',
+      readOnly: true,
+      propagation: 'rprivate',
+      recursive: true,
+    } as const;
     const { mounts } = build({ mounts: [mount] }, {}, false).spec;
     expect(mounts.find(({ destination }) => destination === '/b')?.options?.at(-1)).toBe('ro');
     expect(() => build({ mounts: [{ ...mount, below: 'read-only' }] }, {}, false)).toThrow('crun 1.4');

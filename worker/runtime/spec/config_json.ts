@@ -7,7 +7,7 @@ import {
 import { sysctlProblem } from '../../../shared/container/sysctls.ts';
 import { memoOfText } from '../../../shared/memo.ts';
 import type { DesiredContainer } from '../api.ts';
-import { type RuntimeAbilities } from '../host/program_abilities.ts';
+import type { RuntimeAbilities } from '../host/program_abilities.ts';
 import type { ResolvedUser } from './accounts.ts';
 import { resolveCapabilities } from './capabilities.ts';
 import { type ContainerFiles, buildMounts, initTarget } from './container_mounts.ts';
@@ -46,7 +46,9 @@ export const READONLY_PATHS: readonly string[] = [
 
 /** A node's containers have a handful of different sets of capabilities, of about 300 letters each. */
 const MAX_REMEMBERED_LENGTH = 10_000;
-const defaultRules = memoOfText(MAX_REMEMBERED_LENGTH, (subject) => seccompFor(DEFAULT_SECCOMP, JSON.parse(subject)));
+const defaultRules = memoOfText(MAX_REMEMBERED_LENGTH, (subject) =>
+  seccompFor(DEFAULT_SECCOMP, JSON.parse(subject)),
+);
 
 export interface ConfigInput {
   readonly desired: DesiredContainer;

@@ -5,7 +5,7 @@ import { cleanTarget } from '../../../shared/mount_target.ts';
 import type { DesiredContainer, FilePayload, HostMount } from '../api.ts';
 import { badSpec } from '../errors.ts';
 import type { HostFacts } from '../host/host_facts.ts';
-import { type RuntimeAbilities } from '../host/program_abilities.ts';
+import type { RuntimeAbilities } from '../host/program_abilities.ts';
 import type { HostOptions } from '../host_options.ts';
 import type { OciMount } from './oci_spec.ts';
 
@@ -63,7 +63,8 @@ export interface ContainerFiles {
 export function buildMounts(
   desired: Pick<DesiredContainer, 'spec' | 'mounts' | 'secrets' | 'configs' | 'host' | 'joined'>,
   files: ContainerFiles,
-  host: Pick<HostFacts, 'kernelRelease'> & Pick<RuntimeAbilities, 'recursiveReadOnly'> & { readonly initPath: string | undefined },
+  host: Pick<HostFacts, 'kernelRelease'> &
+    Pick<RuntimeAbilities, 'recursiveReadOnly'> & { readonly initPath: string | undefined },
 ): readonly OciMount[] {
   const { readOnly } = desired.spec;
   const { initPath } = host;
