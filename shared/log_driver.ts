@@ -6,7 +6,7 @@ import type { LogDriver } from './model/cluster.ts';
 import { fluentdAddress, gelfAddress, parseLogCount, syslogAddress, syslogFacility } from './log_server.ts';
 import { isBasicLogTag, logTagMistake } from './log_tag.ts';
 
-/** Unlimited. Earlier releases wrote this value as the default. */
+/** Unlimited. Releases before 1.0.0 wrote this value as the default. */
 const DEFAULT_SIZE = '-1';
 /** The driver of a spec that names none, as in Docker. */
 export const DEFAULT_LOG_DRIVER = 'json-file';

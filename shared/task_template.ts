@@ -32,7 +32,7 @@ export function expandText(text: string, task: Task, node: TemplateNode, place: 
 }
 
 /**
- * Undefined when the whole text is not a valid template. Managers refuse such a text, but one of an earlier release may
+ * Undefined when the whole text is not a valid template. Managers refuse such a text, but one of a release before 1.0.0 may
  * have stored it. Then each placeholder is filled by itself, and the rest stays as it is.
  */
 function parsed(text: string): readonly Part[] | undefined {

@@ -32,7 +32,7 @@ export interface TaskUse {
 
 /**
  * `GET /skein/figures`, on a manager. With `?stream=1`: one line at once, then one every 10 seconds.
- * A node that is down or runs an earlier release is left out, and so is a task that was not measured yet.
+ * A node that is down or runs a release before 1.0.0 is left out, and so is a task that was not measured yet.
  */
 export interface ClusterFigures {
   readonly Nodes: readonly NodeUse[];

@@ -9,7 +9,7 @@ import { printable } from '../format/cells.ts';
 
 /** Nodes that work at the same time. Each takes a channel of the manager. */
 const PARALLEL_NODES = 16;
-/** By the status that an earlier release answers with. */
+/** By the status that a release before 1.0.0 answers with. */
 const UPGRADES: Readonly<Record<number, string>> = {
   403: 'upgrade this node first',
   501: 'upgrade the leader and this node first',

@@ -30,7 +30,7 @@ export function hasEnded(task: Task): boolean {
   return ENDED.includes(task.Status.State);
 }
 
-/** The tasks in these slots. A leader of an earlier release has no such filter, and answers with more. */
+/** The tasks in these slots. A leader of a release before 1.0.0 has no such filter, and answers with more. */
 export async function tasksInSlots(
   { api }: Context,
   slots: readonly Pick<Task, 'ServiceID' | 'Slot' | 'NodeID'>[],

@@ -115,7 +115,7 @@ async function findLocal(api: Client, reference: string): Promise<Image | undefi
   }
 }
 
-/** The nodes that made an image of this name. Docker and earlier releases know of none. */
+/** The nodes that made an image of this name. Docker and releases before 1.0.0 know of none. */
 async function findMakers(api: Client, name: string): Promise<readonly { readonly Manager: boolean }[]> {
   try {
     return await api.get('/skein/images/makers', { query: { name } });

@@ -33,7 +33,7 @@ async function firstLine(path: string): Promise<string> {
 }
 
 /**
- * The line as earlier releases read it from a file with a byte-order mark or in another encoding. They sealed backups with
+ * The line as releases before 1.0.0 read it from a file with a byte-order mark or in another encoding. They sealed backups with
  * that text. Undefined when it is the same.
  */
 export async function earlierReading(path: string, line: string): Promise<string | undefined> {

@@ -20,7 +20,7 @@ export async function readCluster({ api, now }: Context, signal?: AbortSignal): 
   return { rows: rowsOf({ nodes, services, tasks, figures }, now()), problem };
 }
 
-/** A leader of an earlier release has no figures. The rest is still worth showing. */
+/** A leader of a release before 1.0.0 has no figures. The rest is still worth showing. */
 async function readFigures(api: Client, call: { readonly signal?: AbortSignal }) {
   try {
     return { figures: await api.get<ClusterFigures>('/skein/figures', call), problem: '' };

@@ -71,7 +71,7 @@ export const command = defineCommand({
   },
 });
 
-/** So that a worker, or a daemon of an earlier release, is refused in the terminal. */
+/** So that a worker, or a daemon of a release before 1.0.0, is refused in the terminal. */
 async function requireOverview(api: Client): Promise<void> {
   try {
     (await api.stream('GET', '/skein/overview')).destroy();

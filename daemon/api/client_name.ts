@@ -18,7 +18,7 @@ export function markChannel(stream: Duplex, managerId: Id): void {
 export function clientName({ socket, headers }: IncomingMessage): string {
   const managerId: unknown = Reflect.get(socket, MANAGER);
   if (typeof managerId === 'string') {
-    // Managers of earlier releases name nobody.
+    // Managers of releases before 1.0.0 name nobody.
     return `${printable(String(headers[CLIENT_HEADER] ?? 'a client'))} on manager ${managerId}`;
   }
   if (socket instanceof TLSSocket) {

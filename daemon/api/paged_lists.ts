@@ -26,7 +26,7 @@ export function allNodes<R>(
   );
 }
 
-/** Lists the nodes only if the leader is of an earlier release. */
+/** Lists the nodes only if the leader is of a release before 1.0.0. */
 export async function countNodes(
   control: Pick<ControlService, 'countNodes' | 'listNodes'>,
   context: CallContext,
@@ -106,7 +106,7 @@ async function allPages<V, R>(
       limit = Math.ceil(limit / 4);
       continue;
     }
-    // A leader of an earlier release answers with the whole list.
+    // A leader of a release before 1.0.0 answers with the whole list.
     const page = answer.filter((object) => idOf(object) > after);
     pages.push(page.map((object) => convert(object)));
     const last = page.at(-1);

@@ -14,7 +14,7 @@ const TOO_LONG: readonly string[] = ['list-too-long', 'message-too-large'];
 type TaskLister = Pick<ControlService, 'listTasks' | 'streamTasks'>;
 
 /**
- * Asks for a short list first. That call waits for an election, and a leader of an earlier release answers it whole.
+ * Asks for a short list first. That call waits for an election, and a leader of a release before 1.0.0 answers it whole.
  * @throws what `listTasks` throws, before any slice is read
  */
 export async function taskSlices(
@@ -33,7 +33,7 @@ export async function taskSlices(
   }
 }
 
-/** A leader of an earlier release ignores the page. */
+/** A leader of a release before 1.0.0 ignores the page. */
 function cut(tasks: readonly Task[], { after = '', limit }: Page): readonly Task[] {
   return tasks.filter(({ id }) => id > after).slice(0, limit);
 }

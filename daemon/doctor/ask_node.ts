@@ -6,7 +6,7 @@ import { type NodeFacts, readNodeFacts } from './facts.ts';
 /** Full lists of facts take half of this. */
 const MAX_ANSWER_BYTES = 256 * 1024;
 
-/** Ends the channel. @returns undefined for a node of an earlier release, which refuses the path */
+/** Ends the channel. @returns undefined for a node of a release before 1.0.0, which refuses the path */
 export async function askNode(
   channel: Duplex,
   images: readonly string[],

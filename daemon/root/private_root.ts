@@ -7,7 +7,7 @@ import { join } from 'node:path';
 const PRIVATE_MODE = 0o710;
 const OTHERS = 0o007;
 
-/** Closes the root and the folders in it, also those that an earlier release left open. Containers run on. */
+/** Closes the root and the folders in it, also those that a release before 1.0.0 left open. Containers run on. */
 export async function closeRoot(root: string): Promise<void> {
   await close(root);
   // If the first volume made this folder, all users could enter it.

@@ -199,7 +199,7 @@ function allTemplates(container: ContainerSpec): readonly TemplatedText[] {
   return found;
 }
 
-/** Refuses options that nodes of an earlier release would ignore. */
+/** Refuses options that nodes of a release before 1.0.0 would ignore. */
 function mountDepth(view: ReadView): ServiceCheck {
   return checkParts(
     ({ task }) =>

@@ -39,7 +39,7 @@ export function chunks(changes: readonly AssignmentChange[], mode: 'full' | 'inc
 }
 
 /**
- * The order in a full set: live tasks, ended tasks, everything else. An agent of an earlier release ignores `more`, and ends
+ * The order in a full set: live tasks, ended tasks, everything else. An agent of a release before 1.0.0 ignores `more`, and ends
  * every task that is not in the first message.
  */
 function place(change: AssignmentChange): number {

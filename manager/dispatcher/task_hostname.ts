@@ -24,7 +24,7 @@ function expanded(view: ReadView, task: Task, hostname: string): string {
     return expandText(hostname, task, node, 'the hostname');
   } catch (error) {
     if (error instanceof SkeinError) {
-      // A manager of an earlier release stored a wrong template. The node rejects the task with the reason.
+      // A manager of a release before 1.0.0 stored a wrong template. The node rejects the task with the reason.
       return '';
     }
     throw error;

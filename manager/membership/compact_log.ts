@@ -1,5 +1,5 @@
 // Switches a large cluster to the compact log (`store/siblings.ts`), once every manager can read it. There is no way back,
-// so a node of an earlier release cannot become a manager afterwards. Small clusters would gain little, and never switch.
+// so a node of a release before 1.0.0 cannot become a manager afterwards. Small clusters would gain little, and never switch.
 import type { Startable } from '../../shared/lifecycle.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';

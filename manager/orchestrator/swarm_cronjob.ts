@@ -8,7 +8,7 @@ export function isSwarmCronjob({ spec: { mode, task } }: Service): boolean {
   return !isOff && /(^|\/)swarm-cronjob([:@]|$)/.test(task.container.image);
 }
 
-/** Only managers matter, because no task differs. One of an earlier release would forget which times were used. */
+/** Only managers matter, because no task differs. One of a release before 1.0.0 would forget which times were used. */
 export function followsCronjobLabels(services: Iterable<Service>, nodes: Iterable<Node>): boolean {
   const managers = [...nodes].filter(
     ({ role, description }) => role === 'manager' && description !== undefined,

@@ -5,7 +5,7 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
 
-/** A manager of an earlier release would forget the names. Until it is upgraded, the task gets none and its node rejects it. */
+/** A manager of a release before 1.0.0 would forget the names. Until it is upgraded, the task gets none and its node rejects it. */
 export function withNames(task: Task, node: Node, view: ReadView): Task {
   const offered = node.description?.resources.generic ?? [];
   if (

@@ -11,7 +11,7 @@ const MAX_SYSCTLS = 128;
 
 export type EndpointOptions = Readonly<Record<string, string>>;
 
-/** Undefined when the options name none. A malformed option, which an earlier release may have stored, counts as absent. */
+/** Undefined when the options name none. A malformed option, which a release before 1.0.0 may have stored, counts as absent. */
 export function interfaceNameOf({ [NAME]: name = '' }: EndpointOptions = {}): string | undefined {
   return INTERFACE_NAME.test(name) ? name : undefined;
 }

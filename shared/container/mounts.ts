@@ -9,7 +9,7 @@ export function mountProblem(mount: Mount): string | undefined {
   return problem === undefined ? undefined : `invalid mount config for type "${mount.type}": ${problem}`;
 }
 
-/** Apart from `mountProblem`, because earlier releases stored services with such a subpath. */
+/** Apart from `mountProblem`, because releases before 1.0.0 stored services with such a subpath. */
 export function subpathProblem(subpath = ''): string | undefined {
   return /^(?:\/|\.\.(?:\/|$))/.test(posix.normalize(subpath))
     ? 'subpath must be a relative path within the volume'

@@ -106,6 +106,6 @@ export interface Cluster {
    * networks.
    */
   readonly networkKeys?: NetworkKeyring;
-  /** Log entries and snapshots may have tasks in the form `Sibling`, which earlier releases cannot read. */
+  /** Log entries and snapshots may have tasks in the form `Sibling`, which releases before 1.0.0 cannot read. */
   readonly hasCompactLog?: true;
 }

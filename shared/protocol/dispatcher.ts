@@ -40,7 +40,7 @@ export type AgentMessage =
       readonly address: string;
       /** The agent understands revisions of views. Older agents get whole views. */
       readonly takesRevisions: boolean;
-      /** The agent joins channels that it is told of; absent: an agent of an earlier release. */
+      /** The agent joins channels that it is told of; absent: an agent of a release before 1.0.0. */
       readonly takesChannels?: boolean;
       /** The leader may leave some heartbeats unanswered, if it says so before. */
       readonly takesRareAnswers?: boolean;

@@ -1,5 +1,5 @@
 // How figures reach the leader and its readers. They have a stream of their own, so that they never wait in a
-// session's queues. A leader of an earlier release refuses the stream, and the session goes on without it.
+// session's queues. A leader of a release before 1.0.0 refuses the stream, and the session goes on without it.
 import type { MetricProbe, NodeFigures } from '../model/figures.ts';
 import type { CallContext } from './peer.ts';
 

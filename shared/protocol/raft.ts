@@ -13,7 +13,7 @@ export interface RaftMember {
 export interface RaftJoinRequest {
   /** `host:port` under which the other managers reach the joining one. */
   readonly address: string;
-  /** Names this call. Empty from or through an earlier release. */
+  /** Names this call. Empty from or through a release before 1.0.0. */
   readonly attempt: string;
   /** See `Cluster.hasCompactLog`. */
   readonly readsCompactLog: boolean;

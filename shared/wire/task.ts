@@ -94,7 +94,7 @@ export function decodeTaskStatus(wire: TaskStatus__Output): TaskStatus {
   return status;
 }
 
-/** Earlier releases tell the health of a task only by the text of its error. */
+/** Releases before 1.0.0 tell the health of a task only by the text of its error. */
 function isUnhealthyByText({ error }: TaskStatus__Output): boolean {
   return error === UNHEALTHY_ERROR;
 }

@@ -44,7 +44,7 @@ export class ElectionListener {
         await clock.sleep(backOff.next(), signal);
         await this.listen(guarded, signal);
       } catch (error) {
-        // Also for a manager of an earlier release, which does not serve the call.
+        // Also for a manager of a release before 1.0.0, which does not serve the call.
         log.debug({ error: errorMessage(error) }, 'the stream of elections ended');
       }
     }

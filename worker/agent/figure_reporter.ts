@@ -33,7 +33,7 @@ export class FigureReporter {
       try {
         await this.answer(address, signal);
       } catch (error) {
-        // A leader of an earlier release takes no figures.
+        // A leader of a release before 1.0.0 takes no figures.
         if (signal.aborted || (error instanceof SkeinError && error.code === 'method-not-served')) {
           return;
         }

@@ -16,7 +16,7 @@ export interface ImageRecord {
   readonly layers: readonly LayerRecord[];
   /** Digest of the manifest. skeind writes one for archives without it. */
   readonly manifest: string;
-  /** Digest of the index of several platforms that it came with. Earlier releases kept none, and delete its blob. */
+  /** Digest of the index of several platforms that it came with. Releases before 1.0.0 kept none, and delete its blob. */
   readonly index?: string;
   /** The parts of all images in that index, if an archive brought them. After a pull: the documents that led to this image. */
   readonly indexBlobs?: readonly string[];
@@ -42,7 +42,7 @@ export interface ImageIndex {
   readonly holds: Readonly<Record<string, string>>;
   /** Ids of removed images that a holder still needs. They are deleted with the last holder. */
   readonly leaving: readonly string[];
-  /** By `name:tag`: when the image got it. Tags of earlier releases have no note. */
+  /** By `name:tag`: when the image got it. Tags of releases before 1.0.0 have no note. */
   readonly tagNotes: Readonly<Record<string, Note>>;
   /** By image id: when it was last used. */
   readonly imageNotes: Readonly<Record<string, Note>>;

@@ -1,4 +1,4 @@
-// Finds layers that an earlier release unpacked wrongly, and unpacks them again from their blobs, while containers run. This
+// Finds layers that a release before 1.0.0 unpacked wrongly, and unpacks them again from their blobs, while containers run. This
 // happens once, in the background, after an upgrade. A file lists the layers that are not checked yet.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ export class LayerRepair {
     this.path = join(options.directory, 'unchecked-layers.json');
   }
 
-  /** Must be called before any layer is unpacked. Without a list, all layers are those of an earlier release. */
+  /** Must be called before any layer is unpacked. Without a list, all layers are those of a release before 1.0.0. */
   async open(): Promise<void> {
     try {
       const names: unknown = JSON.parse(await readFile(this.path, 'utf8'));

@@ -131,7 +131,7 @@ export class LocalImageStore implements ImageStore {
     }
   }
 
-  /** Repairs layers that an earlier release unpacked wrongly. This takes minutes after an upgrade, and no time later. */
+  /** Repairs layers that a release before 1.0.0 unpacked wrongly. This takes minutes after an upgrade, and no time later. */
   repairLayers(signal: AbortSignal): Promise<void> {
     return this.repair.run(this.records.layerRecords(), (work) => this.records.addition(work), signal);
   }

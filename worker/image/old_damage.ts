@@ -1,4 +1,4 @@
-// Checks whether earlier releases unpacked a layer wrongly. They read names and attributes as text, ignored large owners, and
+// Checks whether releases before 1.0.0 unpacked a layer wrongly. They read names and attributes as text, ignored large owners, and
 // mixed up a whiteout with a directory of the same name.
 import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';

@@ -22,7 +22,7 @@ export interface ContainerRestartPolicy {
 }
 
 /**
- * One of the node's own networks, or networks by name. `overlay` is a stored word of earlier releases: these networks may
+ * One of the node's own networks, or networks by name. `overlay` is a stored word of releases before 1.0.0: these networks may
  * also be this node's, and `bridge` among them.
  */
 export type ContainerNetworking =

@@ -121,7 +121,7 @@ export interface ContainerInfo {
   readonly cleaned: boolean;
   /** See `DesiredContainer`. */
   readonly logDetails?: string;
-  /** Absent for containers of earlier releases. */
+  /** Absent for containers of releases before 1.0.0. */
   readonly logDriver?: LogDriver;
   /** What it sees of this host. */
   readonly mounts: readonly HostMount[];

@@ -117,7 +117,7 @@ export class RemoteContainers {
     }
   }
 
-  /** The tasks that the reference may mean: few, except for a container's id at a leader of an earlier release. */
+  /** The tasks that the reference may mean: few, except for a container's id at a leader of a release before 1.0.0. */
   private async candidates(reference: string, context: CallContext): Promise<readonly Task[]> {
     const control = this.backend.node.control();
     const taskId = reference.split('.').at(-1) ?? '';

@@ -29,7 +29,7 @@ export function writeVerdict({ nodeId, hostname, verdict, reasons }: NodeVerdict
   return { NodeID: nodeId, Hostname: hostname, Verdict: verdict, Reasons: reasons };
 }
 
-/** A leader of an earlier release does not serve these calls. */
+/** A leader of a release before 1.0.0 does not serve these calls. */
 export function nameOldLeader(what: string, control: ControlService, context: CallContext) {
   return async (error: unknown): Promise<never> => {
     if (!(error instanceof SkeinError) || error.code !== 'method-not-served') {

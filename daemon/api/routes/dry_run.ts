@@ -1,5 +1,5 @@
 // /skein/dry-run takes the requests that create and update services, and says what they would do. It is a path and not a
-// parameter, because a daemon of an earlier release would ignore the parameter and make the change.
+// parameter, because a daemon of a release before 1.0.0 would ignore the parameter and make the change.
 import type { FastifyInstance } from 'fastify';
 import type { DryRun } from '../../../shared/protocol/advice.ts';
 import { writeServiceSpec } from '../json/service.ts';

@@ -64,7 +64,7 @@ export class FrameReader {
   private at: number;
   private chain: number;
 
-  /** @param mayBePadded true for a segment of the log. Those of earlier releases have no padding. */
+  /** @param mayBePadded true for a segment of the log. Those of releases before 1.0.0 have no padding. */
   constructor(file: string, content: Buffer, at: number, chain: number, mayBePadded = false) {
     this.file = file;
     this.content = content;

@@ -17,7 +17,7 @@ export class FakeManagers {
   /** Whether heartbeats are answered. */
   answering = true;
   periodMs = 1_000;
-  /** False for managers of an earlier release, which do not know of volumes. */
+  /** False for managers of a release before 1.0.0, which do not know of volumes. */
   takesVolumes = true;
   /** Runs when a registration has arrived. */
   beforeAnswer: () => void = () => undefined;

@@ -55,7 +55,7 @@ function ofManager(claim: ImageClaim, current: ImagePin | undefined): PinChoice 
 export function asksAnew(stored: ServiceSpec, sent: ServiceSpec): boolean {
   const [before, after] = [comparable(stored), comparable(sent)];
   const isTaskSame = same({ ...before.task, placement: undefined }, { ...after.task, placement: undefined });
-  // A first pin would replace the tasks of a service from an earlier release, though nothing has changed.
+  // A first pin would replace the tasks of a service from a release before 1.0.0, though nothing has changed.
   return !isTaskSame || (stored.task.container.imagePin !== undefined && same(before, after));
 }
 

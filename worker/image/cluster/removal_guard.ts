@@ -78,7 +78,7 @@ export class RemovalGuard {
     return withTimeLimit({ clock, limitMs: REVIEW_LIMIT_MS }, (signal) => leader.review(images, signal));
   }
 
-  /** Under a leader of an earlier release no image travels, so none is kept for other nodes. */
+  /** Under a leader of a release before 1.0.0 no image travels, so none is kept for other nodes. */
   private async reviewIfPossible(images: readonly KeptImage[]): Promise<Verdicts | undefined> {
     try {
       return await this.review(images);

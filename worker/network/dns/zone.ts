@@ -77,7 +77,7 @@ function endpointsByShortId(view: NetworkView, name: string): readonly ViewEndpo
   return SHORT_ID.test(name) ? shortIds(view).get(name) : undefined;
 }
 
-/** Earlier releases named containers by the beginning of their task's id. */
+/** Releases before 1.0.0 named containers by the beginning of their task's id. */
 const shortIds = perView(({ services }) =>
   indexed(
     services.flatMap(({ endpoints }) => endpoints),

@@ -15,7 +15,7 @@ interface StoredRecords {
   readonly incarnation: string;
   /** Each with the key of its association in the kernel (`stateKey`). */
   readonly uses: readonly (KeyUse & { readonly state: string })[];
-  /** Uses of earlier epochs are over and not listed. Absent in records of earlier releases. */
+  /** Uses of earlier epochs are over and not listed. Absent in records of releases before 1.0.0. */
   readonly since?: number;
 }
 

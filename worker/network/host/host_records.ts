@@ -8,7 +8,7 @@ import type { HostPort } from '../table/nft_host.ts';
 /** Ports of the host that lead into a network. */
 export interface Published {
   readonly ports: readonly HostPort[];
-  /** Subnets of the network. Absent in records of earlier releases. */
+  /** Subnets of the network. Absent in records of releases before 1.0.0. */
   readonly subnets?: readonly string[];
 }
 

@@ -33,7 +33,7 @@ export interface SandboxNetwork {
   };
   /**
    * CIDRs of the network's other subnets, of the families that the task has there. Other tasks have addresses in them.
-   * Absent in records of earlier releases.
+   * Absent in records of releases before 1.0.0.
    */
   readonly moreSubnets?: readonly string[];
 }

@@ -99,7 +99,7 @@ export class DockerFolder {
     await ensureLink(MARK_TARGET, join(this.folder, MOUNTS, id));
   }
 
-  /** Earlier releases made two folders for each container. */
+  /** Releases before 1.0.0 made two folders for each container. */
   private async unmark(id: string): Promise<void> {
     await Promise.all([this.delete(LAYERS, id), this.delete(MOUNTS, id)]);
   }

@@ -18,7 +18,7 @@ export interface LogSubject {
 /** `key=value,…`, sorted and escaped as in Docker. Empty if the options choose nothing. */
 export function logDetails(driver: LogDriver | undefined, subject: LogSubject): string {
   const { name = '', options = {} } = driver ?? {};
-  // Earlier releases stored specs without checking these options.
+  // Releases before 1.0.0 stored specs without checking these options.
   if (
     ((name || DEFAULT_LOG_DRIVER) !== DEFAULT_LOG_DRIVER && !isServerDriver(name)) ||
     storedLogDriverMistake({ name, options }) !== undefined

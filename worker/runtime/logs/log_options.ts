@@ -1,5 +1,5 @@
 // Reads the size limits of a log from the options of its driver. Unknown options are ignored here, because they can only be
-// in specs of earlier releases: new specs with them are refused. Pure.
+// in specs of releases before 1.0.0: new specs with them are refused. Pure.
 import {
   isServerDriver,
   storedLogDriverMistake,

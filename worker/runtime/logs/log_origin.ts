@@ -51,7 +51,7 @@ export function logOrigin(
   };
 }
 
-/** Reads these two fields of a state file. Earlier releases wrote neither. */
+/** Reads these two fields of a state file. Releases before 1.0.0 wrote neither. */
 export function readLogFields(state: unknown): {
   readonly logDriver?: LogDriver;
   readonly logOrigin?: LogOrigin;

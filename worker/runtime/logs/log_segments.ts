@@ -9,7 +9,7 @@ import type { LogLimits } from './log_options.ts';
 
 export const LOG_FILE = 'log';
 const NAME = /^log-(\d{1,15})(\.gz)?$/;
-/** Earlier releases linked the newest file under this name, and older ones as `log.1`, `log.2` …, the oldest last. */
+/** Releases before 1.0.0 linked the newest file under this name, and older ones as `log.1`, `log.2` …, the oldest last. */
 const FORMER_NEWEST = '.log-current';
 const FORMER_NAME = /^log\.(\d{1,3})$/;
 const COMPRESSED = '.gz';

@@ -26,7 +26,7 @@ export interface ContainerState {
   readonly stopSignal: string;
   readonly cgroupsPath: string;
   readonly log: LogLimits;
-  /** Absent in the states of earlier releases. */
+  /** Absent in the states of releases before 1.0.0. */
   readonly logDetails?: string;
   readonly logDriver?: LogDriver;
   readonly logOrigin?: LogOrigin;
@@ -36,7 +36,7 @@ export interface ContainerState {
   readonly cleaned: boolean;
   /** It was created again, and has the log of its earlier runs. */
   readonly renewed?: boolean;
-  /** The OCI runtime that created it. Absent in the states of earlier releases. */
+  /** The OCI runtime that created it. Absent in the states of releases before 1.0.0. */
   readonly runtime?: string;
 }
 
@@ -111,7 +111,7 @@ export function parseState(text: string): ContainerState | undefined {
   };
 }
 
-/** States of earlier releases have no `fileBytes`. */
+/** States of releases before 1.0.0 have no `fileBytes`. */
 function readLimits(log: Readonly<Record<string, unknown>>): LogLimits {
   const maxBytes = numberOf(log['maxBytes']);
   return {
