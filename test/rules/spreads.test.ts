@@ -24,9 +24,7 @@ function squeezed(files: readonly SourceFile[]): string[] {
 
 describe('a literal', () => {
   it('is not spread where its entries could stand', () => {
-    expect(
-      squeezed(readSources().filter(({ path }) => !/^(?:test\/rules|shared\/rpc)\//.test(path))),
-    ).toEqual([]);
+    expect(squeezed(readSources().filter(({ path }) => !path.startsWith('test/rules/')))).toEqual([]);
   });
 
   it.each(['{ ...{ a, b }, c }', "[...['a]', [b]]]", 'run(...[a,\nb])'])('would be found in %j', (text) => {
