@@ -20,8 +20,9 @@ export function isCopyRecord(volume: Volume): volume is CopyRecord {
 
 /** Why no home can be stored yet; undefined when every manager knows homes. */
 export function homesProblem(view: ReadView): string | undefined {
-  // Once there is a record, no older manager can join. One that has not described itself is asked when it joins.
-  const known = view.managers().filter((node) => node.description ?? node.managerStatus);
+  // Once there is a record, no older manager can join. A manager that has never described itself does not count,
+  // because it may have died while it joined, and would leave all data without a home.
+  const known = view.managers().filter((node) => node.description !== undefined);
   return view.count('volume') > 0
     ? undefined
     : upgradeProblem(known, 'data-homes', 'a home for data', 'manager');

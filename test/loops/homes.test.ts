@@ -203,6 +203,15 @@ it('a task that was rejected before its first start makes no home', async () => 
   expect([where(), copies('/srv/only-on-n3')]).toEqual(['n3', { n3: 'home' }]);
 });
 
+it('a manager that died before it described itself keeps no home from being stored', async () => {
+  const managerStatus = { raftId: 2, address: '', leader: false, reachability: 'unreachable' } as const;
+  const status = { state: 'down', message: '', address: '' } as const;
+  const { description: _, ...joined } = node({ id: 'lost', role: 'manager', managerStatus, status });
+  await loops.store.update((tx) => tx.create('node', joined));
+  const home = await database();
+  expect(copies()).toEqual({ [home]: 'home' });
+});
+
 describe('an update', () => {
   const startFirst = { update: policy({ order: 'start-first' }) };
 
