@@ -150,6 +150,7 @@ export class Simulation implements FaultHost {
       workers: this.workers,
       replaced: this.operator.replaced,
       ...this.storeChecks.life.counts,
+      ...this.storeChecks.homes.counts,
       ...this.storeChecks.data.counts,
     };
   }
@@ -187,7 +188,10 @@ export class Simulation implements FaultHost {
         rpc,
         raftChecks,
         onManager: (host, manager) => storeChecks.watch(host.managerScope?.name ?? '', manager.parts.store),
-        onContainer: (task, running) => storeChecks.slots.started(task, running),
+        onContainer: (task, running) => {
+          storeChecks.slots.started(task, running);
+          storeChecks.homes.started(task, running);
+        },
       },
       { transport, raft, snapshotChunkBytes },
     );

@@ -51,6 +51,9 @@ export type Rule =
   | 'tasks-forward'
   | 'given-once'
   | 'secrets-where-used'
+  // Checked by `home_checks.ts`.
+  | 'starts-at-home'
+  | 'one-writer'
   // Checked by `life_checks.ts`.
   | 'job-once'
   | 'one-run-a-time'

@@ -6,6 +6,7 @@ import { stopLimitMs } from '../../../manager/orchestrator/restart.ts';
 import type { ReadView, StoreEvent } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isUnhealthy, type Task } from '../../../shared/model/task.ts';
+import { dataUses } from '../../../shared/task_data.ts';
 import { Violation, type World } from '../world.ts';
 import { moveOrder } from '../../../shared/model/move.ts';
 import { isJob } from '../../../shared/model/job.ts';
@@ -61,7 +62,13 @@ export class SlotChecks {
     const place = view
       .tasksBySlot(task.serviceId, task.slot || task.nodeId)
       .filter((other) => isSamePlace(task, other));
-    if (service === undefined || !startsFirst(service) || mustLeave(view.get('node', task.nodeId))) {
+    // The only writer of data stops first, whatever its service says.
+    if (
+      service === undefined ||
+      !startsFirst(service) ||
+      dataUses(task).length > 0 ||
+      mustLeave(view.get('node', task.nodeId))
+    ) {
       return;
     }
     const { monitorMs = 0 } = service.spec.update ?? {};

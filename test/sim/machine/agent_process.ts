@@ -15,7 +15,6 @@ import { electionMethods } from '../../../shared/wire/methods/elections.ts';
 import { figureReportMethods } from '../../../shared/wire/methods/figures.ts';
 import { ElectionListener } from '../../../worker/agent/election_listener.ts';
 import { FigureReporter } from '../../../worker/agent/figure_reporter.ts';
-import { NO_VOLUMES } from '../../../worker/agent/test/no_volumes.ts';
 import { Agent } from '../../../worker/agent/agent.ts';
 import type { AssignmentSet } from '../../../worker/agent/assignment_set.ts';
 import { NodeClaims } from '../../../worker/address_claim/node_claims.ts';
@@ -142,7 +141,7 @@ export class AgentProcess {
         logs: { serve: () => new Promise(() => undefined) },
         channels: { join: () => undefined, stop: () => undefined },
         figures: { serve: (address, signal) => this.reportFigures(address, signal) },
-        volumes: NO_VOLUMES,
+        volumes: this.executor,
         claims: this.claims,
       },
       {

@@ -2,10 +2,14 @@
 // runc and networks. Containers outlive the agent process, but not a power loss.
 
 import type { Clock } from '../../../shared/clock.ts';
-import { isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
+import type { NodeVolume } from '../../../shared/model/node_volumes.ts';
+import { isContainerTask, isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
+import { isFolder } from '../../../shared/model/volume.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import { type Random, randomInt } from '../../../shared/random.ts';
+import { dataUses } from '../../../shared/task_data.ts';
 import type { AssignmentDelta } from '../../../worker/agent/assignment_set.ts';
+import { earlierWriter } from '../../../worker/agent/earlier_writers.ts';
 import {
   newMachine,
   type TaskAction,
@@ -24,6 +28,7 @@ interface Kept {
 /** The containers and task files of one machine. */
 export class Machine {
   readonly kept = new Map<string, Kept>();
+  readonly volumes = new Set<string>();
   /** The share of preparations and starts that fail. */
   failures = 0;
   private readonly onStart: (task: Task) => void;
@@ -59,6 +64,7 @@ export class Executor {
   private readonly random: Random;
   private readonly machine: Machine;
   private readonly listeners = new Set<(update: StatusUpdate) => void>();
+  private onVolume = (): void => undefined;
 
   constructor(dependencies: { readonly clock: Clock; readonly random: Random }, machine: Machine) {
     this.clock = dependencies.clock;
@@ -98,6 +104,15 @@ export class Executor {
   onStatus(listener: (update: StatusUpdate) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
+  }
+
+  async dataVolumes(): Promise<readonly NodeVolume[]> {
+    return Array.from(this.machine.volumes, (name) => ({ name, createdAt: 0, usedAt: 0 }));
+  }
+
+  onChange(listener: () => void): () => void {
+    this.onVolume = listener;
+    return () => undefined;
   }
 
   /** Lets a container end by itself. */
@@ -146,11 +161,27 @@ export class Executor {
     if (kept === undefined) {
       return;
     }
+    if (event.kind === 'prepared' && this.awaitsData(kept)) {
+      this.soon(id, 20, 50, event);
+      return;
+    }
     const { machine, actions } = step(kept.machine, event);
     kept.machine = machine;
     for (const action of actions) {
       this.perform(kept, action);
     }
+  }
+
+  /** As the task manager decides it. */
+  private awaitsData({ task, machine }: Kept): boolean {
+    const started = () =>
+      [...this.machine.kept.values()]
+        .filter(({ task: { status } }) => status.state === 'starting' || status.state === 'running')
+        .map((other) => ({ ...other.task, desiredState: other.machine.desired }))
+        .filter(isContainerTask);
+    return (
+      isContainerTask(task) && !isTerminal(machine.desired) && earlierWriter(task, started) !== undefined
+    );
   }
 
   private perform(kept: Kept, action: TaskAction): void {
@@ -160,6 +191,10 @@ export class Executor {
         this.report(kept, action);
         break;
       case 'prepare': {
+        for (const { name } of dataUses(kept.task).filter((use) => !isFolder(use.name))) {
+          this.machine.volumes.add(name);
+          this.onVolume();
+        }
         const fails = this.random.next() < this.machine.failures;
         this.soon(
           id,
@@ -242,7 +277,13 @@ export class Executor {
 
   private report(kept: Kept, report: Extract<TaskAction, { kind: 'report' }>): void {
     const { kind: _kind, ...reported } = report;
-    const status = { ...kept.task.status, ...reported, timestamp: this.clock.now() };
+    const container = { containerId: kept.task.id, pid: 1, exitCode: 0 };
+    const status = {
+      ...kept.task.status,
+      ...reported,
+      ...(reported.state === 'ready' && dataUses(kept.task).length > 0 && { container }),
+      timestamp: this.clock.now(),
+    };
     kept.task = { ...kept.task, status };
     for (const listener of this.listeners) {
       listener({ taskId: kept.task.id, status });

@@ -10,6 +10,7 @@ import { serviceSpec, taskSpec } from '../../support/objects.ts';
 import { localContext } from '../machine/agent_process.ts';
 import { Violation, within } from '../world.ts';
 import type { OperatorDependencies } from './operator.ts';
+import { statefulCall } from './stateful.ts';
 import { versionCall } from './versions.ts';
 
 const TURN_MS = 300;
@@ -59,7 +60,7 @@ export class LifeUser {
     const { world, scope } = this.dependencies;
     world.schedule(scope, TURN_MS, () => {
       this.endContainers();
-      for (const call of [this.call(), this.changeVersions()]) {
+      for (const call of [this.call(), this.changeVersions(), this.useData()]) {
         if (call !== undefined) {
           void this.watch(call);
         }
@@ -98,6 +99,11 @@ export class LifeUser {
   private changeVersions(): Promise<unknown> | undefined {
     const leader = this.stopped ? undefined : this.dependencies.fleet.leader()?.manager;
     return leader && versionCall(leader.control, leader.parts.store.view, this.random.next());
+  }
+
+  private useData(): Promise<unknown> | undefined {
+    const leader = this.dependencies.fleet.leader()?.manager;
+    return leader && statefulCall(leader.control, leader.parts.store.view, this.random, this.stopped);
   }
 
   private call(): Promise<unknown> | undefined {
@@ -150,7 +156,12 @@ export class LifeUser {
         localContext(),
       );
     }
-    const ref = this.pick(services.filter(({ spec }) => spec.mode.kind === 'replicated'))?.id ?? '';
+    const ref =
+      this.pick(
+        services.filter(
+          ({ spec }) => spec.mode.kind === 'replicated' && spec.task.container.mounts.length === 0,
+        ),
+      )?.id ?? '';
     return dice < 0.6 ? undefined : control.rebalanceService({ ref, dryRun: false }, localContext());
   }
 
