@@ -110,3 +110,12 @@ it('admits to a compact log only a manager that reads it', async () => {
   const { raftId } = await join('second', true);
   expect(members()).toEqual([1, raftId]);
 });
+
+it('admits to a cluster with homes only a manager that keeps them', async () => {
+  const { store, join, members } = await joining();
+  const spec = { name: 'rows', labels: {}, driver: 'local' };
+  await store.update((tx) => tx.create('volume', { id: 'rows', meta: clusterObject().meta, spec }));
+  await expect(join('second', true)).rejects.toMatchObject({ code: 'earlier-release' });
+  const { raftId } = await join('second', true, true);
+  expect(members()).toEqual([1, raftId]);
+});
