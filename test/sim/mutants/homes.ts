@@ -8,7 +8,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'stores no home',
     rules: ['starts-at-home'],
-    seed: 2,
+    seed: 3,
     histories: { life: true },
     breakIt: () =>
       patch(Transaction.prototype, 'create', (original) => {
