@@ -6,8 +6,9 @@ import type { Service, UpdateConfig } from '../../shared/model/service.ts';
 import type { Rebalance } from '../../shared/model/service_progress.ts';
 import { isServing, isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import { proofMs } from './handover.ts';
-import { type HealContext, type Healed, shutDown } from './heal.ts';
+import { type HealContext, type Healed, healInstance, shutDown } from './heal.ts';
 import { type Instance, isStopped, isUnassigned, isWanted } from './instance.ts';
+import { MarkedSlots, type Marks } from './marks.ts';
 import { type Decision, merge, removalSteps, type Step } from './plan.ts';
 import { DEFAULT_UPDATE } from '../../shared/model/update_config.ts';
 import { isLost, type Surroundings } from './silence.ts';
@@ -17,8 +18,13 @@ const RETRY_MS = 10_000;
 /** A new task that does not serve after this time has failed, ms. It is enough to pull a large image. */
 const START_LIMIT_MS = 600_000;
 
+/** The first step of every look at an instance. */
+export function healBesideMove(instance: Instance, context: HealContext): Healed {
+  return healInstance(withoutMove(instance, context), context);
+}
+
 /** Until the old task is told to stop, healing and updates treat the new task of a move as one that is on its way out. */
-export function withoutMove(instance: Instance, around: Surroundings): Instance {
+function withoutMove(instance: Instance, around: Surroundings): Instance {
   const moving = instance.tasks.filter(
     ({ replaces }) =>
       replaces !== undefined && instance.tasks.some((old) => old.id === replaces && isAlive(old, around)),
@@ -68,8 +74,8 @@ export interface MoveFacts {
   readonly followed: Followed;
   /** An update would cancel its move. */
   readonly isUnderWay: boolean;
-  /** Its move begins when there is a place for it. */
-  readonly isNext: boolean;
+  /** These steps begin its move when there is a place for it. */
+  readonly beginning: readonly Step[];
   readonly holdsRebalance: boolean;
 }
 
@@ -78,7 +84,7 @@ export function moveFactsOf(healed: Healed, context: MoveContext): MoveFacts {
   return {
     followed: follow(healed, context),
     isUnderWay: next !== undefined && isWanted(next),
-    isNext: begin(healed, context).length > 0,
+    beginning: begin(healed, context),
     holdsRebalance: holdsRebalance(healed, context),
   };
 }
@@ -87,34 +93,38 @@ function holdsRebalance({ alive }: Healed, { targets }: MoveContext): boolean {
   return alive.some((task) => targets.has(task.id) || isArriving(task));
 }
 
-/** Counts the instances that a plan does not look at. */
-export interface UnseenMoves {
-  /** They hold places of `parallelism`. */
-  readonly busy: number;
-  /** A rebalance waits for them. */
-  readonly left: number;
-}
+export const MOVE_MARKS = {
+  moving: ({ isUnderWay }) => isUnderWay,
+  movesNext: ({ beginning }) => beginning.length > 0,
+  holdsMove: ({ followed }) => followed.isBusy === true,
+  holdsRebalance: (one) => one.holdsRebalance,
+} satisfies Marks<string, MoveFacts>;
 
-/** @param healed the instances of the service except for `unseen`, each healed `withoutMove` */
+/** Counts the instances that a plan does not look at. */
+export type UnseenMoves = (mark: keyof typeof MOVE_MARKS) => number;
+
+/** @param healed the instances of the service except for `unseen`, by `healBesideMove` */
 export function decideMoves(
   service: Service,
   healed: readonly Healed[],
   base: HealContext,
-  unseen: UnseenMoves = { busy: 0, left: 0 },
+  unseen: UnseenMoves = () => 0,
 ): Decision {
   const rebalance = runningRebalance(service);
   const isUpdating = healed.some(({ dirty }) => dirty);
   const context = moveContext(service, base, isUpdating);
   const { obstacle, config } = context;
-  const followed = healed.map((one) => follow(one, context));
+  const facts = healed.map((one) => moveFactsOf(one, context));
+  const slots = new MarkedSlots(MOVE_MARKS, facts, unseen);
+  const followed = facts.map((one) => one.followed);
   const failure = obstacle ?? followed.find((one) => one.failure !== undefined)?.failure;
-  const isLeft = unseen.left > 0 || healed.some((one) => holdsRebalance(one, context));
+  const isLeft = slots.count('holdsRebalance') > 0;
   if (rebalance !== undefined && (failure !== undefined || !isLeft)) {
     return merge([...followed, { steps: [endStep(rebalance, failure ?? '', base.now)] }]);
   }
-  const busy = unseen.busy + followed.filter(({ isBusy }) => isBusy === true).length;
+  const busy = slots.count('holdsMove');
   const free = config.parallelism === 0 ? healed.length : Math.max(0, config.parallelism - busy);
-  const due = healed.flatMap((one) => begin(one, context));
+  const due = facts.flatMap(({ beginning }) => beginning);
   // A replica that finds no node gives up its place without a change that would start a plan.
   return merge([
     ...followed,

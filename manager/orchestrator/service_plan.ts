@@ -4,10 +4,10 @@ import type { Service } from '../../shared/model/service.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { chooseNodes, leaveSteps } from './global.ts';
 import { decideHandovers } from './handover.ts';
-import { type HealContext, healInstance, replacement } from './heal.ts';
+import { type HealContext, replacement } from './heal.ts';
 import { emptyInstance, groupInstances, type Instance } from './instance.ts';
 import { planJob } from './job_plan.ts';
-import { decideMoves, withoutMove } from './moves.ts';
+import { decideMoves, healBesideMove } from './moves.ts';
 import { type Decision, earlier, removalSteps, type Step } from './plan.ts';
 import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
@@ -35,9 +35,7 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const places = global
     ? globalPlaces(service, instances, snapshot, contextOf)
     : replicatedPlaces(service, instances, snapshot.part, contextOf);
-  const healed = places.keep.map(({ instance, context }) =>
-    healInstance(withoutMove(instance, snapshot), context),
-  );
+  const healed = places.keep.map(({ instance, context }) => healBesideMove(instance, context));
   const moves = decideMoves(service, healed, contextOf(true), snapshot.part?.unseenMoves);
   const handovers = decideHandovers(healed, updateConfig(service), snapshot.now);
   const update = decideUpdate(service, healed, contextOf(true), snapshot.memory.run, snapshot.part?.unseen);

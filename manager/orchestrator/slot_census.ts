@@ -9,9 +9,8 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { isSingle } from '../homes/claims.ts';
 import type { ReadView } from '../store/api.ts';
-import { healInstance } from './heal.ts';
 import { groupInstances, type Instance } from './instance.ts';
-import { moveContext, withoutMove } from './moves.ts';
+import { healBesideMove, moveContext } from './moves.ts';
 import { NodeSlots } from './node_slots.ts';
 import { earlier, removalSteps } from './plan.ts';
 import { RevisedRejections } from './revised_rejections.ts';
@@ -21,7 +20,7 @@ import { surroundings } from './silence.ts';
 import { choosePart, firstSlice, surplusSlots } from './slot_choice.ts';
 import { type FactsContext, factsOf, nodeFactsOf } from './slot_facts.ts';
 import { SlotTable } from './slot_table.ts';
-import { updateConfig } from '../../shared/model/update_config.ts';
+import { isChanging } from './update_facts.ts';
 import { goesOn, isResumed, newRun, observe, progressOf, type UpdateRun, withStored } from './update_run.ts';
 
 /** Slots that a survey reads even if its slice is over, so that it keeps up with their changes. They take about 2 ms. */
@@ -180,15 +179,9 @@ export class SlotCensus implements Census {
     const context = this.context(view, now, memory);
     const healed = slots
       .flatMap((slot) => [...this.instancesOf(slot, view).values()])
-      .map((instance) => healInstance(withoutMove(instance, context), context));
-    const changing = healed.filter((one) => one.dirty || one.isRenewed === true).length;
-    const run = observe(
-      withStored(before, service, healed, changing, now),
-      service,
-      healed,
-      updateConfig(service),
-      now,
-    );
+      .map((instance) => healBesideMove(instance, context));
+    const changing = healed.filter(isChanging).length;
+    const run = observe(withStored(before, service, healed, changing, now), service, healed, now);
     const withRun = { ...context, run };
     for (const slot of slots) {
       this.read(slot, view, withRun, this.table.has('due', slot));

@@ -42,18 +42,8 @@ export function choosePart(service: Service, table: SlotTable, now: number): Cho
   return {
     slots: [...chosen],
     missing: table.free(Math.min(replicasOf(service) - table.count('occupied'), SLICE)),
-    unseen: {
-      all: unseen('occupied'),
-      outdated: unseen('outdated') + unseen('leftOver'),
-      renewed: unseen('renewed'),
-      due: unseen('due'),
-      busy: {
-        count: unseen('busy'),
-        unsettled: unseen('unsettled'),
-        wakeAtMs: table.earliest('busy', chosen),
-      },
-    },
-    unseenMoves: { busy: unseen('holdsMove'), left: unseen('holdsRebalance') },
+    unseen: { count: unseen, areDue: unseen('due') > 0, busyUntilMs: table.earliest('busy', chosen) },
+    unseenMoves: unseen,
     wakeAtMs: earlier(table.earliest('wake', chosen), table.earliest(proof, chosen)),
   };
 }
@@ -75,7 +65,7 @@ function forUpdate(
     // The status names the first of these.
     ...table.slots('unplaced', 1),
     // An update ends when this slot has been watched long enough.
-    ...table.latest('done'),
+    ...table.latest('monitored'),
   ];
 }
 

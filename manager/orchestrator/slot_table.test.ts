@@ -1,13 +1,20 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { emptyInstance } from './instance.ts';
 import type { SlotFacts } from './slot_facts.ts';
 import { SlotTable } from './slot_table.ts';
 
 const QUIET = {
   nodeId: undefined,
-  isOutdated: false,
-  update: undefined,
-  move: { followed: { steps: [] }, isUnderWay: false, isNext: false, holdsRebalance: false },
+  isInUpdate: false,
+  provedAtMs: undefined,
+  lastProvedAtMs: undefined,
+  update: {
+    healed: { instance: emptyInstance('1', false), alive: [], dirty: false, steps: [] },
+    isLeftOver: false,
+    replaced: undefined,
+  },
+  move: { followed: { steps: [] }, isUnderWay: false, beginning: [], holdsRebalance: false },
 };
 
 it('a table of slots answers as a walk over all slots does', () => {

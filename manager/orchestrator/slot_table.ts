@@ -1,36 +1,44 @@
 // Holds the facts of every slot of one service as columns of bits and times. A plan asks for a few slots of many thousands,
 // many times a second. Pure.
 import type { Id } from '../../shared/model/meta.ts';
+import type { Marks } from './marks.ts';
+import { MOVE_MARKS } from './moves.ts';
 import type { SlotFacts } from './slot_facts.ts';
+import { UPDATE_MARKS } from './update_facts.ts';
 
+/** The marks of the plan's rules, and those by which slots are chosen for a plan. */
 const MARKS = {
-  occupied: () => true,
+  ...marksOfPart(UPDATE_MARKS, ({ update }) => update),
+  ...marksOfPart(MOVE_MARKS, ({ move }) => move),
   due: (one) => one.isDue,
-  outdated: (one) => one.isOutdated,
-  /** Only the update has something to do with it. */
-  calm: (one) => one.isOutdated && !one.isDue,
-  calmAndIdle: (one) => one.isOutdated && !one.isDue && one.nodeId === undefined,
-  inUpdate: ({ update }) => update !== undefined,
-  busy: ({ update }) => update?.busy.count === 1,
-  unsettled: ({ update }) => update?.busy.unsettled === 1,
-  renewed: ({ update }) => update?.isRenewed,
-  blocked: ({ update }) => update?.isBlocked,
-  unplaced: ({ update }) => update?.isUnplaced,
-  leftOver: ({ update }) => update?.isLeftOver,
-  moving: ({ move }) => move.isUnderWay,
-  movesNext: ({ move }) => move.isNext,
-  holdsMove: ({ move }) => move.followed.isBusy,
-  holdsRebalance: ({ move }) => move.holdsRebalance,
-} satisfies Record<string, (one: SlotFacts) => boolean | undefined>;
+  calm: isCalm,
+  calmAndIdle: (one) => isCalm(one) && one.nodeId === undefined,
+  inUpdate: (one) => one.isInUpdate,
+} satisfies Marks<string, SlotFacts>;
+
+function marksOfPart<Mark extends string, Part>(
+  marks: Marks<Mark, Part>,
+  partOf: (one: SlotFacts) => Part,
+): Marks<Mark, SlotFacts> {
+  const tests = Object.entries<(part: Part) => boolean>(marks);
+  return Object.fromEntries(
+    tests.map(([mark, test]) => [mark, (one: SlotFacts) => test(partOf(one))]),
+  ) as Marks<Mark, SlotFacts>;
+}
+
+/** Only the update has something to do with it. */
+function isCalm({ update, isDue }: SlotFacts): boolean {
+  return UPDATE_MARKS.outdated(update) && !isDue;
+}
 
 const TIMES = {
   wake: (one) => one.wakeAtMs,
   /** Left out for a due slot, because its passed deadline would make each survey read it again. */
-  busy: ({ update, isDue }) => (isDue ? undefined : update?.busy.wakeAtMs),
-  deadline: ({ update }) => update?.deadlineMs,
-  done: ({ update }) => update?.doneAtMs,
-  proved: ({ update }) => update?.provedAtMs,
-  lastProved: ({ update }) => update?.lastProvedAtMs,
+  busy: ({ update, isDue }) => (isDue ? undefined : update.replaced?.busyUntilMs),
+  deadline: ({ update }) => update.replaced?.deadlineMs,
+  monitored: ({ update }) => update.replaced?.monitoredUntilMs,
+  proved: (one) => one.provedAtMs,
+  lastProved: (one) => one.lastProvedAtMs,
 } satisfies Record<string, (one: SlotFacts) => number | undefined>;
 
 export type SlotMark = keyof typeof MARKS;

@@ -2,16 +2,11 @@
 // failed, and what the service's update status says.
 import type { Service, UpdateConfig, UpdateState, UpdateStatus } from '../../shared/model/service.ts';
 import { type Healed, type HealContext, replacement } from './heal.ts';
-import { inProgress, placeDeadlineMs, statusMessage, waitsBesideOld } from './place_wait.ts';
+import { MarkedSlots } from './marks.ts';
+import { inProgress, statusMessage } from './place_wait.ts';
 import { type Change, type Decision, earlier, type Step } from './plan.ts';
-import {
-  currentRun,
-  observe,
-  type Progress,
-  progressOf,
-  startDeadline,
-  type UpdateRun,
-} from './update_run.ts';
+import { UPDATE_MARKS, type UpdateMark, updateFactsOf } from './update_facts.ts';
+import { currentRun, observe, type Progress, progressOf, type UpdateRun } from './update_run.ts';
 import { updateConfig } from '../../shared/model/update_config.ts';
 import { canaryRoom, canaryStatus } from './canary.ts';
 
@@ -20,18 +15,14 @@ export interface UpdateDecision extends Decision {
   readonly run: UpdateRun | undefined;
 }
 
-/** Counts the instances that a plan does not look at. None of them is next in line. */
+/** The instances that a plan does not look at. None of them is next in line. */
 export interface Unseen {
-  readonly all: number;
-  readonly outdated: number;
-  /** Healing gives them the new spec. They are also `due`. */
-  readonly renewed: number;
-  /** They have news or need a step. The update replaces nothing until a plan has seen them. */
-  readonly due: number;
-  readonly busy: Busy;
+  readonly count: (mark: UpdateMark) => number;
+  /** Some have news or need a step. The update replaces nothing until a plan has seen them. */
+  readonly areDue: boolean;
+  /** The earliest of their times. */
+  readonly busyUntilMs: number | undefined;
 }
-
-export const NOT_BUSY: Busy = { count: 0, unsettled: 0, wakeAtMs: undefined };
 
 /** @param healed the instances that the service keeps, as left by `healInstance`, except for `unseen` */
 export function decideUpdate(
@@ -39,37 +30,26 @@ export function decideUpdate(
   healed: readonly Healed[],
   context: HealContext,
   before: UpdateRun | undefined,
-  unseen: Unseen = { all: 0, outdated: 0, renewed: 0, due: 0, busy: NOT_BUSY },
+  unseen: Unseen = { count: () => 0, areDue: false, busyUntilMs: undefined },
 ): UpdateDecision {
   const progress = progressOf(service, before);
   if (progress === 'paused') {
     return { steps: [], run: before };
   }
-  const mustChange = (one: Healed): boolean => one.dirty || (progress === 'none' && waitsBesideOld(one));
-  if (progress === 'none' && !healed.some((one) => mustChange(one) || one.blocked !== undefined)) {
+  const facts = healed.map((one) => updateFactsOf(one, service, undefined, context.now));
+  const slots = new MarkedSlots(UPDATE_MARKS, facts, unseen.count);
+  if (progress === 'none' && slots.seen('toReplace').length + slots.seen('blocked').length === 0) {
     return { steps: [], run: undefined };
   }
   const config = updateConfig(service);
-  const changing = healed.filter((one) => mustChange(one) || one.isRenewed === true).length;
-  const started = currentRun(
-    service,
-    healed,
-    changing + unseen.outdated + unseen.renewed,
-    context.now,
-    progress,
-    before,
-  );
-  const run = observe(started, service, healed, config, context.now);
+  const changing = slots.count('changing') + (progress === 'none' ? slots.count('leftOver') : 0);
+  const started = currentRun(service, healed, changing, context.now, progress, before);
+  const run = observe(started, service, healed, context.now);
   const failure = failureChange(service, run, config, progress, context.now);
   if (failure !== undefined) {
     return { steps: [{ reason: 'update failed', changes: [failure] }], run };
   }
   return proceed(service, healed, unseen, config, progress, run, context);
-}
-
-/** A paused update left this new task without a place. The update that goes on makes another, by its present settings. */
-export function isOfEarlierRun(one: Healed, run: UpdateRun): boolean {
-  return waitsBesideOld(one) && (one.unplaced?.meta.createdAt ?? run.startedAtMs) < run.startedAtMs;
 }
 
 /** Pauses or rolls back once the share of failed instances is greater than allowed. */
@@ -113,18 +93,18 @@ function proceed(
     const begun: UpdateStatus = { state: 'updating', startedAt: context.now, message: 'update in progress' };
     steps.push({ reason: 'update begins', changes: [{ kind: 'update-status', status: begun }] });
   }
-  const replaced = healed.filter(({ instance }) => run.touched.has(instance.key));
-  const busy = replaced.map((one) => busyOf(one, service, run, context.now)).reduce(together, unseen.busy);
+  const facts = healed.map((one) => updateFactsOf(one, service, run, context.now));
+  const slots = new MarkedSlots(UPDATE_MARKS, facts, unseen.count);
+  const seen = (mark: UpdateMark) => slots.seen(mark).map((one) => one.healed);
   const limit = config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism;
-  const renewed = healed.filter((one) => one.isRenewed === true);
-  const free = unseen.due > 0 ? 0 : Math.max(0, limit - busy.count - renewed.length);
-  const outdated = healed.filter((one) => one.dirty || isOfEarlierRun(one, run));
-  const all = healed.length + unseen.all;
-  const current = all - outdated.length - unseen.outdated;
-  const due = [...outdated].sort(servingLast).slice(0, canaryRoom(service, current));
+  const renewed = seen('renewed');
+  const free = unseen.areDue ? 0 : Math.max(0, limit - slots.count('busy') - renewed.length);
+  const all = slots.count('occupied');
+  const current = all - slots.count('toReplace');
+  const due = seen('toReplace').sort(servingLast).slice(0, canaryRoom(service, current));
   const chosen = due.slice(0, free);
-  const blocked = healed.filter((one) => one.blocked !== undefined);
-  const said = statusMessage(service, replaced, run.waitMessage, context.now);
+  const blocked = seen('blocked');
+  const said = statusMessage(service, seen('unplaced'), run.waitMessage, context.now);
   steps.push(...chosen.map((one) => replaceStep(one, config, context)));
   if (progress !== 'none' && blocked.length === 0 && said.message !== service.updateStatus?.message) {
     steps.push({ reason: 'update waits', changes: [newMessage(service, said.message, context.now)] });
@@ -132,14 +112,20 @@ function proceed(
   steps.push(...blocked.flatMap((one) => makeRoom(one, service, context)));
   const touched = run.touched.with([...chosen, ...renewed].map((one) => [one.instance.key, true]));
   const next: UpdateRun = { ...run, touched, waitMessage: said.waitMessage };
-  if (due.length + blocked.length + renewed.length + busy.unsettled + unseen.due > 0) {
-    return withWake({ steps, run: next }, earlier(busy.wakeAtMs, said.wakeAtMs));
+  if (due.length + blocked.length + renewed.length + slots.count('unsettled') > 0 || unseen.areDue) {
+    const busyUntilMs = facts
+      .map(({ replaced }) => replaced?.busyUntilMs)
+      .reduce(earlier, unseen.busyUntilMs);
+    return withWake({ steps, run: next }, earlier(busyUntilMs, said.wakeAtMs));
   }
-  if (unseen.outdated > 0 && canaryRoom(service, current) > 0) {
+  if (current < all && canaryRoom(service, current) > 0) {
     // The outdated instances that were chosen for this plan have changed meanwhile.
     return { steps, run: next, wakeAtMs: context.now };
   }
-  const endsAtMs = monitoredUntil(healed, run, config);
+  const endsAtMs = facts.reduce(
+    (latest, { replaced }) => Math.max(latest, replaced?.monitoredUntilMs ?? 0),
+    run.startedAtMs,
+  );
   if (context.now < endsAtMs) {
     return withWake({ steps, run: next }, endsAtMs);
   }
@@ -155,54 +141,6 @@ function completion(service: Service, now: number): UpdateStatus {
   return service.updateStatus?.state === 'rollback_started'
     ? status(service, 'rollback_completed', 'rollback completed', now)
     : status(service, 'completed', 'update completed', now);
-}
-
-export interface Busy {
-  /** Instances that hold one of the places of `parallelism`. */
-  readonly count: number;
-  /** Instances whose new task neither runs nor ended yet, or whose old one still serves. */
-  readonly unsettled: number;
-  readonly wakeAtMs: number | undefined;
-}
-
-/**
- * A replaced instance keeps its place until its new task is settled and the delay has passed. A new task that keeps failing beside
- * the old one gives the place up, so that `--update-failure-action continue` can go on without it.
- */
-export function busyOf(one: Healed, service: Service, run: UpdateRun, now: number): Busy {
-  if (one.dirty) {
-    return NOT_BUSY;
-  }
-  const config = updateConfig(service);
-  const done = run.doneAtMs.get(one.instance.key);
-  const isStarting = done === undefined && one.alive.length > 0;
-  const delayEndMs = done !== undefined && now < done + config.delayMs ? done + config.delayMs : undefined;
-  const oldServes = one.alive.length > (one.isResting === true ? 0 : 1);
-  return {
-    count: Number(isStarting || delayEndMs !== undefined || one.handover !== undefined),
-    unsettled: Number(isStarting || oldServes),
-    wakeAtMs: isStarting
-      ? earlier(placeDeadlineMs(one, config), startDeadline(one, service)?.atMs)
-      : delayEndMs,
-  };
-}
-
-function together(a: Busy, b: Busy): Busy {
-  return {
-    count: a.count + b.count,
-    unsettled: a.unsettled + b.unsettled,
-    wakeAtMs: earlier(a.wakeAtMs, b.wakeAtMs),
-  };
-}
-
-/** When the newest of the replaced instances has been watched long enough, epoch ms. */
-function monitoredUntil(healed: readonly Healed[], run: UpdateRun, config: UpdateConfig): number {
-  let untilMs = run.startedAtMs;
-  for (const { instance } of healed) {
-    const done = run.doneAtMs.get(instance.key);
-    untilMs = done === undefined ? untilMs : Math.max(untilMs, done + config.monitorMs);
-  }
-  return untilMs;
 }
 
 /** Instances that serve nobody go first, because they have least to lose. */

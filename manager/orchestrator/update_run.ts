@@ -1,7 +1,7 @@
 // What the leader remembers of one update: which instances it replaced, and how their new tasks did. The store does not
 // show all of it. A new leader rebuilds what it can from the stored tasks. Pure.
 import type { Id } from '../../shared/model/meta.ts';
-import type { Service, UpdateConfig } from '../../shared/model/service.ts';
+import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
 import { GrowingMap } from './growing_map.ts';
 import type { Healed } from './heal.ts';
@@ -133,75 +133,91 @@ function isOfRun(task: Task, service: Service, startedAtMs: number): boolean {
   return task.specVersion === service.specVersion && task.meta.createdAt >= startedAtMs;
 }
 
-/** True when `observe` notes something of this task. */
-export function isNews(task: Task, service: Service, run: UpdateRun): boolean {
-  return (
-    isOfRun(task, service, run.startedAtMs) &&
-    (task.status.state === 'running' || endedByItself(task) || isFailure(task))
-  );
+/** What the new tasks of one replaced instance show now. */
+interface News {
+  readonly key: string;
+  readonly running: readonly Id[];
+  readonly isDone: boolean;
+  /** Causes for the update status. */
+  readonly failures: readonly string[];
+}
+
+/** Undefined when there is nothing to note. */
+export function newsOf(one: Healed, service: Service, run: UpdateRun, now: number): News | undefined {
+  const { key } = one.instance;
+  if (!run.touched.has(key)) {
+    return undefined;
+  }
+  const tasks = one.instance.tasks.filter((task) => isOfRun(task, service, run.startedAtMs));
+  const running = tasks.filter(({ status }) => status.state === 'running').map(({ id }) => id);
+  const failures = tasks
+    .filter((task) => isFailure(task) && ranMs(task, run, now) <= updateConfig(service).monitorMs)
+    // Swarm's words, and the reason.
+    .map(
+      ({ id, status }) =>
+        `due to failure or early termination of task ${id}${status.error && `: ${status.error}`}`,
+    );
+  const overdue = deadlinesOf(one, service).find(({ atMs }) => atMs <= now);
+  if (overdue !== undefined && failures.length === 0 && !run.failed.has(key)) {
+    return { key, running, isDone: true, failures: [overdue.cause] };
+  }
+  const isDone = running.length > 0 || tasks.some(endedByItself);
+  return isDone || failures.length > 0 || overdue !== undefined
+    ? { key, running, isDone, failures }
+    : undefined;
+}
+
+/** How long the task had run at its last change. */
+function ranMs({ id, meta, status }: Task, run: UpdateRun, now: number): number {
+  return meta.updatedAt - (run.runningSinceMs.get(id) ?? (status.state === 'running' ? now : meta.updatedAt));
 }
 
 /** Adds what happened to the new tasks since the last look. */
-export function observe(
-  run: UpdateRun,
-  service: Service,
-  healed: readonly Healed[],
-  config: UpdateConfig,
-  now: number,
-): UpdateRun {
-  const done: [string, number][] = [];
-  const running: [Id, number][] = [];
-  const failed: [string, string][] = [];
-  for (const one of healed.filter(({ instance }) => run.touched.has(instance.key))) {
-    const { key, tasks } = one.instance;
-    const failures = failed.length;
-    for (const task of tasks.filter((each) => isOfRun(each, service, run.startedAtMs))) {
-      const isRunning = task.status.state === 'running';
-      if (isRunning) {
-        running.push([task.id, now]);
-      }
-      if (isRunning || endedByItself(task)) {
-        done.push([key, now]);
-      }
-      const endedAtMs = task.meta.updatedAt;
-      const since = run.runningSinceMs.get(task.id) ?? (isRunning ? now : endedAtMs);
-      if (isFailure(task) && endedAtMs - since <= config.monitorMs) {
-        // Swarm's words, and the reason.
-        const reason = task.status.error === '' ? '' : `: ${task.status.error}`;
-        failed.push([key, `due to failure or early termination of task ${task.id}${reason}`]);
-      }
-    }
-    const overdue = overdueCause(one, service, config, now);
-    if (overdue !== undefined && failed.length === failures && !run.failed.has(key)) {
-      failed.push([key, overdue]);
-      done.push([key, now]);
-    }
-  }
+export function observe(run: UpdateRun, service: Service, healed: readonly Healed[], now: number): UpdateRun {
+  const news = healed.flatMap((one) => newsOf(one, service, run, now) ?? []);
   return {
     ...run,
-    doneAtMs: run.doneAtMs.with(done),
-    runningSinceMs: run.runningSinceMs.with(running),
-    failed: run.failed.with(failed),
+    doneAtMs: run.doneAtMs.with(news.filter(({ isDone }) => isDone).map(({ key }) => [key, now])),
+    runningSinceMs: run.runningSinceMs.with(news.flatMap(({ running }) => running).map((id) => [id, now])),
+    failed: run.failed.with(
+      news.flatMap(({ key, failures }) => failures.map((cause) => [key, cause] as const)),
+    ),
   };
 }
 
-function overdueCause(one: Healed, service: Service, config: UpdateConfig, now: number): string | undefined {
-  if (one.unplaced !== undefined && now >= (placeDeadlineMs(one, config) ?? Number.POSITIVE_INFINITY)) {
-    return `because task ${one.unplaced.id} finds no place beside the old one: ${one.unplaced.status.error}`;
+interface Deadline {
+  readonly atMs: number;
+  /** For the update status. */
+  readonly cause: string;
+}
+
+/** When the new task counts as failed if it does not run by then. */
+export function deadlinesOf(one: Healed, service: Service): readonly Deadline[] {
+  const deadlines: Deadline[] = [];
+  const placeMs = placeDeadlineMs(one, updateConfig(service));
+  if (one.unplaced !== undefined && placeMs !== undefined) {
+    const { id, status } = one.unplaced;
+    deadlines.push({
+      atMs: placeMs,
+      cause: `because task ${id} finds no place beside the old one: ${status.error}`,
+    });
   }
-  const deadline = startDeadline(one, service);
-  if (deadline === undefined || now < deadline.atMs) {
-    return undefined;
+  const start = startDeadline(one, service);
+  if (start !== undefined) {
+    const { id, status } = start.task;
+    deadlines.push({
+      atMs: start.atMs,
+      cause: `because task ${id} is still ${status.state} at the deadline${status.error && `: ${status.error}`}`,
+    });
   }
-  const { id, status } = deadline.task;
-  return `because task ${id} is still ${status.state} at the deadline${status.error && `: ${status.error}`}`;
+  return deadlines;
 }
 
 /**
  * The new task that does not run yet, and when it counts as failed by `--update-deadline`. The time that an earlier task takes
  * to stop does not count, because its grace period limits it.
  */
-export function startDeadline(
+function startDeadline(
   { alive, instance }: Healed,
   service: Service,
 ): { readonly task: Task; readonly atMs: number } | undefined {
