@@ -33,7 +33,7 @@ export interface PlacementAdvisor {
   ready(view: ReadView, signal: AbortSignal): Promise<void>;
   /** The moves that even out the replicas, or why there can be none now. */
   rebalance(service: Service, store: Store): Sliced<readonly Move[] | string>;
-  explain(task: Task, view: ReadView): Sliced<TaskExplanation>;
+  explain(task: Task, view: ReadView): TaskExplanation;
 }
 
 export interface ControlDependencies {

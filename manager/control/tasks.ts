@@ -1,5 +1,5 @@
 // The calls on tasks. They only read, because the orchestrator creates and ends tasks.
-import { begunInFreeTurn, inSlices } from '../../shared/async/slices.ts';
+import { begunInFreeTurn } from '../../shared/async/slices.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import { isContainerTask, type Task, type TaskState } from '../../shared/model/task.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
@@ -82,12 +82,10 @@ export class TaskCalls {
   }
 
   async explain({ ref }: Reference, context: CallContext): Promise<TaskExplanation> {
-    const { clock } = this.calls;
-    const work = await this.calls.read(context, (view) =>
-      this.advisor.explain(resolve(view, 'task', ref), view),
-    );
+    const { clock, store } = this.calls;
+    const task = await this.calls.read(context, (view) => resolve(view, 'task', ref));
     // The calls of many clients may begin together.
-    return begunInFreeTurn(clock, () => inSlices(clock, work, context.signal));
+    return begunInFreeTurn(clock, async () => this.advisor.explain(task, store.view));
   }
 
   get(request: Reference, context: CallContext): Promise<Task> {

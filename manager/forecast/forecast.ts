@@ -60,7 +60,7 @@ export function* forecast(
     ...(yield* update(trial, service, outdated, rounds)),
     ...canaryNotes(service, current.length + missing.length, outdated.length),
   ];
-  const result = yield* trial.result();
+  const result = trial.result();
   const hold = unmetDependency(service.spec, sources.view);
   if (hold !== undefined && result.nodes.some(({ started }) => started > 0)) {
     notes.push(`New tasks would be pending at first, ${hold.reason}.`);

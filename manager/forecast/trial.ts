@@ -128,7 +128,7 @@ export class Trial {
     this.waiting.push(...places);
   }
 
-  *result(): Sliced<Omit<Forecast, 'notes'>> {
+  result(): Omit<Forecast, 'notes'> {
     const entries = [...this.sources.resources.nodes()];
     const nodes = entries.flatMap(({ node }) => {
       const count = this.counts.get(node.id);
@@ -142,11 +142,11 @@ export class Trial {
     }
     const demand = demandOf(this.taskFor(first));
     const own = new Set(this.waiting.map(({ nodeId }) => nodeId));
-    const weighed = yield* weigh(
+    const weighed = weigh(
       demand,
       entries.filter(({ node }) => first.slot > 0 || own.has(node.id)),
     );
-    const refusals = yield* verdicts(weighed, demand, this.now);
+    const refusals = verdicts(weighed, demand, this.now);
     return {
       nodes,
       waiting: this.waiting.length,

@@ -53,12 +53,12 @@ export class Advisor {
     }
   }
 
-  *explain(task: Task, view: ReadView): Sliced<TaskExplanation> {
+  explain(task: Task, view: ReadView): TaskExplanation {
     const hold = isWaiting(task) ? holdOf(task, view) : undefined;
     if (hold !== undefined) {
       return { taskId: task.id, state: 'waiting', summary: `Is ${hold.reason}.`, nodes: [], omittedNodes: 0 };
     }
-    return yield* explainTask(task, this.sources(view), this.dependencies.clock.now());
+    return explainTask(task, this.sources(view), this.dependencies.clock.now());
   }
 
   *rebalance(service: Service, store: Store): Sliced<readonly Move[] | string> {

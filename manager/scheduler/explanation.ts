@@ -1,7 +1,6 @@
 // Explains why a task waits, or why it is on its node. No decision is recorded, so the task is weighed against the
 // cluster as it is now, as if it held nothing. Pure.
 import { counted } from '../../shared/amount_text.ts';
-import { mapped, type Sliced } from '../../shared/async/slices.ts';
 import { nodeProperty } from '../../shared/model/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';
@@ -15,7 +14,6 @@ import { bindingCopies } from '../homes/records.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
-import { lowest } from './heap.ts';
 import { HomePlacement } from './home_placement.ts';
 import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
 import { objections } from './objections.ts';
@@ -39,7 +37,7 @@ interface Question extends DataSources {
   readonly now: number;
 }
 
-export function* explainTask(task: Task, sources: DataSources, now: number): Sliced<TaskExplanation> {
+export function explainTask(task: Task, sources: DataSources, now: number): TaskExplanation {
   const brief = { taskId: task.id, nodes: [], omittedNodes: 0 };
   const own = sources.resources.get(task.nodeId);
   const { state, error } = task.status;
@@ -59,12 +57,12 @@ export function* explainTask(task: Task, sources: DataSources, now: number): Sli
   if (task.nodeId !== '' && own === undefined) {
     return { ...brief, state: 'ended', summary: 'Its node was removed from the cluster.' };
   }
-  // The scheduler's own bookings must not change, because it runs between the slices.
+  // The scheduler's own bookings must not change.
   const freed = own?.copy(new ServiceLoads());
   freed?.release(task.id);
   const entries = task.slot === 0 && own !== undefined ? [own] : [...sources.resources.nodes()];
   const demand = demandOf(task);
-  const weighed = yield* weigh(
+  const weighed = weigh(
     demand,
     entries.map((entry) => (entry === own ? (freed ?? entry) : entry)),
   );
@@ -74,7 +72,7 @@ export function* explainTask(task: Task, sources: DataSources, now: number): Sli
     taskId: task.id,
     state: chosen === undefined ? 'waiting' : 'placed',
     summary: chosen === undefined ? whyWaiting(question) : whyThere(question, chosen),
-    nodes: yield* verdicts(weighed, demand, now, chosen),
+    nodes: verdicts(weighed, demand, now, chosen),
     omittedNodes: Math.max(0, weighed.length - MAX_EXPLAINED_NODES),
   };
 }
@@ -83,33 +81,31 @@ export function hostnameOf(node: Node): string {
   return node.description?.hostname || node.id;
 }
 
-export function weigh(demand: Demand, entries: readonly NodeEntry[]): Sliced<readonly Weighed[]> {
+export function weigh(demand: Demand, entries: readonly NodeEntry[]): readonly Weighed[] {
   const filters = filtersFor(demand);
-  return mapped(entries, (entry) => ({ entry, against: objections(filters, demand, entry) }));
+  return entries.map((entry) => ({ entry, against: objections(filters, demand, entry) }));
 }
 
-export function* verdicts(
+export function verdicts(
   weighed: readonly Weighed[],
   demand: Demand,
   now: number,
   chosen?: NodeEntry,
-): Sliced<readonly NodeVerdict[]> {
+): readonly NodeVerdict[] {
   const { compare } = new Intl.Collator('en', { numeric: true });
-  const ranked = yield* mapped(weighed, ({ entry, against }) => {
+  const ranked = weighed.map(({ entry, against }) => {
     const verdict: NodeVerdict['verdict'] =
       entry === chosen ? 'chosen' : against.length === 0 ? 'possible' : 'refused';
     const flaws = against.length || Math.min(entry.penalty(demand, now), 1);
     return { entry, against, verdict, flaws, hostname: hostnameOf(entry.node) };
   });
-  const shown = yield* lowest(
-    ranked,
-    MAX_EXPLAINED_NODES,
+  ranked.sort(
     (a, b) =>
       VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] ||
       a.flaws - b.flaws ||
       compare(a.hostname, b.hostname),
   );
-  return shown.map(({ entry, against, verdict, hostname }) => {
+  return ranked.slice(0, MAX_EXPLAINED_NODES).map(({ entry, against, verdict, hostname }) => {
     const reasons = against.length > 0 ? against : standing(entry, demand, now);
     return { nodeId: entry.node.id, hostname, verdict, reasons };
   });

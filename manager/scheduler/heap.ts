@@ -1,5 +1,4 @@
 // A binary heap: the least item first.
-import type { Sliced } from '../../shared/async/slices.ts';
 
 export class Heap<T> {
   private readonly items: T[];
@@ -70,22 +69,4 @@ export class Heap<T> {
     this.items[b] = first;
     return true;
   }
-}
-
-/** The first `count` items of the sorted list, found in small steps. Equal items keep their order. */
-export function* lowest<T>(items: readonly T[], count: number, compare: (a: T, b: T) => number): Sliced<T[]> {
-  const heap = new Heap<{ readonly item: T; readonly at: number }>(
-    [],
-    (a, b) => compare(a.item, b.item) || a.at - b.at,
-  );
-  for (const [at, item] of items.entries()) {
-    heap.push({ item, at });
-    yield;
-  }
-  const found: T[] = [];
-  for (let least = heap.pop(); least !== undefined && found.length < count; least = heap.pop()) {
-    found.push(least.item);
-    yield;
-  }
-  return found;
 }

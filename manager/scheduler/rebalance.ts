@@ -1,6 +1,6 @@
 // Plans the moves that spread a service's replicas as evenly as the scheduler would place them. A replica only leaves a branch
 // of the placement preferences, or a node, that has at least two more than its target. So no plan undoes another.
-import { filtered, type Sliced, visited } from '../../shared/async/slices.ts';
+import { filtered, type Sliced } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { immobility } from '../../shared/model/move.ts';
@@ -10,7 +10,6 @@ import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts
 import { absence, dataVolumes } from '../../shared/task_volumes.ts';
 import { filtersFor, refusal } from './filters.ts';
 import { demandOf } from './group.ts';
-import { lowest } from './heap.ts';
 import type { NodeEntry } from './node_entry.ts';
 import type { NodeResources } from './node_resources.ts';
 import { ServiceLoads } from './service_loads.ts';
@@ -44,7 +43,7 @@ export function* planRebalance(
     all,
     (task) => taskStateRank(task.desiredState) <= taskStateRank('running') && !isTerminal(task.status.state),
   );
-  const obstacle = immobility(service.spec) ?? (yield* unrest(service, tasks, resources));
+  const obstacle = yield* obstacleOf(service, tasks, resources);
   if (obstacle !== undefined || tasks[0] === undefined) {
     return obstacle ?? [];
   }
@@ -56,14 +55,14 @@ export function* planRebalance(
   const root = newBranch();
   const labels = preferenceLabels(demand);
   // Of equal nodes the first is chosen, so that a dry run shows what the real one does.
-  yield* visited(yield* byLoad(resources), (entry) => {
+  for (const entry of byLoad(resources)) {
     const replicas = onNode.get(entry.node.id)?.length ?? 0;
     add(leafOf(root, entry, labels), {
       replicas,
       movable: absence(entry.node) === undefined ? replicas : 0,
       open: Number(suits(entry)),
     });
-  });
+  }
   const moves: Move[] = [];
   while (moves.length < MAX_MOVES) {
     const [from, to] = unevenPair(root) ?? [];
@@ -97,22 +96,20 @@ function* tasksByNode(tasks: readonly Task[]): Sliced<ReadonlyMap<Id, Task[]>> {
   return onNode;
 }
 
-/** The emptiest node first, then by id. Each load is read once, because it may change between two slices. */
-function* byLoad(resources: NodeResources): Sliced<readonly NodeEntry[]> {
-  const loads = Array.from(resources.nodes(), (entry) => ({ entry, load: entry.load }));
-  const sorted = yield* lowest(
-    loads,
-    loads.length,
-    (a, b) => a.load - b.load || (a.entry.node.id < b.entry.node.id ? -1 : 1),
-  );
-  return sorted.map(({ entry }) => entry);
+/** The emptiest node first, then by id. */
+function byLoad(resources: NodeResources): readonly NodeEntry[] {
+  return [...resources.nodes()].sort((a, b) => a.load - b.load || (a.node.id < b.node.id ? -1 : 1));
 }
 
-function* unrest(
+function* obstacleOf(
   service: Service,
   tasks: readonly Task[],
   resources: NodeResources,
 ): Sliced<string | undefined> {
+  const fixed = immobility(service.spec);
+  if (fixed !== undefined) {
+    return fixed;
+  }
   const [volume] = tasks.slice(0, 1).flatMap(dataVolumes);
   if (volume !== undefined) {
     return `a replica would leave the data of volume ${volume.name} behind`;
