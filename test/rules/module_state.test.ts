@@ -26,9 +26,7 @@ function moduleState(files: readonly SourceFile[]): string[] {
 }
 
 it('no module keeps state of its own', () => {
-  const files = readSources()
-    .filter(isProduct)
-    .filter(({ path }) => !path.startsWith('shared/rpc/'));
+  const files = readSources().filter(isProduct);
   expect(moduleState(files).sort()).toEqual(Object.keys(ONCE_IN_A_PROCESS).sort());
 });
 
