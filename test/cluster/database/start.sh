@@ -1,0 +1,10 @@
+#!/bin/sh
+# Makes a new database in an empty volume, as the usual images do. So a task on the wrong node serves, without the rows.
+set -e
+export PGDATA=/data/db
+if [ ! -e $PGDATA/PG_VERSION ]; then
+  /postgres/bin/initdb --auth=trust --no-locale
+  echo 'host all all all trust' >>$PGDATA/pg_hba.conf
+  echo 'create table written (id integer primary key)' | /postgres/bin/postgres --single postgres
+fi
+exec /postgres/bin/postgres -h 0.0.0.0 -k /tmp
