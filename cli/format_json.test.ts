@@ -99,6 +99,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'swarm unlock': NOTHING,
   'swarm update': 'says that it was done; with --autolock the key, which unlock-key has as data',
   'volume create': ID,
+  'volume release': 'says in words what happens next: volume ls --cluster has the data',
   'volume rm': ID,
   create: ID,
   import: ID,

@@ -235,6 +235,7 @@ const VOLUME: Group = {
     inspect: leaf('Display detailed information on one or more volumes', () => import('./volume/inspect.ts')),
     ls: leaf('List volumes', () => import('./volume/ls.ts'), 'list'),
     prune: leaf('Remove unused local volumes', () => import('./volume/prune.ts')),
+    release: leaf('Let tasks start without their data', () => import('./volume/release.ts')),
     rm: leaf('Remove one or more volumes', () => import('./volume/rm.ts'), 'remove'),
   },
 };

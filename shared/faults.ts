@@ -26,10 +26,19 @@ export interface JudgedTask {
   readonly error: string;
   /** It waits only for the end of the task that it replaces. */
   readonly isBlocked: boolean;
+  /** Its error names the node with its data. On a node that is down, its state is still `running`. */
+  readonly waitsForData?: boolean;
 }
 
 export interface ServiceFault {
-  readonly kind: 'update stopped' | 'rollback stopped' | 'waiting' | 'unhealthy' | 'failing' | 'incomplete';
+  readonly kind:
+    | 'update stopped'
+    | 'rollback stopped'
+    | 'waiting for data'
+    | 'waiting'
+    | 'unhealthy'
+    | 'failing'
+    | 'incomplete';
   /** The replicas that have it. 0 for a fault of the whole service. */
   readonly count: number;
   readonly reason: string;
@@ -54,9 +63,15 @@ export function serviceFaults(
   now: number,
 ): readonly ServiceFault[] {
   const current = tasks.filter(isCurrent);
-  const hindered = current.filter(({ error, isBlocked }) => error !== '' && !isBlocked);
+  const hindered = current.filter(
+    ({ error, isBlocked, waitsForData }) => error !== '' && !isBlocked && !waitsForData,
+  );
   const failing = faultOf('failing', badEnds(service, tasks, now));
   return [
+    ...faultOf(
+      'waiting for data',
+      current.filter(({ waitsForData }) => waitsForData),
+    ),
     ...stoppedUpdate(service),
     ...faultOf(
       'waiting',

@@ -68,6 +68,8 @@ export interface TaskSummary {
   readonly Unready?: true;
   /** It waits for the end of the task that it replaces. */
   readonly Blocked?: true;
+  /** `Error` names the node that has its data. */
+  readonly WaitsForData?: true;
   /** An update has to replace it. */
   readonly Outdated?: true;
   readonly Reserved?: Amounts;

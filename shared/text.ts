@@ -13,3 +13,8 @@ export function lastLineOf(output: string, maxLength: number): string {
     .map((line) => line.replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ').trim());
   return beginningOf(lines.findLast((line) => line !== '') ?? '', maxLength);
 }
+
+/** People paste commands into a root shell. Nodes choose their own names, and a path may have any character. */
+export function shellWord(text: string): string {
+  return /^[\w@:=./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

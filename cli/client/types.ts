@@ -242,6 +242,7 @@ export interface Task extends ObjectMeta {
   readonly DesiredState: string;
   readonly Replaces?: string;
   readonly BlockedBy?: string;
+  readonly WaitsForData?: boolean;
 }
 
 export interface Network {

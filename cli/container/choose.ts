@@ -37,7 +37,7 @@ async function runningReplica(
     // No such service, or no manager here: the first answer is the better one.
     return undefined;
   }
-  const running = tasks.filter(({ Status }) => Status.State === 'running');
+  const running = tasks.filter(({ Status, WaitsForData }) => Status.State === 'running' && !WaitsForData);
   const [task] = running.sort((one, other) => (one.Slot ?? 0) - (other.Slot ?? 0));
   if (task === undefined) {
     if (tasks.length === 0) {

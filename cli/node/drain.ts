@@ -1,4 +1,5 @@
 // skein node drain: asks the managers to empty a node in order, and follows its tasks until none runs there.
+import { copyText, homesOn } from '../client/cluster_data.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -33,6 +34,9 @@ export const command = defineCommand({
       stdout.write(`${ref} is active\n`);
       return 0;
     }
+    for (const home of await homesOn(api, id)) {
+      context.stderr.write(`${copyText(home)} stays on ${ref}\n`);
+    }
     const node = await api.post<SwarmNode>(`/skein/nodes/${id}/drain`, {
       body: { Deadline: flags.deadline },
     });
@@ -48,12 +52,13 @@ export const command = defineCommand({
 
 async function wait(context: Context, ref: string, begun: SwarmNode, quiet: boolean): Promise<void> {
   const { api } = context;
-  const [hostOf, services, tasksThere] = await Promise.all([
+  const [hostOf, services, tasksThere, homes] = await Promise.all([
     hostNames(context),
     api.get<readonly Service[]>('/services'),
     api.get<readonly Task[]>('/tasks', { filters: { node: [begun.ID] } }),
+    homesOn(api, begun.ID),
   ]);
-  const leaving = leavers(tasksThere, services);
+  const leaving = leavers(tasksThere, services, new Set(homes.flatMap(({ Replicas }) => Replicas)));
   const last = await followMoves(context, quiet, async () => {
     const node = await api.get<SwarmNode>(`/nodes/${begun.ID}`);
     const tasks = await tasksInSlots(
@@ -65,6 +70,7 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
       node.Status.State === 'down' || tasks.every((task) => task.NodeID !== node.ID || hasEnded(task));
     return {
       node,
+      tasks,
       states: leaving.map(({ name, task, note }) => [name, stateOf(task.ID) || note] as const),
       isOver: node.DrainDeadline === undefined && (isEmpty || node.Spec.Availability !== 'drain'),
     };
@@ -74,6 +80,20 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
   }
   if (last.node.Spec.Availability !== 'drain') {
     throw new CliError(`the drain of ${ref} was cancelled`);
+  }
+  // During an upgrade, tasks wait for data whose home is not stored yet.
+  const waiting = new Set([
+    ...(await homesOn(api, begun.ID)).flatMap(({ Replicas }) => Replicas),
+    ...leavers(
+      last.tasks.filter(({ WaitsForData }) => WaitsForData),
+      services,
+      new Set(),
+    ).map(({ name }) => name),
+  ]);
+  if (waiting.size > 0) {
+    throw new CliError(
+      `${ref} is drained, but ${[...waiting].join(', ')} cannot run without the data there. Make the node active with \`skein node drain --cancel ${ref}\`, or give up the data with \`skein volume release\``,
+    );
   }
   if (leaving.length > 0 && Date.parse(last.node.UpdatedAt ?? '') >= Date.parse(begun.DrainDeadline ?? '')) {
     throw new CliError(
@@ -90,14 +110,19 @@ interface Leaver {
   readonly note: string;
 }
 
-function leavers(tasks: readonly Task[], services: readonly Service[]): readonly Leaver[] {
+function leavers(
+  tasks: readonly Task[],
+  services: readonly Service[],
+  atHome: ReadonlySet<string>,
+): readonly Leaver[] {
   const byId = new Map(services.map((service) => [service.ID, service]));
   return tasks
     .filter((task) => !hasEnded(task))
     .map((task) => {
       const service = byId.get(task.ServiceID);
       const name = `${service?.Spec.Name ?? task.ServiceID}${task.Slot === undefined ? '' : `.${task.Slot}`}`;
-      return { name, task, note: service === undefined ? '' : whyItStays(service) };
+      const note = service === undefined ? '' : whyItStays(service);
+      return { name, task, note: note || (atHome.has(name) ? 'stays with its data, stops last' : '') };
     })
     .sort((a, b) => naturalOrder(a.name, b.name));
 }

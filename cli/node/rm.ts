@@ -1,4 +1,5 @@
 // skein node rm
+import { copyText, homesOn } from '../client/cluster_data.ts';
 import { defineCommand } from '../command.ts';
 import { forEach } from '../each.ts';
 import { toggle } from '../flags/flag.ts';
@@ -19,9 +20,15 @@ export const command = defineCommand({
     ),
   },
   args: { min: 1 },
-  run: ({ api, stdout }, { flags, args }) =>
+  run: ({ api, stdout, stderr }, { flags, args }) =>
     forEach(args, async (ref) => {
+      const homes = await homesOn(api, ref);
       await api.delete(`/nodes/${encodeURIComponent(ref)}`, { query: { force: flags.force } });
+      for (const home of homes) {
+        stderr.write(
+          `Gave up ${copyText(home)}. Its files stay on ${ref}, and new tasks start without them.\n`,
+        );
+      }
       stdout.write(`${ref}\n`);
     }),
 });

@@ -111,7 +111,11 @@ function moreTelling(present: Task | undefined, candidate: Task): Task {
 }
 
 function reached(task: Task, goal: string): boolean {
-  return task.Status.State === goal && (goal !== 'running' || !TERMINAL.includes(task.DesiredState));
+  return (
+    task.Status.State === goal &&
+    !task.WaitsForData &&
+    (goal !== 'running' || !TERMINAL.includes(task.DesiredState))
+  );
 }
 
 function bar(label: string, task: Task | undefined): Bar {

@@ -4,6 +4,7 @@ import { PollPace } from '../client/poll_pace.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
+import { printable } from '../format/cells.ts';
 import { localTime } from '../format/units.ts';
 import { type Display, makeDisplay } from './display.ts';
 import { picture } from './picture.ts';
@@ -43,6 +44,7 @@ class Wait {
   private iteration: number | undefined;
   private rollingBack = false;
   private rolledBackMessage = '';
+  private saidWait = '';
 
   constructor(context: Context, before: ServiceBefore, display: Display) {
     this.context = context;
@@ -88,6 +90,7 @@ class Wait {
       }),
       service.Spec.Mode?.Replicated === undefined ? api.get<readonly SwarmNode[]>('/nodes') : [],
     ]);
+    this.sayWait(tasks);
     const now = this.context.now();
     const seen = picture(service, tasks, nodes, this.rollingBack);
     if (service.JobStatus !== undefined) {
@@ -95,6 +98,15 @@ class Wait {
     }
     const busy = ['updating', 'rollback_started'].includes(service.UpdateStatus?.State ?? '');
     return this.judge(seen, busy, now, monitorMs(service));
+  }
+
+  /** On a terminal, the line of a task is cut before it says what to type. */
+  private sayWait(tasks: readonly Task[]): void {
+    const wait = tasks.find(({ WaitsForData }) => WaitsForData)?.Status.Err;
+    if (wait !== undefined && wait !== this.saidWait && this.context.stdout.isTTY) {
+      this.saidWait = wait;
+      this.display.say(printable(`A task ${wait}`));
+    }
   }
 
   private judgeJob(

@@ -20,6 +20,7 @@ export const SPEC_FLAGS = {
   'max-snapshots': unsigned('Number of additional Raft snapshots to retain'),
   'snapshot-interval': unsigned('Number of log entries between Raft snapshots (default 10000)'),
   'task-history-limit': integer('Task history retention limit (default 5)'),
+  'wait-for-data': toggle('Let a replica wait for the node that has its data (default true)'),
 };
 
 export interface SpecValues {
@@ -30,6 +31,7 @@ export interface SpecValues {
   readonly 'max-snapshots': number | undefined;
   readonly 'snapshot-interval': number | undefined;
   readonly 'task-history-limit': number | undefined;
+  readonly 'wait-for-data': boolean;
 }
 
 /** The present spec with what the flags say; what they do not say stays, or is left to the daemon. */
@@ -40,6 +42,9 @@ export async function changeSpec(
 ): Promise<ClusterSpec> {
   return {
     ...present,
+    ...(changed('wait-for-data') && {
+      Labels: { ...present.Labels, 'skein.wait-for-data': String(flags['wait-for-data']) },
+    }),
     Orchestration: {
       ...present.Orchestration,
       ...given('TaskHistoryRetentionLimit', flags['task-history-limit']),

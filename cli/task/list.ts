@@ -31,7 +31,7 @@ export interface TaskListOptions extends ListOptions {
 }
 
 export async function printTasks(
-  { api, stdout, now }: Context,
+  { api, stdout, stderr, now }: Context,
   tasks: readonly Task[],
   options: TaskListOptions,
 ): Promise<void> {
@@ -56,6 +56,12 @@ export async function printTasks(
     };
   });
   printList(stdout, COLUMNS, options, rows);
+  if (isTable && !options.noTrunc) {
+    // The column is too narrow for what to type. On standard error, because scripts read the table.
+    for (const { name, task } of named.filter((one) => one.task.WaitsForData)) {
+      stderr.write(`${printable(`${name} ${task.Status.Err}`)}\n`);
+    }
+  }
 }
 
 export async function taskName(task: Task, names: Names): Promise<string> {

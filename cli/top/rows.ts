@@ -127,7 +127,7 @@ function taskRow(
     ServiceID,
     NodeID,
     Node,
-    State: Status.State,
+    State: task.WaitsForData ? 'waiting' : Status.State,
     NanoCPUs: current?.NanoCPUs ?? null,
     MemoryBytes: current?.MemoryBytes ?? null,
     Fault: Status.Err ?? '',

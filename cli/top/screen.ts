@@ -17,6 +17,8 @@ export interface Line {
 
 const LEAST: Size = { columns: 40, rows: 10 };
 const MESSAGE_LINES = 2;
+/** A longer message may take this part of the screen, because its end often says what to type. */
+const MESSAGE_SHARE = 0.2;
 /** A list has a header above it, and below it a line that counts its rows if some are hidden. */
 const LIST_FRAME_LINES = 2;
 
@@ -34,20 +36,19 @@ export function screenOf({ rows, problem }: Reading, view: View, size: Size): re
   }
   const lists = listsOf(rows, view);
   const selected = selectedRow(lists, view);
-  const room = size.rows - MESSAGE_LINES - 2;
-  const heights = share(lists, room - lists.length * LIST_FRAME_LINES);
-  const body = lists.flatMap((list, index) => listLines(list, heights[index] ?? 1, size.columns, selected));
   const fault = selected?.Fault ? `${selected.Name}: ${selected.Fault}` : '';
   const message = promptOf(view) ?? view.notice ?? (problem || fault);
+  const said = wrapped(message, size.columns).map((text) => ({ text }));
+  const messageLines = Math.max(MESSAGE_LINES, Math.min(said.length, Math.floor(size.rows * MESSAGE_SHARE)));
+  const room = size.rows - messageLines - 2;
+  const heights = share(lists, room - lists.length * LIST_FRAME_LINES);
+  const body = lists.flatMap((list, index) => listLines(list, heights[index] ?? 1, size.columns, selected));
   const keys =
     view.prompt === undefined ? `? help  q quit  ${KEYS[selected?.Kind ?? 'none']}` : 'Esc cancels';
   return [
     { text: titleOf(rows, view), style: 'heading' },
     ...filled(body, room),
-    ...filled(
-      wrapped(message, size.columns).map((text) => ({ text })),
-      MESSAGE_LINES,
-    ),
+    ...filled(said, messageLines),
     { text: keys, style: 'heading' },
   ];
 }

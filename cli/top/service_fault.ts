@@ -26,7 +26,7 @@ export function serviceFault(
   return serviceFaults(service, tasks.map(judged), now)[0]?.reason ?? '';
 }
 
-function judged({ Slot, NodeID, Status, DesiredState, BlockedBy }: Task): JudgedTask {
+function judged({ Slot, NodeID, Status, DesiredState, BlockedBy, WaitsForData }: Task): JudgedTask {
   return {
     place: String(Slot || NodeID),
     state: Status.State,
@@ -34,5 +34,6 @@ function judged({ Slot, NodeID, Status, DesiredState, BlockedBy }: Task): Judged
     at: Date.parse(Status.Timestamp ?? '') || 0,
     error: Status.Err ?? '',
     isBlocked: BlockedBy !== undefined,
+    waitsForData: WaitsForData === true,
   };
 }

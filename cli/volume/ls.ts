@@ -1,10 +1,12 @@
 // skein volume ls
 import type { Volume } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
+import { UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
 import { naturalOrder } from '../format/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
+import { listClusterVolumes } from './ls_cluster.ts';
 
 const COLUMNS = {
   headers: {
@@ -27,14 +29,24 @@ export const command = defineCommand({
   examples: [
     ['volume ls', 'show the volumes of this node'],
     ['volume ls --filter dangling=true', 'show those that no container has'],
+    ['volume ls --cluster', 'show the data of all nodes, and its homes'],
   ],
   flags: {
+    cluster: toggle('List the volumes and bound folders of all nodes, with home, size and users'),
     filter: filterFlag('Provide filter values (e.g. "dangling=true")', 'f'),
     format: text('Format output using a custom template: table, json, "table TEMPLATE" or TEMPLATE'),
     quiet: toggle('Only display volume names', 'q'),
   },
   args: { min: 0, max: 0 },
-  async run({ api, stdout }, { flags }) {
+  async run(context, { flags }) {
+    if (flags.cluster) {
+      if (flags.filter.length > 0) {
+        throw new UsageError('--filter works only for the volumes of this node: leave out --cluster');
+      }
+      await listClusterVolumes(context, flags);
+      return 0;
+    }
+    const { api, stdout } = context;
     const { Volumes: volumes } = await api.get<{ readonly Volumes: readonly Volume[] | null }>('/volumes', {
       filters: toFilters(flags.filter),
     });

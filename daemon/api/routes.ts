@@ -7,6 +7,7 @@ import { attachRoutes } from './routes/attach.ts';
 import { authRoutes } from './routes/auth.ts';
 import { backupRoutes } from './routes/backup.ts';
 import { clusterImageRoutes } from './routes/cluster_images.ts';
+import { clusterVolumeRoutes } from './routes/cluster_volumes.ts';
 import type { RemoteBackend } from './remote/remote_containers.ts';
 import { type CommitBackend, commitRoutes } from './routes/commit.ts';
 import { containerChangeRoutes } from './routes/container_changes.ts';
@@ -80,6 +81,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   clusterImageRoutes,
   authRoutes,
   volumeRoutes,
+  clusterVolumeRoutes,
   containerRoutes,
   containerChangeRoutes,
   containerListRoutes,

@@ -7,9 +7,12 @@ import { reservationsOf } from '../../shared/model/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import type { DataCopy } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
+import { shellWord } from '../../shared/text.ts';
+import { checkData, removalCost } from './data_checks.ts';
 import { MAX_FACTS } from './facts.ts';
-import { DAY_MS, expiryText, type Finding, shellWord } from './finding.ts';
+import { DAY_MS, expiryText, type Finding } from './finding.ts';
 import { checkServices } from './service_checks.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
@@ -20,6 +23,8 @@ export interface ClusterState {
   readonly services: readonly Service[];
   /** With those that have ended. */
   readonly tasks: readonly Task[];
+  /** Absent under a leader of an earlier release. */
+  readonly copies?: readonly DataCopy[] | undefined;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -29,7 +34,8 @@ export function nameOf({ id, description }: Node): string {
 export function checkCluster(cluster: ClusterState, now: number): readonly Finding[] {
   return [
     ...checkManagers(cluster.nodes),
-    ...cluster.nodes.flatMap((node) => checkPresence(node, now)),
+    ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
+    ...checkData(cluster.copies ?? []),
     ...checkMemory(cluster),
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now),
   ];
@@ -84,7 +90,7 @@ function referenceOf(node: Node, nodes: readonly Node[]): string {
   return /^\w[\w.-]*$/.test(name) && !isShared ? name : node.id;
 }
 
-function checkPresence(node: Node, now: number): readonly Finding[] {
+function checkPresence(node: Node, { copies }: ClusterState, now: number): readonly Finding[] {
   const { id, status, spec, certificate, role } = node;
   if (status.state === 'ready') {
     return [];
@@ -101,7 +107,7 @@ function checkPresence(node: Node, now: number): readonly Finding[] {
     ...there,
     severity: !isFault ? 'note' : status.state === 'down' ? 'critical' : 'warning',
     check: 'nodes',
-    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. If it is gone for good, remove it: skein node rm --force ${id}`,
+    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. ${removalCost(id, copies)}If it is gone for good, remove it: skein node rm --force ${id}`,
   };
   const problem = `The node's certificate ${expiryText(left)}. A worker that returns after that must join again.`;
   return role === 'worker' && left < ABSENT_NOTICE_MS

@@ -3,13 +3,13 @@
 import { hostname } from 'node:os';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
-import { errorMessage } from '../../shared/errors.ts';
+import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { allTasks } from '../api/task_list.ts';
-import { askNode } from './ask_node.ts';
+import { askNode } from '../api/remote/ask_node.ts';
 import { checkCluster, checkImages, type ClusterState, imagesFor, nameOf } from './cluster_checks.ts';
 import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
-import type { NodeFacts } from './facts.ts';
+import { type NodeFacts, readNodeFacts } from './facts.ts';
 import { type Finding, READ_LOG, type Report, SEVERITIES } from './finding.ts';
 import { checkClocks, checkPorts, type Examined } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
@@ -55,12 +55,13 @@ export class Doctor {
     return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
-      const [nodes, listed, tasks] = await Promise.all([
+      const [nodes, listed, tasks, data] = await Promise.all([
         allNodes(control, {}, context, (one) => one),
         allServices(control, { filters: {}, status: false }, context, (one) => one),
         allTasks(control, {}, context),
+        control.listData({ node: '' }, context).catch(ignoreEarlierLeader),
       ]);
-      return { nodes, services: listed.map(({ service }) => service), tasks };
+      return { nodes, services: listed.map(({ service }) => service), tasks, copies: data?.copies };
     });
   }
 
@@ -120,7 +121,9 @@ export class Doctor {
       const facts = await withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, (limited) =>
         other.id === node.status().nodeId
           ? this.facts(images)
-          : askNode(node.openChannel(other.id), images, limited),
+          : askNode(node.openChannel(other.id), '/skein/doctor/facts', { Images: images }, limited).then(
+              (json) => (json === undefined ? undefined : readNodeFacts(json)),
+            ),
       );
       return (
         facts ?? {
@@ -132,6 +135,13 @@ export class Doctor {
       return unexamined(other, 'warning', errorMessage(error));
     }
   }
+}
+
+function ignoreEarlierLeader(error: unknown): undefined {
+  if (error instanceof SkeinError && error.code === 'method-not-served') {
+    return undefined;
+  }
+  throw error;
 }
 
 function unexamined(node: Node, severity: Finding['severity'], reason: string): Finding {

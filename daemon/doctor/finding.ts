@@ -8,6 +8,7 @@ export type Severity = (typeof SEVERITIES)[number];
 export type Check =
   | 'certificates'
   | 'clocks'
+  | 'data'
   | 'disk'
   | 'images'
   | 'kernel'
@@ -39,11 +40,6 @@ export const SET_CLOCK = 'timedatectl set-ntp true';
 export const DAY_MS = 86_400_000;
 /** Names in one sentence. */
 const MAX_NAMES = 5;
-
-/** People paste commands into a root shell, and nodes choose their own names. */
-export function shellWord(text: string): string {
-  return /^[\w@:./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
 
 export function namesText(names: readonly string[]): string {
   const more = names.length - MAX_NAMES;

@@ -4,8 +4,10 @@ import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volume.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
-import { type Finding, shellWord } from './finding.ts';
+import { shellWord } from '../../shared/text.ts';
+import type { Finding } from './finding.ts';
 
 export function checkServices(
   services: readonly Service[],
@@ -22,6 +24,7 @@ export function checkServices(
       at: status.timestamp,
       error: status.error,
       isBlocked: status.blockedBy !== undefined,
+      waitsForData: status.errorCode === WAITS_FOR_DATA,
     });
   }
   return services.flatMap((service) => {
@@ -49,6 +52,14 @@ function findingOf(name: string, { kind, count, reason }: ServiceFault): Finding
       return found(`${name}: ${reason}.`, 'rollback');
     case 'rollback stopped':
       return found(`${name}: ${reason}.`);
+    case 'waiting for data':
+      return {
+        ...found(
+          `${name} has ${counted(count, 'task')} waiting for data. ${count === 1 ? 'It' : 'One'} ${reason}.`,
+        ),
+        severity: 'critical',
+        check: 'data',
+      };
     case 'waiting':
       return found(`${name} has ${counted(count, 'task')} waiting: ${reason}.`, 'ps --explain');
     case 'unhealthy':

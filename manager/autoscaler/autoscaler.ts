@@ -11,6 +11,7 @@ import { FIGURES_PERIOD_MS, type NodeFigures, type TaskFigures } from '../../sha
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Store } from '../store/api.ts';
+import { isOnDownNode } from '../store/lost_task.ts';
 import { decide, type Trend } from './decide.ts';
 import { isRunning, otherAutoscaler, withReplicas, withStatus } from './scaled_services.ts';
 
@@ -141,7 +142,7 @@ export class Autoscaler implements Startable {
     const running = new Set(
       store.view
         .tasksByService(id)
-        .filter(isRunning)
+        .filter((task) => isRunning(task) && !isOnDownNode(store.view, task))
         .map((task) => task.id),
     );
     const settled = figures.filter(

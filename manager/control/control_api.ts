@@ -7,6 +7,7 @@ import { ClusterCalls } from './cluster_calls.ts';
 import { CallRunner, type ControlDependencies } from './call_runner.ts';
 import { CONFIGS, DataCalls, SECRETS } from './data_objects.ts';
 import { watchEvents } from './events.ts';
+import { HomeCalls } from './homes.ts';
 import { MoveCalls } from './moves.ts';
 import { NetworkCalls } from './networks.ts';
 import { NodeCalls } from './nodes.ts';
@@ -34,6 +35,8 @@ export class ControlApi implements ControlService {
   readonly rebalanceService: Call<'rebalanceService'>;
   readonly cancelRebalance: Call<'cancelRebalance'>;
   readonly removeService: Call<'removeService'>;
+  readonly listData: Call<'listData'>;
+  readonly releaseData: Call<'releaseData'>;
   readonly streamTasks: Call<'streamTasks'>;
   readonly tryCreateService: Call<'tryCreateService'>;
   readonly tryUpdateService: Call<'tryUpdateService'>;
@@ -96,6 +99,10 @@ export class ControlApi implements ControlService {
     this.drainNode = (request, context) => moves.drain(request, context);
     this.rebalanceService = (request, context) => advised(context, () => moves.rebalance(request, context));
     this.cancelRebalance = (request, context) => moves.cancelRebalance(request, context);
+
+    const homes = new HomeCalls(runner, dependencies.volumes);
+    this.listData = (request, context) => homes.list(request, context);
+    this.releaseData = (request, context) => homes.release(request, context);
 
     const tasks = new TaskCalls(runner, dependencies.volumes, advisor);
     this.streamTasks = (request, context) => tasks.stream(request, context);

@@ -4,7 +4,8 @@ import type { Network } from '../../shared/model/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ClusterEvent } from '../../shared/protocol/control.ts';
-import type { Commit, Store, StoreChange } from '../store/api.ts';
+import { replicaName, waitsBegunBy } from '../homes/waiters.ts';
+import type { Commit, ReadView, Store, StoreChange } from '../store/api.ts';
 import { eventsLost } from './errors.ts';
 
 /** Events that may wait for a slow reader. With more, its stream fails and it must watch again. */
@@ -21,7 +22,7 @@ export function watchEvents(store: Store, signal: AbortSignal): AsyncIterable<Cl
       queue.fail(eventsLost());
       return;
     }
-    for (const told of eventsOf(event.commit)) {
+    for (const told of [...eventsOf(event.commit), ...waitEvents(store.view, event.commit)]) {
       queue.push(told);
     }
   });
@@ -60,6 +61,27 @@ function eventsOf(commit: Commit): readonly ClusterEvent[] {
     const actor = { id: versionOf?.id ?? change.object.id, attributes: fact.attributes };
     return [{ type: fact.type, action, actor, time: commit.time, index: commit.version }];
   });
+}
+
+/** Docker has no events of tasks, so a wait for data is news of the service. */
+function waitEvents(view: ReadView, { changes, time, version }: Commit): readonly ClusterEvent[] {
+  return changes
+    .flatMap((change) => waitsBegunBy(view, change))
+    .map(({ task, node, text }) => {
+      const attributes = {
+        name: task.serviceName,
+        'data.task': replicaName(task),
+        'data.node': node,
+        'data.wait': text,
+      };
+      return {
+        type: 'service',
+        action: 'update',
+        actor: { id: task.serviceId, attributes },
+        time,
+        index: version,
+      };
+    });
 }
 
 function factOf(

@@ -3,6 +3,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { dataText } from '../../shared/model/volume.ts';
 import { absence } from '../../shared/task_volumes.ts';
+import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
 import { claimsOf, isAtHome, tieOf } from './claims.ts';
 import { isOnNode } from './records.ts';
@@ -66,13 +67,8 @@ function remedy(node: Node | undefined, host: string): string {
     : `run \`skein node update --availability active ${shellWord(host)}\``;
 }
 
-function listed(items: readonly string[]): string {
+export function listed(items: readonly string[]): string {
   const more = items.length - MAX_NAMED;
   const all = more > 0 ? [...items.slice(0, MAX_NAMED), `${more} more`] : items;
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
-}
-
-/** People paste these commands, and a path may have any character. */
-function shellWord(text: string): string {
-  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -4,6 +4,7 @@ import { same } from '../../shared/model/same.ts';
 import type { Service, ServiceSpec, UpdateState } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/overview_json.ts';
+import { replicaName, waitsBegunBy } from '../homes/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { imageName, MAX_TEXT_CHARACTERS, nodeName } from './summaries.ts';
 
@@ -14,6 +15,18 @@ const news = (Text: string): Words => ({ Text, Fault: false });
 const fault = (Text: string): Words => ({ Text: Text.slice(0, MAX_TEXT_CHARACTERS), Fault: true });
 
 export function happeningsOf(view: ReadView, change: StoreChange): readonly Happening[] {
+  const waits = waitsBegunBy(view, change).map(
+    ({ task, text }): Happening => ({
+      Kind: 'task',
+      ID: task.serviceId,
+      Name: replicaName(task),
+      ...fault(text),
+    }),
+  );
+  return [...ofChangedObject(view, change), ...waits];
+}
+
+function ofChangedObject(view: ReadView, change: StoreChange): readonly Happening[] {
   const ID = change.object.id;
   switch (change.table) {
     case 'service': {
@@ -142,6 +155,5 @@ function taskEnd(view: ReadView, before: Task, task: Task): readonly Happening[]
   const node = view.get('node', task.nodeId);
   const where = node === undefined ? '' : ` on ${nodeName(node)}`;
   const words = fault(`${state === 'failed' ? 'failed' : 'could not start'}${where}: ${error}`);
-  const Name = task.slot === 0 ? task.serviceName : `${task.serviceName}.${task.slot}`;
-  return [{ Kind: 'task', ID: task.serviceId, Name, ...words }];
+  return [{ Kind: 'task', ID: task.serviceId, Name: replicaName(task), ...words }];
 }

@@ -15,6 +15,7 @@ import type {
 } from '../../shared/overview_json.ts';
 import { countTasks } from '../control/services.ts';
 import { isUpToDate } from '../control/tasks.ts';
+import { dataWaitOf } from '../homes/waiters.ts';
 import type { ReadView } from '../store/api.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
@@ -91,6 +92,8 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
 
 export function summarizeTask(view: ReadView, task: ContainerTask): TaskSummary {
   const { status } = task;
+  const wait = dataWaitOf(view, task);
+  const error = wait?.text ?? status.error;
   const hasEnded = isTerminal(status.state);
   const { nanoCpus = 0, memoryBytes = 0 } = task.spec.resources?.reservations ?? {};
   return {
@@ -101,7 +104,8 @@ export function summarizeTask(view: ReadView, task: ContainerTask): TaskSummary 
     State: status.state,
     DesiredState: task.desiredState,
     Since: status.timestamp,
-    ...(status.error !== '' && { Error: status.error.slice(0, MAX_TEXT_CHARACTERS) }),
+    ...(wait !== undefined && { WaitsForData: true }),
+    ...(error !== '' && { Error: error.slice(0, MAX_TEXT_CHARACTERS) }),
     ...(hasEnded && status.container !== undefined && { ExitCode: status.container.exitCode }),
     ...(isUnhealthy(status) && { Unhealthy: true }),
     ...(status.blockedBy !== undefined && { Blocked: true }),

@@ -1,6 +1,7 @@
 // The objects that one reader of the overview has yet to get. It holds ids, so a task that changes ten times is sent once.
 // Whole tables and services are read only as they are taken.
 import type { Id } from '../../shared/model/meta.ts';
+import { tasksOfTurnedNode } from '../homes/waiters.ts';
 import type { Commit, Store, TableName } from '../store/api.ts';
 import { scanService } from '../store/task_scans.ts';
 
@@ -35,6 +36,12 @@ export class Unsent {
       const { id } = change.object;
       if (isShown(change.table)) {
         this.changed.set(id, change.table);
+      }
+      for (const { serviceId, slot } of tasksOfTurnedNode(this.store.view, change)) {
+        this.changed.set(serviceId, 'service');
+        for (const task of this.store.view.tasksBySlot(serviceId, slot)) {
+          this.changed.set(task.id, 'task');
+        }
       }
       // A service counts its tasks, and a task says whether it has its service's spec.
       if (change.table === 'task' && change.object.serviceId !== '') {

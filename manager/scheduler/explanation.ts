@@ -11,6 +11,7 @@ import { beginningOf } from '../../shared/text.ts';
 import { claimsOf } from '../homes/claims.ts';
 import { destinationOf } from '../homes/destination.ts';
 import { bindingCopies } from '../homes/records.ts';
+import { silenceText } from '../homes/waits.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
@@ -56,6 +57,10 @@ export function explainTask(task: Task, sources: DataSources, now: number): Task
   }
   if (task.nodeId !== '' && own === undefined) {
     return { ...brief, state: 'ended', summary: 'Its node was removed from the cluster.' };
+  }
+  const silence = silenceText(sources.view, task);
+  if (silence !== undefined) {
+    return { ...brief, state: 'waiting', summary: `It ${silence}.` };
   }
   // The scheduler's own bookings must not change.
   const freed = own?.copy(new ServiceLoads());

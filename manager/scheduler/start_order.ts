@@ -7,6 +7,7 @@ import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
+import { isOnDownNode } from '../store/lost_task.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { waitingKey } from './waiting.ts';
 
@@ -31,14 +32,14 @@ export function holdOf(task: Task, view: ReadView): Hold | undefined {
 
 export function unmetDependency(
   spec: ServiceSpec,
-  view: Pick<ReadView, 'byName' | 'tasksByService'>,
+  view: Pick<ReadView, 'get' | 'byName' | 'tasksByService'>,
 ): Hold | undefined {
   for (const dependency of dependenciesOf(spec) ?? []) {
     const [other] = dependency.names.flatMap((name) => view.byName('service', name));
     if (other === undefined) {
       return { ...dependency, reason: `waiting for ${dependency.names.at(-1)}: no such service` };
     }
-    if (!isMet(dependency, other, view.tasksByService(other.id))) {
+    if (!isMet(dependency, other, view.tasksByService(other.id), (task) => isOnDownNode(view, task))) {
       return { ...dependency, reason: `waiting for ${other.spec.name} to be ${dependency.condition}` };
     }
   }
@@ -69,6 +70,12 @@ export class StartOrder {
 
   /** The keys of the groups to try again after the change. */
   freedBy(change: StoreChange): readonly string[] {
+    if (change.table === 'node' && change.action === 'update' && change.previous.status.state === 'down') {
+      // The tasks with data on this node serve again, without a change of their own.
+      return [...this.held.values()].flatMap((services) =>
+        [...services.values()].flatMap((keys) => [...keys]),
+      );
+    }
     const name = this.held.size === 0 ? undefined : nameOf(change)?.toLowerCase();
     if (name === undefined) {
       return [];

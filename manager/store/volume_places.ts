@@ -68,6 +68,10 @@ export class VolumePlaces {
     return this.byNode.get(nodeId)?.get(name);
   }
 
+  on(nodeId: Id): readonly NodeVolume[] {
+    return [...(this.byNode.get(nodeId)?.values() ?? [])];
+  }
+
   /** The nodes that have local data of this name. */
   nodesWith(name: string): Iterable<Id> {
     return this.byName.get(name) ?? [];

@@ -31,9 +31,14 @@ export function dependenciesOf({ labels }: ServiceSpec): readonly Dependency[] |
 }
 
 /** One task is enough to be started or healthy. To be completed, all must be. */
-export function isMet({ condition }: Dependency, service: Service, tasks: readonly Task[]): boolean {
+export function isMet(
+  { condition }: Dependency,
+  service: Service,
+  tasks: readonly Task[],
+  isLost: (task: Task) => boolean,
+): boolean {
   const hasWanted = (test: (task: Task) => boolean) =>
-    tasks.some((task) => task.desiredState === 'running' && test(task));
+    tasks.some((task) => task.desiredState === 'running' && test(task) && !isLost(task));
   switch (condition) {
     case 'started':
       return (

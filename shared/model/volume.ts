@@ -1,6 +1,7 @@
 // What the cluster stores about data on its nodes: one record for each volume or bound folder, and each node that has it.
 import type { Annotations, Id, Meta } from './meta.ts';
 import type { Storage } from './storage.ts';
+import { isTerminal, type Task } from './task.ts';
 
 /** Of a volume in a spec, a service or the cluster. `false`: replicas may start without their data. */
 export const WAIT_LABEL = 'skein.wait-for-data';
@@ -47,4 +48,9 @@ export function isFolder(name: string): boolean {
 /** `volume data` or `folder /srv/data`. */
 export function dataText(name: string): string {
   return `${isFolder(name) ? 'folder' : 'volume'} ${name}`;
+}
+
+/** A task that was given up keeps its last status, but waits no more. */
+export function waitsForData({ status, desiredState }: Task): boolean {
+  return status.errorCode === WAITS_FOR_DATA && !isTerminal(desiredState) && !isTerminal(status.state);
 }

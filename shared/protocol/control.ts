@@ -8,6 +8,7 @@ import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Rebalance } from '../model/service_progress.ts';
 import type { Task } from '../model/task.ts';
 import type { DryRun, TaskExplanation } from './advice.ts';
+import type { DataList, DataRelease, ListDataRequest, ReleaseDataRequest } from './data.ts';
 import type { CallContext } from './peer.ts';
 import type { ListedTask } from './task_stream.ts';
 
@@ -120,6 +121,9 @@ export interface ControlService {
   /** Lets an update go on that waits behind its canaries. */
   promoteService(request: Reference, context: CallContext): Promise<void>;
   cancelRebalance(request: Reference, context: CallContext): Promise<void>;
+
+  listData(request: ListDataRequest, context: CallContext): Promise<DataList>;
+  releaseData(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease>;
 
   /** These two refuse what the real calls would, and store nothing. */
   tryCreateService(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun>;

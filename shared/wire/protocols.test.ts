@@ -29,6 +29,16 @@ const verdict = record({
   verdict: fc.constantFrom('chosen', 'possible', 'refused'),
   reasons: values.texts,
 });
+const dataCopy = record({
+  name: values.text,
+  nodeId: values.id,
+  hostname: values.text,
+  state: fc.constantFrom('home', 'planned', 'left', 'shared', 'copy'),
+  absence: values.text,
+  users: values.texts,
+  replicas: values.texts,
+  apart: values.texts,
+});
 const dryRun = record({
   spec: model.serviceSpec,
   warnings: values.texts,
@@ -107,6 +117,11 @@ const control: Cases<typeof controlMethods> = {
   promoteService: [reference, done],
   cancelRebalance: [reference, done],
   removeService: [reference, done],
+  listData: [record({ node: values.text }), record({ copies: list(dataCopy), omitted: fc.nat() })],
+  releaseData: [
+    record({ names: values.texts, node: values.text, dryRun: fc.boolean() }),
+    record({ notes: values.texts }),
+  ],
   listTasks: [record({ filters: protocol.filters, most: fc.integer({ min: 1 }) }), list(model.task)],
   streamTasks: [
     fc.oneof(listRequest, record({ filters: protocol.filters, takesFamilies: fc.constant(true) })),

@@ -33,7 +33,8 @@ describe.runIf(program && existsSync(IMAGE_FILE))('a database keeps its rows', {
     return task ?? expect.fail('no task');
   }
   const serverPid = async () => (await server()).Status.ContainerStatus?.PID ?? expect.fail('no process');
-  const replaced = (pid: number) => eventually('a new server', WAIT_MS, async () => (await serverPid()) !== pid);
+  const replaced = (pid: number) =>
+    eventually('a new server', WAIT_MS, async () => (await serverPid()) !== pid);
 
   async function expectAllRows(): Promise<void> {
     await eventually('all nodes are ready', WAIT_MS, async () =>
@@ -92,11 +93,13 @@ describe.runIf(program && existsSync(IMAGE_FILE))('a database keeps its rows', {
     }),
   );
 
-  test.each(isLong ? [true, false] : [true])('and its process through a restart of the daemon (kill -9: %s)', (hard) =>
-    expectSameProcess(async () => {
-      await lab.stop(home, { hard });
-      await lab.start(home);
-    }),
+  test.each(isLong ? [true, false] : [true])(
+    'and its process through a restart of the daemon (kill -9: %s)',
+    (hard) =>
+      expectSameProcess(async () => {
+        await lab.stop(home, { hard });
+        await lab.start(home);
+      }),
   );
 
   test('through the death and return of its host', async () => {
@@ -105,15 +108,18 @@ describe.runIf(program && existsSync(IMAGE_FILE))('a database keeps its rows', {
     await lab.boot(home);
   });
 
-  test.runIf(isLong).each([0, 1, 2])('through a power cut, when %i hosts boot before its own', async (before) => {
-    await Promise.all(cluster.hosts.map((host) => lab.kill(host)));
-    for (const host of others.toSpliced(before, 0, home)) {
-      if (host === home && before === others.length) {
-        await waitsForHome();
+  test.runIf(isLong).each([0, 1, 2])(
+    'through a power cut, when %i hosts boot before its own',
+    async (before) => {
+      await Promise.all(cluster.hosts.map((host) => lab.kill(host)));
+      for (const host of others.toSpliced(before, 0, home)) {
+        if (host === home && before === others.length) {
+          await waitsForHome();
+        }
+        await lab.boot(host);
       }
-      await lab.boot(host);
-    }
-  });
+    },
+  );
 
   test.runIf(isLong)('through a drain', async () => {
     const { code, stderr } = await skein(`node drain ${home}`);
@@ -132,7 +138,9 @@ describe.runIf(program && existsSync(IMAGE_FILE))('a database keeps its rows', {
 
   test('through a start-first update', async () => {
     const pid = await serverPid();
-    const { stderr } = await docker.run('service update -d --force --update-order start-first shop_db'.split(' '));
+    const { stderr } = await docker.run(
+      'service update -d --force --update-order start-first shop_db'.split(' '),
+    );
     expect(stderr).toContain('shop_db is updated stop-first');
     await replaced(pid);
     expect(existsSync(`/proc/${pid}`)).toBe(false);

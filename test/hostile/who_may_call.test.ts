@@ -41,6 +41,8 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
       'RebalanceService',
       'CancelRebalance',
       'PromoteService',
+      'ListData',
+      'ReleaseData',
       'ListServices',
       'GetService',
       'CreateService',

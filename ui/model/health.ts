@@ -45,6 +45,7 @@ function judged(task: TaskSummary): JudgedTask {
     at: task.Since,
     error: task.Error ?? '',
     isBlocked: task.Blocked === true,
+    waitsForData: task.WaitsForData === true,
   };
 }
 
@@ -74,6 +75,9 @@ export function nodeHealth(node: NodeSummary): Health {
 export function taskHealth(task: TaskSummary, node: NodeSummary | undefined): Health {
   if (hasEnded(task)) {
     return { tone: hasFailed(task) ? 'bad' : 'idle', word: task.State };
+  }
+  if (task.WaitsForData) {
+    return { tone: 'bad', word: 'waiting' };
   }
   if (node?.State === 'down') {
     return { tone: 'bad', word: 'lost' };

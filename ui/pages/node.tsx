@@ -57,7 +57,7 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
           >
             <p>
               The node stops its {count(tasks.length, 'task')} and takes no new ones. Replicas start on other
-              nodes. Data in local volumes stays here.
+              nodes. A replica whose data is here waits until the node is active again.
             </p>
           </ActionButton>
         )}

@@ -7,13 +7,14 @@ import { hasErrno } from './errors.ts';
 const BATCH = 16;
 
 /** In bytes. A file with several names counts once. 0 if there is no such directory. */
-export async function treeSize(root: string): Promise<number> {
+export async function treeSize(root: string, signal?: AbortSignal): Promise<number> {
   const seen = new Set<string>();
   const folders = [root];
   let bytes = 0;
   for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
     const names = await entries(folder);
     for (let at = 0; at < names.length; at += BATCH) {
+      signal?.throwIfAborted();
       const paths = names.slice(at, at + BATCH).map((name) => join(folder ?? '', name));
       const found = await Promise.all(paths.map(statOf));
       for (const [index, status] of found.entries()) {

@@ -133,8 +133,8 @@ export class LocalVolumes {
   }
 
   /** Bytes of its files. Undefined for a volume with a file system of its own, which may be another machine's. */
-  async sizeOf({ mountpoint, options }: LocalVolume): Promise<number | undefined> {
-    return readVolumeOptions(options).fileSystem === undefined ? treeSize(mountpoint) : undefined;
+  async sizeOf({ mountpoint, options }: LocalVolume, signal?: AbortSignal): Promise<number | undefined> {
+    return readVolumeOptions(options).fileSystem === undefined ? treeSize(mountpoint, signal) : undefined;
   }
 
   /** Removes the volumes that nobody holds and `chosen` accepts. */

@@ -6,6 +6,7 @@ import type { Network } from '../../../shared/model/network.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { isPlain, oncePerSiblings } from '../../../shared/model/task_parts.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
+import { waitsForData } from '../../../shared/model/volume.ts';
 import { keptBytes } from '../../../shared/wire/kept_bytes.ts';
 import { listOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';
@@ -93,6 +94,8 @@ function textAfterSpec(task: Task, resources: string, networks: ReadonlyMap<Id, 
     member('Replaces', task.replaces) +
     // Not in Docker: the task whose end this one waits for.
     member('BlockedBy', task.status.blockedBy) +
+    // Not in Docker: the task does not serve, and `Status.Err` names the node that it waits for.
+    member('WaitsForData', waitsForData(task) || undefined) +
     `${attachmentsMember(task, networks)}}`
   );
 }

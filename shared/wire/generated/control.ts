@@ -21,6 +21,9 @@ import type { CreateConfigRequest as _skein_v1_CreateConfigRequest, CreateConfig
 import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetworkRequest__Output as _skein_v1_CreateNetworkRequest__Output } from './skein/v1/CreateNetworkRequest.ts';
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from './skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from './skein/v1/CreateServiceRequest.ts';
+import type { DataCopy as _skein_v1_DataCopy, DataCopy__Output as _skein_v1_DataCopy__Output } from './skein/v1/DataCopy.ts';
+import type { DataList as _skein_v1_DataList, DataList__Output as _skein_v1_DataList__Output } from './skein/v1/DataList.ts';
+import type { DataRelease as _skein_v1_DataRelease, DataRelease__Output as _skein_v1_DataRelease__Output } from './skein/v1/DataRelease.ts';
 import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from './skein/v1/DataVersion.ts';
 import type { DispatcherConfig as _skein_v1_DispatcherConfig, DispatcherConfig__Output as _skein_v1_DispatcherConfig__Output } from './skein/v1/DispatcherConfig.ts';
 import type { DnsConfig as _skein_v1_DnsConfig, DnsConfig__Output as _skein_v1_DnsConfig__Output } from './skein/v1/DnsConfig.ts';
@@ -47,6 +50,7 @@ import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skei
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from './skein/v1/ListConfigsResponse.ts';
+import type { ListDataRequest as _skein_v1_ListDataRequest, ListDataRequest__Output as _skein_v1_ListDataRequest__Output } from './skein/v1/ListDataRequest.ts';
 import type { ListNetworksResponse as _skein_v1_ListNetworksResponse, ListNetworksResponse__Output as _skein_v1_ListNetworksResponse__Output } from './skein/v1/ListNetworksResponse.ts';
 import type { ListNodesResponse as _skein_v1_ListNodesResponse, ListNodesResponse__Output as _skein_v1_ListNodesResponse__Output } from './skein/v1/ListNodesResponse.ts';
 import type { ListRequest as _skein_v1_ListRequest, ListRequest__Output as _skein_v1_ListRequest__Output } from './skein/v1/ListRequest.ts';
@@ -91,6 +95,7 @@ import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from './skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from './skein/v1/Reference.ts';
+import type { ReleaseDataRequest as _skein_v1_ReleaseDataRequest, ReleaseDataRequest__Output as _skein_v1_ReleaseDataRequest__Output } from './skein/v1/ReleaseDataRequest.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from './skein/v1/RemoveNodeRequest.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
@@ -175,6 +180,10 @@ export interface ProtoGrpcType {
       CreateNetworkRequest: MessageTypeDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_CreateNetworkRequest__Output>
       CreateSecretRequest: MessageTypeDefinition<_skein_v1_CreateSecretRequest, _skein_v1_CreateSecretRequest__Output>
       CreateServiceRequest: MessageTypeDefinition<_skein_v1_CreateServiceRequest, _skein_v1_CreateServiceRequest__Output>
+      DataCopy: MessageTypeDefinition<_skein_v1_DataCopy, _skein_v1_DataCopy__Output>
+      DataList: MessageTypeDefinition<_skein_v1_DataList, _skein_v1_DataList__Output>
+      DataRelease: MessageTypeDefinition<_skein_v1_DataRelease, _skein_v1_DataRelease__Output>
+      DataState: EnumTypeDefinition
       DataVersion: MessageTypeDefinition<_skein_v1_DataVersion, _skein_v1_DataVersion__Output>
       DispatcherConfig: MessageTypeDefinition<_skein_v1_DispatcherConfig, _skein_v1_DispatcherConfig__Output>
       DnsConfig: MessageTypeDefinition<_skein_v1_DnsConfig, _skein_v1_DnsConfig__Output>
@@ -206,6 +215,7 @@ export interface ProtoGrpcType {
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       ListConfigsResponse: MessageTypeDefinition<_skein_v1_ListConfigsResponse, _skein_v1_ListConfigsResponse__Output>
+      ListDataRequest: MessageTypeDefinition<_skein_v1_ListDataRequest, _skein_v1_ListDataRequest__Output>
       ListNetworksResponse: MessageTypeDefinition<_skein_v1_ListNetworksResponse, _skein_v1_ListNetworksResponse__Output>
       ListNodesResponse: MessageTypeDefinition<_skein_v1_ListNodesResponse, _skein_v1_ListNodesResponse__Output>
       ListRequest: MessageTypeDefinition<_skein_v1_ListRequest, _skein_v1_ListRequest__Output>
@@ -259,6 +269,7 @@ export interface ProtoGrpcType {
       Rebalance: MessageTypeDefinition<_skein_v1_Rebalance, _skein_v1_Rebalance__Output>
       RebalanceServiceRequest: MessageTypeDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_RebalanceServiceRequest__Output>
       Reference: MessageTypeDefinition<_skein_v1_Reference, _skein_v1_Reference__Output>
+      ReleaseDataRequest: MessageTypeDefinition<_skein_v1_ReleaseDataRequest, _skein_v1_ReleaseDataRequest__Output>
       RemoveNodeRequest: MessageTypeDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_RemoveNodeRequest__Output>
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>

@@ -34,6 +34,7 @@ import {
   serviceResponse,
   unlockKeyResponse,
 } from '../control_responses.ts';
+import { dataList, dataRelease, listDataRequest, releaseDataRequest } from '../data.ts';
 import { emptyResponse } from '../empty.ts';
 import { objectBytes } from '../objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
@@ -74,6 +75,9 @@ export const controlMethods: MethodTable<ControlService> = {
   promoteService: control.unary('PromoteService', reference, emptyResponse),
   cancelRebalance: control.unary('CancelRebalance', reference, emptyResponse),
   removeService: control.unary('RemoveService', reference, emptyResponse),
+
+  listData: control.read('ListData', listDataRequest, dataList),
+  releaseData: control.unary('ReleaseData', releaseDataRequest, dataRelease),
 
   tryCreateService: control.read('TryCreateService', createServiceRequest, dryRun),
   tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),

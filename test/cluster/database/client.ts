@@ -26,7 +26,9 @@ export class RowClient {
   async lostRows(host: Host): Promise<readonly number[]> {
     const { sent } = this;
     await eventually('the rows are served', RECOVERY_MS, () => ask(host, ''));
-    await eventually('a new row is acknowledged', RECOVERY_MS, () => this.acknowledged.some((id) => id > sent));
+    await eventually('a new row is acknowledged', RECOVERY_MS, () =>
+      this.acknowledged.some((id) => id > sent),
+    );
     const expected = [...this.acknowledged];
     const served = new Set(await eventually('the rows are served', RECOVERY_MS, () => ask(host, '')));
     return expected.filter((id) => !served.has(id));

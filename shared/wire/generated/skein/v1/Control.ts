@@ -9,11 +9,14 @@ import type { CreateConfigRequest as _skein_v1_CreateConfigRequest, CreateConfig
 import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetworkRequest__Output as _skein_v1_CreateNetworkRequest__Output } from '../../skein/v1/CreateNetworkRequest.ts';
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from '../../skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from '../../skein/v1/CreateServiceRequest.ts';
+import type { DataList as _skein_v1_DataList, DataList__Output as _skein_v1_DataList__Output } from '../../skein/v1/DataList.ts';
+import type { DataRelease as _skein_v1_DataRelease, DataRelease__Output as _skein_v1_DataRelease__Output } from '../../skein/v1/DataRelease.ts';
 import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from '../../skein/v1/DrainNodeRequest.ts';
 import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Output } from '../../skein/v1/DryRun.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from '../../skein/v1/GetServiceRequest.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from '../../skein/v1/ListConfigsResponse.ts';
+import type { ListDataRequest as _skein_v1_ListDataRequest, ListDataRequest__Output as _skein_v1_ListDataRequest__Output } from '../../skein/v1/ListDataRequest.ts';
 import type { ListNetworksResponse as _skein_v1_ListNetworksResponse, ListNetworksResponse__Output as _skein_v1_ListNetworksResponse__Output } from '../../skein/v1/ListNetworksResponse.ts';
 import type { ListNodesResponse as _skein_v1_ListNodesResponse, ListNodesResponse__Output as _skein_v1_ListNodesResponse__Output } from '../../skein/v1/ListNodesResponse.ts';
 import type { ListRequest as _skein_v1_ListRequest, ListRequest__Output as _skein_v1_ListRequest__Output } from '../../skein/v1/ListRequest.ts';
@@ -28,6 +31,7 @@ import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from '../../skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from '../../skein/v1/Reference.ts';
+import type { ReleaseDataRequest as _skein_v1_ReleaseDataRequest, ReleaseDataRequest__Output as _skein_v1_ReleaseDataRequest__Output } from '../../skein/v1/ReleaseDataRequest.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from '../../skein/v1/RemoveNodeRequest.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from '../../skein/v1/Secret.ts';
 import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service__Output } from '../../skein/v1/Service.ts';
@@ -197,6 +201,15 @@ export interface ControlClient extends grpc.Client {
   listConfigs(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListConfigsResponse__Output>): grpc.ClientUnaryCall;
   listConfigs(argument: _skein_v1_ListRequest, callback: grpc.requestCallback<_skein_v1_ListConfigsResponse__Output>): grpc.ClientUnaryCall;
   
+  ListData(argument: _skein_v1_ListDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  ListData(argument: _skein_v1_ListDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  ListData(argument: _skein_v1_ListDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  ListData(argument: _skein_v1_ListDataRequest, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  listData(argument: _skein_v1_ListDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  listData(argument: _skein_v1_ListDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  listData(argument: _skein_v1_ListDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  listData(argument: _skein_v1_ListDataRequest, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
+  
   ListNetworks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
   ListNetworks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
   ListNetworks(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
@@ -259,6 +272,15 @@ export interface ControlClient extends grpc.Client {
   rebalanceService(argument: _skein_v1_RebalanceServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
   rebalanceService(argument: _skein_v1_RebalanceServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
   rebalanceService(argument: _skein_v1_RebalanceServiceRequest, callback: grpc.requestCallback<_skein_v1_Rebalance__Output>): grpc.ClientUnaryCall;
+  
+  ReleaseData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  ReleaseData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  ReleaseData(argument: _skein_v1_ReleaseDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  ReleaseData(argument: _skein_v1_ReleaseDataRequest, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  releaseData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  releaseData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  releaseData(argument: _skein_v1_ReleaseDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  releaseData(argument: _skein_v1_ReleaseDataRequest, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
   
   RemoveConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RemoveConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -424,6 +446,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListConfigs: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListConfigsResponse>;
   
+  ListData: grpc.handleUnaryCall<_skein_v1_ListDataRequest__Output, _skein_v1_DataList>;
+  
   ListNetworks: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse>;
   
   ListNodes: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse>;
@@ -437,6 +461,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   PromoteService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
   RebalanceService: grpc.handleUnaryCall<_skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance>;
+  
+  ReleaseData: grpc.handleUnaryCall<_skein_v1_ReleaseDataRequest__Output, _skein_v1_DataRelease>;
   
   RemoveConfig: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
@@ -488,6 +514,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetTask: MethodDefinition<_skein_v1_Reference, _skein_v1_Task, _skein_v1_Reference__Output, _skein_v1_Task__Output>
   GetUnlockKey: MethodDefinition<_skein_v1_Empty, _skein_v1_UnlockKey, _skein_v1_Empty__Output, _skein_v1_UnlockKey__Output>
   ListConfigs: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListConfigsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListConfigsResponse__Output>
+  ListData: MethodDefinition<_skein_v1_ListDataRequest, _skein_v1_DataList, _skein_v1_ListDataRequest__Output, _skein_v1_DataList__Output>
   ListNetworks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNetworksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse__Output>
   ListNodes: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNodesResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse__Output>
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
@@ -495,6 +522,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
   PromoteService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RebalanceService: MethodDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_Rebalance, _skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance__Output>
+  ReleaseData: MethodDefinition<_skein_v1_ReleaseDataRequest, _skein_v1_DataRelease, _skein_v1_ReleaseDataRequest__Output, _skein_v1_DataRelease__Output>
   RemoveConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveNode: MethodDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_Empty, _skein_v1_RemoveNodeRequest__Output, _skein_v1_Empty__Output>

@@ -1,27 +1,24 @@
-// Asks another node for its facts through a channel, and checks the answer.
+// Posts one question to another node through a channel. The caller checks the JSON of the answer.
 import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { type NodeFacts, readNodeFacts } from './facts.ts';
 
-/** Full lists of facts take half of this. */
+/** The doctor's facts, or a full list of sizes, take half of this. */
 const MAX_ANSWER_BYTES = 256 * 1024;
 
 /** Ends the channel. @returns undefined for a node of a release before 1.0.0, which refuses the path */
 export async function askNode(
   channel: Duplex,
-  images: readonly string[],
+  path: string,
+  question: object,
   signal: AbortSignal,
-): Promise<NodeFacts | undefined> {
+): Promise<unknown> {
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       const headers = { 'content-type': 'application/json' };
       channel.on('error', reject);
-      request(
-        { method: 'POST', path: '/skein/doctor/facts', headers, signal, createConnection: () => channel },
-        resolve,
-      )
+      request({ method: 'POST', path, headers, signal, createConnection: () => channel }, resolve)
         .on('error', reject)
-        .end(JSON.stringify({ Images: images }));
+        .end(JSON.stringify(question));
     });
     if (answer.statusCode === 403 || answer.statusCode === 404) {
       return undefined;
@@ -38,7 +35,7 @@ export async function askNode(
         throw new Error(`its answer has more than ${MAX_ANSWER_BYTES} bytes`);
       }
     }
-    return readNodeFacts(JSON.parse(Buffer.concat(chunks).toString()));
+    return JSON.parse(Buffer.concat(chunks).toString());
   } finally {
     channel.destroy();
   }

@@ -1,0 +1,122 @@
+// Lists the cluster's data for people: the records, what nodes report besides, and who uses each copy. Pure.
+import { mapped, type Sliced, visited } from '../../shared/async/slices.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import type { Service } from '../../shared/model/service.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { Copy } from '../../shared/model/volume.ts';
+import type { DataCopy, DataList } from '../../shared/protocol/data.ts';
+import { dataUses, sourceOf } from '../../shared/task_data.ts';
+import { absence } from '../../shared/task_volumes.ts';
+import type { ReadView } from '../store/api.ts';
+import { homeClaims } from './claims.ts';
+import { copyOn, isCopyRecord } from './records.ts';
+import { awaitedHomes, replicaName } from './waiters.ts';
+import { allows, constraintsOf, type HomeSources, siteOf } from './whereabouts.ts';
+
+/** So that the list fits into one message. */
+const MAX_COPIES = 10_000;
+/** In each list of one copy. */
+const MAX_NAMES = 100;
+
+/** Tasks by the name of their data, then by the node that has it. */
+type Usage = Map<string, Map<Id, Task[]>>;
+type Found = Pick<DataCopy, 'name' | 'nodeId' | 'state'> & { readonly record?: Copy };
+
+/** @param only one node; undefined for all */
+export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<DataList> {
+  const found: Found[] = [];
+  let omitted = 0;
+  yield* visited(copiesIn(sources, only), (one) => {
+    if (found.length < MAX_COPIES) {
+      found.push(one);
+    } else {
+      omitted += 1;
+    }
+  });
+  const usage = yield* usageOf(sources.view);
+  return { copies: yield* mapped(found, (one) => described(sources.view, one, usage)), omitted };
+}
+
+export function absenceOf(view: ReadView, nodeId: Id): string {
+  const node = view.get('node', nodeId);
+  return node === undefined ? 'removed' : (absence(node) ?? '');
+}
+
+/** The tasks that should run. A replica that is between two tries has its last task here. */
+export function replicasOf(view: ReadView, { id, spec }: Service): readonly Task[] {
+  const restarts = spec.mode.kind === 'replicated' && spec.task.restart?.condition !== 'none';
+  const tasks = view.tasksByService(id).toSorted((a, b) => a.meta.createdAt - b.meta.createdAt);
+  const ended = tasks.filter(
+    ({ desiredState, status }) => restarts && desiredState !== 'remove' && status.state !== 'complete',
+  );
+  const wanted = tasks.filter(
+    ({ desiredState, status }) => !isTerminal(desiredState) && !isTerminal(status.state),
+  );
+  return [...new Map([...ended, ...wanted].map((task) => [task.slot || task.nodeId, task])).values()];
+}
+
+function* copiesIn({ view, places }: HomeSources, only: Id | undefined): Generator<Found> {
+  const records = only === undefined ? [...view.all('volume')] : view.volumesByNode(only);
+  for (const { spec, copy } of records.filter(isCopyRecord)) {
+    if (copy.storage !== 'none') {
+      const state = copy.storage === 'shared' ? 'shared' : copy.state;
+      yield { name: spec.name, nodeId: copy.nodeId, state, record: copy };
+    }
+  }
+  for (const nodeId of only === undefined ? Array.from(view.all('node'), ({ id }) => id) : [only]) {
+    for (const { name, storage } of places.on(nodeId)) {
+      if (storage !== 'none' && copyOn(view, name, nodeId) === undefined) {
+        yield { name, nodeId, state: storage === 'shared' ? 'shared' : 'copy' };
+      }
+    }
+  }
+}
+
+function* usageOf(view: ReadView): Sliced<Usage> {
+  const usage: Usage = new Map();
+  for (const service of [...view.all('service')]) {
+    const tasks = service.spec.task.container.mounts.some(sourceOf) ? replicasOf(view, service) : [];
+    yield* visited(tasks, (task) => {
+      const uses =
+        task.nodeId === ''
+          ? awaitedHomes(view, task)
+          : dataUses(task).map(({ name }) => ({ name, nodeId: task.nodeId }));
+      for (const { name, nodeId } of uses) {
+        const byNode = usage.get(name) ?? new Map<Id, Task[]>();
+        const users = byNode.get(nodeId) ?? [];
+        users.push(task);
+        usage.set(name, byNode.set(nodeId, users));
+      }
+    });
+    yield;
+  }
+  return usage;
+}
+
+function described(view: ReadView, { name, nodeId, state, record }: Found, usage: Usage): DataCopy {
+  const site = record !== undefined && view.get('node', nodeId) === undefined ? record : siteOf(view, nodeId);
+  const here = usage.get(name)?.get(nodeId) ?? [];
+  const needsHome = (task: Task) => homeClaims(view, task).some((claim) => claim.name === name);
+  const bound = state === 'home' ? here.filter(needsHome) : [];
+  const writers = (state === 'home' ? (record?.writers ?? []) : [])
+    .map(({ service }) => service)
+    .filter((service) => view.byName('service', service).length > 0);
+  const users = namesOf([...writers, ...here.map(({ serviceName }) => serviceName)]);
+  const apart = (bound.length === 0 ? [] : [...(usage.get(name)?.values() ?? [])].flat())
+    .filter((task) => task.nodeId !== nodeId && !users.includes(task.serviceName))
+    .filter((task) => needsHome(task) && allows(view, constraintsOf(task), site));
+  return {
+    name,
+    nodeId,
+    hostname: site.hostname,
+    state,
+    absence: absenceOf(view, nodeId),
+    users,
+    replicas: namesOf(bound.map(replicaName)),
+    apart: namesOf(apart.map(({ serviceName }) => serviceName)),
+  };
+}
+
+function namesOf(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].sort().slice(0, MAX_NAMES);
+}

@@ -1,0 +1,46 @@
+// Where the cluster's data is, as operators see and change it.
+import type { Id } from '../model/meta.ts';
+
+/** A volume or a bound folder on one node. */
+export interface DataCopy {
+  readonly name: string;
+  readonly nodeId: Id;
+  readonly hostname: string;
+  /** `copy`: the node reports it, and the store has no record. `shared`: its files are on a server. */
+  readonly state: 'home' | 'planned' | 'left' | 'shared' | 'copy';
+  /** `down`, `drained`, `paused` or `removed`. Empty while the node takes tasks. */
+  readonly absence: string;
+  /** Names of the services that use this copy. */
+  readonly users: readonly string[];
+  /** The replicas that run at this home or wait for it, as `db.1`. */
+  readonly replicas: readonly string[];
+  /** Services that use another copy of this name, although their constraints allow this home. */
+  readonly apart: readonly string[];
+}
+
+export interface DataList {
+  readonly copies: readonly DataCopy[];
+  /** How many more a large cluster has. Copies without a record are omitted first. */
+  readonly omitted: number;
+}
+
+export interface ListDataRequest {
+  /** A reference. Empty: all nodes. */
+  readonly node: string;
+}
+
+export interface ReleaseDataRequest {
+  readonly names: readonly string[];
+  /** A host name or an id, also of a removed node. Empty: the only home. */
+  readonly node: string;
+  readonly dryRun: boolean;
+}
+
+export interface DataRelease {
+  /** Sentences. A dry run says what would be given up, and a real one what happens next. */
+  readonly notes: readonly string[];
+}
+
+export function isAway({ absence }: Pick<DataCopy, 'absence'>): boolean {
+  return absence === 'down' || absence === 'removed';
+}

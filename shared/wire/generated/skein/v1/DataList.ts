@@ -1,0 +1,13 @@
+// Original file: proto/data.proto
+
+import type { DataCopy as _skein_v1_DataCopy, DataCopy__Output as _skein_v1_DataCopy__Output } from '../../skein/v1/DataCopy.ts';
+
+export interface DataList {
+  'copies'?: (_skein_v1_DataCopy)[];
+  'omitted'?: (number);
+}
+
+export interface DataList__Output {
+  'copies': (_skein_v1_DataCopy__Output)[];
+  'omitted': (number);
+}
