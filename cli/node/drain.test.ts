@@ -32,5 +32,10 @@ it.each([
   };
   const ran = await skein(['node', 'drain', 'h1'], { host: daemon.host });
   expect(ran).toEqual({ code: 0, stderr: '', stdout: 'web.1: moved to h2\nh1 is drained\n' });
-  expect(daemon.asked.map(filtersOf).at(-1)).toEqual(lastFilters);
+  expect(
+    daemon.asked
+      .filter(({ query }) => query.has('filters'))
+      .map(filtersOf)
+      .at(-1),
+  ).toEqual(lastFilters);
 });

@@ -1,7 +1,7 @@
 // Lists the cluster's data for people: the records, what nodes report besides, and who uses each copy. Pure.
 import { mapped, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Service } from '../../shared/model/service.ts';
+import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { Copy } from '../../shared/model/volume.ts';
 import type { DataCopy, DataList } from '../../shared/protocol/data.ts';
@@ -52,7 +52,18 @@ export function replicasOf(view: ReadView, { id, spec }: Service): readonly Task
   const wanted = tasks.filter(
     ({ desiredState, status }) => !isTerminal(desiredState) && !isTerminal(status.state),
   );
-  return [...new Map([...ended, ...wanted].map((task) => [task.slot || task.nodeId, task])).values()];
+  return [...new Map([...ended, ...wanted].map((task) => [task.slot || task.nodeId, task])).values()].map(
+    (task) => withPlacement(task, spec),
+  );
+}
+
+/** A task is not replaced when its node also meets the new constraints, so its own may be old. */
+function withPlacement(task: Task, { task: { placement } }: ServiceSpec): Task {
+  if (task.work !== 'container') {
+    return task;
+  }
+  const { placement: _, ...spec } = task.spec;
+  return { ...task, spec: { ...spec, ...(placement && { placement }) } };
 }
 
 function* copiesIn({ view, places }: HomeSources, only: Id | undefined): Generator<Found> {
