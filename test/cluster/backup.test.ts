@@ -9,7 +9,7 @@ import { run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { addressOf, type Host, lab, projectRoot, socketOf } from './support/lab.ts';
 import { scaled, service } from './support/services.ts';
-import { askWeb } from './support/traffic.ts';
+import { askWeb, inside } from './support/traffic.ts';
 
 const PORT = 8080;
 const PASSPHRASE = 'correct horse battery';
@@ -25,6 +25,7 @@ describe('backup and restore', () => {
   let directory: string;
   let file: string;
   let passphraseFile: string;
+  let home: Host;
   let before: SwarmJson;
 
   beforeAll(async () => {
@@ -51,6 +52,11 @@ describe('backup and restore', () => {
     await cluster.on('h1').createService(service('web', { replicas: 2, publish: PORT }));
     await cluster.whole('web', 2);
     await cluster.on('h1').call('POST', '/secrets/create', { Name: 'pw', Data: 'aGVsbG8=' });
+    const container = { Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }] };
+    await cluster.on('h1').createService(service('db', { container }));
+    const [db = expect.fail('no task')] = await cluster.whole('db', 1);
+    home = await cluster.hostOf(db);
+    await inside(db.Status.ContainerStatus?.PID ?? 0, 'echo precious >/data/note');
     before = await swarmOf('h1');
     await skein('h2', ['swarm', 'backup', '--passphrase-file', passphraseFile, file]);
     expect((await stat(file)).mode & 0o777).toBe(0o600);
@@ -130,5 +136,15 @@ describe('backup and restore', () => {
     await eventually('the worker is ready', 10_000, async () => {
       return (await cluster.node('h4', 'h3'))?.Status.State === 'ready';
     });
+  });
+
+  test('a replica waits for the former manager with its data, until that joins again', async () => {
+    const { stderr } = await skein('h3', ['service', 'ps', 'db']);
+    expect(stderr).toContain(`db.1 waits for ${home} (not in the cluster)`);
+    await lab.boot(home);
+    await skein(home, ['swarm', 'leave', '--force']);
+    await cluster.on(home).call('POST', '/swarm/join', joinRequest(home, before.JoinTokens.Worker, 'h3'));
+    const [db] = await cluster.whole('db', 1, 30_000, 'h3');
+    expect((await inside(db?.Status.ContainerStatus?.PID ?? 0, 'cat /data/note')).stdout).toBe('precious\n');
   });
 });

@@ -12,6 +12,8 @@ import { inside } from './support/traffic.ts';
 const cluster = useCluster({ managers: 1, workers: 2 });
 const TMPFS = { type: 'tmpfs', device: 'tmpfs', o: 'size=1m,mode=0700' };
 
+const skein = (line: string) => lab.exec('h1', ['skein', ...line.split(' ')], { mayFail: true });
+
 interface Wanted {
   readonly replicas?: number;
   readonly driver?: { readonly Name?: string; readonly Options?: Readonly<Record<string, string>> };
@@ -98,12 +100,56 @@ describe('a plain volume', () => {
     expect(await output(again, 'cat /data/note')).toBe('precious');
   });
 
-  test('of a dead node: the replica starts elsewhere at once, and says where the data is', async () => {
+  test('is listed with its home, its size and its users', async () => {
+    expect((await skein('volume ls --cluster')).stdout).toMatch(/^plain +h3 +home +9B +plain$/m);
+    const [line = ''] = (await skein('volume ls --cluster --format json')).stdout.split('\n');
+    expect(JSON.parse(line)).toMatchObject({ Name: 'plain', Hostname: 'h3', Bytes: 9, Users: ['plain'] });
+    const { stderr } = await skein('service update -d --update-order start-first plain');
+    expect(stderr).toContain('plain is updated stop-first');
+  });
+
+  test('stays on a drained node, and the drain says so', async () => {
+    const { code, stderr } = await skein('node drain h3');
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(/^volume plain of plain stays on h3\n.*plain\.1 cannot run/),
+    ]);
+    await skein('node drain --cancel h3');
+    const [again] = await cluster.whole('plain', 1);
+    expect(await output(again, 'cat /data/note')).toBe('precious');
+  });
+
+  test('of a dead node lets its replica wait until a person releases it', async () => {
     await lab.kill('h3');
-    const moved = await eventually('the replica runs elsewhere', 30_000, async () => {
-      const [task] = await cluster.running('plain');
-      return task !== undefined && (await cluster.hostOf(task)) !== 'h3' ? task : undefined;
-    });
-    expect(moved.Status.Err).toBe('data is on h3 (down): volume plain began empty here');
+    const advice = /waits for h3 \(down\).*`skein volume release plain`/;
+    await eventually('the advice', 30_000, async () => advice.test((await skein('service ps plain')).stderr));
+    for (const line of [
+      'doctor',
+      'top --format json',
+      'service ps --explain --format json plain',
+      'events --since 5m --until 0s',
+    ]) {
+      expect((await skein(line)).stdout, line).toMatch(advice);
+    }
+    expect((await skein('volume release plain')).stderr).toMatch(/It stops plain\.1.*nothing was released/s);
+    expect((await skein('volume release -f plain')).stdout).toContain('plain.1 starts without the data');
+    await cluster.whole('plain', 1, 30_000);
+    expect((await skein('volume ls --cluster')).stdout).toMatch(/^plain +h3 \(down\) +left +unknown/m);
+  });
+
+  test('does not hold its replica in a cluster that does not wait for data', async () => {
+    const [task = expect.fail('no task')] = await cluster.running('plain');
+    const home = await cluster.hostOf(task);
+    await skein('swarm update --wait-for-data=false');
+    expect(await skein(`node drain ${home}`)).toMatchObject({ code: 0 });
+    expect((await cluster.whole('plain', 1))[0]?.NodeID).not.toBe(task.NodeID);
+    await skein(`node drain --cancel ${home}`);
+    await skein('swarm update --wait-for-data');
+  });
+
+  test('is named when its node is removed', async () => {
+    await cluster.on('h1').createService(withVolume('last', { host: 'h2' }));
+    await cluster.whole('last', 1);
+    expect((await skein('node rm --force h2')).stderr).toContain('Gave up volume last of last.');
   });
 });
