@@ -15,6 +15,7 @@ const NOT_UNITS = [
 /** These replace modules, change the namespaces, signals or environment of their process. */
 const ALONE = [
   'worker/**/*.test.ts',
+  'shared/{file_tree,system_calls}/*.test.ts',
   'shared/rpc/**/*.test.ts',
   'cli/client/ssh.test.ts',
   'daemon/api/json/container_stats.test.ts',

@@ -3,7 +3,7 @@ import { type Cipher, createCipheriv } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { seededRandom } from '../shared/random.ts';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../worker/tar/writer.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../shared/formats/tar/writer.ts';
 import { digestOf, type PackedLayer } from './registry.ts';
 
 /** As in images of Debian and Node: most files are small, and the few large ones hold most bytes. */

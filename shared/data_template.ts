@@ -3,10 +3,10 @@
 import { isUtf8 } from 'node:buffer';
 import { SkeinError } from './errors.ts';
 import { SPEC_FUNCTIONS, specTemplateMistake } from './spec_template.ts';
-import { evaluate } from './template/evaluate.ts';
-import { type Functions, textOf } from './template/functions.ts';
-import { parseTemplate } from './template/parser.ts';
-import { TemplateError } from './template/template_error.ts';
+import { evaluate } from './formats/template/evaluate.ts';
+import { type Functions, textOf } from './formats/template/functions.ts';
+import { parseTemplate } from './formats/template/parser.ts';
+import { TemplateError } from './formats/template/template_error.ts';
 
 export const TEMPLATE_DRIVER = 'golang';
 /** Characters between all `{{` and `}}`. The leader parses this much within its share of the event loop. */

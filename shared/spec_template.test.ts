@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { specTemplateMistake, SPEC_FUNCTIONS } from './spec_template.ts';
-import { evaluate } from './template/evaluate.ts';
-import { parseTemplate } from './template/parser.ts';
+import { evaluate } from './formats/template/evaluate.ts';
+import { parseTemplate } from './formats/template/parser.ts';
 
 it.each([
   ['no template at all: }}', undefined],

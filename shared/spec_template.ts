@@ -1,10 +1,10 @@
 // The placeholders in a service's container spec (`{{.Task.Slot}}`), as in Swarm: which texts may have them, and which
 // fields exist. The managers check them when the spec arrives, and the agents fill them. Pure.
 import type { ContainerSpec, Mount } from './model/container.ts';
-import { type Shape, templateMistake } from './template/check.ts';
-import { type Functions, GO_FUNCTIONS, textOf } from './template/functions.ts';
-import { parseTemplate } from './template/parser.ts';
-import { TemplateError } from './template/template_error.ts';
+import { type Shape, templateMistake } from './formats/template/check.ts';
+import { type Functions, GO_FUNCTIONS, textOf } from './formats/template/functions.ts';
+import { parseTemplate } from './formats/template/parser.ts';
+import { TemplateError } from './formats/template/template_error.ts';
 
 /** Swarm adds one function to Go's, with the separator first. */
 export const SPEC_FUNCTIONS: Functions = {

@@ -3,9 +3,9 @@ import { SkeinError } from './errors.ts';
 import type { ContainerSpec } from './model/container.ts';
 import type { ContainerTask, Task } from './model/task.ts';
 import { expandTemplates, SPEC_FUNCTIONS, specTemplateMistake } from './spec_template.ts';
-import { evaluate } from './template/evaluate.ts';
-import { type Part, parseTemplate } from './template/parser.ts';
-import { TemplateError } from './template/template_error.ts';
+import { evaluate } from './formats/template/evaluate.ts';
+import { type Part, parseTemplate } from './formats/template/parser.ts';
+import { TemplateError } from './formats/template/template_error.ts';
 
 export interface TemplateNode {
   readonly id: string;

@@ -1,6 +1,6 @@
 // Entry point of the web page: signs in with the token of the link, and shows the cluster or the way in.
 import { render } from 'preact';
-import type { SessionState } from '../cli/ui/messages.ts';
+import type { SessionState } from '../shared/api/ui_messages.ts';
 import { App } from './app.tsx';
 import { call, signIn } from './live/server.ts';
 import { SignInPage } from './pages/sign_in.tsx';

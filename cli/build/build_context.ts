@@ -8,9 +8,9 @@ import {
   OUTSIDE_DOCKERFILE,
   packContext,
   packedFile,
-} from '../../worker/file_tree/context_packer.ts';
-import { IgnoreRules } from '../../worker/file_tree/ignore_rules.ts';
-import { ARCHIVE_END } from '../../worker/tar/writer.ts';
+} from '../../shared/file_tree/context_packer.ts';
+import { IgnoreRules } from '../../shared/file_tree/ignore_rules.ts';
+import { ARCHIVE_END } from '../../shared/formats/tar/writer.ts';
 import { readBytes } from '../client/client.ts';
 import type { Context } from '../context.ts';
 import { CliError, EXIT_USAGE, messageOf, UsageError } from '../errors.ts';
@@ -42,7 +42,7 @@ export async function withBuildContext<T>(
   if (status?.isDirectory() === true) {
     return work(await ofFolder(context, source, file));
   }
-  const { checkOut, isGitAddress } = await import('../../worker/file_tree/git_checkout.ts');
+  const { checkOut, isGitAddress } = await import('../../shared/file_tree/git_checkout.ts');
   if (isGitAddress(source)) {
     // Here and not in the daemon, because the user's keys and logins are here.
     const directory = await mkdtemp(join(tmpdir(), 'skein-build-'));

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import type { Context, Output } from '../context.ts';
 import { escaped } from '../format/controls.ts';
-import { humanSize } from '../format/units.ts';
+import { humanSize } from '../../shared/formats/units.ts';
 
 const REDRAW_MS = 200;
 

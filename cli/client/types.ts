@@ -1,6 +1,6 @@
 // The Engine API's JSON, as far as commands read it. What may be absent in an answer is optional here;
 // the whole description is Docker's public API reference (versions 1.41 to 1.50).
-import type { AutoscaleStatus } from './figures.ts';
+import type { AutoscaleStatus } from '../../shared/api/figures.ts';
 
 export interface Version {
   readonly Index: number;

@@ -2,7 +2,7 @@
 import { ApiError, type Call } from '../client/client.ts';
 import type { SwarmNode } from '../client/types.ts';
 import type { Context } from '../context.ts';
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import type { ListedContainer } from './container_row.ts';
 
 const NODES_AT_ONCE = 16;

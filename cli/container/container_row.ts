@@ -1,6 +1,6 @@
 // A listed container as the columns of `skein ps`.
 import type { RowFields } from '../format/list.ts';
-import { ago, humanSize, shortId, truncateText } from '../format/units.ts';
+import { ago, humanSize, shortId, truncateText } from '../../shared/formats/units.ts';
 
 const COMMAND_LENGTH = 20;
 const MOUNT_LENGTH = 15;

@@ -5,7 +5,7 @@ import { type Command, defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, messageOf } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
-import { humanSize } from '../format/units.ts';
+import { humanSize } from '../../shared/formats/units.ts';
 import { receiveArchive } from '../image/archive.ts';
 import { baseOf, copyPlace, splitArgument } from './copy_place.ts';
 import { isLocalDirectory, packLocal, unpackLocal } from './local_files.ts';

@@ -2,11 +2,11 @@
 import { closeSync, openSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { Readable } from 'node:stream';
-import { bytesOf, textOf } from '../../worker/file_tree/names.ts';
-import { isCopiedAttribute, TreePacker } from '../../worker/file_tree/tree_packer.ts';
-import { TreeWriter } from '../../worker/file_tree/tree_writer.ts';
-import type { TarEntry } from '../../worker/tar/entry.ts';
-import { TarReader } from '../../worker/tar/reader.ts';
+import { bytesOf, textOf } from '../../shared/file_tree/names.ts';
+import { isCopiedAttribute, TreePacker } from '../../shared/file_tree/tree_packer.ts';
+import { TreeWriter } from '../../shared/file_tree/tree_writer.ts';
+import type { TarEntry } from '../../shared/formats/tar/entry.ts';
+import { TarReader } from '../../shared/formats/tar/reader.ts';
 import { baseOf, type CopyPlace } from './copy_place.ts';
 
 /** Packs a file or directory under another name. @param onBytes hears how many bytes were packed */

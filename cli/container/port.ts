@@ -1,7 +1,7 @@
 // skein port: where the host publishes the ports of a container.
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import { containerPath } from './container_path.ts';
 import type { InspectedContainer } from './inspected.ts';
 

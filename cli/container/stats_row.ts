@@ -1,6 +1,6 @@
 // What a container uses, as the columns of `skein stats`: docker's arithmetic.
 import type { RowFields } from '../format/list.ts';
-import { binarySize, humanSize, shortId } from '../format/units.ts';
+import { binarySize, humanSize, shortId } from '../../shared/formats/units.ts';
 
 interface Cpu {
   readonly cpu_usage: { readonly total_usage: number; readonly percpu_usage?: readonly number[] | null };

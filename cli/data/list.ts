@@ -3,7 +3,7 @@ import type { DataObject } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { type Values, text, toggle } from '../flags/flag.ts';
 import { type ListColumns, printList } from '../format/list.ts';
-import { ago, naturalOrder } from '../format/units.ts';
+import { ago, naturalOrder } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 
 export const LIST_FLAGS = {

@@ -5,7 +5,7 @@ import { forEach } from '../each.ts';
 import { CliError } from '../errors.ts';
 import { toggle, type Values } from '../flags/flag.ts';
 import { type ListColumns, printList } from '../format/list.ts';
-import { ago } from '../format/units.ts';
+import { ago } from '../../shared/formats/units.ts';
 import { waitForService } from '../progress/wait.ts';
 import { readContent } from './create.ts';
 import { LIST_FLAGS } from './list.ts';

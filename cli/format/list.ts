@@ -1,7 +1,7 @@
 // Lists as docker prints them: a table, a Go template a line, `table …` templates with a header, JSON a line,
 // or ids alone (-q).
 import type { Output } from '../context.ts';
-import { Row } from '../../shared/template/evaluate.ts';
+import { Row } from '../../shared/formats/template/evaluate.ts';
 import { compile } from '../template/template.ts';
 import { oneLine, writeFormatted } from './controls.ts';
 import { alignColumns } from './table.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { naturalOrder } from './units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 
 it('orders names as the collator does', () => {
   const { compare } = new Intl.Collator('en', { numeric: true, caseFirst: 'upper' });

@@ -1,7 +1,7 @@
 // What the prune commands print: the removed objects and the space that is free again, in docker's words or as data.
 import type { Output } from '../context.ts';
 import { objectPrinter } from './object.ts';
-import { totalSize } from './units.ts';
+import { totalSize } from '../../shared/formats/units.ts';
 
 export interface Pruned {
   /** Names the objects in the API's answer, e.g. `ImagesDeleted`. */

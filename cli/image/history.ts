@@ -2,7 +2,7 @@
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { ago, humanSize, shortId, truncateText } from '../format/units.ts';
+import { ago, humanSize, shortId, truncateText } from '../../shared/formats/units.ts';
 import { imagePath } from './reference.ts';
 
 interface Step {

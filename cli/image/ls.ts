@@ -3,7 +3,7 @@ import type { ImageSummary } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
-import { ago, humanSize, shortId } from '../format/units.ts';
+import { ago, humanSize, shortId } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 import { splitReference } from './reference.ts';
 

@@ -3,7 +3,7 @@ import { jsonLines } from '../client/json_lines.ts';
 import type { Output } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { oneLine, withColours } from '../format/controls.ts';
-import { humanSize } from '../format/units.ts';
+import { humanSize } from '../../shared/formats/units.ts';
 
 export interface Message {
   readonly id?: string;

@@ -3,7 +3,7 @@ import { ApiError, type Client } from '../client/client.ts';
 import type { SwarmNode } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { objectPrinter } from '../format/object.ts';
-import { humanSize, naturalOrder } from '../format/units.ts';
+import { humanSize, naturalOrder } from '../../shared/formats/units.ts';
 import type { Removed } from './rm.ts';
 import { printable } from '../format/cells.ts';
 

@@ -3,7 +3,7 @@ import { registryAuthFor } from '../client/registry_auth.ts';
 import { defineCommand } from '../command.ts';
 import { integer, text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { truncateText } from '../format/units.ts';
+import { truncateText } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 
 interface Found {

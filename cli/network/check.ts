@@ -2,7 +2,7 @@
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { shortId } from '../format/units.ts';
+import { shortId } from '../../shared/formats/units.ts';
 
 interface Peer {
   readonly NodeID: string;

@@ -3,7 +3,7 @@ import type { Network } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { naturalOrder, shortId } from '../format/units.ts';
+import { naturalOrder, shortId } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 
 const COLUMNS = {

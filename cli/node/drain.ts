@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { duration, toggle } from '../flags/flag.ts';
-import { localTime, naturalOrder } from '../format/units.ts';
+import { localTime, naturalOrder } from '../../shared/formats/units.ts';
 import { followMoves, hasEnded, hostNames, moveStates, tasksInSlots } from '../progress/moves.ts';
 import { getNode } from './self.ts';
 

@@ -3,7 +3,7 @@ import type { Info, SwarmNode } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
-import { capital, humanDuration, naturalOrder } from '../format/units.ts';
+import { capital, humanDuration, naturalOrder } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 import { isRotated } from '../swarm/rotation.ts';
 

@@ -1,6 +1,6 @@
 // A node described for people, as docker's --pretty.
 import type { SwarmNode } from '../client/types.ts';
-import { binarySize, capital } from '../format/units.ts';
+import { binarySize, capital } from '../../shared/formats/units.ts';
 
 export function prettyNode(node: SwarmNode): string {
   const { Spec: spec, Description: description = {}, Status: status, ManagerStatus: manager } = node;

@@ -1,6 +1,6 @@
 // Files of text that the command reads for a person.
 import { readFile } from 'node:fs/promises';
-import { NotText, readUnixText } from '../../shared/typed_text.ts';
+import { NotText, readUnixText } from '../../shared/formats/typed_text.ts';
 import { CliError, messageOf } from '../errors.ts';
 
 /**

@@ -5,7 +5,7 @@ import type { Service, SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { printable } from '../format/cells.ts';
-import { localTime } from '../format/units.ts';
+import { localTime } from '../../shared/formats/units.ts';
 import { type Display, makeDisplay } from './display.ts';
 import { picture } from './picture.ts';
 

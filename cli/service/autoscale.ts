@@ -4,7 +4,7 @@ import type { Service } from '../client/types.ts';
 import { UsageError } from '../errors.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { duration, list, text, unsigned, type Values } from '../flags/flag.ts';
-import { ago } from '../format/units.ts';
+import { ago } from '../../shared/formats/units.ts';
 import { getPath, type Json, setPath } from './scalars.ts';
 
 export const AUTOSCALE_FLAGS = {

@@ -1,13 +1,13 @@
 // `--dry-run`: sends a command's request to the path that changes nothing, and prints the difference, the placement and what
 // would fail.
 import { ApiError, type Call } from '../client/client.ts';
-import type { NodeVerdict } from '../client/explain.ts';
+import type { NodeVerdict } from '../../shared/api/explain.ts';
 import type { Service, ServiceSpec } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { CliError, EXIT_FAILURE } from '../errors.ts';
 import { printable, wrapped } from '../format/cells.ts';
 import { alignColumns } from '../format/table.ts';
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import { verdictLines } from '../task/explanation.ts';
 import { specDifference } from './spec_difference.ts';
 

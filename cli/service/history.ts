@@ -3,7 +3,7 @@ import type { ServiceSpec } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { ago } from '../format/units.ts';
+import { ago } from '../../shared/formats/units.ts';
 import { familiarImage } from '../image/reference.ts';
 
 interface Version extends Pick<ServiceSpec, 'TaskTemplate' | 'EndpointSpec'> {

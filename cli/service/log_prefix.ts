@@ -2,7 +2,7 @@
 // puts before the line (`com.docker.swarm.node.id=…,com.docker.swarm.task.id=… text`).
 import { ApiError, type Client } from '../client/client.ts';
 import type { Service, Task } from '../client/types.ts';
-import { shortId } from '../format/units.ts';
+import { shortId } from '../../shared/formats/units.ts';
 import { ManyById } from '../task/many_by_id.ts';
 import { Names } from '../task/names.ts';
 

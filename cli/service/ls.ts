@@ -5,7 +5,7 @@ import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
 import { servicePorts } from '../format/ports.ts';
 import { familiarImage } from '../image/reference.ts';
-import { naturalOrder, shortId } from '../format/units.ts';
+import { naturalOrder, shortId } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 
 const COLUMNS = {

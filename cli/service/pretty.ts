@@ -1,7 +1,7 @@
 // A service described for people, as docker's --pretty.
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
-import { ago, binarySize, localTime } from '../format/units.ts';
+import { ago, binarySize, localTime } from '../../shared/formats/units.ts';
 import { autoscaleLines } from './autoscale.ts';
 import { CONTAINER_LABELS } from './policy_labels.ts';
 

@@ -1,5 +1,5 @@
 // skein service ps
-import { lastFailures } from '../task/last_failures.ts';
+import { lastFailures } from '../../shared/api/last_failures.ts';
 import { ApiError, type Client } from '../client/client.ts';
 import { nodeId } from '../node/self.ts';
 import type { Service, Task } from '../client/types.ts';

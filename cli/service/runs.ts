@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { text } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
-import { localTime, truncateText } from '../format/units.ts';
+import { localTime, truncateText } from '../../shared/formats/units.ts';
 import { getJob } from './job.ts';
 
 const HEADERS = {

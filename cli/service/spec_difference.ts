@@ -1,5 +1,5 @@
 // The difference between two specs, a line for each field, under the names that `service inspect` shows. Pure.
-import { binarySize } from '../format/units.ts';
+import { binarySize } from '../../shared/formats/units.ts';
 
 /** Lists whose order is their meaning. */
 const ORDERED = /(?:Command|Args|Test)$/;

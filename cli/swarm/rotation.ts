@@ -1,6 +1,6 @@
 // How far a rotation of the root certificate has come, by what the swarm and its nodes say. Pure.
 import type { ClusterInfo, SwarmNode, TlsInfo } from '../client/types.ts';
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import type { Look } from '../progress/moves.ts';
 
 /** More names would not be read. */

@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList, type RowFields } from '../format/list.ts';
-import { totalSize } from '../format/units.ts';
+import { totalSize } from '../../shared/formats/units.ts';
 import { printDetails } from './df_details.ts';
 
 const HEADERS = {

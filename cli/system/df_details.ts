@@ -2,7 +2,7 @@
 import type { DiskUsage, UsedContainer, UsedImage, UsedVolume } from '../client/disk_usage.ts';
 import type { Output } from '../context.ts';
 import { alignColumns } from '../format/table.ts';
-import { ago, humanSize, shortId, totalSize, truncateText } from '../format/units.ts';
+import { ago, humanSize, shortId, totalSize, truncateText } from '../../shared/formats/units.ts';
 import { splitReference } from '../image/reference.ts';
 
 const NONE = '<none>';

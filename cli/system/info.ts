@@ -3,7 +3,7 @@ import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { SHORT_OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
-import { binarySize } from '../format/units.ts';
+import { binarySize } from '../../shared/formats/units.ts';
 import { SKEIN_VERSION } from '../version.ts';
 import { privilegeLines } from '../swarm/privileges.ts';
 

@@ -6,7 +6,7 @@ import { confirm } from '../confirm.ts';
 import { UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
-import { totalSize } from '../format/units.ts';
+import { totalSize } from '../../shared/formats/units.ts';
 import type { Removed } from '../image/rm.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 

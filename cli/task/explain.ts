@@ -1,10 +1,10 @@
 // `service ps --explain`: asks the leader about each current task, and prints equal answers once.
 import { ApiError, type Client } from '../client/client.ts';
-import type { TaskExplanation } from '../client/explain.ts';
+import type { TaskExplanation } from '../../shared/api/explain.ts';
 import type { Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { objectPrinter } from '../format/object.ts';
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import { explanationLines } from './explanation.ts';
 import { taskName, type TaskListOptions } from './list.ts';
 import { Names } from './names.ts';

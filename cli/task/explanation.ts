@@ -1,5 +1,5 @@
 // Lays out the leader's explanations of tasks, node by node. Pure.
-import type { NodeVerdict, TaskExplanation } from '../client/explain.ts';
+import type { NodeVerdict, TaskExplanation } from '../../shared/api/explain.ts';
 import { cellsOf, fitted, wrapped } from '../format/cells.ts';
 
 /** Host names are cut to this, so that the reasons keep their room. */

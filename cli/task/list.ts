@@ -4,7 +4,7 @@ import type { Context } from '../context.ts';
 import { printList, type ListOptions, type RowFields } from '../format/list.ts';
 import { taskPorts } from '../format/ports.ts';
 import { familiarImage } from '../image/reference.ts';
-import { ago, capital, naturalOrder, shortId, truncateText } from '../format/units.ts';
+import { ago, capital, naturalOrder, shortId, truncateText } from '../../shared/formats/units.ts';
 import { Names } from './names.ts';
 import { printable } from '../format/cells.ts';
 

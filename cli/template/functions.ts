@@ -1,7 +1,7 @@
 // The functions that the docker command adds to Go's.
-import { type Functions, GO_FUNCTIONS, numberOf, textOf } from '../../shared/template/functions.ts';
-import { TemplateError } from '../../shared/template/template_error.ts';
-import { printValue } from '../../shared/template/values.ts';
+import { type Functions, GO_FUNCTIONS, numberOf, textOf } from '../../shared/formats/template/functions.ts';
+import { TemplateError } from '../../shared/formats/template/template_error.ts';
+import { printValue } from '../../shared/formats/template/values.ts';
 
 /** The most blanks that `pad` adds on a side. Templates written by people need fewer. */
 const MAX_PADDING = 10_000;

@@ -1,6 +1,6 @@
 // Templates as tables: what stands on the left gives what stands on the right. The data is plain JSON.
 import { describe, expect, it } from 'vitest';
-import { Row } from '../../shared/template/evaluate.ts';
+import { Row } from '../../shared/formats/template/evaluate.ts';
 import { compile } from './template.ts';
 
 const DATA = {

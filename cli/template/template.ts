@@ -1,7 +1,7 @@
 // Templates of --format: compile once, run for each value.
-import { evaluate } from '../../shared/template/evaluate.ts';
-import { parseTemplate } from '../../shared/template/parser.ts';
-import { TemplateError } from '../../shared/template/template_error.ts';
+import { evaluate } from '../../shared/formats/template/evaluate.ts';
+import { parseTemplate } from '../../shared/formats/template/parser.ts';
+import { TemplateError } from '../../shared/formats/template/template_error.ts';
 import { UsageError } from '../errors.ts';
 import { FUNCTIONS, HEADER_FUNCTIONS } from './functions.ts';
 

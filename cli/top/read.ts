@@ -1,6 +1,6 @@
 // Reads what `skein top` shows. The calls go one after the other, so that over ssh they share one connection.
 import { ApiError, type Client } from '../client/client.ts';
-import type { ClusterFigures } from '../client/figures.ts';
+import type { ClusterFigures } from '../../shared/api/figures.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { type Rows, rowsOf } from './rows.ts';

@@ -1,8 +1,8 @@
 // Turns the API's lists into the rows of `skein top`: use and reservations added up, and what is wrong with each. Pure.
-import { isNodeFaulty, RECENT_MS } from '../../shared/faults.ts';
-import type { ClusterFigures, NodeUse, TaskUse } from '../client/figures.ts';
+import { isNodeFaulty, RECENT_MS } from '../../shared/api/faults.ts';
+import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
-import { ago } from '../format/units.ts';
+import { ago } from '../../shared/formats/units.ts';
 import { familiarImage } from '../image/reference.ts';
 import { serviceFault } from './service_fault.ts';
 

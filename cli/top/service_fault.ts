@@ -1,7 +1,7 @@
 // Asks the shared rule what is wrong with a service of the API. Pure.
-import { type JudgedTask, serviceFaults } from '../../shared/faults.ts';
+import { type JudgedTask, serviceFaults } from '../../shared/api/faults.ts';
 import type { Service, Task } from '../client/types.ts';
-import { lastFailures } from '../task/last_failures.ts';
+import { lastFailures } from '../../shared/api/last_failures.ts';
 
 /** Empty when all is well. @param activeNodes ids of the nodes that take tasks */
 export function serviceFault(

@@ -1,6 +1,6 @@
 // The tables of `skein top`, in ASCII, so that they survive any terminal. Pure.
 import { cellsOf, fitted } from '../format/cells.ts';
-import { binarySize } from '../format/units.ts';
+import { binarySize } from '../../shared/formats/units.ts';
 import type { Row } from './rows.ts';
 import type { List } from './view.ts';
 

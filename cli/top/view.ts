@@ -1,5 +1,5 @@
 // What the user has chosen in `skein top`, and the lists that follow from it. Pure.
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import type { NodeRow, Row, Rows, ServiceRow } from './rows.ts';
 
 export const ORDERS = ['name', 'cpu', 'memory'] as const;

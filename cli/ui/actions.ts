@@ -1,7 +1,7 @@
 // Makes the changes that the page's buttons ask for. Specs are read and written here, so that their secrets stay out of the browser.
 import { ApiError, type Client } from '../client/client.ts';
 import type { Service, ServiceSpec, SwarmNode } from '../client/types.ts';
-import type { Action } from './messages.ts';
+import type { Action } from '../../shared/api/ui_messages.ts';
 import { checkedId, Refusal } from './refusal.ts';
 
 /** The leader changes a service too while it updates it. */

@@ -2,7 +2,7 @@
 import type { WebSocket } from 'ws';
 import type { Client } from '../client/client.ts';
 import { jsonLines } from '../client/json_lines.ts';
-import type { Trouble } from './messages.ts';
+import type { Trouble } from '../../shared/api/ui_messages.ts';
 import { refusalOf } from './refusal.ts';
 
 export interface FeedCall {

@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { demultiplex } from '../service/frames.ts';
 import { splitDetails } from '../service/log_prefix.ts';
 import { type FeedCall, send, sendTrouble } from './feed.ts';
-import type { LogLine } from './messages.ts';
+import type { LogLine } from '../../shared/api/ui_messages.ts';
 import { checkedId, Refusal } from './refusal.ts';
 
 /** Each takes a connection to the daemon. */

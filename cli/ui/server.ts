@@ -10,7 +10,7 @@ import { perform, readAction } from './actions.ts';
 import type { Asset } from './assets.ts';
 import { type Feed, linesFeed, sendTrouble } from './feed.ts';
 import { logFeed } from './log_feed.ts';
-import { type SessionState, SOCKET_PROTOCOL } from './messages.ts';
+import { type SessionState, SOCKET_PROTOCOL } from '../../shared/api/ui_messages.ts';
 import { checkedId, jsonFields, Refusal, refusalOf } from './refusal.ts';
 import type { Sessions } from './sessions.ts';
 import { shellFeed } from './shell_feed.ts';

@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { naturalOrder } from '../format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 import { listClusterVolumes } from './ls_cluster.ts';
 

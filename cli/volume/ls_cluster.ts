@@ -3,7 +3,7 @@ import type { DataList } from '../client/cluster_data.ts';
 import type { Context } from '../context.ts';
 import { printable } from '../format/cells.ts';
 import { type ListOptions, printList } from '../format/list.ts';
-import { humanSize, naturalOrder } from '../format/units.ts';
+import { humanSize, naturalOrder } from '../../shared/formats/units.ts';
 
 const COLUMNS = {
   headers: { Name: 'NAME', Node: 'NODE', State: 'STATE', Size: 'SIZE', UsedBy: 'USED BY' },

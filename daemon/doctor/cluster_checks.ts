@@ -1,6 +1,6 @@
 // Judges what the managers know: their own number, lost nodes, reserved memory, services and images. Pure.
-import { bytesText, counted } from '../../shared/amount_text.ts';
-import { isNodeFaulty } from '../../shared/faults.ts';
+import { bytesText, counted } from '../../shared/formats/amount_text.ts';
+import { isNodeFaulty } from '../../shared/api/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { placementAllows } from '../../shared/model/placement_allows.ts';
 import { reservationsOf } from '../../shared/model/resource_math.ts';

@@ -7,7 +7,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { parseCertificates } from '../../shared/identity/certificate.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
-import { readUnixText } from '../../shared/typed_text.ts';
+import { readUnixText } from '../../shared/formats/typed_text.ts';
 import type { ImageStore } from '../../worker/image/api.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';

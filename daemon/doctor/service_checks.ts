@@ -1,6 +1,6 @@
-// Words the faults of services as the doctor's findings. `shared/faults.ts` decides what a fault is. Pure.
-import { counted } from '../../shared/amount_text.ts';
-import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/faults.ts';
+// Words the faults of services as the doctor's findings. `shared/api/faults.ts` decides what a fault is. Pure.
+import { counted } from '../../shared/formats/amount_text.ts';
+import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/api/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';

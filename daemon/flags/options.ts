@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util';
 import { SkeinError } from '../../shared/errors.ts';
 import { LOG_LEVELS, type LogLevel } from '../../shared/log.ts';
-import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../shared/log_driver.ts';
+import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { GenericResource } from '../../shared/model/resources.ts';
 import type { HostPort } from '../host/addresses.ts';

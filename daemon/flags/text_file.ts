@@ -1,7 +1,7 @@
 // Reads text files that a flag names, such as certificates.
 import { readFile } from 'node:fs/promises';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
-import { NotText, readUnixText } from '../../shared/typed_text.ts';
+import { NotText, readUnixText } from '../../shared/formats/typed_text.ts';
 
 /** @param flag for the message. @throws SkeinError `bad-file` with the reason, such as the line that is not text */
 export async function readTextFile(path: string, flag: string): Promise<string> {

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { takeDescriptor } from '../../worker/kernel/descriptor.ts';
-import { hasErrno } from '../../worker/kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { type SpawnedProcess, spawnProcess } from '../../worker/kernel/spawn.ts';
 import {
   identifyProcess,

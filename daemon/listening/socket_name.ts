@@ -3,7 +3,7 @@
 import { link, lstat, mkdir, readFile, readlink, realpath, symlink, unlink } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { dirname } from 'node:path';
-import { hasErrno } from '../../worker/kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { isSameFile } from '../../worker/runtime/host/docker_paths.ts';
 
 /** __SO_ACCEPTCON, as /proc/net/unix writes it. */

@@ -3,7 +3,7 @@
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
-import { tryLock } from '../../worker/kernel/files.ts';
+import { tryLock } from '../../shared/system_calls/files.ts';
 
 /**
  * @param flag `--root` or `--exec-root`, for the message

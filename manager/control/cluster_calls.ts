@@ -1,6 +1,6 @@
 // The calls on the cluster object: settings, join tokens and the unlock key. The key of the root certificate is never
 // returned.
-import { logDriverMistake } from '../../shared/log_driver.ts';
+import { logDriverMistake } from '../../shared/logging/log_driver.ts';
 import type { Cluster, ClusterSpec } from '../../shared/model/cluster.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import { same } from '../../shared/model/same.ts';

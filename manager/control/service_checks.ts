@@ -6,7 +6,7 @@ import { subpathProblem } from '../../shared/container/mounts.ts';
 import { valueProblems } from '../../shared/container/values.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isImageId, parseReference } from '../../shared/image_reference.ts';
-import { logOptionMistake, logOptionsConflict, newerLogParts } from '../../shared/log_driver.ts';
+import { logOptionMistake, logOptionsConflict, newerLogParts } from '../../shared/logging/log_driver.ts';
 import type { ClusterSpec, LogDriver } from '../../shared/model/cluster.ts';
 import { NODE_PROPERTIES, nodeProperty } from '../../shared/model/constraint.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';

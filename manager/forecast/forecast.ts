@@ -1,6 +1,6 @@
 // Simulates a change of a service on a copy of the scheduler's bookings, for `--dry-run`. The orchestrator's own functions choose
 // the tasks, and the scheduler's place them. It assumes that every placed task starts. Pure.
-import { counted } from '../../shared/amount_text.ts';
+import { counted } from '../../shared/formats/amount_text.ts';
 import { filtered, type Sliced } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { isJob, isPerNode } from '../../shared/model/job.ts';

@@ -3,7 +3,7 @@ import type { Node, NodeAvailability } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service, ServiceSpec, UpdateState } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { Moment } from '../../shared/overview_json.ts';
+import type { Moment } from '../../shared/api/overview.ts';
 import { replicaName, waitsBegunBy } from '../homes/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { imageName, MAX_TEXT_CHARACTERS, nodeName } from './summaries.ts';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
-import { MAX_MOMENTS_OF_KIND, type OverviewLine, TIMELINE_SPAN_MS } from '../../shared/overview_json.ts';
+import { MAX_MOMENTS_OF_KIND, type OverviewLine, TIMELINE_SPAN_MS } from '../../shared/api/overview.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { containerSpec, node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
 import type { StoreChange, TableName, Tables } from '../store/api.ts';

@@ -4,7 +4,7 @@ import { inSlices, mapped, ownTurn, type Sliced } from '../../shared/async/slice
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isContainerTask } from '../../shared/model/task.ts';
-import type { OverviewLine } from '../../shared/overview_json.ts';
+import type { OverviewLine } from '../../shared/api/overview.ts';
 import type { OverviewPart, OverviewService } from '../../shared/protocol/overview.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { eventsLost } from '../control/errors.ts';

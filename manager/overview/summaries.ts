@@ -12,7 +12,7 @@ import type {
   PortSummary,
   ServiceSummary,
   TaskSummary,
-} from '../../shared/overview_json.ts';
+} from '../../shared/api/overview.ts';
 import { countTasks } from '../control/services.ts';
 import { isUpToDate } from '../control/tasks.ts';
 import { dataWaitOf } from '../homes/waiters.ts';

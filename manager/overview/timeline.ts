@@ -1,6 +1,6 @@
 // The last hour of the cluster, in this manager's memory. A manager that starts fills it again while it replays its log.
 import type { Id } from '../../shared/model/meta.ts';
-import { MAX_MOMENTS_OF_KIND, type Moment, TIMELINE_SPAN_MS } from '../../shared/overview_json.ts';
+import { MAX_MOMENTS_OF_KIND, type Moment, TIMELINE_SPAN_MS } from '../../shared/api/overview.ts';
 import type { Commit, ReadView, StoreChange } from '../store/api.ts';
 import { happeningsOf } from './happenings.ts';
 

@@ -1,6 +1,6 @@
 // Explains why a task waits, or why it is on its node. No decision is recorded, so the task is weighed against the
 // cluster as it is now, as if it held nothing. Pure.
-import { counted } from '../../shared/amount_text.ts';
+import { counted } from '../../shared/formats/amount_text.ts';
 import { nodeProperty } from '../../shared/model/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';

@@ -1,6 +1,6 @@
 // Says in detail what speaks against one node. The filters decide; this file only finds the words. Each sentence continues
 // the node's name. Pure.
-import { bytesText, counted } from '../../shared/amount_text.ts';
+import { bytesText, counted } from '../../shared/formats/amount_text.ts';
 import { memo } from '../../shared/memo.ts';
 import {
   type Condition,

@@ -1,6 +1,6 @@
 // What a service's containers may use of their host, and the cluster's policy about it. Both stand in labels, because the
 // docker command drops fields that it does not know. Pure.
-import { bytesOf } from '../amount_text.ts';
+import { bytesOf } from '../formats/amount_text.ts';
 import type { ContainerSpec } from '../model/container.ts';
 import type { Labels } from '../model/meta.ts';
 import { cleanTarget } from '../mount_target.ts';

@@ -2,7 +2,7 @@
 // follows the load to ten replicas and back to one.
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import type { ClusterFigures, NodeHistory } from '../../cli/client/figures.ts';
+import type { ClusterFigures, NodeHistory } from '../../shared/api/figures.ts';
 import { useCluster } from './support/cluster.ts';
 import { eventually } from './support/eventually.ts';
 import { addressOf, lab, namespaceOf, projectRoot } from './support/lab.ts';

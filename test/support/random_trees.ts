@@ -1,8 +1,8 @@
 // Random trees of files as tar archives, and GNU tar as the judge of what came out of them.
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
-import type { EntryType, TarEntry } from '../../worker/tar/entry.ts';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../worker/tar/writer.ts';
+import type { EntryType, TarEntry } from '../../shared/formats/tar/entry.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../shared/formats/tar/writer.ts';
 
 /** The directory that all files lie in. */
 export const TOP = 'top';

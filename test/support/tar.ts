@@ -1,6 +1,6 @@
 // Small tar archives for tests.
-import type { TarEntry } from '../../worker/tar/entry.ts';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../worker/tar/writer.ts';
+import type { TarEntry } from '../../shared/formats/tar/entry.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../shared/formats/tar/writer.ts';
 
 export type TestEntry = Partial<Omit<TarEntry, 'name' | 'linkName'>> & {
   readonly name: string;

@@ -1,6 +1,6 @@
 // Follows the logs of some services, and hands them to the page a few times a second.
 import { useEffect, useState } from 'preact/hooks';
-import type { LogLine } from '../../cli/ui/messages.ts';
+import type { LogLine } from '../../shared/api/ui_messages.ts';
 import { MAX_LOG_LINES, merged, type NumberedLine } from '../model/log_lines.ts';
 import { after } from './clock.ts';
 import { follow } from './server.ts';

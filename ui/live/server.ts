@@ -1,5 +1,5 @@
 // Calls and websockets to `skein ui`. Every address is relative, so the page works behind a path prefix.
-import { SOCKET_PROTOCOL, type Trouble } from '../../cli/ui/messages.ts';
+import { SOCKET_PROTOCOL, type Trouble } from '../../shared/api/ui_messages.ts';
 import { after } from './clock.ts';
 
 const KEY_NAME = `skein-session:${location.pathname}`;

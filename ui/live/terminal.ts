@@ -1,7 +1,7 @@
 // A terminal that is joined to a shell in a task. It is most of the page's code, so it loads only when a shell opens.
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
-import type { TerminalSize, Trouble } from '../../cli/ui/messages.ts';
+import type { TerminalSize, Trouble } from '../../shared/api/ui_messages.ts';
 import { openSocket } from './server.ts';
 
 /** @returns a function that ends the shell */

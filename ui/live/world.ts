@@ -1,8 +1,8 @@
 // What every page reads: the cluster, its figures and the session. Streams keep them current, and nothing polls.
 import { createContext } from 'preact';
 import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { ClusterFigures, NodeUse, TaskUse } from '../../cli/client/figures.ts';
-import type { OverviewLine } from '../../shared/overview_json.ts';
+import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.ts';
+import type { OverviewLine } from '../../shared/api/overview.ts';
 import { applyLine, type Cluster, groupBy, NO_CLUSTER } from '../model/cluster.ts';
 import { leadOf } from './clock.ts';
 import { call, follow } from './server.ts';

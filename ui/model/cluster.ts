@@ -1,6 +1,6 @@
 // The page's picture of the cluster, built from the lines of the overview. What a line does not touch keeps its identity, so
 // the page draws only what changed. Pure.
-import { naturalOrder } from '../../cli/format/units.ts';
+import { naturalOrder } from '../../shared/formats/units.ts';
 import {
   MAX_MOMENTS_OF_KIND,
   type Moment,
@@ -9,7 +9,7 @@ import {
   type OverviewLine,
   type ServiceSummary,
   type TaskSummary,
-} from '../../shared/overview_json.ts';
+} from '../../shared/api/overview.ts';
 
 type ById<T> = ReadonlyMap<string, T>;
 

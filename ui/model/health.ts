@@ -1,7 +1,7 @@
 // Judges nodes, services and tasks: one word and one tone each. Pure.
-import { lastFailures } from '../../cli/task/last_failures.ts';
-import { isNodeFaulty, type JudgedTask, serviceFaults } from '../../shared/faults.ts';
-import type { NodeSummary, ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
+import { lastFailures } from '../../shared/api/last_failures.ts';
+import { isNodeFaulty, type JudgedTask, serviceFaults } from '../../shared/api/faults.ts';
+import type { NodeSummary, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { type Cluster, groupBy } from './cluster.ts';
 
 export interface Health {

@@ -1,5 +1,5 @@
 // Merges the log lines of many tasks by their time. Pure.
-import type { LogLine } from '../../cli/ui/messages.ts';
+import type { LogLine } from '../../shared/api/ui_messages.ts';
 
 /** Older lines are dropped. */
 export const MAX_LOG_LINES = 10_000;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { OverviewLine, ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
+import type { OverviewLine, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { applyLine, NO_CLUSTER } from './cluster.ts';
 import { serviceHealth, unreplaced } from './health.ts';
 import { MAX_LOG_LINES, merged } from './log_lines.ts';

@@ -1,6 +1,6 @@
 // The logs of a service or a stack, merged over the nodes, with a shell beside them.
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { ServiceSummary } from '../../shared/overview_json.ts';
+import type { ServiceSummary } from '../../shared/api/overview.ts';
 import { useLogs } from '../live/logs.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';

@@ -1,7 +1,7 @@
 // One node: its use over the last hour, its disk, its tasks, and a drain with its progress.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { MachineUse, NodeHistory } from '../../cli/client/figures.ts';
-import type { NodeSummary, TaskSummary } from '../../shared/overview_json.ts';
+import type { MachineUse, NodeHistory } from '../../shared/api/figures.ts';
+import type { NodeSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
 import { isLost, nodeHealth, present, unreplacedByNode } from '../model/health.ts';

@@ -1,7 +1,7 @@
 // One service: wanted and running, its update, where each replica is, how tasks ended, and its ports.
 import { useState } from 'preact/hooks';
-import { capital } from '../../cli/format/units.ts';
-import type { ServiceSummary, TaskSummary } from '../../shared/overview_json.ts';
+import { capital } from '../../shared/formats/units.ts';
+import type { ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { useFaultTime } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';

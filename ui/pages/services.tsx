@@ -1,5 +1,5 @@
 // The list of all services, and the same by stack.
-import type { ServiceSummary } from '../../shared/overview_json.ts';
+import type { ServiceSummary } from '../../shared/api/overview.ts';
 import { useFaultTime } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';

@@ -1,6 +1,6 @@
 // The last hour: a lane for each kind of event with a bar for each minute, and the events in words.
 import { useState } from 'preact/hooks';
-import type { Moment } from '../../shared/overview_json.ts';
+import type { Moment } from '../../shared/api/overview.ts';
 import { groupBy } from '../model/cluster.ts';
 import { contains, count, timeOfDay } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';

@@ -1,7 +1,7 @@
 // A button that changes the cluster. It first says what will happen and shows the command line. A read-only page has none.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Action } from '../../cli/ui/messages.ts';
+import type { Action } from '../../shared/api/ui_messages.ts';
 import { call } from '../live/server.ts';
 import { useWorld } from '../live/world.ts';
 import { CommandLine } from './command_line.tsx';

@@ -1,5 +1,5 @@
 // Entries of the timeline as sentences, newest first.
-import { type Moment, TIMELINE_SPAN_MS } from '../../shared/overview_json.ts';
+import { type Moment, TIMELINE_SPAN_MS } from '../../shared/api/overview.ts';
 import { useNow } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';

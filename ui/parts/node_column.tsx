@@ -1,6 +1,6 @@
 // One column of the map: a node, its use, and a box for each task. The boxes are drawn again only when this node's tasks change.
 import { useMemo } from 'preact/hooks';
-import type { NodeSummary, TaskSummary } from '../../shared/overview_json.ts';
+import type { NodeSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { href } from '../live/route.ts';
 import type { Figures } from '../live/world.ts';
 import { type Cluster, inOrder, taskName } from '../model/cluster.ts';

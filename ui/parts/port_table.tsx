@@ -1,5 +1,5 @@
 // Published ports, with the tasks that answer there now.
-import type { PortSummary, ServiceSummary } from '../../shared/overview_json.ts';
+import type { PortSummary, ServiceSummary } from '../../shared/api/overview.ts';
 import { useWorld } from '../live/world.ts';
 import { type Cluster, inOrder, taskName } from '../model/cluster.ts';
 import { serving } from '../model/health.ts';

@@ -1,6 +1,6 @@
 // A shell in one task, with a choice of the other replicas.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { TaskSummary } from '../../shared/overview_json.ts';
+import type { TaskSummary } from '../../shared/api/overview.ts';
 import { useWorld } from '../live/world.ts';
 import { taskName } from '../model/cluster.ts';
 import { CommandLine } from './command_line.tsx';

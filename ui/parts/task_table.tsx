@@ -1,7 +1,7 @@
 // Tasks with their node, state and use. A row opens to the leader's reasons why the task waits, or why it is where it is.
 import { useState } from 'preact/hooks';
-import type { TaskExplanation } from '../../cli/client/explain.ts';
-import type { TaskSummary } from '../../shared/overview_json.ts';
+import type { TaskExplanation } from '../../shared/api/explain.ts';
+import type { TaskSummary } from '../../shared/api/overview.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
 import { inOrder, taskName } from '../model/cluster.ts';

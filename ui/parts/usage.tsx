@@ -1,7 +1,7 @@
 // What nodes use and what their tasks have reserved, for one node or for many.
 import type { ComponentChildren } from 'preact';
-import type { NodeUse } from '../../cli/client/figures.ts';
-import type { Amounts, NodeSummary, TaskSummary } from '../../shared/overview_json.ts';
+import type { NodeUse } from '../../shared/api/figures.ts';
+import type { Amounts, NodeSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { sum } from '../model/cluster.ts';
 import { bytes, cores, share } from '../model/words.ts';
 import { Tile } from './layout.tsx';

@@ -3,7 +3,7 @@ import { hostAccessOf } from '../../shared/container/host_access.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
-import { withNodeDefault } from '../../shared/log_driver.ts';
+import { withNodeDefault } from '../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';

@@ -1,6 +1,6 @@
 // COPY, ADD and WORKDIR: the steps that write files without a container.
 import { SkeinError } from '../../shared/errors.ts';
-import { isGitAddress, withoutPasswords } from '../file_tree/git_checkout.ts';
+import { isGitAddress, withoutPasswords } from '../../shared/file_tree/git_checkout.ts';
 import { hasWildcard } from '../../shared/formats/glob.ts';
 import { type Copy, isUrl } from './dockerfile/copy.ts';
 import { download, fetchRepository } from './download.ts';

@@ -8,7 +8,7 @@ import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { pipeToFile } from '../../shared/pipe_to_file.ts';
-import { checkOut, type GitOptions, withoutPasswords } from '../file_tree/git_checkout.ts';
+import { checkOut, type GitOptions, withoutPasswords } from '../../shared/file_tree/git_checkout.ts';
 
 /** More than any archive that people add. */
 const DOWNLOAD_MAX_BYTES = 16 * 1024 ** 3;

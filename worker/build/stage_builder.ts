@@ -1,7 +1,7 @@
 // Builds one stage: its instructions one after the other. Each becomes an image, or is found in the cache.
 import { setImmediate } from 'node:timers/promises';
 import type { Semaphore } from '../../shared/async/semaphore.ts';
-import { withoutPasswords } from '../file_tree/git_checkout.ts';
+import { withoutPasswords } from '../../shared/file_tree/git_checkout.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { BaseImages } from './base_images.ts';
 import { copyStep, directoryStep } from './copy_step.ts';

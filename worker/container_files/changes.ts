@@ -1,7 +1,7 @@
 // What a container changed: as a list for `docker diff`, and as a layer for an image.
-import { bytesOf } from '../file_tree/names.ts';
-import { type Chunks, TreePacker } from '../file_tree/tree_packer.ts';
-import { tarEntry } from '../tar/writer.ts';
+import { bytesOf } from '../../shared/file_tree/names.ts';
+import { type Chunks, TreePacker } from '../../shared/file_tree/tree_packer.ts';
+import { tarEntry } from '../../shared/formats/tar/writer.ts';
 import { needsLowerFiles } from './errors.ts';
 import type { FileChange } from './file_request.ts';
 import { type UpperFile, walkUpper } from './upper_walk.ts';

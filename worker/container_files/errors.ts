@@ -8,7 +8,7 @@
 // file-helper-failed    the helper process ended without an answer
 // needs-lower-files     the kernel stored a change that a layer cannot hold
 import { SkeinError } from '../../shared/errors.ts';
-import { readable } from '../file_tree/names.ts';
+import { readable } from '../../shared/file_tree/names.ts';
 
 export function noSuchFile(path: string, container: string): SkeinError {
   return new SkeinError(

@@ -1,7 +1,7 @@
 // A helper process that reads or writes the files of one container for skeind. It blocks on disks and servers, enters the
 // container's mounts, and holds all memory that the work needs. skeind can kill it at any time.
 import { readSync, writeSync } from 'node:fs';
-import { growPipe } from '../kernel/files.ts';
+import { growPipe } from '../../shared/system_calls/files.ts';
 import { dieWithParent } from '../kernel/parent_death.ts';
 import { createFilesAs } from '../kernel/user_namespace.ts';
 import { writeError } from '../image/unpack_messages.ts';

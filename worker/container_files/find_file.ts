@@ -1,10 +1,10 @@
 // Finds a file of a container by its path, as the container sees it.
 import { closeSync, constants, fstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
-import { bytesOf, textOf } from '../file_tree/names.ts';
-import { inDirectory } from '../file_tree/open_directory.ts';
-import { hasErrno } from '../kernel/errors.ts';
-import { O_PATH, openInRoot } from '../kernel/open_file.ts';
+import { bytesOf, textOf } from '../../shared/file_tree/names.ts';
+import { inDirectory } from '../../shared/file_tree/open_directory.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { O_PATH, openInRoot } from '../../shared/system_calls/open_file.ts';
 import { noSuchFile } from './errors.ts';
 import type { FileStat } from './file_request.ts';
 

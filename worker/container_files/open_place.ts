@@ -2,12 +2,12 @@
 // helper's own, so nothing is left if the helper or skeind is killed.
 import { closeSync, constants, mkdirSync, openSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { inDirectory } from '../file_tree/open_directory.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { inDirectory } from '../../shared/file_tree/open_directory.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { enterOwnMounts, openRootOf } from '../kernel/mount_namespace.ts';
 import { MNT, MS, mount, umount2 } from '../kernel/mount.ts';
-import { O_PATH, openInRoot, pathOfOpen } from '../kernel/open_file.ts';
-import type { IdMap } from '../kernel/id_map.ts';
+import { O_PATH, openInRoot, pathOfOpen } from '../../shared/system_calls/open_file.ts';
+import type { IdMap } from '../../shared/system_calls/id_map.ts';
 import { idMapOf } from '../kernel/user_namespace.ts';
 import { notRunning } from '../plain_container/errors.ts';
 import { mountRoot } from '../runtime/bundle/rootfs.ts';

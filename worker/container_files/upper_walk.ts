@@ -1,11 +1,11 @@
 // Walks through what a container wrote to its root, and compares it with the image. That is the upper directory of overlayfs, in
 // which a character device 0/0 stands for a deleted file. Leaves out what the runtime itself puts there.
 import { type BigIntStats, closeSync, lstatSync } from 'node:fs';
-import { bytesOf, textOf } from '../file_tree/names.ts';
-import { inDirectory, namesIn, openDirectory } from '../file_tree/open_directory.ts';
-import { statusOf } from '../file_tree/tree_packer.ts';
-import { hasErrno } from '../kernel/errors.ts';
-import { attributesOf } from '../kernel/open_file.ts';
+import { bytesOf, textOf } from '../../shared/file_tree/names.ts';
+import { inDirectory, namesIn, openDirectory } from '../../shared/file_tree/open_directory.ts';
+import { statusOf } from '../../shared/file_tree/tree_packer.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { attributesOf } from '../../shared/system_calls/open_file.ts';
 
 const OPAQUE = 'trusted.overlay.opaque';
 /** With these the upper file only refers to a lower one. */

@@ -3,7 +3,7 @@
 import { type StatsFs, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { SkeinError } from '../../shared/errors.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 
 const RESERVE_BYTES = 256 * 1024 * 1024;
 /** Checks the disk once in this many bytes, because each check is a system call. */

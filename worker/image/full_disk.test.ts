@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../tar/writer.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../shared/formats/tar/writer.ts';
 import { ContentStore, digestOf } from './content.ts';
 import { LayerStore } from './layers.ts';
 

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { SkeinError } from '../../shared/errors.ts';
 import { fullName, parseNameIfValid } from '../../shared/image_reference.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 
 /** A layer of an image: its uncompressed digest, and its blob. */
 export interface LayerRecord {

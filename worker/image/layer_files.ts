@@ -18,11 +18,11 @@ import {
   symlinkSync,
   writeSync,
 } from 'node:fs';
-import { bytesOf, textOf } from '../file_tree/names.ts';
-import { hasErrno } from '../kernel/errors.ts';
-import { FILE_TYPE, lsetxattr, mknod, setFileTime } from '../kernel/files.ts';
-import type { TarEntry, Timestamp } from '../tar/entry.ts';
-import type { TarVisitor } from '../tar/reader.ts';
+import { bytesOf, textOf } from '../../shared/file_tree/names.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { FILE_TYPE, lsetxattr, mknod, setFileTime } from '../../shared/system_calls/files.ts';
+import type { TarEntry, Timestamp } from '../../shared/formats/tar/entry.ts';
+import type { TarVisitor } from '../../shared/formats/tar/reader.ts';
 import { DiskSpace } from './disk_space.ts';
 import { damaged, unsafeEntry } from './errors.ts';
 import { LayerPaths } from './layer_paths.ts';

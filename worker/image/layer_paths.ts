@@ -1,8 +1,8 @@
 // Finds the directory for an entry of a layer. Follows links as inside a container, never out of the root. Creates missing
 // parents. Paths are strings with one character for each byte, so that every name stays exact.
 import { lstatSync, readlinkSync } from 'node:fs';
-import { bytesOf, textOf } from '../file_tree/names.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { bytesOf, textOf } from '../../shared/file_tree/names.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { unsafeEntry } from './errors.ts';
 
 /** As many as the kernel follows (ELOOP). */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { writeDurably } from '../../shared/durable_file.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { ContentStore } from './content.ts';
 import type { LayerRecord } from './index_file.ts';
 import type { LayerStore } from './layers.ts';

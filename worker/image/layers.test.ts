@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../tar/writer.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../shared/formats/tar/writer.ts';
 import { digestOf } from './content.ts';
 import { LayerStore } from './layers.ts';
 import { unpackBlob } from './unpack.ts';

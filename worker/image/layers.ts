@@ -5,8 +5,8 @@ import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promis
 import { join } from 'node:path';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { syncDirectory } from '../../shared/durable_file.ts';
-import { hasErrno } from '../kernel/errors.ts';
-import { exchange, syncFileSystem } from '../kernel/files.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { exchange, syncFileSystem } from '../../shared/system_calls/files.ts';
 import { damaged } from './errors.ts';
 import { SharedWork } from '../../shared/async/shared_work.ts';
 import { unpackBlob, type UnpackBlob } from './unpack.ts';

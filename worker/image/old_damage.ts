@@ -2,8 +2,8 @@
 // mixed up a whiteout with a directory of the same name.
 import { isUtf8 } from 'node:buffer';
 import { createReadStream } from 'node:fs';
-import type { TarEntry } from '../tar/entry.ts';
-import { TarReader, type TarVisitor } from '../tar/reader.ts';
+import type { TarEntry } from '../../shared/formats/tar/entry.ts';
+import { TarReader, type TarVisitor } from '../../shared/formats/tar/reader.ts';
 import { decompressed } from './compression.ts';
 
 /** The largest owner that fits into a header. Larger ones are in an extended header. */

@@ -2,7 +2,7 @@
 // Docker can load it, and so can podman, skopeo and containerd.
 import { Readable } from 'node:stream';
 import { fullName, parseReference } from '../../shared/image_reference.ts';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../tar/writer.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../shared/formats/tar/writer.ts';
 import type { ContentStore } from './content.ts';
 import { MEDIA, parseImageConfig, parseJson } from './documents.ts';
 import type { ImageRecord } from './index_file.ts';

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { errorMessage } from '../../shared/errors.ts';
-import { TarError } from '../tar/entry.ts';
-import { TarReader } from '../tar/reader.ts';
+import { TarError } from '../../shared/formats/tar/entry.ts';
+import { TarReader } from '../../shared/formats/tar/reader.ts';
 import { decompressed, fileCompression } from './compression.ts';
 import { damaged } from './errors.ts';
 import { LayerFiles } from './layer_files.ts';

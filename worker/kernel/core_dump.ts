@@ -1,7 +1,7 @@
 // Forbids core dumps of this process, because skeind has keys and secrets of tasks in its memory. Programs that skeind starts
 // can dump core again.
 import koffi from 'koffi';
-import { kernelError } from './errors.ts';
+import { kernelError } from '../../shared/system_calls/errors.ts';
 
 /** <linux/prctl.h> */
 

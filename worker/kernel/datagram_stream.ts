@@ -1,6 +1,6 @@
 // Connects to a unix socket of type SOCK_DGRAM, which Node does not support. journald and /dev/log are such sockets.
 import type { Socket } from 'node:net';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { streamOn } from './packet_stream.ts';
 import { unixAddress } from './unix_socket.ts';
 

@@ -2,8 +2,8 @@
 // conmon kept for it.
 import { readFileSync } from 'node:fs';
 import { once } from '../../shared/once.ts';
-import { hasErrno } from './errors.ts';
-import { check, raw } from './libc.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 
 /** The same on every architecture. */
 const SYS_PIDFD_OPEN = 434;

@@ -2,7 +2,7 @@
 // which is cheap enough, because answers take milliseconds and pings are rare.
 import type { Clock } from '../../shared/clock.ts';
 import { IP_PROTOCOL } from './ip_protocol.ts';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 import { encodeSocketAddress } from './socket.ts';
 

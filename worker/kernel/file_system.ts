@@ -3,8 +3,8 @@
 import { closeSync, readSync } from 'node:fs';
 import koffi from 'koffi';
 import { SkeinError } from '../../shared/errors.ts';
-import { hasErrno } from './errors.ts';
-import { check } from './libc.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { check } from '../../shared/system_calls/libc.ts';
 
 /** The same on every architecture that Node runs on. */
 const SYSCALL = { moveMount: 429n, fsopen: 430n, fsconfig: 431n, fsmount: 432n } as const;

@@ -1,6 +1,6 @@
 // Builds requests to IPVS and parses its answers (generic netlink, linux/ip_vs.h). Pure, except for `resolveFamily`, which asks
 // the kernel for a family's number.
-import { hasErrno } from './errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import {
   type Attribute,
   type Message,

@@ -1,8 +1,8 @@
 // Reports when a file in one of many directories is replaced by a rename. Node's own `watch` also reports each write, which
 // would be far too often for logs.
 import type { Socket } from 'node:net';
-import { kernelError } from './errors.ts';
-import { check, lastErrno, raw } from './libc.ts';
+import { kernelError } from '../../shared/system_calls/errors.ts';
+import { check, lastErrno, raw } from '../../shared/system_calls/libc.ts';
 import { streamOn } from './packet_stream.ts';
 
 /** Non-blocking and closed on exec. */

@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { poll } from '../../shared/async/poll.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import { errnoName, kernelError } from './errors.ts';
-import { check, lastErrno, raw } from './libc.ts';
+import { errnoName, kernelError } from '../../shared/system_calls/errors.ts';
+import { check, lastErrno, raw } from '../../shared/system_calls/libc.ts';
 import { inNamespace, type NamespaceRef } from './namespace.ts';
 import { streamOn } from './packet_stream.ts';
 

@@ -1,6 +1,6 @@
 // Mounts and unmounts in the namespace of the calling thread. Calls are synchronous, because they take microseconds. Unmounting a
 // file system on a disk can take seconds, because the kernel first writes its data. For that there is `unmountAside`.
-import { check, raw, rawUnmountAside } from './libc.ts';
+import { check, raw, rawUnmountAside } from '../../shared/system_calls/libc.ts';
 
 /** Flags of mount(2), from linux/mount.h. */
 export const MS = {

@@ -1,8 +1,8 @@
 // Enters and copies mount namespaces. All calls change the calling thread only.
 import { closeSync, constants, openSync } from 'node:fs';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { MS, mount } from './mount.ts';
-import { O_PATH } from './open_file.ts';
+import { O_PATH } from '../../shared/system_calls/open_file.ts';
 
 /** From linux/sched.h. */
 const CLONE_FS = 0x200;

@@ -1,7 +1,7 @@
 // Reads the mount table of this process.
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
-import { hasErrno } from './errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 
 /** /proc/self shows the main thread, which is in another namespace for moments (mount_template.ts). */
 export const MOUNT_TABLE = '/proc/thread-self/mountinfo';

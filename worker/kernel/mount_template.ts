@@ -2,10 +2,10 @@
 // to the same files. The calling thread enters it for a moment, and the other threads stay where they are. Needs Linux 5.2.
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { attachMount, cloneMount, MNT, MS, mount, umount2 } from './mount.ts';
 import { copyOwnMounts, enterMounts, openOwnMounts } from './mount_namespace.ts';
-import { O_PATH } from './open_file.ts';
+import { O_PATH } from '../../shared/system_calls/open_file.ts';
 
 /** Any directory can hold the new root for a moment. Each host has this one. */
 const STAGE = '/sys';

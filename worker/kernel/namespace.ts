@@ -4,8 +4,8 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync, statfsSync } from '
 import { dirname } from 'node:path';
 import { assert } from '../../shared/errors.ts';
 import { once } from '../../shared/once.ts';
-import { hasErrno } from './errors.ts';
-import { check, raw } from './libc.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { MNT, MS, mount, umount2 } from './mount.ts';
 
 /** From linux/sched.h. */

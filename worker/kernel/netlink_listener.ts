@@ -1,7 +1,7 @@
 // Tells whether the network of one namespace has changed (rtnetlink's multicast groups). Callers ask before they rely on
 // remembered state. There is no callback, because libuv cannot poll netlink sockets. The kernel keeps the messages meanwhile.
-import { errnoName, kernelError } from './errors.ts';
-import { check, lastErrno, raw } from './libc.ts';
+import { errnoName, kernelError } from '../../shared/system_calls/errors.ts';
+import { check, lastErrno, raw } from '../../shared/system_calls/libc.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 import { type Message, decodeMessages } from './netlink_message.ts';
 import { NETLINK_ROUTE } from './netlink_socket.ts';

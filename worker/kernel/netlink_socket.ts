@@ -1,8 +1,8 @@
 // A netlink socket in one network namespace. The kernel answers during the send, so calls are synchronous, except
 // `pieces`. One send can carry many requests, and each gets its own answer.
 import { Semaphore } from '../../shared/async/semaphore.ts';
-import { errnoName, kernelError } from './errors.ts';
-import { check, lastErrno, raw, rawAside } from './libc.ts';
+import { errnoName, kernelError } from '../../shared/system_calls/errors.ts';
+import { check, lastErrno, raw, rawAside } from '../../shared/system_calls/libc.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 import {
   type Message,

@@ -1,8 +1,8 @@
 // Connects to a unix socket of type SOCK_SEQPACKET, which Node does not support. Node's streams then carry the packets: each
 // chunk that is read or written is one packet.
 import { Socket } from 'node:net';
-import { errnoName, kernelError } from './errors.ts';
-import { check, lastErrno, raw } from './libc.ts';
+import { errnoName, kernelError } from '../../shared/system_calls/errors.ts';
+import { check, lastErrno, raw } from '../../shared/system_calls/libc.ts';
 import { unixAddress } from './unix_socket.ts';
 
 const AF_UNIX = 1;

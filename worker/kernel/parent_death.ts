@@ -1,6 +1,6 @@
 // Ends a helper process together with the skeind that started it, even if skeind is killed.
 import koffi from 'koffi';
-import { kernelError } from './errors.ts';
+import { kernelError } from '../../shared/system_calls/errors.ts';
 
 /** <linux/prctl.h> */
 const PR_SET_PDEATHSIG = 1;

@@ -1,7 +1,7 @@
 // Asks the kernel who is at the other end of a unix socket.
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { raw } from './libc.ts';
+import { raw } from '../../shared/system_calls/libc.ts';
 import { descriptorOf } from './socket_descriptor.ts';
 
 const SOL_SOCKET = 1;

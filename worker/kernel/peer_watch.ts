@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '../../shared/clock.ts';
 import { IP_PROTOCOL } from './ip_protocol.ts';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { descriptorOf } from './socket_descriptor.ts';
 
 const TCP_KEEPINTVL = 5;

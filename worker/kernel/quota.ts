@@ -2,7 +2,7 @@
 // directory gets the number of a project, and all files below it inherit the number.
 import { type FileHandle, open } from 'node:fs/promises';
 import koffi from 'koffi';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 
 /** The same on every architecture that Node runs on. */
 const SYS_QUOTACTL_FD = 443n;

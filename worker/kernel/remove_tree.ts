@@ -1,6 +1,6 @@
 // Removes directories with fewer trips through the thread pool than Node's `rm`. The end of each container removes several.
 import { readdir, rm, rmdir, unlink } from 'node:fs/promises';
-import { hasErrno } from './errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 
 const SLASH = Buffer.from('/');
 

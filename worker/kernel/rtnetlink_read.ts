@@ -9,7 +9,7 @@ import {
   decodeAttributes,
 } from './netlink_message.ts';
 import type { NetlinkSocket } from './netlink_socket.ts';
-import { hasErrno } from './errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { RouteSpec, RuleSpec } from './rtnetlink_routes.ts';
 import { addressBytes } from './socket.ts';
 import {

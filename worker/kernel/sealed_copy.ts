@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 
 /** From linux/memfd.h and linux/fcntl.h. */
 const MFD_CLOEXEC = 0x1;

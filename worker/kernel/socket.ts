@@ -1,8 +1,8 @@
 // Opens sockets inside a network namespace. A socket stays in the namespace in which it was made. So Node can use its
 // descriptor from outside, by `bind({ fd })` or `listen({ fd })`.
 import { isIPv4 } from 'node:net';
-import { errnoName, kernelError } from './errors.ts';
-import { FILTER_PROGRAM_BYTES, check, lastErrno, raw, rawSetFilter } from './libc.ts';
+import { errnoName, kernelError } from '../../shared/system_calls/errors.ts';
+import { FILTER_PROGRAM_BYTES, check, lastErrno, raw, rawSetFilter } from '../../shared/system_calls/libc.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 
 const AF_INET = 2;

@@ -4,8 +4,8 @@ import { closeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { assert } from '../../shared/errors.ts';
 import { once } from '../../shared/once.ts';
-import { kernelError } from './errors.ts';
-import { check, raw, rawSpawn } from './libc.ts';
+import { kernelError } from '../../shared/system_calls/errors.ts';
+import { check, raw, rawSpawn } from '../../shared/system_calls/libc.ts';
 
 /** From fcntl.h and spawn.h. */
 const O_RDWR = 2;

@@ -2,7 +2,7 @@
 // file there. So all calls are synchronous, and take about ten microseconds.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { SkeinError, errorMessage } from '../../shared/errors.ts';
-import { hasErrno } from './errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { type NamespaceRef, inNamespace } from './namespace.ts';
 
 /** Keys are paths below /proc/sys (`net/ipv4/ip_forward`). Names with dots would be ambiguous, as interfaces may have dots. */

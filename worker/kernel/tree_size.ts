@@ -1,7 +1,7 @@
 // Adds up the sizes of all files below a directory.
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasErrno } from './errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 
 /** Files checked at the same time. All file calls of this process share a few threads. */
 const BATCH = 16;

@@ -1,7 +1,7 @@
 // Opens listening unix sockets as plain descriptors, which Node does not offer. Another process can then get the descriptor
 // and keep the socket open.
 import { SkeinError } from '../../shared/errors.ts';
-import { check, raw } from './libc.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 
 const AF_UNIX = 1;
 const SOCK_STREAM = 1;

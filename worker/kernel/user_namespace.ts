@@ -7,8 +7,8 @@ import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { assert, SkeinError } from '../../shared/errors.ts';
 import { killWhenAborted } from './child_result.ts';
-import { type IdMap, USUAL_IDS } from './id_map.ts';
-import { check, raw } from './libc.ts';
+import { type IdMap, USUAL_IDS } from '../../shared/system_calls/id_map.ts';
+import { check, raw } from '../../shared/system_calls/libc.ts';
 import { attachMount, cloneMount, MS } from './mount.ts';
 import { spawnProcess, textOf } from './spawn.ts';
 

@@ -1,6 +1,6 @@
 // Errors of the node's networking that callers can act on.
 import { SkeinError } from '../../shared/errors.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { DirectLink } from './api.ts';
 
 /** `view-missing`: the managers did not send a view of this network in time. The task can be retried. */

@@ -3,7 +3,7 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
-import { kernelError } from '../kernel/errors.ts';
+import { kernelError } from '../../shared/system_calls/errors.ts';
 import { isNamespace } from '../kernel/namespace.ts';
 import { tunnelRefused } from './errors.ts';
 import { hasVxlan, networkWarnings, probeKernel } from './kernel_probe.ts';

@@ -2,7 +2,7 @@
 // little, because most of them load on demand.
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError, errorMessage } from '../../shared/errors.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { createNamespace, removeNamespace } from '../kernel/namespace.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../kernel/netlink_socket.ts';
 import { applyNft } from '../kernel/nft.ts';

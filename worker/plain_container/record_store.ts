@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { writeDurably } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { removeTree } from '../kernel/remove_tree.ts';
 import type { ContainerRecord } from './api.ts';
 

@@ -15,7 +15,7 @@ import {
   serverOf,
   type VolumeFileSystem,
 } from '../../shared/model/volume_options.ts';
-import { errnoText } from '../kernel/errors.ts';
+import { errnoText } from '../../shared/system_calls/errors.ts';
 
 export function volumeNotFound(name: string): SkeinError {
   return new SkeinError('not-found', 'volume-not-found', `get ${name}: no such volume`);

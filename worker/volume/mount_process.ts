@@ -2,7 +2,7 @@
 // for minutes. Then skeind kills this process, and none of its own threads is blocked.
 import { opendir } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { mountFileSystem } from '../kernel/file_system.ts';
 import { MNT, umount2 } from '../kernel/mount.ts';
 import { mountedOf } from '../kernel/mount_table.ts';

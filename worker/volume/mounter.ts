@@ -7,7 +7,7 @@ import type { VolumeFileSystem } from '../../shared/model/volume_options.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { killWhenAborted } from '../kernel/child_result.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { mountFileSystem } from '../kernel/file_system.ts';
 import { MNT, MS, mount, unmountAside } from '../kernel/mount.ts';
 import { mountedOf } from '../kernel/mount_table.ts';

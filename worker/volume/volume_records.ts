@@ -2,7 +2,7 @@
 import { mkdir, readFile, readdir, rename, rm, rmdir, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unfinishedName, writeDurably } from '../../shared/durable_file.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalVolume } from './api.ts';
 
 /** Docker's rule for names. It also makes them safe as names of directories. */

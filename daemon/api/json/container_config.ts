@@ -5,7 +5,7 @@ import { labelSetsOf, limitedLabels } from '../../../shared/container/labels.ts'
 import { mountProblem, subpathProblem } from '../../../shared/container/mounts.ts';
 import { valueProblems } from '../../../shared/container/values.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { logDriverMistake, withNodeDefault } from '../../../shared/log_driver.ts';
+import { logDriverMistake, withNodeDefault } from '../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import type { ContainerSpec, Mount, Privileges } from '../../../shared/model/container.ts';
 import type { ResourceRequirements } from '../../../shared/model/resources.ts';

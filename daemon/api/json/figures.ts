@@ -1,4 +1,4 @@
-// The JSON of figures. cli/client/figures.ts describes it for clients.
+// The JSON of figures. shared/api/figures.ts describes it for clients.
 import type { MachineFigures, NodeFigures, Use } from '../../../shared/model/figures.ts';
 import type { AutoscaleStatus } from '../../../shared/model/service.ts';
 import { timestamp } from './fields.ts';

@@ -1,6 +1,6 @@
 // The parts of Docker's HostConfig that a service's spec has no fields for: privileges, namespaces and devices.
 import { posix } from 'node:path';
-import { bytesOf } from '../../../shared/amount_text.ts';
+import { bytesOf } from '../../../shared/formats/amount_text.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';

@@ -1,7 +1,7 @@
 // A file of a container as Docker's clients read it, in the header `X-Docker-Container-Path-Stat`.
 import { constants } from 'node:fs';
 import type { FileStat } from '../../../worker/container_files/file_request.ts';
-import { readable } from '../../../worker/file_tree/names.ts';
+import { readable } from '../../../shared/file_tree/names.ts';
 
 /** The bits of Go's os.FileMode, by the type in stat(2). */
 const TYPE_BITS: ReadonlyMap<number, number> = new Map([

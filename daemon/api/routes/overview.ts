@@ -1,4 +1,4 @@
-// GET /skein/overview: the cluster in short and then its changes, one JSON object a line (`shared/overview_json.ts`).
+// GET /skein/overview: the cluster in short and then its changes, one JSON object a line (`shared/api/overview.ts`).
 import type { FastifyInstance } from 'fastify';
 import type { OverviewPart } from '../../../shared/protocol/overview.ts';
 import type { ClusterBackend } from '../backend.ts';

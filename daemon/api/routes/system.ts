@@ -15,7 +15,7 @@ import { limited } from '../limited.ts';
 import { callContext } from '../request.ts';
 import type { EventBackend } from './events.ts';
 import { API_VERSION, MIN_API_VERSION } from '../version.ts';
-import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
+import { LOG_DRIVERS } from '../../../shared/logging/log_driver.ts';
 import { countNodes } from '../paged_lists.ts';
 
 export interface SystemBackend extends ClusterBackend, EventBackend {

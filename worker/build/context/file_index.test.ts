@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { tarEntry } from '../../tar/writer.ts';
+import { tarEntry } from '../../../shared/formats/tar/writer.ts';
 import { FileIndex } from './file_index.ts';
 
 /** `->b` is a symbolic link, `=>b` a hard link. */

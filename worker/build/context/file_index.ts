@@ -2,10 +2,10 @@
 // owners do not count, because two checkouts of one version differ in them. Pure.
 import { createHash, type Hash } from 'node:crypto';
 import { posix } from 'node:path';
-import { climbsOut, damagedArchive } from '../../file_tree/errors.ts';
-import { textOf } from '../../file_tree/names.ts';
-import type { TarEntry } from '../../tar/entry.ts';
-import type { TarVisitor } from '../../tar/reader.ts';
+import { climbsOut, damagedArchive } from '../../../shared/file_tree/errors.ts';
+import { textOf } from '../../../shared/file_tree/names.ts';
+import type { TarEntry } from '../../../shared/formats/tar/entry.ts';
+import type { TarVisitor } from '../../../shared/formats/tar/reader.ts';
 import { bytePath, sourcePaths } from '../files/source_paths.ts';
 
 /** A context with more files is no project: it is a disk. */

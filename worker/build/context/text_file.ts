@@ -1,7 +1,7 @@
 // Reads the Dockerfile and .dockerignore of a context. Links are followed within the context only.
 import { readFile, stat } from 'node:fs/promises';
 import { SkeinError } from '../../../shared/errors.ts';
-import { NotText, readTypedText } from '../../../shared/typed_text.ts';
+import { NotText, readTypedText } from '../../../shared/formats/typed_text.ts';
 import { resolveInRoot } from '../../runtime/bundle/rootfs.ts';
 
 /** A larger file is no Dockerfile. */

@@ -3,10 +3,10 @@
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { layerOf } from '../../container_files/changes.ts';
-import { packContext } from '../../file_tree/context_packer.ts';
-import { IgnoreRules } from '../../file_tree/ignore_rules.ts';
+import { packContext } from '../../../shared/file_tree/context_packer.ts';
+import { IgnoreRules } from '../../../shared/file_tree/ignore_rules.ts';
 import { writeError } from '../../image/unpack_messages.ts';
-import { growPipe } from '../../kernel/files.ts';
+import { growPipe } from '../../../shared/system_calls/files.ts';
 import { dieWithParent } from '../../kernel/parent_death.ts';
 import { copyFiles, unpackContext } from './copy_files.ts';
 import { type FileJob, FRAME, FRAME_HEAD_BYTES } from './job.ts';

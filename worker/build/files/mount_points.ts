@@ -1,8 +1,8 @@
 // The runtime makes an empty file or directory for each mount of a step. They are removed before the layer is packed.
 import { constants, rmdirSync, unlinkSync } from 'node:fs';
 import { posix } from 'node:path';
-import { inDirectory } from '../../file_tree/open_directory.ts';
-import { statusOf } from '../../file_tree/tree_packer.ts';
+import { inDirectory } from '../../../shared/file_tree/open_directory.ts';
+import { statusOf } from '../../../shared/file_tree/tree_packer.ts';
 import type { LayerJob } from './job.ts';
 import { isThere, namesAt, withFile, withRoot } from './roots.ts';
 import { bytePath } from './source_paths.ts';

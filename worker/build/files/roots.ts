@@ -1,9 +1,9 @@
 // Looks at files below a directory as a container sees them: no link leads out of it. Paths have one character for each byte.
 import { closeSync, constants, openSync } from 'node:fs';
-import { bytesOf } from '../../file_tree/names.ts';
-import { namesIn } from '../../file_tree/open_directory.ts';
-import { hasErrno } from '../../kernel/errors.ts';
-import { O_PATH, openInRoot } from '../../kernel/open_file.ts';
+import { bytesOf } from '../../../shared/file_tree/names.ts';
+import { namesIn } from '../../../shared/file_tree/open_directory.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import { O_PATH, openInRoot } from '../../../shared/system_calls/open_file.ts';
 
 export async function withRoot<T>(directory: string, work: (root: number) => T | Promise<T>): Promise<T> {
   const root = openSync(directory, O_PATH | constants.O_DIRECTORY);

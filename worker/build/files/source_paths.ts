@@ -1,7 +1,7 @@
 // Which paths a source of COPY names. The copy and its key in the cache both ask here, so they cannot disagree. Pure.
 import { posix } from 'node:path';
 import { Glob, hasWildcard } from '../../../shared/formats/glob.ts';
-import { readable, textOf } from '../../file_tree/names.ts';
+import { readable, textOf } from '../../../shared/file_tree/names.ts';
 
 /** The path with one character for each byte. */
 export function bytePath(text: string): string {

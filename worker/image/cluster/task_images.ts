@@ -1,6 +1,6 @@
 // Decides where the image of a task comes from: this node, a registry, or another node. A registry is never asked for an image
 // with a pin, because it may have a stranger's image of the same name.
-import { bytesText } from '../../../shared/amount_text.ts';
+import { bytesText } from '../../../shared/formats/amount_text.ts';
 import { SharedWork } from '../../../shared/async/shared_work.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { parseNameIfValid } from '../../../shared/image_reference.ts';

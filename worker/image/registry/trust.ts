@@ -5,7 +5,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
-import { readUnixText, typedLines } from '../../../shared/typed_text.ts';
+import { readUnixText, typedLines } from '../../../shared/formats/typed_text.ts';
 
 export interface TrustOptions {
   /** Docker's folder of certificates, with a folder for each registry. */

@@ -6,7 +6,7 @@ import { decode, encode, streamDecode, streamEncode } from 'dns-packet';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { check, raw } from '../../kernel/libc.ts';
+import { check, raw } from '../../../shared/system_calls/libc.ts';
 import { homeNamespace } from '../../kernel/namespace.ts';
 import { encodeSocketAddress } from '../../kernel/socket.ts';
 import { serviceOf, viewOf } from '../test/views.ts';

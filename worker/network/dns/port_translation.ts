@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { memoOfText } from '../../../shared/memo.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { type Request, u16be } from '../../kernel/netlink_message.ts';
 import { NETLINK_NETFILTER, NetlinkSocket } from '../../kernel/netlink_socket.ts';

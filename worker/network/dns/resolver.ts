@@ -10,7 +10,7 @@ import type { Logger } from '../../../shared/log.ts';
 import type { NetworkView } from '../../../shared/model/view.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { canTakeDescriptors, takeDescriptor } from '../../kernel/descriptor.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { muteSocket, openSocket, unmuteSocket } from '../../kernel/socket.ts';
 import { RCODE, decide, fitDatagram, parseQuery, tcpResponse, udpResponse } from './answer.ts';

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isIncarnation } from '../../../shared/model/network_keys.ts';
 import type { Random } from '../../../shared/random.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { XfrmState } from '../../kernel/xfrm.ts';
 import { type KeyUse, type DesiredAssociation, stateKey, useKey } from './desired_xfrm.ts';
 

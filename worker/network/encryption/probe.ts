@@ -1,6 +1,6 @@
 // Checks whether a kernel has all that encrypted networks need, by adding an association. This loads the modules.
 import { errorMessage } from '../../../shared/errors.ts';
-import { errnoName } from '../../kernel/errors.ts';
+import { errnoName } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { NETLINK_XFRM, NetlinkSocket } from '../../kernel/netlink_socket.ts';
 import { addState, deleteState, type XfrmState } from '../../kernel/xfrm.ts';

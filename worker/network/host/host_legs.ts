@@ -3,7 +3,7 @@
 // after a boot decides this once.
 import { readFileSync } from 'node:fs';
 import type { Logger } from '../../../shared/log.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import type { LinkState } from '../../kernel/rtnetlink_read.ts';
 import { readSysctl } from '../../kernel/sysctl.ts';

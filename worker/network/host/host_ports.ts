@@ -6,7 +6,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { PortProtocol } from '../../../shared/model/endpoint.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { openSocket } from '../../kernel/socket.ts';
 import type { HostPortConfig } from '../api.ts';
 import { hostAddressMissing, hostPortTaken } from '../errors.ts';

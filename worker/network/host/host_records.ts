@@ -1,7 +1,7 @@
 // Files that keep the host's side across restarts of the daemon. It stays as it was until the views are back.
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { TransferPair } from '../desired/transfer.ts';
 import type { HostPort } from '../table/nft_host.ts';
 

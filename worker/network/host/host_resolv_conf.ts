@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Clock } from '../../../shared/clock.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 
 /** Longest time between two reads: containers may ask for thousands of names a second. */
 const RECENT_MS = 1_000;

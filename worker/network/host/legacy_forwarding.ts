@@ -2,7 +2,7 @@
 // accept our uplinks.
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../../shared/clock.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { type NamespaceRef, inNamespace } from '../../kernel/namespace.ts';
 import { type PacketTool, runPacketTool } from '../../kernel/packet_tool.ts';
 

@@ -2,7 +2,7 @@
 // another namespace. Synchronous.
 import { closeSync } from 'node:fs';
 import { assert } from '../../../shared/errors.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { openNamespace } from '../../kernel/namespace.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
 import { addVeth, addVxlan, deleteLinkByName, setLink, setProxyDelayZero } from '../../kernel/rtnetlink.ts';

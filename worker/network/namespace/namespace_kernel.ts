@@ -2,7 +2,7 @@
 // uses, and interface indexes, which netlink uses.
 import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { errnoName, kernelError } from '../../kernel/errors.ts';
+import { errnoName, kernelError } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { NetlinkListener } from '../../kernel/netlink_listener.ts';
 import type { Message, Request } from '../../kernel/netlink_message.ts';

@@ -1,6 +1,6 @@
 // Settings of a network's namespace besides objects and tables: kernel parameters, and packet merging of its tunnel.
 // Compared and repaired together.
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { setMerging } from '../../kernel/offload.ts';
 import { differingSysctls, writeSysctls } from '../../kernel/sysctl.ts';
 import { VXLAN_LINK } from '../desired/addressing.ts';

@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Id } from '../../../shared/model/meta.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { shortId } from '../desired/addressing.ts';
 import { NamespaceKernel } from './namespace_kernel.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { HostPortConfig } from '../api.ts';
 import { writeRecord } from '../host/host_records.ts';
 import type { SandboxInterface } from './interfaces.ts';

@@ -7,7 +7,7 @@ import { Semaphore } from '../../../shared/async/semaphore.ts';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { applyNft, listNft, nftGeneration } from '../../kernel/nft.ts';
 import { type NftTable, renderDelta, renderTable } from './nft_table.ts';

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { crc32c } from '../../../manager/raft/storage/crc32c.ts';
 import { systemClock } from '../../../shared/clock.ts';
-import { check, raw } from '../../kernel/libc.ts';
+import { check, raw } from '../../../shared/system_calls/libc.ts';
 import { inNamespace } from '../../kernel/namespace.ts';
 import { encodeSocketAddress } from '../../kernel/socket.ts';
 import { Fabric, checkNetworks } from './fabric.ts';

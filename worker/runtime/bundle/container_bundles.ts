@@ -6,7 +6,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
 import { allEnded } from '../../../shared/async/all_ended.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { removeEntries, removeTree } from '../../kernel/remove_tree.ts';
 import { resolveUser } from '../spec/accounts.ts';
 import type { DesiredContainer, HostMount } from '../api.ts';

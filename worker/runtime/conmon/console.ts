@@ -2,7 +2,7 @@
 // with the number of its stream. Packets to conmon are input. Knows nothing about the client.
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { connectPackets, type PacketStream } from '../../kernel/packet_stream.ts';
 import type { TerminalSize } from '../api.ts';
 

@@ -3,7 +3,7 @@
 import { access, readFile } from 'node:fs/promises';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage, type SkeinError } from '../../../shared/errors.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { childResult } from '../../kernel/child_result.ts';
 import { spawnProcess } from '../../kernel/spawn.ts';
 import type { DesiredContainer } from '../api.ts';

@@ -1,7 +1,7 @@
 // Reads and removes the cgroups of containers. The OCI runtime creates them and sets their limits.
 import { open, readdir, readFile, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { HostFacts } from './host_facts.ts';
 
 const UNIFIED_ROOT = '/sys/fs/cgroup';

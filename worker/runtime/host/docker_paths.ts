@@ -2,7 +2,7 @@
 // a dockerd, and on a machine with several nodes.
 import { mkdir, readdir, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { HostMount } from '../api.ts';
 
 const SOCKET = 'docker.sock';

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { poll } from '../../../shared/async/poll.ts';
 import type { Clock } from '../../../shared/clock.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { limitUnsupported, runtimeFailed } from '../errors.ts';
 import { type CgroupHost, cgroupDirectory } from './cgroups.ts';
 

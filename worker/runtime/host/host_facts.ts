@@ -4,11 +4,11 @@ import { access, constants, readFile, readdir, stat, statfs } from 'node:fs/prom
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { CAPABILITIES } from '../../../shared/container/capabilities.ts';
-import { LOG_DRIVERS } from '../../../shared/log_driver.ts';
+import { LOG_DRIVERS } from '../../../shared/logging/log_driver.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { NodeDescription } from '../../../shared/model/node.ts';
 import type { GenericResource } from '../../../shared/model/resources.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { MOUNT_TABLE } from '../../kernel/mount_table.ts';
 import { capabilityNames } from '../spec/capabilities.ts';
 import { badSpec, runtimeMissing } from '../errors.ts';

@@ -1,10 +1,14 @@
 // The details that `logs --details` shows with each line, as the options of the log driver choose them (`labels`, `env`,
 // `tag` …). Pure.
 import { patternTest } from '../../../shared/formats/user_pattern.ts';
-import { DEFAULT_LOG_DRIVER, isServerDriver, storedLogDriverMistake } from '../../../shared/log_driver.ts';
+import {
+  DEFAULT_LOG_DRIVER,
+  isServerDriver,
+  storedLogDriverMistake,
+} from '../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
-import { fillLogTag, type LogTagData } from '../../../shared/log_tag.ts';
-import { TemplateError } from '../../../shared/template/template_error.ts';
+import { fillLogTag, type LogTagData } from '../../../shared/logging/log_tag.ts';
+import { TemplateError } from '../../../shared/formats/template/template_error.ts';
 import { badSpec } from '../errors.ts';
 
 /** A container as clients see it. */

@@ -6,7 +6,7 @@ import {
   parseLogFiles,
   parseLogFlag,
   parseLogSize,
-} from '../../../shared/log_driver.ts';
+} from '../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { badSpec } from '../errors.ts';
 

@@ -2,7 +2,7 @@
 // state file. Pure.
 import { SkeinError } from '../../../shared/errors.ts';
 import { Fields } from '../../../shared/json_fields.ts';
-import { isServerDriver, storedLogDriverMistake } from '../../../shared/log_driver.ts';
+import { isServerDriver, storedLogDriverMistake } from '../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { type LogSubject, logAttributes, logTag } from './log_details.ts';
 

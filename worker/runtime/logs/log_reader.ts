@@ -5,7 +5,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createGunzip } from 'node:zlib';
 import type { Clock } from '../../../shared/clock.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { type LogLine, LogParser } from './cri_log.ts';
 import type { LogFiles } from './log_rotation.ts';
 import { closeAll, LOG_FILE, type LogFile, streamWithin } from './log_segments.ts';

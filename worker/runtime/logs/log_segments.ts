@@ -3,7 +3,7 @@
 import type { Stats } from 'node:fs';
 import { type FileHandle, link, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { type LogLine, unfinishedStream } from './cri_log.ts';
 import type { LogLimits } from './log_options.ts';
 

@@ -1,6 +1,6 @@
 // Finds the ids of the host that `--userns-remap` means, in the host's account files (subuid(5)). Pure.
 import { SkeinError } from '../../../shared/errors.ts';
-import { type IdMap, USUAL_IDS } from '../../kernel/id_map.ts';
+import { type IdMap, USUAL_IDS } from '../../../shared/system_calls/id_map.ts';
 
 /** The texts of the files of these names in /etc. */
 export type AccountFiles = Readonly<Record<'passwd' | 'group' | 'subuid' | 'subgid', string>>;

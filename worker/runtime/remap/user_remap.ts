@@ -16,10 +16,10 @@ import { dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { isAtLeast } from '../../../shared/container/seccomp_profile.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
-import { type IdMap, idsOnHost } from '../../kernel/id_map.ts';
+import { type IdMap, idsOnHost } from '../../../shared/system_calls/id_map.ts';
 import { MNT, MS, mount, umount2 } from '../../kernel/mount.ts';
 import { mountsBelow } from '../../kernel/mount_table.ts';
-import { O_PATH, pathOfOpen } from '../../kernel/open_file.ts';
+import { O_PATH, pathOfOpen } from '../../../shared/system_calls/open_file.ts';
 import {
   createOwnedNetwork,
   createUserNamespace,

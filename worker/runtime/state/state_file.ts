@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
-import { hasErrno } from '../../kernel/errors.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { ContainerExit, ContainerInfo, ContainerPhase, HostMount } from '../api.ts';
 import { keptDescriptors } from '../conmon/conmon.ts';
 import type { LogLimits } from '../logs/log_options.ts';

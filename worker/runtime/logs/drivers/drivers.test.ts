@@ -11,7 +11,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../shared/clock.ts';
 import { seededRandom } from '../../../../shared/random.ts';
 import { authority, certificateOf } from '../../../image/registry/test/certificates.ts';
-import { raw } from '../../../kernel/libc.ts';
+import { raw } from '../../../../shared/system_calls/libc.ts';
 import { unixAddress } from '../../../kernel/unix_socket.ts';
 import { originOf, receiver } from '../test/receiver.ts';
 import type { LogSink } from './api.ts';

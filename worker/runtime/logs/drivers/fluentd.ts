@@ -2,8 +2,8 @@
 import { ExtData, encode } from '@msgpack/msgpack';
 import { withTimeLimit } from '../../../../shared/async/time_limit.ts';
 import { durationMs } from '../../../../shared/formats/duration.ts';
-import { parseLogFlag } from '../../../../shared/log_driver.ts';
-import { fluentdAddress, parseLogCount } from '../../../../shared/log_server.ts';
+import { parseLogFlag } from '../../../../shared/logging/log_driver.ts';
+import { fluentdAddress, parseLogCount } from '../../../../shared/logging/log_server.ts';
 import type { LogOrigin } from '../log_origin.ts';
 import type { LogSink, SinkDependencies } from './api.ts';
 import { LogConnection } from './connection.ts';

@@ -2,7 +2,7 @@
 // byte ends it.
 import { constants, deflateSync, gzipSync } from 'node:zlib';
 import { SkeinError } from '../../../../shared/errors.ts';
-import { gelfAddress, parseLogCount } from '../../../../shared/log_server.ts';
+import { gelfAddress, parseLogCount } from '../../../../shared/logging/log_server.ts';
 import type { Random } from '../../../../shared/random.ts';
 import type { LogOrigin } from '../log_origin.ts';
 import type { LogSink, SinkDependencies } from './api.ts';

@@ -1,9 +1,9 @@
 // The driver `syslog`: RFC 3164 and RFC 5424 messages, framed as Docker frames them.
 import { readFile, stat } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
-import { parseLogFlag } from '../../../../shared/log_driver.ts';
-import { syslogAddress, syslogFacility } from '../../../../shared/log_server.ts';
-import { readUnixText } from '../../../../shared/typed_text.ts';
+import { parseLogFlag } from '../../../../shared/logging/log_driver.ts';
+import { syslogAddress, syslogFacility } from '../../../../shared/logging/log_server.ts';
+import { readUnixText } from '../../../../shared/formats/typed_text.ts';
 import { formatTime } from '../cri_log.ts';
 import type { LogOrigin } from '../log_origin.ts';
 import type { LogSink, SinkDependencies } from './api.ts';

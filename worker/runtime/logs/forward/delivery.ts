@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { BackOff } from '../../../../shared/async/back_off.ts';
 import { readableMessage } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../../shared/log.ts';
-import { hasErrno } from '../../../kernel/errors.ts';
+import { hasErrno } from '../../../../shared/system_calls/errors.ts';
 import type { LogLine } from '../cri_log.ts';
 import type { LogSink, SinkDependencies } from '../drivers/api.ts';
 import { type LogMessage, MessageCutter } from '../drivers/message.ts';

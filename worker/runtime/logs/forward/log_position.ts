@@ -1,6 +1,6 @@
 // How far a log has been forwarded, and the file that keeps this over a restart of skeind.
 import { readFile, rename, writeFile } from 'node:fs/promises';
-import { hasErrno } from '../../../kernel/errors.ts';
+import { hasErrno } from '../../../../shared/system_calls/errors.ts';
 
 export interface LogPosition {
   /** See `LogFile.sequence`. */

@@ -1,5 +1,5 @@
 // Chooses the sink of a driver that sends to a server. The driver's code is loaded when its first line is there.
-import { isServerDriver } from '../../../../shared/log_driver.ts';
+import { isServerDriver } from '../../../../shared/logging/log_driver.ts';
 import type { SinkDependencies } from '../drivers/api.ts';
 import type { LogOrigin } from '../log_origin.ts';
 import type { LogRoute } from './log_forwarder.ts';

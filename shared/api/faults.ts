@@ -1,6 +1,6 @@
 // The one rule for what is wrong with a service or a node. The web page, `top` and the doctor each bring their objects into
 // the plain shapes here. Pure, and it runs in browsers too.
-import { counted } from './amount_text.ts';
+import { counted } from '../formats/amount_text.ts';
 
 /** A replica in a crash loop runs in between. It counts as sound when its last end is this old, ms. */
 export const RECENT_MS = 60_000;

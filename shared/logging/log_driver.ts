@@ -1,8 +1,8 @@
 // The log drivers, their options and the allowed values (`--log-driver`, `--log-opt`). The managers check a service's spec
 // with it, and the daemon a container's. Pure.
-import { durationMs } from './formats/duration.ts';
-import { patternMistake } from './formats/user_pattern.ts';
-import type { LogDriver } from './model/cluster.ts';
+import { durationMs } from '../formats/duration.ts';
+import { patternMistake } from '../formats/user_pattern.ts';
+import type { LogDriver } from '../model/cluster.ts';
 import { fluentdAddress, gelfAddress, parseLogCount, syslogAddress, syslogFacility } from './log_server.ts';
 import { isBasicLogTag, logTagMistake } from './log_tag.ts';
 

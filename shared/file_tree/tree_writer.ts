@@ -12,16 +12,16 @@ import {
   symlinkSync,
   writeSync,
 } from 'node:fs';
-import { hasErrno } from '../kernel/errors.ts';
-import { FILE_TYPE, mknod } from '../kernel/files.ts';
-import { O_PATH, openInRoot, pathOfOpen, setAttribute, setTimesOfOpen } from '../kernel/open_file.ts';
-import type { TarEntry, Timestamp } from '../tar/entry.ts';
-import type { TarVisitor } from '../tar/reader.ts';
+import { hasErrno } from '../system_calls/errors.ts';
+import { FILE_TYPE, mknod } from '../system_calls/files.ts';
+import { O_PATH, openInRoot, pathOfOpen, setAttribute, setTimesOfOpen } from '../system_calls/open_file.ts';
+import type { TarEntry, Timestamp } from '../formats/tar/entry.ts';
+import type { TarVisitor } from '../formats/tar/reader.ts';
 import { climbsOut, damagedArchive, kindDiffers, notWritten } from './errors.ts';
 import { bytesOf, textOf } from './names.ts';
 import { inDirectory, removeTree } from './open_directory.ts';
 import { statusOf } from './tree_packer.ts';
-import { type IdMap, idsOnHost } from '../kernel/id_map.ts';
+import { type IdMap, idsOnHost } from '../system_calls/id_map.ts';
 
 const NEW_FILE = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
 const PLACE = O_PATH | constants.O_NOFOLLOW;

@@ -10,13 +10,13 @@ import {
   readlinkSync,
   readSync,
 } from 'node:fs';
-import { hasErrno } from '../kernel/errors.ts';
-import { attributesOf } from '../kernel/open_file.ts';
-import type { EntryType, TarEntry } from '../tar/entry.ts';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../tar/writer.ts';
+import { hasErrno } from '../system_calls/errors.ts';
+import { attributesOf } from '../system_calls/open_file.ts';
+import type { EntryType, TarEntry } from '../formats/tar/entry.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../formats/tar/writer.ts';
 import { bytesOf } from './names.ts';
 import { inDirectory, namesIn, openDirectory } from './open_directory.ts';
-import { type IdMap, idsInside } from '../kernel/id_map.ts';
+import { type IdMap, idsInside } from '../system_calls/id_map.ts';
 
 /** As many bytes as a pipe takes at once. Small files share a chunk. */
 const CHUNK_BYTES = 1024 * 1024;

@@ -4,8 +4,8 @@
 // damaged-archive    the archive is malformed, or ends too early
 // kind-differs       a directory would replace another file, or the other way round
 // ENOSPC, EROFS …    the file system refuses to write a file
-import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
-import { errnoText } from '../kernel/errors.ts';
+import { type ErrorKind, SkeinError } from '../errors.ts';
+import { errnoText } from '../system_calls/errors.ts';
 import { readable } from './names.ts';
 
 export function climbsOut(name: string): SkeinError {

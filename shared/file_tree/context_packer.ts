@@ -1,7 +1,7 @@
 // Packs the context of a build: a folder without what its .dockerignore names. It does without TreePacker, whose system calls take
 // longer to load than a build from the cache may take. So owners, extended attributes and special files stay behind.
 import { closeSync, lstatSync, openSync, readdirSync, readlinkSync, readSync, type Stats } from 'node:fs';
-import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../tar/writer.ts';
+import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../formats/tar/writer.ts';
 import type { IgnoreRules } from './ignore_rules.ts';
 import { bytesOf, readable, textOf } from './names.ts';
 

@@ -2,7 +2,7 @@
 // message names the call and its object.
 import { constants } from 'node:os';
 import { getSystemErrorMap } from 'node:util';
-import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
+import { type ErrorKind, SkeinError } from '../errors.ts';
 
 /** Node.js builds this map anew for each call. */
 const SYSTEM_ERRORS = getSystemErrorMap();

@@ -1,8 +1,8 @@
 // Files by their name in an open directory. A path through a directory that somebody else can change is looked up once, and then
 // only its descriptor is used.
 import { closeSync, constants, openSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
-import { hasErrno } from '../kernel/errors.ts';
-import { pathOfOpen } from '../kernel/open_file.ts';
+import { hasErrno } from '../system_calls/errors.ts';
+import { pathOfOpen } from '../system_calls/open_file.ts';
 import { bytesOf, textOf } from './names.ts';
 
 const DIRECTORY = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;

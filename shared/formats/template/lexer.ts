@@ -1,5 +1,5 @@
 // Go's text/template, first step: splits a template into text and the tokens between `{{` and `}}`.
-import { once } from '../once.ts';
+import { once } from '../../once.ts';
 import { parsingError } from './template_error.ts';
 
 export type Token =

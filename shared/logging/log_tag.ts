@@ -1,9 +1,9 @@
 // The template of `--log-opt tag`: its fields and functions, as in Docker. Pure.
-import { type Shape, templateMistake } from './template/check.ts';
-import { evaluate } from './template/evaluate.ts';
-import { type Functions, GO_FUNCTIONS, numberOf, textOf } from './template/functions.ts';
-import { parseTemplate } from './template/parser.ts';
-import { TemplateError } from './template/template_error.ts';
+import { type Shape, templateMistake } from '../formats/template/check.ts';
+import { evaluate } from '../formats/template/evaluate.ts';
+import { type Functions, GO_FUNCTIONS, numberOf, textOf } from '../formats/template/functions.ts';
+import { parseTemplate } from '../formats/template/parser.ts';
+import { TemplateError } from '../formats/template/template_error.ts';
 
 const BASIC_FIELDS = [
   'ID',

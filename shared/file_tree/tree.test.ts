@@ -19,7 +19,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { archiveOf, ATTRIBUTES, consistent, member, packed, TOP } from '../../test/support/random_trees.ts';
 import { type TestEntry, tarOf } from '../../test/support/tar.ts';
-import { TarReader } from '../tar/reader.ts';
+import { TarReader } from '../formats/tar/reader.ts';
 import { TreePacker } from './tree_packer.ts';
 import { TreeWriter, type WriteOptions } from './tree_writer.ts';
 

@@ -1,5 +1,5 @@
 // How people read times and sizes: go-units' HumanDuration and HumanSize, which docker's columns use.
-import { once } from '../../shared/once.ts';
+import { once } from '../once.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;

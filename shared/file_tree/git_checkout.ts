@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { realpath, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { SkeinError } from '../../shared/errors.ts';
-import { hasErrno } from '../kernel/errors.ts';
+import { SkeinError } from '../errors.ts';
+import { hasErrno } from '../system_calls/errors.ts';
 
 /** For one git command. */
 const GIT_TIMEOUT_MS = 30 * 60_000;

@@ -1,8 +1,8 @@
 // .dockerignore: which files of a folder stay out of a build's context. Docker's rules: patterns of paths from the context's
 // root, `**` for any number of folders, `!` for exceptions, the last pattern that fits decides. Pure.
 import { posix } from 'node:path';
-import { typedLines } from '../../shared/typed_text.ts';
-import { BadPattern, Glob } from '../../shared/formats/glob.ts';
+import { typedLines } from '../formats/typed_text.ts';
+import { BadPattern, Glob } from '../formats/glob.ts';
 
 interface Rule {
   readonly glob: Glob;

@@ -1,4 +1,4 @@
-// Calls of the C library that Node lacks, by koffi. Only worker/kernel uses them. All except those named `Aside` are
+// Calls of the C library that Node lacks, by koffi. Only this folder and worker/kernel use them. All except those named `Aside` are
 // synchronous and run on the calling thread, because setns(2) changes one thread only.
 import koffi from 'koffi';
 import { kernelError } from './errors.ts';
