@@ -16,7 +16,7 @@ import { silentLogger } from '../shared/log.ts';
 import type { Node } from '../shared/model/node.ts';
 import type { Task } from '../shared/model/task.ts';
 import { seededRandom, systemRandom } from '../shared/random.ts';
-import { storeCodec } from '../shared/wire/store.ts';
+import { storeCodec } from '../shared/wire/objects/store.ts';
 import { readOptions } from './options.ts';
 
 const NODES = 5_000;

@@ -1,7 +1,7 @@
 // Tasks and nodes may be so large that 200 of them do not fit into a raft entry. Every writer of batches must get
 // through all the same.
 import { describe, expect, it } from 'vitest';
-import type { PortConfig } from '../shared/model/endpoint.ts';
+import type { PortConfig } from '../shared/model/networks/endpoint.ts';
 import type { ContainerTask } from '../shared/model/task.ts';
 import { seededRandom } from '../shared/random.ts';
 import { memoryStore } from '../test/support/memory_store.ts';

@@ -7,7 +7,7 @@ import { makeJoinToken } from '../shared/identity/token.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { Random } from '../shared/random.ts';
-import { storeCodec } from '../shared/wire/store.ts';
+import { storeCodec } from '../shared/wire/objects/store.ts';
 import { Allocator } from './allocator/allocator.ts';
 import { Autoscaler } from './autoscaler/autoscaler.ts';
 import { probesOf } from './autoscaler/scaled_services.ts';

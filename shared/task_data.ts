@@ -2,10 +2,10 @@
 import { SkeinError } from './errors.ts';
 import type { Mount } from './model/container.ts';
 import type { Labels } from './model/meta.ts';
-import { isSystemPath, storageOf } from './model/storage.ts';
+import { isSystemPath, storageOf } from './model/volumes/storage.ts';
 import type { Task } from './model/task.ts';
 import { containerSpecOf } from './model/task_spec.ts';
-import { LOCAL_DRIVER, readVolumeOptions } from './model/volume_options.ts';
+import { LOCAL_DRIVER, readVolumeOptions } from './model/volumes/volume_options.ts';
 import { cleanTarget } from './mount_target.ts';
 import { expandText } from './task_template.ts';
 

@@ -2,8 +2,8 @@
 import { containerSpecOf } from './model/task_spec.ts';
 import type { Node } from './model/node.ts';
 import type { Task } from './model/task.ts';
-import { WAIT_LABEL } from './model/volume.ts';
-import { isPlainVolume } from './model/volume_options.ts';
+import { WAIT_LABEL } from './model/volumes/volume.ts';
+import { isPlainVolume } from './model/volumes/volume_options.ts';
 import { nameFor } from './task_data.ts';
 
 export interface DataVolume {

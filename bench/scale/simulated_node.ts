@@ -11,7 +11,7 @@ import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { NOT_PROBED } from '../../shared/model/figures.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { AgentMessage, AssignmentChange, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { systemRandom as random } from '../../shared/random.ts';
 import { client } from '../../shared/rpc/client.ts';

@@ -3,13 +3,13 @@
 // nodes share the rest, which is decoded when it is needed.
 import { BoundedMap } from '../../shared/bounded_map.ts';
 import { assert } from '../../shared/errors.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedHeldView, type ViewRevision } from '../../shared/model/view_revision.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
+import { revisedHeldView, type ViewRevision } from '../../shared/model/networks/view_revision.ts';
 import { once } from '../../shared/once.ts';
 import { partitioned } from '../../shared/wire/framing.ts';
 import { messages } from '../../shared/wire/messages.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
-import { networkViewFromBytes } from '../../shared/wire/view.ts';
+import { networkViewFromBytes } from '../../shared/wire/calls/view.ts';
 
 export type LazyView = () => NetworkView;
 type Head = Pick<NetworkView, 'networkId' | 'version'>;

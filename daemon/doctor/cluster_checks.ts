@@ -2,8 +2,8 @@
 import { bytesText, counted } from '../../shared/formats/amount_text.ts';
 import { isNodeFaulty } from '../../shared/api/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
-import { reservationsOf } from '../../shared/model/resource_math.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
+import { reservationsOf } from '../../shared/model/placement/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';

@@ -1,5 +1,5 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
-import { dataText, isFolder } from '../../shared/model/volume.ts';
+import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../../shared/protocol/data.ts';
 import { shellWord } from '../../shared/text.ts';
 import { type Finding, namesText } from './finding.ts';

@@ -4,7 +4,7 @@ import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { WAITS_FOR_DATA } from '../../shared/model/volume.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { Finding } from './finding.ts';

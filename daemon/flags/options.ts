@@ -4,7 +4,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { LOG_LEVELS, type LogLevel } from '../../shared/log.ts';
 import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
-import type { GenericResource } from '../../shared/model/resources.ts';
+import type { GenericResource } from '../../shared/model/placement/resources.ts';
 import type { HostPort } from '../host/addresses.ts';
 import { type RegistryFlags, readRegistryFlags } from './registry_flags.ts';
 import { IMAGE_FLAGS, IMAGE_USAGE, type ImageFlags, readImageFlags } from './image_flags.ts';

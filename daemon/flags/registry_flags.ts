@@ -1,5 +1,5 @@
 // Reads the flags of skeind that name registries. The flags have dockerd's names. Pure.
-import { parseCidr } from '../../shared/model/cidr.ts';
+import { parseCidr } from '../../shared/model/networks/cidr.ts';
 
 const HOST = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9._-]*[a-zA-Z0-9])?|\[[a-fA-F0-9:]+\])(?::\d{1,5})?$/;
 

@@ -7,7 +7,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { EmitEvent } from '../../worker/events/api.ts';
 import { isContainerId } from '../../shared/ids.ts';
 import type { NamespaceRef } from '../../worker/kernel/namespace.ts';

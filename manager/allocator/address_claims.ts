@@ -1,9 +1,9 @@
 // Gives a plain container's address claim the requested addresses, or any free ones. The task needs no scheduler, because
 // the claim comes from its node. A user waits for the container, so a claim that cannot be served now is rejected with a
 // code, and never waits.
-import type { AddressClaim, ClaimRefusalCode } from '../../shared/model/address_claim.ts';
-import { type IpAddress, parseIp } from '../../shared/model/cidr.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { AddressClaim, ClaimRefusalCode } from '../../shared/model/networks/address_claim.ts';
+import { type IpAddress, parseIp } from '../../shared/model/networks/cidr.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { AddressClaimTask, Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
 import { noRoom, resolveTarget } from './network_target.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatCidr, parseCidr } from '../../shared/model/cidr.ts';
+import { formatCidr, parseCidr } from '../../shared/model/networks/cidr.ts';
 import { AddressPool } from './address_pool.ts';
 import { NUMBER_REST_MS, NumberPool } from './number_pool.ts';
 import { chooseSubnet } from './subnet_choice.ts';

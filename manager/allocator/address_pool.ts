@@ -1,7 +1,7 @@
 // The addresses of one subnet and their owners. The pool is next-fit: it searches on from the address that it gave last. A
 // freed address therefore rests, while caches and connections may still point at its former owner.
 import type { Id } from '../../shared/model/meta.ts';
-import type { Subnet } from '../../shared/model/network.ts';
+import type { Subnet } from '../../shared/model/networks/network.ts';
 import {
   type IpAddress,
   formatIp,
@@ -11,7 +11,7 @@ import {
   parseCidr,
   cidrHasIp,
   cidrSize,
-} from '../../shared/model/cidr.ts';
+} from '../../shared/model/networks/cidr.ts';
 
 /** Offsets are plain numbers, so a larger IPv6 subnet gives out only this many addresses. */
 const MAX_POOL_SIZE = 2 ** 32;

@@ -3,7 +3,7 @@
 // transactions and knows no clock, promise or raft.
 import type { Slice, Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { Commit, ReadView, Store, StoreChange, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { isAllocated, UsedAddresses } from './used_addresses.ts';

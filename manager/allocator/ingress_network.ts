@@ -1,7 +1,7 @@
 // Creates the network of the routing mesh together with the cluster, as Swarm does at `init`. A user can remove it and
 // create another.
 import { newId } from '../../shared/ids.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { Random } from '../../shared/random.ts';
 import type { WriteTransaction } from '../store/api.ts';
 

@@ -1,6 +1,6 @@
 // Finds the network that a spec names, and says whether it can be used yet.
 import type { Id } from '../../shared/model/meta.ts';
-import type { Network, NetworkSpec } from '../../shared/model/network.ts';
+import type { Network, NetworkSpec } from '../../shared/model/networks/network.ts';
 import type { ReadView } from '../store/api.ts';
 import { isAllocated, type UsedAddresses } from './used_addresses.ts';
 import type { Wait } from './waiting.ts';

@@ -8,7 +8,7 @@ import {
   type Subnet,
   VXLAN_ID_OPTION,
   VXLAN_IDS,
-} from '../../shared/model/network.ts';
+} from '../../shared/model/networks/network.ts';
 import {
   type Family,
   formatIp,
@@ -19,7 +19,7 @@ import {
   cidrHasIp,
   cidrsOverlap,
   cidrSize,
-} from '../../shared/model/cidr.ts';
+} from '../../shared/model/networks/cidr.ts';
 import type { ReadView } from '../store/api.ts';
 import type { FreedKey, UsedAddresses } from './used_addresses.ts';
 import { type NodeRanges, nodesWithin, rangesOf } from './node_ranges.ts';

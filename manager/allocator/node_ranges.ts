@@ -1,7 +1,13 @@
 // Finds the address ranges around the nodes, which new subnets should avoid. A task could not reach a node whose address is
 // in one of the task's own networks. The nodes' addresses alone say too little, so each node also reports the networks of
 // its routes. Example: in 10.0.0.0/16 all nodes may be in 10.0.3.0/24, and the router and name server in 10.0.0.0/24. Pure.
-import { type Cidr, cidrHasIp, formatIp, type IpAddress, parseCidr } from '../../shared/model/cidr.ts';
+import {
+  type Cidr,
+  cidrHasIp,
+  formatIp,
+  type IpAddress,
+  parseCidr,
+} from '../../shared/model/networks/cidr.ts';
 import { addressesOf, type Node } from '../../shared/model/node.ts';
 
 const ADDRESS_BITS = { 4: 32, 6: 128 } as const;

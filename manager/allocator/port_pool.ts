@@ -1,5 +1,5 @@
 // Ports published in ingress mode. Each protocol and number has one owner in the whole cluster.
-import type { PortProtocol } from '../../shared/model/endpoint.ts';
+import type { PortProtocol } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 
 /** The range for ports that the user did not choose, as in Swarm. */

@@ -1,7 +1,7 @@
 // Resolves the ports of a service's spec: claims those with a number, and chooses a number for open ones. An open port
 // keeps the number that it had. A service may have thousands of ports, so none is searched in a list.
-import { type ClusterPort, clusterPorts } from '../../shared/model/cluster_ports.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import { type ClusterPort, clusterPorts } from '../../shared/model/networks/cluster_ports.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';
 import { type PortPool, portKey } from './port_pool.ts';

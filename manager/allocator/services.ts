@@ -1,6 +1,6 @@
 // Gives a service its published ports and a virtual address on each of its overlay networks. After a change of its spec,
 // the service keeps those that still fit.
-import type { EndpointSpec, PortConfig } from '../../shared/model/endpoint.ts';
+import type { EndpointSpec, PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Endpoint, Service, VirtualIp } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';

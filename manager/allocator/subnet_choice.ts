@@ -7,7 +7,7 @@ import {
   cidrAt,
   cidrsOverlap,
   cidrSize,
-} from '../../shared/model/cidr.ts';
+} from '../../shared/model/networks/cidr.ts';
 
 /** Length of an IPv6 subnet cut from a pool (RFC 4291: interface identifiers have 64 bits). */
 const V6_SUBNET_LENGTH = 64;

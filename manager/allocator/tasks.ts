@@ -1,6 +1,6 @@
 // Moves a task from `new` to `pending`: gives it one address of each family on each of its networks, and a copy of its
 // service's endpoint.
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task, PENDING_MESSAGE, taskStateRank } from '../../shared/model/task.ts';

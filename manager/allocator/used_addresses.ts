@@ -1,13 +1,13 @@
 // Records which object uses which address, subnet, published port, VXLAN identifier and overlay index. A new leader reads
 // them from the store and then follows its commits. So whatever no object holds is free, and nothing can leak.
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { type Network, VXLAN_IDS } from '../../shared/model/network.ts';
+import { type Network, VXLAN_IDS } from '../../shared/model/networks/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
-import { hostOf, type Cidr, type IpAddress, parseCidr } from '../../shared/model/cidr.ts';
+import { hostOf, type Cidr, type IpAddress, parseCidr } from '../../shared/model/networks/cidr.ts';
 import { AddressPool } from './address_pool.ts';
 import { NumberPool } from './number_pool.ts';
 import { PortPool, portKey } from './port_pool.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseIp } from '../../shared/model/cidr.ts';
+import { parseIp } from '../../shared/model/networks/cidr.ts';
 import { AddressPool } from './address_pool.ts';
 
 function pool() {

@@ -7,7 +7,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
-import { storeCodec } from '../../shared/wire/store.ts';
+import { storeCodec } from '../../shared/wire/objects/store.ts';
 import { forgetNode, hasLiveTasks, orphanTasks } from '../control/nodes.ts';
 import { tieOf } from '../homes/claims.ts';
 import { isOnNode } from '../homes/records.ts';

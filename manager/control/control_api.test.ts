@@ -10,7 +10,7 @@ import {
   taskSpec,
 } from '../../test/support/objects.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
-import type { NetworkSpec } from '../../shared/model/network.ts';
+import type { NetworkSpec } from '../../shared/model/networks/network.ts';
 import type { ClusterEvent } from '../../shared/protocol/control.ts';
 import { harness } from '../../test/support/control_harness.ts';
 

@@ -3,7 +3,7 @@
 // note is computed for each request and never stored.
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { WAITS_FOR_DATA } from '../../shared/model/volume.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { absence, dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
 import { silenceText } from '../homes/waits.ts';
 import type { ReadView } from '../store/api.ts';

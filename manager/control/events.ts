@@ -1,6 +1,6 @@
 // Translates commits into the events of `docker events`: one for each changed object, with Docker's attributes.
 import { AsyncQueue } from '../../shared/async/queue.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { ClusterEvent } from '../../shared/protocol/control.ts';

@@ -2,7 +2,7 @@
 import { inSlices } from '../../shared/async/slices.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { type Copy, dataText, isFolder } from '../../shared/model/volume.ts';
+import { type Copy, dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../shared/mount_target.ts';
 import {
   type DataList,

@@ -8,10 +8,10 @@ import {
   formatCidr,
   formatIp,
   parseCidr,
-} from '../../shared/model/cidr.ts';
+} from '../../shared/model/networks/cidr.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Network, NetworkSpec } from '../../shared/model/network.ts';
+import type { Network, NetworkSpec } from '../../shared/model/networks/network.ts';
 import { addressesOf } from '../../shared/model/node.ts';
 import { type Task, taskStateRank } from '../../shared/model/task.ts';
 import type { ListRequest, Reference } from '../../shared/protocol/control.ts';

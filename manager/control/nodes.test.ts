@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { cluster, node, task } from '../../test/support/objects.ts';
 import type { Node, NodeRole, NodeSpec } from '../../shared/model/node.ts';
-import { storeCodec } from '../../shared/wire/store.ts';
+import { storeCodec } from '../../shared/wire/objects/store.ts';
 import { MAX_PROPOSAL_BYTES } from '../raft/options.ts';
 import { type Harness, harness, voters } from '../../test/support/control_harness.ts';
 

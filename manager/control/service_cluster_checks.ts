@@ -1,7 +1,7 @@
 // Checks a service spec against the cluster: its name and ports must be free, and its networks, secrets and configs must
 // exist. It replaces network names by ids, and writes nothing.
-import { clusterPorts } from '../../shared/model/cluster_ports.ts';
-import type { NetworkAttachmentConfig } from '../../shared/model/endpoint.ts';
+import { clusterPorts } from '../../shared/model/networks/cluster_ports.ts';
+import type { NetworkAttachmentConfig } from '../../shared/model/networks/endpoint.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';

@@ -10,7 +10,7 @@ import {
   task,
   taskSpec,
 } from '../../test/support/objects.ts';
-import type { PublishMode } from '../../shared/model/endpoint.ts';
+import type { PublishMode } from '../../shared/model/networks/endpoint.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { harness, type Harness } from '../../test/support/control_harness.ts';
 

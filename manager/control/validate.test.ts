@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { containerSpec, network, serviceSpec, taskSpec } from '../../test/support/objects.ts';
 import type { ContainerSpec, Mount } from '../../shared/model/container.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
-import type { IpamConfig, NetworkSpec } from '../../shared/model/network.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
+import type { IpamConfig, NetworkSpec } from '../../shared/model/networks/network.ts';
 import type { ServiceSpec, TaskSpec, UpdateConfig } from '../../shared/model/service.ts';
 import { checkDataName, checkDnsName } from './names.ts';
 import { validateNetworkSpec } from './validate_network.ts';

@@ -8,7 +8,7 @@ import {
   hasHostBits,
   parseCidr,
   parseIp,
-} from '../../shared/model/cidr.ts';
+} from '../../shared/model/networks/cidr.ts';
 import {
   type IpamConfig,
   type IpamOptions,
@@ -16,7 +16,7 @@ import {
   type NetworkSpec,
   VXLAN_ID_OPTION,
   VXLAN_IDS,
-} from '../../shared/model/network.ts';
+} from '../../shared/model/networks/network.ts';
 import { invalid, notPermitted, notSupported } from './errors.ts';
 import { checkDnsName, checkLabels } from './names.ts';
 

@@ -1,5 +1,5 @@
 // Checks a service spec by itself. Pure. `service_cluster_checks.ts` checks it against other objects, inside the transaction.
-import type { EndpointSpec, PortConfig } from '../../shared/model/endpoint.ts';
+import type { EndpointSpec, PortConfig } from '../../shared/model/networks/endpoint.ts';
 import {
   MAX_REPLICAS,
   type ServiceMode,

@@ -1,6 +1,6 @@
 // Checks the resources, restart policy and placement of a task spec by themselves. Pure.
-import { parseConstraints } from '../../shared/model/constraint.ts';
-import type { ResourceRequirements, ResourceSet } from '../../shared/model/resources.ts';
+import { parseConstraints } from '../../shared/model/placement/constraint.ts';
+import type { ResourceRequirements, ResourceSet } from '../../shared/model/placement/resources.ts';
 import type { Placement, RestartPolicy, TaskSpec } from '../../shared/model/service.ts';
 import { invalid } from './errors.ts';
 import { validateContainer } from './validate_container.ts';

@@ -7,7 +7,7 @@ import {
   type AddressClaim,
   type ClaimRefusal,
   MAX_CLAIMS_PER_NODE,
-} from '../../shared/model/address_claim.ts';
+} from '../../shared/model/networks/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';

@@ -11,9 +11,9 @@ import {
   MAX_CLAIMS_PER_NODE,
   namesLength,
   quoted,
-} from '../../shared/model/address_claim.ts';
+} from '../../shared/model/networks/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import { type AddressClaimTask, isAddressClaimTask, isTerminal, type Task } from '../../shared/model/task.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type ReadView, type WriteTransaction } from '../store/api.ts';
 

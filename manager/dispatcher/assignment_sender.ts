@@ -3,7 +3,7 @@
 import type { Slice, Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { HeldView } from '../../shared/protocol/dispatcher.ts';
 import type { Store } from '../store/api.ts';
 import type { StoppingTasks } from './stopping_tasks.ts';

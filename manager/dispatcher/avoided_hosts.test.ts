@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { EndpointState } from '../../shared/model/view.ts';
+import type { EndpointState } from '../../shared/model/networks/view.ts';
 import { avoiding } from './avoided_hosts.ts';
 
 it.each<[EndpointState, EndpointState, EndpointState]>([

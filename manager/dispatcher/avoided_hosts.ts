@@ -1,7 +1,7 @@
 // Keeps new connections away from hosts that do not answer probes. Their open connections stay, because the host may
 // be back in a moment. Pure.
 import type { Id } from '../../shared/model/meta.ts';
-import type { ViewEndpoint, ViewService } from '../../shared/model/view.ts';
+import type { ViewEndpoint, ViewService } from '../../shared/model/networks/view.ts';
 
 /** A service that serves nowhere else stays as it is, because a connection that waits may still succeed. */
 export function avoiding(service: ViewService, nodeIds: ReadonlySet<Id>): ViewService {

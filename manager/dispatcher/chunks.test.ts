@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import type { AssignmentChange } from '../../shared/protocol/dispatcher.ts';
 import { MAX_MESSAGE_BYTES } from '../../shared/rpc/limits.ts';
-import { dispatcherMessage } from '../../shared/wire/dispatcher.ts';
+import { dispatcherMessage } from '../../shared/wire/calls/dispatcher.ts';
 import { status } from '../../test/support/dispatcher_agent.ts';
 import { containerSpec, secret, task, taskSpec } from '../../test/support/objects.ts';
 import { chunks } from './chunks.ts';

@@ -2,9 +2,9 @@
 // increments. The agent applies it when it is complete (see `more` in shared/protocol/dispatcher.ts).
 import { isTerminal } from '../../shared/model/task.ts';
 import type { AssignmentChange } from '../../shared/protocol/dispatcher.ts';
-import { revisionToBytes } from '../../shared/wire/assignment.ts';
-import { taskBytes } from '../../shared/wire/task_bytes.ts';
-import { networkViewToBytes } from '../../shared/wire/view.ts';
+import { revisionToBytes } from '../../shared/wire/calls/assignment.ts';
+import { taskBytes } from '../../shared/wire/objects/task_bytes.ts';
+import { networkViewToBytes } from '../../shared/wire/calls/view.ts';
 
 /** Changes in one increment (Swarm's batch). */
 const MAX_CHANGES_PER_MESSAGE = 100;

@@ -1,9 +1,9 @@
 // Adds plain containers to a network's view. Each is the endpoint of a service without a name and virtual address. Any
 // worker can name its containers freely, so names that belong to services and tasks are left out.
-import { aliasesOf } from '../../shared/model/address_claim.ts';
-import type { Network } from '../../shared/model/network.ts';
+import { aliasesOf } from '../../shared/model/networks/address_claim.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { AddressClaimTask } from '../../shared/model/task.ts';
-import type { ViewEndpoint, ViewService } from '../../shared/model/view.ts';
+import type { ViewEndpoint, ViewService } from '../../shared/model/networks/view.ts';
 
 export interface PlainContainer {
   readonly task: AddressClaimTask;

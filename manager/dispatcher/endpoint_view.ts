@@ -1,7 +1,7 @@
 // Builds the endpoint view of one network from the store and the network's members. Every node on the network gets this
 // view. Pure.
 import type { Id } from '../../shared/model/meta.ts';
-import { isEncrypted, type Network } from '../../shared/model/network.ts';
+import { isEncrypted, type Network } from '../../shared/model/networks/network.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type {
   NetworkView,
@@ -9,7 +9,7 @@ import type {
   ViewEndpoint,
   ViewNode,
   ViewService,
-} from '../../shared/model/view.ts';
+} from '../../shared/model/networks/view.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { containerEntries } from './container_endpoints.ts';

@@ -3,10 +3,10 @@
 import type { Sliced } from '../../shared/async/slices.ts';
 import { adjust } from '../../shared/model/counts.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { ViewEndpoint } from '../../shared/model/view.ts';
+import type { ViewEndpoint } from '../../shared/model/networks/view.ts';
 import type { ReadView } from '../store/api.ts';
 import type { PlainContainer } from './container_endpoints.ts';
 import { endpointOf, isPlaced, withoutLength } from './task_endpoint.ts';

@@ -3,12 +3,16 @@ import { isIP } from 'node:net';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { parseCidr } from '../../shared/model/cidr.ts';
+import { parseCidr } from '../../shared/model/networks/cidr.ts';
 import { isRevoked } from '../../shared/model/cluster.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { isIncarnation, type NodeEncryption } from '../../shared/model/network_keys.ts';
+import { isIncarnation, type NodeEncryption } from '../../shared/model/networks/network_keys.ts';
 import { MAX_DESCRIPTION_BYTES, type NodeDescription } from '../../shared/model/node.ts';
-import { MAX_TOLD_VOLUMES, MAX_VOLUME_NAME, type NodeVolume } from '../../shared/model/node_volumes.ts';
+import {
+  MAX_TOLD_VOLUMES,
+  MAX_VOLUME_NAME,
+  type NodeVolume,
+} from '../../shared/model/volumes/node_volumes.ts';
 import { type AgentMessage, type HeldView, MAX_HELD_VIEWS } from '../../shared/protocol/dispatcher.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';

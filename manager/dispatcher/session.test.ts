@@ -1,7 +1,7 @@
 // What a session remembers.
 import { expect, it } from 'vitest';
 import { Slice } from '../../shared/async/slices.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import { setUpCluster } from '../../test/support/dispatcher_agent.ts';
 import { Marks } from './node_assignments.ts';
 import { Session } from './session.ts';

@@ -1,11 +1,11 @@
 // One agent's session at the leader: what waits to be sent, what the node has applied, and how much it may send. It never
 // writes to the store.
 import type { Clock } from '../../shared/clock.ts';
-import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
+import type { ClaimRefusal } from '../../shared/model/networks/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { AgentMessage, DispatcherMessage, HeldView } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Slice } from '../../shared/async/slices.ts';

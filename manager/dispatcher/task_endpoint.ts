@@ -1,11 +1,11 @@
 // What a view says about one task. A replica gets traffic when it runs, and loses it before it stops. Pure.
-import type { PortConfig } from '../../shared/model/endpoint.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Endpoint } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task, taskStateRank } from '../../shared/model/task.ts';
-import type { EndpointState, ViewEndpoint } from '../../shared/model/view.ts';
+import type { EndpointState, ViewEndpoint } from '../../shared/model/networks/view.ts';
 import type { ReadView } from '../store/api.ts';
 import { hostnamesOf } from './task_hostname.ts';
 

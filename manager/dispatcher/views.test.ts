@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Endpoint } from '../../shared/model/service.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedView } from '../../shared/model/view_revision.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
+import { revisedView } from '../../shared/model/networks/view_revision.ts';
 import { placed, status } from '../../test/support/dispatcher_agent.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { network, node, service, serviceSpec } from '../../test/support/objects.ts';

@@ -2,7 +2,7 @@
 import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { isFolder, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volume.ts';
+import { isFolder, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { type DataUse, dataUses, labelFlag } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';

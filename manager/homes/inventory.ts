@@ -3,7 +3,7 @@ import { mapped, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import type { Copy } from '../../shared/model/volume.ts';
+import type { Copy } from '../../shared/model/volumes/volume.ts';
 import type { DataCopy, DataList } from '../../shared/protocol/data.ts';
 import { dataUses, sourceOf } from '../../shared/task_data.ts';
 import { absence } from '../../shared/task_volumes.ts';

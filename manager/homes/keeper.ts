@@ -7,7 +7,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { isFolder } from '../../shared/model/volume.ts';
+import { isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../store/due_loop.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';

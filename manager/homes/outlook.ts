@@ -1,5 +1,5 @@
 // Says what a replica does after a person has released its home. Pure.
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { absence } from '../../shared/task_volumes.ts';

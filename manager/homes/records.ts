@@ -4,8 +4,8 @@ import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
-import type { Copy, Volume, Writer } from '../../shared/model/volume.ts';
-import { LOCAL_DRIVER } from '../../shared/model/volume_options.ts';
+import type { Copy, Volume, Writer } from '../../shared/model/volumes/volume.ts';
+import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 

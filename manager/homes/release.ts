@@ -2,7 +2,7 @@
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { type Copy, isFolder } from '../../shared/model/volume.ts';
+import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';

@@ -2,7 +2,7 @@
 import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import type { Copy } from '../../shared/model/volume.ts';
+import type { Copy } from '../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';

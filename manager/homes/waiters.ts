@@ -1,7 +1,7 @@
 // Finds the tasks that wait for their data, for events, metrics and the web page. It reads only the store, so every
 // manager can answer. Pure.
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { waitsForData } from '../../shared/model/volume.ts';
+import { waitsForData } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
 import { homeClaims, tieOf } from './claims.ts';

@@ -1,7 +1,7 @@
 // Says which node a task waits for, and what a person can type. Pure.
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { dataText } from '../../shared/model/volume.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';

@@ -1,7 +1,7 @@
 // Tells the person who creates or updates a service what that does to its data. Pure.
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volume.ts';
+import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
 import { homeClaims, tieOf } from './claims.ts';
 import { hostsText } from './waits.ts';

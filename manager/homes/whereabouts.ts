@@ -1,13 +1,13 @@
 // Finds the nodes on which one task would find one piece of its data. It asks the records first, then the slot's earlier
 // tasks, then what the nodes have reported. Pure.
-import { type Constraint, parseConstraints } from '../../shared/model/constraint.ts';
+import { type Constraint, parseConstraints } from '../../shared/model/placement/constraint.ts';
 import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import { type Copy, isFolder } from '../../shared/model/volume.ts';
+import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import { sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';

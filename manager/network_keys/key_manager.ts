@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { isEncrypted, type Network } from '../../shared/model/network.ts';
+import { isEncrypted, type Network } from '../../shared/model/networks/network.ts';
 import { isTerminal } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';

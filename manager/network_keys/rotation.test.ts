@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { NetworkKeyring } from '../../shared/model/network_keys.ts';
+import type { NetworkKeyring } from '../../shared/model/networks/network_keys.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { ACKNOWLEDGE_MS, createKeyring, decideKeys, ROTATION_PERIOD_MS, rotateKeyring } from './rotation.ts';
 

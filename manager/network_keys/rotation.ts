@@ -1,6 +1,10 @@
 // Decides when keys for encrypted networks are made and rotated. Pure. All nodes get a key a whole period before it
 // is used for sending. It is used when all have it, and then kept for a period to receive late packets.
-import { NETWORK_KEY_BYTES, type NetworkKey, type NetworkKeyring } from '../../shared/model/network_keys.ts';
+import {
+  NETWORK_KEY_BYTES,
+  type NetworkKey,
+  type NetworkKeyring,
+} from '../../shared/model/networks/network_keys.ts';
 import type { Random } from '../../shared/random.ts';
 
 /** The same period as in Swarm. */

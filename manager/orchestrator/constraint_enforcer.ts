@@ -3,16 +3,21 @@
 import { Slice } from '../../shared/async/slices.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { hasLostNames } from '../../shared/model/named_resources.ts';
+import { hasLostNames } from '../../shared/model/placement/named_resources.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { addResources, fitsBeside, noTotals, reservationsOf } from '../../shared/model/resource_math.ts';
+import {
+  addResources,
+  fitsBeside,
+  noTotals,
+  reservationsOf,
+} from '../../shared/model/placement/resource_math.ts';
 import type { Placement } from '../../shared/model/service.ts';
 import { type ContainerTask, isTerminal, type Task } from '../../shared/model/task.ts';
 import type { ReadView, StoreChange, WriteTransaction } from '../store/api.ts';
 import { firstBatch, taskWeight } from '../store/weight.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { raiseDesiredState } from './apply.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import { compareNewestFirst, isUnassigned, isWanted, mustLeave } from './instance.ts';
 import type { LoopDependencies } from './loop_dependencies.ts';
 import { matters } from './node_change.ts';

@@ -1,7 +1,7 @@
 // Chooses the nodes on which a global service has its tasks.
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import { orphanChanges } from './heal.ts';
 import { type Instance, isWanted, mustLeave, type NodeLookup } from './instance.ts';
 import { type Change, removalSteps, type Step } from './plan.ts';

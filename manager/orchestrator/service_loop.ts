@@ -7,7 +7,7 @@ import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task } from '../../shared/model/task.ts';
-import { WAIT_LABEL } from '../../shared/model/volume.ts';
+import { WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { WatchLoop } from '../store/watch_loop.ts';
 import { applySteps } from './apply.ts';

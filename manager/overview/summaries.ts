@@ -1,7 +1,7 @@
 // The objects of the store in short. Every field is named here, so that a new field of a spec never reaches a browser by itself.
 import { readPolicy } from '../../shared/autoscale/policy.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
-import { isEncrypted, type Network } from '../../shared/model/network.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
+import { isEncrypted, type Network } from '../../shared/model/networks/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { type ContainerTask, isTerminal, isUnhealthy } from '../../shared/model/task.ts';

@@ -4,7 +4,7 @@ import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Move } from '../../shared/model/service_progress.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { dataText } from '../../shared/model/volume.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { TaskExplanation } from '../../shared/protocol/advice.ts';
 import type { Random } from '../../shared/random.ts';
 import { claimsOf, isAtHome } from '../homes/claims.ts';

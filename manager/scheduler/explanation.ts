@@ -1,10 +1,10 @@
 // Explains why a task waits, or why it is on its node. No decision is recorded, so the task is weighed against the
 // cluster as it is now, as if it held nothing. Pure.
 import { counted } from '../../shared/formats/amount_text.ts';
-import { nodeProperty } from '../../shared/model/constraint.ts';
+import { nodeProperty } from '../../shared/model/placement/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, slotOf, type Task } from '../../shared/model/task.ts';
-import { dataText } from '../../shared/model/volume.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { NodeVerdict, TaskExplanation } from '../../shared/protocol/advice.ts';
 import { dataVolumes, ranWithData } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';

@@ -1,10 +1,10 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
 import { memoWith } from '../../shared/memo.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
-import { LOCAL_DRIVER } from '../../shared/model/volume_options.ts';
-import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/resource_math.ts';
+import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
+import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
 import type { Demand } from './group.ts';
 import type { NodeEntry } from './node_entry.ts';
 

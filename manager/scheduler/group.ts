@@ -2,7 +2,7 @@
 // once for the whole group.
 import { memo } from '../../shared/memo.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';

@@ -1,16 +1,16 @@
 // Places a stateful task at the home of its data, or lets it wait. For new data it chooses a node that suits the whole group.
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import {
   addResources,
   fitsBeside,
   NO_RESOURCES,
   noTotals,
   reservationsOf,
-} from '../../shared/model/resource_math.ts';
+} from '../../shared/model/placement/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { WAITS_FOR_DATA } from '../../shared/model/volume.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { once } from '../../shared/once.ts';
 import { isSingle } from '../homes/claims.ts';
 import { type Destination, isSomewhere } from '../homes/destination.ts';

@@ -9,8 +9,8 @@ import {
   noTotals,
   reservationsOf,
   type ResourceTotals,
-} from '../../shared/model/resource_math.ts';
-import type { ResourceSet } from '../../shared/model/resources.ts';
+} from '../../shared/model/placement/resource_math.ts';
+import type { ResourceSet } from '../../shared/model/placement/resources.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { type Demand, hostPortsOf } from './group.ts';

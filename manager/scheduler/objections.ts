@@ -8,8 +8,8 @@ import {
   conditionOf,
   nodeProperty,
   parseConstraints,
-} from '../../shared/model/constraint.ts';
-import { countKind, NO_RESOURCES, reservationsOf } from '../../shared/model/resource_math.ts';
+} from '../../shared/model/placement/constraint.ts';
+import { countKind, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { type Filter, missingDrivers } from './filters.ts';

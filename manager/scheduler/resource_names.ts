@@ -1,6 +1,6 @@
 // Gives a task its named resources, in the transaction that assigns it. The placement has only counted them.
 import { managerUpgradeProblem } from '../../shared/model/features.ts';
-import { chooseNames, lacksNames } from '../../shared/model/named_resources.ts';
+import { chooseNames, lacksNames } from '../../shared/model/placement/named_resources.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';

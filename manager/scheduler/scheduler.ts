@@ -7,7 +7,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { placementAllows } from '../../shared/model/placement_allows.ts';
+import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { destinationOf, stillHolds } from '../homes/destination.ts';

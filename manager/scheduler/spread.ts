@@ -1,6 +1,6 @@
 // The order in which suitable nodes are filled. Placement preferences make a tree of label values, and tasks are spread
 // evenly at each level. Within the last level the order is: fewest failures, fewest tasks of the service, fewest tasks.
-import { nodeProperty } from '../../shared/model/constraint.ts';
+import { nodeProperty } from '../../shared/model/placement/constraint.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Demand } from './group.ts';

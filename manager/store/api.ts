@@ -1,12 +1,12 @@
 // The interface of the store for the control loops: consistent reads, transactions, and an event for every commit.
 // Raft replicates the store behind it.
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ModelObjects } from '../../shared/model/objects.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { Volume } from '../../shared/model/volume.ts';
+import type { Volume } from '../../shared/model/volumes/volume.ts';
 import type { IdIndexName } from './index_names.ts';
 import type { TaskCounts } from './task_counts.ts';
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { service } from '../../test/support/objects.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import { storeCodec } from '../../shared/wire/store.ts';
+import { storeCodec } from '../../shared/wire/objects/store.ts';
 import type { AppliedEntry } from '../raft/api.ts';
 import { ReplicatedStore } from './store.ts';
 

@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { expect, it } from 'vitest';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { messages } from '../../shared/wire/messages.ts';
-import { decodeNodeDescription, encodeNodeDescription } from '../../shared/wire/node.ts';
+import { decodeNodeDescription, encodeNodeDescription } from '../../shared/wire/objects/node.ts';
 import { bytesCodec } from '../../shared/wire/schema.ts';
 import { description } from '../../test/support/dispatcher_agent.ts';
 import { node } from '../../test/support/objects.ts';

@@ -1,7 +1,7 @@
 // The index keys of each object, by table. The committed state and the overlays use the same functions, so a
 // transaction finds its own writes too.
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import { same } from '../../shared/model/same.ts';
 import { type Config, versionsKey } from '../../shared/model/secret.ts';
 import type { Service } from '../../shared/model/service.ts';

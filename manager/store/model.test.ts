@@ -10,7 +10,7 @@ import { containerSpec, service, serviceSpec, task, taskSpec } from '../../test/
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
-import { storeCodec } from '../../shared/wire/store.ts';
+import { storeCodec } from '../../shared/wire/objects/store.ts';
 import type { ReadView, WriteTransaction } from './api.ts';
 import type { ObjectRecord } from './codec.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Task } from '../../shared/model/task.ts';
-import { storeCodec } from '../../shared/wire/store.ts';
+import { storeCodec } from '../../shared/wire/objects/store.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { cluster, task } from '../../test/support/objects.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';

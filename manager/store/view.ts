@@ -1,11 +1,11 @@
 // The read interface of the store on top of any source. It translates calls like `tasksByService` into tables and
 // indexes.
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { Volume } from '../../shared/model/volume.ts';
+import type { Volume } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, TableName, Tables } from './api.ts';
 import { portKey } from './indexes.ts';
 import type { Source } from './source.ts';

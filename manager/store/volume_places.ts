@@ -1,7 +1,7 @@
 // Which nodes have which volumes. Nodes report this when they register, so a new leader gets it anew. It is in
 // memory only and not replicated.
 import type { Id } from '../../shared/model/meta.ts';
-import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/node_volumes.ts';
+import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 
 export class VolumePlaces {
   private readonly byNode = new Map<Id, Map<string, NodeVolume>>();

@@ -1,6 +1,6 @@
 // Reads what a service scales on, for example `cpu=70%,rate(http_requests_total)=100`. Pure.
 import { SkeinError } from '../errors.ts';
-import type { ResourceRequirements } from '../model/resources.ts';
+import type { ResourceRequirements } from '../model/placement/resources.ts';
 import { type MetricQuery, parseQuery } from './metric_query.ts';
 
 /** A use within this share of the target changes nothing, so that noise does not start and stop replicas. */

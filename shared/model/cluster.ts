@@ -1,7 +1,7 @@
 // The one Cluster object: cluster-wide settings, the CA's material and the join tokens.
 import { memo } from '../memo.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
-import type { NetworkKeyring } from './network_keys.ts';
+import type { NetworkKeyring } from './networks/network_keys.ts';
 
 export interface ClusterSpec extends Annotations {
   readonly orchestration: { readonly taskHistoryRetentionLimit: number };

@@ -2,13 +2,13 @@
 // labels, scale or update policy make no task dirty. New registry credentials matter only to a task that has not
 // pulled its image.
 import { memoWith } from '../memo.ts';
-import type { EndpointSpec } from './endpoint.ts';
+import type { EndpointSpec } from './networks/endpoint.ts';
 import type { Service, TaskSpec } from './service.ts';
 import { type Task, taskStateRank } from './task.ts';
 import { isOfNewestRun } from './job.ts';
 import type { Id } from './meta.ts';
 import type { Node } from './node.ts';
-import { placementAllows } from './placement_allows.ts';
+import { placementAllows } from './placement/placement_allows.ts';
 import { same } from './same.ts';
 
 const DEFAULT_ENDPOINT: EndpointSpec = { mode: 'vip', ports: [] };

@@ -1,9 +1,9 @@
 // A machine of the cluster: the spec that its operator sets, and what the node reports about itself.
 import { memo } from '../memo.ts';
-import { type IpAddress, parseIp } from './cidr.ts';
+import { type IpAddress, parseIp } from './networks/cidr.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
-import type { NodeEncryption } from './network_keys.ts';
-import type { ResourceSet } from './resources.ts';
+import type { NodeEncryption } from './networks/network_keys.ts';
+import type { ResourceSet } from './placement/resources.ts';
 
 export type NodeRole = 'worker' | 'manager';
 export type NodeAvailability = 'active' | 'pause' | 'drain';

@@ -1,12 +1,12 @@
 // The kinds of object that the cluster replicates, by the name of their table. The store, the snapshot
 // and the wire all speak of tables by these names.
 import type { Cluster } from './cluster.ts';
-import type { Network } from './network.ts';
+import type { Network } from './networks/network.ts';
 import type { Node } from './node.ts';
 import type { Config, Secret } from './secret.ts';
 import type { Service } from './service.ts';
 import type { Task } from './task.ts';
-import type { Volume } from './volume.ts';
+import type { Volume } from './volumes/volume.ts';
 
 export interface ModelObjects {
   readonly cluster: Cluster;

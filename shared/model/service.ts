@@ -2,9 +2,9 @@
 import type { LogDriver } from './cluster.ts';
 import type { ContainerSpec } from './container.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
-import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from './endpoint.ts';
+import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from './networks/endpoint.ts';
 import type { Platform } from './node.ts';
-import type { ResourceRequirements } from './resources.ts';
+import type { ResourceRequirements } from './placement/resources.ts';
 import type { JobRun, Rebalance, ScheduleStatus } from './service_progress.ts';
 
 /** Tasks that one cluster is built for. A greater number is a typing error. */

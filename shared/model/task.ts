@@ -1,10 +1,10 @@
 // One run of one slot of a service. A task is never restarted, it is replaced.
-import type { AddressClaim } from './address_claim.ts';
+import type { AddressClaim } from './networks/address_claim.ts';
 import type { LogDriver } from './cluster.ts';
 import type { Endpoint, TaskSpec } from './service.ts';
-import type { NetworkAttachment, PortConfig } from './endpoint.ts';
+import type { NetworkAttachment, PortConfig } from './networks/endpoint.ts';
 import type { Id, Labels, Meta } from './meta.ts';
-import type { GenericResource } from './resources.ts';
+import type { GenericResource } from './placement/resources.ts';
 
 /** In the order in which a task moves through them. It never moves back. */
 export const TASK_STATES = [

@@ -1,6 +1,6 @@
 // How many replicas a service should have. Its tasks cannot tell, because a replica in a crash loop has none between two tries.
 import type { Node } from './node.ts';
-import { placementAllows } from './placement_allows.ts';
+import { placementAllows } from './placement/placement_allows.ts';
 import type { Service } from './service.ts';
 
 /** Jobs have no replicas. A paused node may keep a task of a global service, but gets none. */

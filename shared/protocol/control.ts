@@ -1,7 +1,7 @@
 // The calls of operators to the managers, as the Engine REST API needs them.
 import type { Cluster, ClusterSpec, SigningCa } from '../model/cluster.ts';
 import type { Id } from '../model/meta.ts';
-import type { Network, NetworkSpec } from '../model/network.ts';
+import type { Network, NetworkSpec } from '../model/networks/network.ts';
 import type { Node, NodeCounts, NodeSpec } from '../model/node.ts';
 import type { Config, ConfigSpec, Secret, SecretSpec } from '../model/secret.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';

@@ -1,15 +1,15 @@
 // The stream between an agent and the leader: session, heartbeats, assignments, states. The agent opens it and
 // sends `register` first. A manager that does not lead refuses it with the code `not-leader` and the leader's
 // address (`leaderAddress`).
-import type { AddressClaim, ClaimRefusal } from '../model/address_claim.ts';
+import type { AddressClaim, ClaimRefusal } from '../model/networks/address_claim.ts';
 import type { Id } from '../model/meta.ts';
-import type { NodeEncryption } from '../model/network_keys.ts';
-import type { NodeVolume } from '../model/node_volumes.ts';
+import type { NodeEncryption } from '../model/networks/network_keys.ts';
+import type { NodeVolume } from '../model/volumes/node_volumes.ts';
 import type { NodeAvailability, NodeDescription, NodeRole } from '../model/node.ts';
 import type { Config, Secret } from '../model/secret.ts';
 import type { Task, TaskStatus } from '../model/task.ts';
-import type { NetworkView } from '../model/view.ts';
-import type { ViewRevision } from '../model/view_revision.ts';
+import type { NetworkView } from '../model/networks/view.ts';
+import type { ViewRevision } from '../model/networks/view_revision.ts';
 import type { CallContext } from './peer.ts';
 
 /** A heartbeat period below this share of the last one is a new setting, and not the leader's jitter. */

@@ -12,9 +12,9 @@ import { SkeinError } from '../errors.ts';
 import type { ModelObjects, TableName } from '../model/objects.ts';
 import { TABLE_NAMES } from '../model/objects.ts';
 import { messages } from './messages.ts';
-import { listRequest } from './control_requests.ts';
-import { dispatcherMessage } from './dispatcher.ts';
-import { decodeObject, encodeObject } from './objects.ts';
+import { listRequest } from './calls/control_requests.ts';
+import { dispatcherMessage } from './calls/dispatcher.ts';
+import { decodeObject, encodeObject } from './objects/objects.ts';
 
 /** A fixed sample: the seed makes every run see the same object. */
 function sample<T>(arbitrary: fc.Arbitrary<T>, suits: (value: T) => boolean): T {

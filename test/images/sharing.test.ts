@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { ImageRelay } from '../../manager/images/relay.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import { fetchImageRequest } from '../../shared/wire/images.ts';
+import { fetchImageRequest } from '../../shared/wire/calls/images.ts';
 import { DiskKeeper, type DiskPolicy } from '../../worker/image/cluster/disk_keeper.ts';
 import { Pinner } from '../../worker/image/cluster/pinner.ts';
 import { digestOf } from '../../worker/image/content.ts';

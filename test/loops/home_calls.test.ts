@@ -9,7 +9,7 @@ import { systemClock } from '../../shared/clock.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { isContainerTask } from '../../shared/model/task.ts';
-import { isFolder } from '../../shared/model/volume.ts';
+import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { taskSpec } from '../support/objects.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { resourceVariables } from '../../shared/model/named_resources.ts';
-import { NO_RESOURCES } from '../../shared/model/resource_math.ts';
+import { resourceVariables } from '../../shared/model/placement/named_resources.ts';
+import { NO_RESOURCES } from '../../shared/model/placement/resource_math.ts';
 import { taskSpec } from '../support/objects.ts';
 import { OperatedLoops } from './operated.ts';
 

@@ -40,12 +40,12 @@ const PLACES: readonly Place[] = [
   },
   {
     name: 'wire out',
-    path: 'shared/wire/container.ts',
+    path: 'shared/wire/objects/container.ts',
     handles: (text, field) => hasWord(halves(text, 'function decodeContainerSpec')[0], `spec.${field}`),
   },
   {
     name: 'wire in',
-    path: 'shared/wire/container.ts',
+    path: 'shared/wire/objects/container.ts',
     handles: (text, field) => hasWord(halves(text, 'function decodeContainerSpec')[1], field),
   },
   { name: 'sample for the wire', path: 'test/support/container_arbitraries.ts', handles: hasWord },

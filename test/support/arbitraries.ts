@@ -1,11 +1,11 @@
 // fast-check arbitraries for the model's objects: any value that the types allow and the wire can carry.
 import fc from 'fast-check';
 import type { Cluster, ClusterSpec, ExternalCa, RootRotation } from '../../shared/model/cluster.ts';
-import type { AddressClaim } from '../../shared/model/address_claim.ts';
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import type { AddressClaim } from '../../shared/model/networks/address_claim.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Meta } from '../../shared/model/meta.ts';
-import type { Network, NetworkSpec, Subnet } from '../../shared/model/network.ts';
-import type { NetworkKey, NetworkKeyring, NodeEncryption } from '../../shared/model/network_keys.ts';
+import type { Network, NetworkSpec, Subnet } from '../../shared/model/networks/network.ts';
+import type { NetworkKey, NetworkKeyring, NodeEncryption } from '../../shared/model/networks/network_keys.ts';
 import type { Node, NodeDescription, NodeSpec } from '../../shared/model/node.ts';
 import type { ModelObjects, TableName } from '../../shared/model/objects.ts';
 import type { Config, Secret, SecretSpec } from '../../shared/model/secret.ts';
@@ -21,7 +21,7 @@ import type {
 } from '../../shared/model/service.ts';
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../shared/model/task.ts';
-import type { Copy, Volume, Writer } from '../../shared/model/volume.ts';
+import type { Copy, Volume, Writer } from '../../shared/model/volumes/volume.ts';
 import {
   attachmentConfig,
   containerSpec,

@@ -8,9 +8,13 @@ import type {
   Mount,
   Privileges,
 } from '../../shared/model/container.ts';
-import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from '../../shared/model/endpoint.ts';
+import type {
+  EndpointSpec,
+  NetworkAttachmentConfig,
+  PortConfig,
+} from '../../shared/model/networks/endpoint.ts';
 import type { Platform } from '../../shared/model/node.ts';
-import type { ResourceRequirements, ResourceSet } from '../../shared/model/resources.ts';
+import type { ResourceRequirements, ResourceSet } from '../../shared/model/placement/resources.ts';
 import { amount, duration, id, labels, list, record, text, texts } from './value_arbitraries.ts';
 import type { Arbitrary } from './value_arbitraries.ts';
 

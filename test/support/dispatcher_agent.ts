@@ -9,8 +9,12 @@ import { silentLogger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { ContainerTask, Task, TaskStatus } from '../../shared/model/task.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedHeldView, revisedView, type ViewRevision } from '../../shared/model/view_revision.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
+import {
+  revisedHeldView,
+  revisedView,
+  type ViewRevision,
+} from '../../shared/model/networks/view_revision.ts';
 import type {
   AgentMessage,
   AssignmentChange,

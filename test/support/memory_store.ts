@@ -3,7 +3,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { type Clock, systemClock } from '../../shared/clock.ts';
 import type { StoreCodec } from '../../manager/store/codec.ts';
 import { ReplicatedStore } from '../../manager/store/store.ts';
-import { storeCodec } from '../../shared/wire/store.ts';
+import { storeCodec } from '../../shared/wire/objects/store.ts';
 
 export interface MemoryStoreOptions {
   readonly clock?: Clock;

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Meta } from '../../shared/model/meta.ts';
-import type { Network } from '../../shared/model/network.ts';
+import type { Network } from '../../shared/model/networks/network.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { Service, ServiceSpec, TaskSpec } from '../../shared/model/service.ts';

@@ -14,7 +14,7 @@ import type {
   LogSubscription,
 } from '../../shared/protocol/logs.ts';
 import type { ClusterEvent, Filters, ListedService } from '../../shared/protocol/control.ts';
-import { CLAIM_REFUSALS, isRefusalCode } from '../../shared/model/address_claim.ts';
+import { CLAIM_REFUSALS, isRefusalCode } from '../../shared/model/networks/address_claim.ts';
 import {
   addressClaim,
   config,

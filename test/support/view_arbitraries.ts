@@ -6,7 +6,7 @@ import type {
   ViewEndpoint,
   ViewNode,
   ViewService,
-} from '../../shared/model/view.ts';
+} from '../../shared/model/networks/view.ts';
 import { networkKeys, subnet, vni } from './arbitraries.ts';
 import { port } from './container_arbitraries.ts';
 import { count, id, labels, list, record, text, texts } from './value_arbitraries.ts';

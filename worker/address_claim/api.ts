@@ -1,8 +1,8 @@
 // The interfaces of address claims. With a claim, a plain container gets an address on an attachable overlay network
 // from the managers. worker/network makes the container's interfaces and answers its DNS queries.
 import type { EndpointOptions } from '../../shared/container/endpoint_options.ts';
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
-import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
+import type { ClaimRefusal } from '../../shared/model/networks/address_claim.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { AddressClaimTask } from '../../shared/model/task.ts';
 import type { AgentMessage, StatusUpdate } from '../../shared/protocol/dispatcher.ts';

@@ -5,8 +5,8 @@ import { dirname } from 'node:path';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { type AddressClaim, claimProblem } from '../../shared/model/address_claim.ts';
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import { type AddressClaim, claimProblem } from '../../shared/model/networks/address_claim.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 
 export interface HeldClaim {
   /** The network as the user named it. The claim has its id. */

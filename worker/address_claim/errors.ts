@@ -1,6 +1,6 @@
-// The documented errors of address claims. Refusals of the managers have the codes of shared/model/address_claim.ts.
+// The documented errors of address claims. Refusals of the managers have the codes of shared/model/networks/address_claim.ts.
 import { SkeinError } from '../../shared/errors.ts';
-import { CLAIM_REFUSALS, type ClaimRefusal } from '../../shared/model/address_claim.ts';
+import { CLAIM_REFUSALS, type ClaimRefusal } from '../../shared/model/networks/address_claim.ts';
 
 /** `not-in-a-swarm`: only a cluster has overlay networks. */
 export function notInASwarm(target: string): SkeinError {

@@ -13,9 +13,9 @@ import {
   type ClaimRefusal,
   claimProblem,
   MAX_CLAIMS_PER_NODE,
-} from '../../shared/model/address_claim.ts';
-import { hostOf } from '../../shared/model/cidr.ts';
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+} from '../../shared/model/networks/address_claim.ts';
+import { hostOf } from '../../shared/model/networks/cidr.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { type AddressClaimTask, isTerminal } from '../../shared/model/task.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';

@@ -1,11 +1,11 @@
 // Sessions with the managers as transcripts on a virtual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
-import { reviseView } from '../../shared/model/view_revision.ts';
+import { reviseView } from '../../shared/model/networks/view_revision.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import { seededRandom } from '../../shared/random.ts';
-import { networkViewDigest } from '../../shared/wire/view.ts';
+import { networkViewDigest } from '../../shared/wire/calls/view.ts';
 import { VirtualClock, settle } from '../../test/support/virtual_clock.ts';
 import type { AddressClaims } from '../address_claim/api.ts';
 import { Agent } from './agent.ts';

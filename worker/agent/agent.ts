@@ -7,7 +7,7 @@ import { SkeinError, errorMessage } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NodeEncryption } from '../../shared/model/network_keys.ts';
+import type { NodeEncryption } from '../../shared/model/networks/network_keys.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import { isAddressClaimTask, isContainerTask } from '../../shared/model/task.ts';
 import type { DispatcherService, ManagerPeer } from '../../shared/protocol/dispatcher.ts';

@@ -3,9 +3,9 @@ import { type DispatcherMessage, type HeldView, MAX_HELD_VIEWS } from '../../sha
 import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
-import { revisedHeldView, revisedView } from '../../shared/model/view_revision.ts';
-import { networkViewDigest } from '../../shared/wire/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
+import { revisedHeldView, revisedView } from '../../shared/model/networks/view_revision.ts';
+import { networkViewDigest } from '../../shared/wire/calls/view.ts';
 
 export type AssignmentsMessage = Extract<DispatcherMessage, { kind: 'assignments' }>;
 

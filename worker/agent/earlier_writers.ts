@@ -1,7 +1,7 @@
 // Keeps a task from starting while a task that it succeeds still writes its data on this node. The managers order the tasks
 // of one service. They cannot know of a removed service's task that is still stopping, or of one that is newer than a backup.
 import { isTerminal, type ContainerTask } from '../../shared/model/task.ts';
-import { SHARED_WRITES_LABEL } from '../../shared/model/volume.ts';
+import { SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
 import { dataUses, labelFlag } from '../../shared/task_data.ts';
 
 /** @param others the node's tasks that may run. One that is no longer assigned has the desired state `remove`. */

@@ -2,9 +2,9 @@
 import { allEnded } from '../../shared/async/all_ended.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
-import { lacksNames } from '../../shared/model/named_resources.ts';
-import type { GenericResource } from '../../shared/model/resources.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
+import { lacksNames } from '../../shared/model/placement/named_resources.ts';
+import type { GenericResource } from '../../shared/model/placement/resources.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import { type TemplateNode, expandSpec, templateData } from '../../shared/task_template.ts';
 import type { AgentImages } from '../image/api.ts';

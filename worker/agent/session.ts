@@ -3,9 +3,9 @@
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import type { ClaimRefusal } from '../../shared/model/address_claim.ts';
+import type { ClaimRefusal } from '../../shared/model/networks/address_claim.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
-import type { NodeVolume } from '../../shared/model/node_volumes.ts';
+import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import type {
   AgentMessage,
   DispatcherMessage,

@@ -8,7 +8,7 @@ import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
-import { resourceVariables } from '../../shared/model/named_resources.ts';
+import { resourceVariables } from '../../shared/model/placement/named_resources.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { AttachRequest, Sandbox } from '../network/api.ts';

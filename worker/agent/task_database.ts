@@ -9,7 +9,7 @@ import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { type ContainerTask, isContainerTask } from '../../shared/model/task.ts';
 import { oncePerSiblings } from '../../shared/model/task_parts.ts';
-import { decodeObject, encodeObject } from '../../shared/wire/objects.ts';
+import { decodeObject, encodeObject } from '../../shared/wire/objects/objects.ts';
 import { replaceSmallFile } from '../kernel/small_file.ts';
 
 export class TaskDatabase {

@@ -4,7 +4,7 @@ import { PendingWork } from '../../shared/async/pending_work.ts';
 import type { Timer } from '../../shared/clock.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
-import type { PortConfig } from '../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { ContainerTask, TaskState, TaskStatus } from '../../shared/model/task.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
-import type { NodeVolume } from '../../shared/model/node_volumes.ts';
+import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { VolumeTeller } from './volume_teller.ts';
 

@@ -3,7 +3,7 @@
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import type { NodeVolume } from '../../shared/model/node_volumes.ts';
+import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import { same } from '../../shared/model/same.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 

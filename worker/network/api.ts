@@ -2,10 +2,10 @@
 import type { EndpointOptions } from '../../shared/container/endpoint_options.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { DnsConfig } from '../../shared/model/container.ts';
-import type { NetworkAttachment, PortConfig } from '../../shared/model/endpoint.ts';
+import type { NetworkAttachment, PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NodeEncryption } from '../../shared/model/network_keys.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NodeEncryption } from '../../shared/model/networks/network_keys.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { SharedLinkKind } from '../kernel/shared_link.ts';
 
 /** How this node appears on overlays. A manager tells it at the start of each session. */

@@ -2,7 +2,7 @@
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { NetworkReport, PeerReport, SilentTunnel } from './api.ts';
 
 /** Stands for the host's own namespace among network ids. */

@@ -5,7 +5,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkView } from '../../shared/model/view.ts';
+import type { NetworkView } from '../../shared/model/networks/view.ts';
 import type { OverlayIdentity } from './api.ts';
 import type { Balancer } from './balance/balancer.ts';
 import { meshPortsOf } from './desired/backends.ts';

@@ -2,7 +2,7 @@
 // way. Encrypted networks have a test of their own (encryption/self_test.ts), which tells more.
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkView, ViewNode } from '../../shared/model/view.ts';
+import type { NetworkView, ViewNode } from '../../shared/model/networks/view.ts';
 import { roundTrips } from '../kernel/echo.ts';
 import type { OverlayIdentity } from './api.ts';
 import type { Finding } from './check_report.ts';

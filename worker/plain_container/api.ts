@@ -2,9 +2,9 @@
 // asked, what is kept of it on disk, and how it is told.
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { ResourceRequirements } from '../../shared/model/resources.ts';
+import type { ResourceRequirements } from '../../shared/model/placement/resources.ts';
 import type { ContainerNetwork } from '../address_claim/api.ts';
 import type { HostPortConfig } from '../network/api.ts';
 import type { HostMount, TerminalSize } from '../runtime/api.ts';

@@ -1,5 +1,5 @@
 // The ports that a container exposes: those of its image, and those of `--expose`. Pure.
-import type { PortProtocol } from '../../shared/model/endpoint.ts';
+import type { PortProtocol } from '../../shared/model/networks/endpoint.ts';
 import type { ImageConfig } from '../image/api.ts';
 import type { ContainerConfig } from './api.ts';
 

@@ -3,8 +3,8 @@
 import { allEnded } from '../../shared/async/all_ended.ts';
 import type { Logger } from '../../shared/log.ts';
 import { errorMessage } from '../../shared/errors.ts';
-import { withHostname } from '../../shared/model/address_claim.ts';
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import { withHostname } from '../../shared/model/networks/address_claim.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { ContainerAddresses, ContainerNetwork } from '../address_claim/api.ts';
 import type { ImageConfig, ImageStore } from '../image/api.ts';
 import type { AttachRequest, HostPortConfig, NetworkPlane, SandboxAttachment } from '../network/api.ts';

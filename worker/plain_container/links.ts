@@ -1,6 +1,6 @@
 // Links between containers (`--link`). On the default network a container gets the others' addresses in /etc/hosts and their
 // ports in its environment when it starts, as in Docker. On other networks its name server knows the alias.
-import { hostOf } from '../../shared/model/cidr.ts';
+import { hostOf } from '../../shared/model/networks/cidr.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { ImageStore } from '../image/api.ts';

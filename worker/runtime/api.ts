@@ -2,7 +2,7 @@
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec, FileTarget } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { ResourceRequirements } from '../../shared/model/resources.ts';
+import type { ResourceRequirements } from '../../shared/model/placement/resources.ts';
 import type { ImageConfig } from '../image/api.ts';
 import type { HealthReport } from './health/health_check.ts';
 import type { HostLimits, HostOptions } from './host_options.ts';

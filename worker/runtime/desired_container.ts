@@ -4,7 +4,7 @@ import { hostname as hostOfDaemon } from 'node:os';
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { ResourceRequirements } from '../../shared/model/resources.ts';
+import type { ResourceRequirements } from '../../shared/model/placement/resources.ts';
 import type { ImageConfig } from '../image/api.ts';
 import type { Sandbox } from '../network/api.ts';
 import type { DesiredContainer, FilePayload, HostMount } from './api.ts';

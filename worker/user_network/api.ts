@@ -1,6 +1,6 @@
 // A network that a user defined on this node. It works without a cluster, and no other node knows it.
 import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkSpec, Subnet } from '../../shared/model/network.ts';
+import type { NetworkSpec, Subnet } from '../../shared/model/networks/network.ts';
 
 export interface UserNetwork {
   /** 64 hexadecimal digits, as in Docker. An instance of a network of the swarm has that network's shorter id. */

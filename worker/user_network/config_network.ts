@@ -1,5 +1,5 @@
 // Networks that hold settings for others (`--config-only`, `--config-from`). Pure.
-import type { NetworkSpec } from '../../shared/model/network.ts';
+import type { NetworkSpec } from '../../shared/model/networks/network.ts';
 import type { UserNetwork } from './api.ts';
 import { badNetwork } from './errors.ts';
 import { unservedOption } from './options.ts';

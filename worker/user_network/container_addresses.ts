@@ -1,5 +1,5 @@
 // Gives a container its addresses on all its networks, whoever manages them: this node, or the cluster.
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type {
   ContainerAddresses,

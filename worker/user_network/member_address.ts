@@ -1,6 +1,13 @@
 // Chooses the addresses of a container on a network of this node. Pure.
-import { cidrHasIp, cidrSize, formatIp, hostOf, parseCidr, parseIp } from '../../shared/model/cidr.ts';
-import type { Subnet } from '../../shared/model/network.ts';
+import {
+  cidrHasIp,
+  cidrSize,
+  formatIp,
+  hostOf,
+  parseCidr,
+  parseIp,
+} from '../../shared/model/networks/cidr.ts';
+import type { Subnet } from '../../shared/model/networks/network.ts';
 import type { UserNetwork } from './api.ts';
 import { addressOutside, addressTaken, noFreeAddress } from './errors.ts';
 

@@ -1,5 +1,5 @@
 // Options of Docker's drivers for networks of one host: what skein can do of them. Pure.
-import type { NetworkSpec } from '../../shared/model/network.ts';
+import type { NetworkSpec } from '../../shared/model/networks/network.ts';
 import type { DirectLink } from '../network/api.ts';
 import { badNetwork } from './errors.ts';
 

@@ -13,8 +13,8 @@ import {
   hostOf,
   parseCidr,
   parseIp,
-} from '../../shared/model/cidr.ts';
-import type { IpamConfig, NetworkSpec, Subnet } from '../../shared/model/network.ts';
+} from '../../shared/model/networks/cidr.ts';
+import type { IpamConfig, NetworkSpec, Subnet } from '../../shared/model/networks/network.ts';
 import { badNetwork, noFreeSubnet, subnetOverlaps } from './errors.ts';
 
 /** Docker's default pools, with the prefix length of each network. Docker keeps 172.17.0.0/16 for its own bridge. */

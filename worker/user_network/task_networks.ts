@@ -1,6 +1,6 @@
 // The network plane as tasks use it. The managers give a task its addresses on overlays. This adds those on bridge, macvlan and
 // ipvlan networks of the swarm, which each node chooses by itself.
-import type { NetworkAttachment } from '../../shared/model/endpoint.ts';
+import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { AttachRequest, NetworkPlane, Sandbox, TaskPlane } from '../network/api.ts';
 import type { UserNetworks } from './user_networks.ts';

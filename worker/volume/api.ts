@@ -1,6 +1,6 @@
 // A volume of this node, as callers see it.
 import type { Labels } from '../../shared/model/meta.ts';
-import type { VolumeOptions } from '../../shared/model/volume_options.ts';
+import type { VolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 
 /** Marks a volume that is removed with its container. */
 export const ANONYMOUS_LABEL = 'com.docker.volume.anonymous';

@@ -14,7 +14,7 @@ import {
   LOCAL_DRIVER,
   serverOf,
   type VolumeFileSystem,
-} from '../../shared/model/volume_options.ts';
+} from '../../shared/model/volumes/volume_options.ts';
 import { errnoText } from '../../shared/system_calls/errors.ts';
 
 export function volumeNotFound(name: string): SkeinError {

@@ -6,7 +6,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import { isId, taskContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
 import { same } from '../../shared/model/same.ts';
-import { LOCAL_DRIVER, readVolumeOptions, volumeProblem } from '../../shared/model/volume_options.ts';
+import { LOCAL_DRIVER, readVolumeOptions, volumeProblem } from '../../shared/model/volumes/volume_options.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';

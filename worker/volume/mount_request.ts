@@ -1,5 +1,5 @@
 // The messages between skeind and its mount process, one line of JSON each way.
-import type { VolumeFileSystem } from '../../shared/model/volume_options.ts';
+import type { VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import type { MountFailure } from './errors.ts';
 
 export type MountRequest =

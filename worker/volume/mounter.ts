@@ -3,7 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
-import type { VolumeFileSystem } from '../../shared/model/volume_options.ts';
+import type { VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { killWhenAborted } from '../kernel/child_result.ts';

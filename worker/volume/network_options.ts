@@ -2,7 +2,7 @@
 // because it cannot resolve names, and the version of NFS.
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { hasNfsVersion, serverOf, type VolumeFileSystem } from '../../shared/model/volume_options.ts';
+import { hasNfsVersion, serverOf, type VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 
 /** The option for the server's address. */
 const ADDRESS_OPTION: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { storageOf } from '../../shared/model/storage.ts';
+import { storageOf } from '../../shared/model/volumes/storage.ts';
 import { containerSpec, task, taskSpec } from '../../test/support/objects.ts';
 import { fileSystemOf } from '../kernel/mount_table.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';

@@ -1,11 +1,15 @@
 // Lists the data of this node for the leader: its named volumes, and the folders that its tasks bind. It examines paths in
 // the background, because a dead file server must not keep the node from registering.
 import { realpath, stat } from 'node:fs/promises';
-import { MAX_TOLD_VOLUMES, MAX_VOLUME_NAME, type NodeVolume } from '../../shared/model/node_volumes.ts';
-import { type Storage, storageOf } from '../../shared/model/storage.ts';
+import {
+  MAX_TOLD_VOLUMES,
+  MAX_VOLUME_NAME,
+  type NodeVolume,
+} from '../../shared/model/volumes/node_volumes.ts';
+import { type Storage, storageOf } from '../../shared/model/volumes/storage.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { isFolder } from '../../shared/model/volume.ts';
-import { readVolumeOptions } from '../../shared/model/volume_options.ts';
+import { isFolder } from '../../shared/model/volumes/volume.ts';
+import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { fileSystemOf } from '../kernel/mount_table.ts';

@@ -3,7 +3,7 @@
 import { join, sep } from 'node:path';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { readVolumeOptions, type VolumeFileSystem } from '../../shared/model/volume_options.ts';
+import { readVolumeOptions, type VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { mountedOf } from '../kernel/mount_table.ts';
 import type { LocalVolume, VolumeUser } from './api.ts';

@@ -8,8 +8,8 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { logDriverMistake, withNodeDefault } from '../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import type { ContainerSpec, Mount, Privileges } from '../../../shared/model/container.ts';
-import type { ResourceRequirements } from '../../../shared/model/resources.ts';
-import { volumeProblem } from '../../../shared/model/volume_options.ts';
+import type { ResourceRequirements } from '../../../shared/model/placement/resources.ts';
+import { volumeProblem } from '../../../shared/model/volumes/volume_options.ts';
 import { cleanTarget, mountTargetProblem } from '../../../shared/mount_target.ts';
 import type {
   ContainerConfig,

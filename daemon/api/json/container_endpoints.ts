@@ -1,6 +1,6 @@
 // A container's networks and ports in the Engine API's JSON: `NetworkSettings` of GET /containers/{id}/json.
-import type { NetworkAttachment } from '../../../shared/model/endpoint.ts';
-import type { Subnet } from '../../../shared/model/network.ts';
+import type { NetworkAttachment } from '../../../shared/model/networks/endpoint.ts';
+import type { Subnet } from '../../../shared/model/networks/network.ts';
 import type { ContainerNetwork } from '../../../worker/address_claim/api.ts';
 import type { ImageConfig } from '../../../worker/image/api.ts';
 import type { HostPortConfig } from '../../../worker/network/api.ts';

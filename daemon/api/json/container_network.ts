@@ -2,7 +2,7 @@
 // EndpointsConfig and PortBindings.
 import { endpointProblems } from '../../../shared/container/endpoint_options.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { formatIp, parseIp } from '../../../shared/model/cidr.ts';
+import { formatIp, parseIp } from '../../../shared/model/networks/cidr.ts';
 import type { ContainerNetwork } from '../../../worker/address_claim/api.ts';
 import type { HostPortConfig } from '../../../worker/network/api.ts';
 import type { ContainerNetworking } from '../../../worker/plain_container/api.ts';

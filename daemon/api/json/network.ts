@@ -1,7 +1,7 @@
 // Networks between the Engine API's JSON and the model.
 import { limitedLabels } from '../../../shared/container/labels.ts';
 import { notImplemented } from '../errors.ts';
-import type { Network, NetworkSpec } from '../../../shared/model/network.ts';
+import type { Network, NetworkSpec } from '../../../shared/model/networks/network.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { compact, type Fields, mapOrNothing, textOrNothing, timestamp } from './fields.ts';

@@ -1,6 +1,6 @@
 // Lists the containers of this node on a network, for `docker network inspect`: those of tasks, and plain ones.
 import { containerIdOf } from './task.ts';
-import { hostOf } from '../../../shared/model/cidr.ts';
+import { hostOf } from '../../../shared/model/networks/cidr.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
 import { taskMac } from '../../../worker/network/desired/addressing.ts';

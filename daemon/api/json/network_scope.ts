@@ -1,5 +1,5 @@
 // Decides whether a new network belongs to the swarm or to this node, and what the managers get to store. Pure.
-import type { NetworkSpec } from '../../../shared/model/network.ts';
+import type { NetworkSpec } from '../../../shared/model/networks/network.ts';
 import type { ConfigUse } from '../../../worker/user_network/api.ts';
 import { refuseOwnSettings } from '../../../worker/user_network/config_network.ts';
 import { badNetwork } from '../../../worker/user_network/errors.ts';

@@ -1,7 +1,14 @@
 // How full a network is, as `network inspect` shows it (`Status` of the Engine API 1.52): counted from the
 // services and tasks that hold addresses. Pure.
-import { type Cidr, cidrHasIp, cidrSize, hostOf, parseCidr, parseIp } from '../../../shared/model/cidr.ts';
-import type { Network, Subnet } from '../../../shared/model/network.ts';
+import {
+  type Cidr,
+  cidrHasIp,
+  cidrSize,
+  hostOf,
+  parseCidr,
+  parseIp,
+} from '../../../shared/model/networks/cidr.ts';
+import type { Network, Subnet } from '../../../shared/model/networks/network.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 

@@ -1,9 +1,9 @@
 // A network of the cluster as a worker knows it, because Portainer's agent and others look up the network that they
 // are on. Workers know neither its labels nor its time of creation, so both are missing.
 import { taskContainerId } from '../../../shared/ids.ts';
-import { cidrHasIp, parseCidr, parseIp } from '../../../shared/model/cidr.ts';
-import type { Subnet } from '../../../shared/model/network.ts';
-import type { NetworkView, ViewEndpoint } from '../../../shared/model/view.ts';
+import { cidrHasIp, parseCidr, parseIp } from '../../../shared/model/networks/cidr.ts';
+import type { Subnet } from '../../../shared/model/networks/network.ts';
+import type { NetworkView, ViewEndpoint } from '../../../shared/model/networks/view.ts';
 import { taskMac } from '../../../worker/network/desired/addressing.ts';
 
 /** The form of `GET /networks`, with the tasks of this node. */

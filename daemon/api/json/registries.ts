@@ -1,5 +1,5 @@
 // What `docker info` shows about registries: insecure ones, mirrors of Docker Hub, and proxies.
-import { parseCidr } from '../../../shared/model/cidr.ts';
+import { parseCidr } from '../../../shared/model/networks/cidr.ts';
 import type { RegistryBackend } from '../backend.ts';
 
 /** Docker Hub's name in the configuration of docker's clients. Credentials for it are kept under this name. */

@@ -1,7 +1,15 @@
 // Services and their specs between the Engine API's JSON and the model.
-import { parseCidr } from '../../../shared/model/cidr.ts';
-import type { EndpointSpec, NetworkAttachmentConfig, PortConfig } from '../../../shared/model/endpoint.ts';
-import type { GenericResource, ResourceRequirements, ResourceSet } from '../../../shared/model/resources.ts';
+import { parseCidr } from '../../../shared/model/networks/cidr.ts';
+import type {
+  EndpointSpec,
+  NetworkAttachmentConfig,
+  PortConfig,
+} from '../../../shared/model/networks/endpoint.ts';
+import type {
+  GenericResource,
+  ResourceRequirements,
+  ResourceSet,
+} from '../../../shared/model/placement/resources.ts';
 import type {
   Placement,
   RestartPolicy,

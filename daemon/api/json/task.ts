@@ -1,12 +1,12 @@
 // Tasks in the Engine API's JSON. They are written piece by piece, so that a long list renders each spec and network once.
 import { taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { assignedResources } from '../../../shared/model/named_resources.ts';
-import type { Network } from '../../../shared/model/network.ts';
+import { assignedResources } from '../../../shared/model/placement/named_resources.ts';
+import type { Network } from '../../../shared/model/networks/network.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { isPlain, oncePerSiblings } from '../../../shared/model/task_parts.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
-import { waitsForData } from '../../../shared/model/volume.ts';
+import { waitsForData } from '../../../shared/model/volumes/volume.ts';
 import { keptBytes } from '../../../shared/wire/kept_bytes.ts';
 import { listOrNothing, textOrNothing, timestamp } from './fields.ts';
 import { writeAttachedNetwork } from './network.ts';

@@ -1,7 +1,7 @@
 // Networks that users define on this node, in the Engine API's JSON.
 import { isId, taskContainerId } from '../../../shared/ids.ts';
-import { hostOf } from '../../../shared/model/cidr.ts';
-import { LOCAL_DRIVERS, type NetworkSpec } from '../../../shared/model/network.ts';
+import { hostOf } from '../../../shared/model/networks/cidr.ts';
+import { LOCAL_DRIVERS, type NetworkSpec } from '../../../shared/model/networks/network.ts';
 import { taskMac } from '../../../worker/network/desired/addressing.ts';
 import type { ConfigUse, NetworkMember, UserNetwork } from '../../../worker/user_network/api.ts';
 import { unservedOption } from '../../../worker/user_network/options.ts';

@@ -5,7 +5,7 @@ import { eachOf } from '../../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { Fields } from '../../../shared/json_fields.ts';
-import { isFolder } from '../../../shared/model/volume.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../../../shared/protocol/data.ts';
 import { dataSizes, MEASURE_MS, UNKNOWN_SIZE } from '../../../worker/volume/data_sizes.ts';
 import { askNode } from '../remote/ask_node.ts';

@@ -1,7 +1,7 @@
 // An allocator at work on a store in memory, and the objects that it serves.
 import { silentLogger } from '../../../shared/log.ts';
-import type { PortConfig } from '../../../shared/model/endpoint.ts';
-import type { IpamConfig, Network } from '../../../shared/model/network.ts';
+import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
+import type { IpamConfig, Network } from '../../../shared/model/networks/network.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { memoryStore } from '../../../test/support/memory_store.ts';
 import { cluster, network, service, serviceSpec, task, taskSpec } from '../../../test/support/objects.ts';

@@ -7,7 +7,7 @@ import type {
   UnaryMethod,
   WithoutRequest,
 } from '../../rpc/method.ts';
-import { emptyRequest } from '../empty.ts';
+import { emptyRequest } from '../calls/empty.ts';
 import type { BytesCodec } from '../schema.ts';
 
 /** What every entry says, whatever its streams. */

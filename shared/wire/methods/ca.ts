@@ -1,7 +1,7 @@
 // The certificate calls: open to strangers, since a joining node has no certificate; the CA checks the token.
 import type { CaService } from '../../protocol/ca.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { issueCertificateRequest, issueCertificateResponse, rootCertificate } from '../ca.ts';
+import { issueCertificateRequest, issueCertificateResponse, rootCertificate } from '../calls/ca.ts';
 import { unaryMethods } from './build.ts';
 
 /** Issuing commits through raft; a new leader may have to be found first. */

@@ -1,8 +1,8 @@
 // Calls of channels: a daemon opens one at its own manager, a node joins it there, the leader tells the node.
 import type { ChannelAnnouncer, ChannelService } from '../../protocol/channels.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { channelAnnouncement, channelMessage } from '../channels.ts';
-import { emptyResponse } from '../empty.ts';
+import { channelAnnouncement, channelMessage } from '../calls/channels.ts';
+import { emptyResponse } from '../calls/empty.ts';
 import { streamMethods, unaryMethods } from './build.ts';
 
 /** The leader answers from memory; longer means that it is stuck. */

@@ -1,7 +1,7 @@
 // Calls of operators: for the local daemon, and for managers that forward a call to the leader.
 import type { ControlService } from '../../protocol/control.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { dryRun, taskExplanation } from '../advice.ts';
+import { dryRun, taskExplanation } from '../calls/advice.ts';
 import {
   createConfigRequest,
   createNetworkRequest,
@@ -21,7 +21,7 @@ import {
   updateNodeRequest,
   updateSecretRequest,
   updateServiceRequest,
-} from '../control_requests.ts';
+} from '../calls/control_requests.ts';
 import {
   clusterEvent,
   configList,
@@ -33,13 +33,13 @@ import {
   serviceList,
   serviceResponse,
   unlockKeyResponse,
-} from '../control_responses.ts';
-import { dataList, dataRelease, listDataRequest, releaseDataRequest } from '../data.ts';
-import { emptyResponse } from '../empty.ts';
-import { objectBytes } from '../objects.ts';
+} from '../calls/control_responses.ts';
+import { dataList, dataRelease, listDataRequest, releaseDataRequest } from '../calls/data.ts';
+import { emptyResponse } from '../calls/empty.ts';
+import { objectBytes } from '../objects/objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
-import { taskList } from '../task_bytes.ts';
-import { taskSlice } from '../task_slice.ts';
+import { taskList } from '../objects/task_bytes.ts';
+import { taskSlice } from '../calls/task_slice.ts';
 
 /** Long enough for an election and a commit on a slow disk, shorter than a person's patience. */
 const CONTROL_TIMEOUT_MS = 20_000;

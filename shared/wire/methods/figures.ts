@@ -1,7 +1,7 @@
 // Calls of figures: agents report, operators read.
 import type { FigureReportService, FigureService, ManagerMetricsService } from '../../protocol/figures.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { figureRequest, metricsText, nodeFigures } from '../figures.ts';
+import { figureRequest, metricsText, nodeFigures } from '../calls/figures.ts';
 import { streamMethods, unaryMethods } from './build.ts';
 
 export const figureReportMethods: MethodTable<FigureReportService> = {

@@ -1,8 +1,8 @@
 // Calls about images that no registry has: the leader's catalog, and the relay of every manager.
 import type { ImageCatalogService, ImageRelayService } from '../../protocol/images.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { channelMessage } from '../channels.ts';
-import { emptyResponse } from '../empty.ts';
+import { channelMessage } from '../calls/channels.ts';
+import { emptyResponse } from '../calls/empty.ts';
 import {
   fetchImageRequest,
   findImageRequest,
@@ -11,7 +11,7 @@ import {
   imageVerdicts,
   keptImages,
   wantedImage,
-} from '../images.ts';
+} from '../calls/images.ts';
 import { streamMethods, unaryMethods } from './build.ts';
 
 /** The leader answers from memory, but a call may wait for an election. */

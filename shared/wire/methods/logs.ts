@@ -1,8 +1,8 @@
 // Log calls: operators subscribe, agents listen and publish.
 import type { LogService } from '../../protocol/logs.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { emptyResponse } from '../empty.ts';
-import { logMessage, logPublish, logSubscription, subscribeRequest } from '../logs.ts';
+import { emptyResponse } from '../calls/empty.ts';
+import { logMessage, logPublish, logSubscription, subscribeRequest } from '../calls/logs.ts';
 import { streamMethods } from './build.ts';
 
 const operators = streamMethods('Logs', ['manager', 'local']);

@@ -1,8 +1,8 @@
 // Membership of the raft group: for managers' certificates only.
 import type { RaftMembershipService } from '../../protocol/raft.ts';
 import type { MethodTable } from '../../rpc/method.ts';
-import { emptyResponse } from '../empty.ts';
-import { joinRequest, joinResponse, leaveRequest } from '../raft_membership.ts';
+import { emptyResponse } from '../calls/empty.ts';
+import { joinRequest, joinResponse, leaveRequest } from '../calls/raft_membership.ts';
 import { unaryMethods } from './build.ts';
 
 /** A change of members is a committed entry, which an election may delay. */

@@ -18,7 +18,7 @@ import { LockFile } from '../../../shared/identity/lock_file.ts';
 import { Sealing } from '../../../shared/identity/sealing.ts';
 import { makeUnlockKey } from '../../../shared/identity/unlock_key.ts';
 import { seededRandom } from '../../../shared/random.ts';
-import { storeCodec } from '../../../shared/wire/store.ts';
+import { storeCodec } from '../../../shared/wire/objects/store.ts';
 import { cluster, node, secret, service, task } from '../../support/objects.ts';
 import { check, type FuzzTarget } from '../target.ts';
 

@@ -8,8 +8,8 @@ import { createRoot, type RootPair, signNodeCertificate } from '../../../shared/
 import { testCluster } from '../../../shared/identity/test/test_cluster.ts';
 import { makeJoinToken, parseJoinToken } from '../../../shared/identity/token.ts';
 import { makeUnlockKey, parseUnlockKey } from '../../../shared/identity/unlock_key.ts';
-import { parseCidr, parseIp } from '../../../shared/model/cidr.ts';
-import { parseConstraints } from '../../../shared/model/constraint.ts';
+import { parseCidr, parseIp } from '../../../shared/model/networks/cidr.ts';
+import { parseConstraints } from '../../../shared/model/placement/constraint.ts';
 import { seededRandom, systemRandom } from '../../../shared/random.ts';
 import { parseReference } from '../../../shared/image_reference.ts';
 import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';

@@ -35,7 +35,7 @@ import { parseState } from '../../../worker/runtime/state/state_file.ts';
 import { LogParser } from '../../../worker/runtime/logs/cri_log.ts';
 import { parseSeccompProfile, seccompFor } from '../../../shared/container/seccomp_profile.ts';
 import { writeLongJson } from '../../../shared/long_json.ts';
-import { encodeObject } from '../../../shared/wire/objects.ts';
+import { encodeObject } from '../../../shared/wire/objects/objects.ts';
 import { TaskDatabase } from '../../../worker/agent/task_database.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { type TestEntry, tarOf } from '../../support/tar.ts';

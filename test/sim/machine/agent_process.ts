@@ -8,7 +8,7 @@ import type { Logger } from '../../../shared/log.ts';
 import type { NodeRole } from '../../../shared/model/node.ts';
 import type { DispatcherService, ManagerPeer } from '../../../shared/protocol/dispatcher.ts';
 import type { Peer } from '../../../shared/protocol/peer.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { Random } from '../../../shared/random.ts';
 import { dispatcherMethods } from '../../../shared/wire/methods/dispatcher.ts';
 import { electionMethods } from '../../../shared/wire/methods/elections.ts';

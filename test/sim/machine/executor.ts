@@ -2,9 +2,9 @@
 // runc and networks. Containers outlive the agent process, but not a power loss.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { NodeVolume } from '../../../shared/model/node_volumes.ts';
+import type { NodeVolume } from '../../../shared/model/volumes/node_volumes.ts';
 import { isContainerTask, isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
-import { isFolder } from '../../../shared/model/volume.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import { type Random, randomInt } from '../../../shared/random.ts';
 import { dataUses } from '../../../shared/task_data.ts';

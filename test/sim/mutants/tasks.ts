@@ -5,7 +5,7 @@ import { ServiceLoop } from '../../../manager/orchestrator/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
 import { Transaction } from '../../../manager/store/transaction.ts';
 import type { Task } from '../../../shared/model/task.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { HeldView } from '../../../shared/protocol/dispatcher.ts';
 import type { ClaimsMessage } from '../../../worker/address_claim/api.ts';
 import { NodeClaims } from '../../../worker/address_claim/node_claims.ts';

@@ -1,7 +1,7 @@
 // A task, a view and a node for tests, which can set every field.
 import type { NodeDescription } from '../../../shared/model/node.ts';
 import type { ContainerTask } from '../../../shared/model/task.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { EMPTY_SPEC } from '../../runtime/test/busybox.ts';
 
 export function sampleTask(id: string, change: Partial<ContainerTask> = {}): ContainerTask {

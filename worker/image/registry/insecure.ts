@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { untilAborted } from '../../../shared/async/until_aborted.ts';
 import type { Clock } from '../../../shared/clock.ts';
-import { type Cidr, cidrHasIp, parseCidr, parseIp } from '../../../shared/model/cidr.ts';
+import { type Cidr, cidrHasIp, parseCidr, parseIp } from '../../../shared/model/networks/cidr.ts';
 import type { Network } from './network.ts';
 import { isLoopback, type ProxyRules } from './proxy.ts';
 

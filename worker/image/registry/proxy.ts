@@ -10,7 +10,7 @@ import {
   type IpAddress,
   parseCidr,
   parseIp,
-} from '../../../shared/model/cidr.ts';
+} from '../../../shared/model/networks/cidr.ts';
 
 /** The settings as the operator wrote them. Empty if there is none. */
 export interface ProxySettings {

@@ -1,7 +1,7 @@
 // Names and numbers that follow from ids and overlay indexes: inner addresses, MACs, marks, tables, interface names.
 // Every node derives the same ones without asking. Pure.
 import { isIPv4, isIPv6 } from 'node:net';
-import { cidrHasIp, parseCidr, parseIp } from '../../../shared/model/cidr.ts';
+import { cidrHasIp, parseCidr, parseIp } from '../../../shared/model/networks/cidr.ts';
 import { addressText } from '../../kernel/rtnetlink_read.ts';
 import { addressBytes } from '../../kernel/socket.ts';
 

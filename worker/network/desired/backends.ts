@@ -1,7 +1,7 @@
 // The endpoints that virtual IPs and published ports lead to, and the port at each. Pure.
 import { memo } from '../../../shared/memo.ts';
-import type { PortConfig, PortProtocol } from '../../../shared/model/endpoint.ts';
-import type { ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
+import type { PortConfig, PortProtocol } from '../../../shared/model/networks/endpoint.ts';
+import type { ViewEndpoint, ViewService } from '../../../shared/model/networks/view.ts';
 import { ipv4Of, ipv6Of } from './addressing.ts';
 import type { Backend, BalancedPort } from './balance.ts';
 

@@ -1,5 +1,5 @@
 // What the balancer of one network namespace should do, whatever program does it. Pure data.
-import type { PortProtocol } from '../../../shared/model/endpoint.ts';
+import type { PortProtocol } from '../../../shared/model/networks/endpoint.ts';
 import type { HairpinCaller } from './hairpin.ts';
 
 export interface Backend {

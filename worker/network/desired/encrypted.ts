@@ -1,7 +1,7 @@
 // How the namespace of an encrypted network differs from that of a plain one: another tunnel port and smaller packets.
 // Pure. Keys and associations are in encryption/.
-import { isEncrypted } from '../../../shared/model/network.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import { isEncrypted } from '../../../shared/model/networks/network.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { OverlayIdentity } from '../api.ts';
 
 /** The full tag of AES-GCM (RFC 4106). */

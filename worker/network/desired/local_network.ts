@@ -1,7 +1,7 @@
 // The network of tasks that join no overlay: the same routed namespace, without VXLAN. Only this node knows its address
 // range. Pure.
-import type { Subnet } from '../../../shared/model/network.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { Subnet } from '../../../shared/model/networks/network.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { rangeExhausted } from '../errors.ts';
 import { ipv4Number, ipv4Range, ipv4Text } from './addressing.ts';
 

@@ -1,7 +1,7 @@
 // The desired state of a network's namespace as text, and what a change of the view changes in the kernel.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { atOnce } from '../../../shared/async/slices.ts';
 import { desiredIpvs } from '../balance/ipvs_table.ts';
 import { nftBalanceRules } from '../table/nft_balance.ts';

@@ -2,7 +2,12 @@
 // forwarding entries, rules, and balancing. The state is made of pieces: one for the node, and one for each local task,
 // service and peer (peer_state.ts). So a change of one leaves the others alone. Pure; knows no netlink.
 import { isIPv4 } from 'node:net';
-import type { NetworkView, ViewEndpoint, ViewNode, ViewService } from '../../../shared/model/view.ts';
+import type {
+  NetworkView,
+  ViewEndpoint,
+  ViewNode,
+  ViewService,
+} from '../../../shared/model/networks/view.ts';
 import type { HostPortConfig, OverlayIdentity } from '../api.ts';
 import {
   GATEWAY_MAC,

@@ -2,7 +2,7 @@
 // endpoints costs nothing here. Pure, with a memory.
 import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import type { ViewNode } from '../../../shared/model/view.ts';
+import type { ViewNode } from '../../../shared/model/networks/view.ts';
 import { nodeMark, vtepMac } from './addressing.ts';
 import type { DesiredBalance } from './balance.ts';
 import type { KernelObject } from './kernel_state.ts';

@@ -1,6 +1,6 @@
 // What a network's namespace holds for the other nodes: the way to each of them and, in the routing mesh, the way back
 // for answers. Pure.
-import type { ViewNode } from '../../../shared/model/view.ts';
+import type { ViewNode } from '../../../shared/model/networks/view.ts';
 import {
   VXLAN_LINK,
   hostCidr,

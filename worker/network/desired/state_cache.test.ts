@@ -2,8 +2,8 @@
 // differs.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { PortConfig } from '../../../shared/model/endpoint.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { atOnce } from '../../../shared/async/slices.ts';
 import { type TestTask, serviceOf, viewOf } from '../test/views.ts';
 import { type KernelObject, appliedTo, describeObject } from './kernel_state.ts';

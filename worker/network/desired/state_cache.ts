@@ -1,7 +1,7 @@
 // Computes the desired state of a network again at each change, at the cost of what changed. Unchanged pieces are
 // reused, and each step names the objects that may differ from the last. Pure, with a memory.
 import { type Sliced, visited } from '../../../shared/async/slices.ts';
-import type { ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
+import type { ViewEndpoint, ViewService } from '../../../shared/model/networks/view.ts';
 import type { Backend } from './balance.ts';
 import { type Change, type KernelObject, type KernelState, diff, keyOf } from './kernel_state.ts';
 import {

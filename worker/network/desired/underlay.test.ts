@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { viewOf } from '../test/views.ts';
 import { overlayMtu, reachablePeers, underlayProblems } from './underlay.ts';
 

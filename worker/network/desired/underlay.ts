@@ -1,7 +1,7 @@
 // What the network between the hosts allows an overlay: packet size, IPv6, and the peers within reach. Pure.
-import { cidrsOverlap, parseCidr } from '../../../shared/model/cidr.ts';
-import { isEncrypted } from '../../../shared/model/network.ts';
-import type { NetworkView, ViewNode } from '../../../shared/model/view.ts';
+import { cidrsOverlap, parseCidr } from '../../../shared/model/networks/cidr.ts';
+import { isEncrypted } from '../../../shared/model/networks/network.ts';
+import type { NetworkView, ViewNode } from '../../../shared/model/networks/view.ts';
 import type { OverlayIdentity } from '../api.ts';
 import { encryptedMtu } from './encrypted.ts';
 

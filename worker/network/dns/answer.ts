@@ -2,7 +2,7 @@
 // format by dns-packet (RFC 1035, RFC 6891 for the payload size).
 import { isIPv4 } from 'node:net';
 import { type Answer, type DecodedPacket, type Packet, decode, encode } from 'dns-packet';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { lookupAddress, lookupName, reverseAddress } from './zone.ts';
 
 /** Views change within milliseconds, so clients must not cache answers for long. */

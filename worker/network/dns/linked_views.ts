@@ -1,6 +1,6 @@
 // Names that one container alone uses for others (`--link`): views in which the others have them as aliases. Pure, with a
 // memory, because indexes of names are kept by view.
-import type { NetworkView, ViewEndpoint } from '../../../shared/model/view.ts';
+import type { NetworkView, ViewEndpoint } from '../../../shared/model/networks/view.ts';
 import type { ContainerLink } from '../api.ts';
 
 /** @param linksNow the list is replaced when the container joins a network */

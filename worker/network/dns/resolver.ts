@@ -7,7 +7,7 @@ import type { DecodedPacket } from 'dns-packet';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { canTakeDescriptors, takeDescriptor } from '../../kernel/descriptor.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';

@@ -3,7 +3,7 @@
 import { isIPv4 } from 'node:net';
 import { taskContainerId } from '../../../shared/ids.ts';
 import { memo } from '../../../shared/memo.ts';
-import type { NetworkView, ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
+import type { NetworkView, ViewEndpoint, ViewService } from '../../../shared/model/networks/view.ts';
 import { ipv6Of } from '../desired/addressing.ts';
 
 /** `addresses` may hold both families. An empty answer to a known name means "no such type", never "no such name". */

@@ -1,7 +1,7 @@
 // Derives the key of one direction between two nodes from the cluster's key (HKDF, RFC 5869), and its SPI. Pure. Both
 // nodes derive the same key without exchanging a message.
 import { createHash, hkdfSync } from 'node:crypto';
-import type { NetworkKey } from '../../../shared/model/network_keys.ts';
+import type { NetworkKey } from '../../../shared/model/networks/network_keys.ts';
 
 /** AES-GCM of RFC 4106: a key of 128 bits, 32 bits of salt. */
 export const ALGORITHM = 'rfc4106(gcm(aes))';

@@ -1,6 +1,6 @@
 // Computes the IPsec associations and policies that the host should have, from the peers and keys of the encrypted
 // networks. Also computes the changes from what the kernel has. Pure; knows nothing of netlink.
-import type { NetworkKey } from '../../../shared/model/network_keys.ts';
+import type { NetworkKey } from '../../../shared/model/networks/network_keys.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { XfrmPolicy, XfrmState } from '../../kernel/xfrm.ts';
 import { hostCidr } from '../desired/addressing.ts';

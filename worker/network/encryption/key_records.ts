@@ -3,7 +3,7 @@
 // no keys.
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { isIncarnation } from '../../../shared/model/network_keys.ts';
+import { isIncarnation } from '../../../shared/model/networks/network_keys.ts';
 import type { Random } from '../../../shared/random.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { XfrmState } from '../../kernel/xfrm.ts';

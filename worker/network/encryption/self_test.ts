@@ -2,7 +2,7 @@
 // kernel's packet counters of both directions. So it shows that packets arrive, and that they were encrypted.
 import type { Clock } from '../../../shared/clock.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { roundTrips } from '../../kernel/echo.ts';
 import type { XfrmStateReport } from '../../kernel/xfrm_read.ts';
 import type { PeerReport } from '../api.ts';

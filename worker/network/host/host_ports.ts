@@ -3,7 +3,7 @@
 // moment.
 import { closeSync } from 'node:fs';
 import { SkeinError } from '../../../shared/errors.ts';
-import type { PortProtocol } from '../../../shared/model/endpoint.ts';
+import type { PortProtocol } from '../../../shared/model/networks/endpoint.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { cidrsOverlap, parseCidr } from '../../../shared/model/cidr.ts';
+import { cidrsOverlap, parseCidr } from '../../../shared/model/networks/cidr.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { openNamespace } from '../../kernel/namespace.ts';

@@ -1,6 +1,6 @@
 // The part of a network's view that this node can carry out. It leaves IPv6 out if the kernel has none, or if the
 // underlay's packets are too small. Measures the underlay; computes no desired state.
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { OverlayIdentity } from '../api.ts';
 import type { HostSide } from '../host/host_side.ts';
 import { subnets6Of, withoutIpv6 } from '../desired/network_state.ts';

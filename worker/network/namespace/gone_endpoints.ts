@@ -1,7 +1,7 @@
 // Forgets tracked connections to endpoints that are gone. Their next packet is refused or reaches a living endpoint,
 // instead of waiting for a timeout. Draining endpoints keep their connections.
 // A busy service leaves tens of thousands of them. So the next views do not wait until they are forgotten.
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { Coalescer } from '../coalescer.ts';
 import { subnetTest } from '../desired/addressing.ts';
 import type { DesiredBalance } from '../desired/balance.ts';

@@ -1,5 +1,5 @@
 // Publishes the ports of one network on the host. The host's side hears of them only when they change.
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { HostSide } from '../host/host_side.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
 import type { HostPort } from '../table/nft_host.ts';

@@ -6,8 +6,8 @@ import { type Sliced, inSlices, ownTurn } from '../../../shared/async/slices.ts'
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { isEncrypted } from '../../../shared/model/network.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import { isEncrypted } from '../../../shared/model/networks/network.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { forgetConnections, forgetConnectionsWhere, forgetUnanswered } from '../../kernel/conntrack.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import type { OverlayIdentity } from '../api.ts';

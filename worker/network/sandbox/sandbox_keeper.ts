@@ -5,7 +5,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, NamespaceMaker, Sandbox } from '../api.ts';

@@ -1,6 +1,6 @@
 // The nft table of the host's namespace. Published ports lead to the namespace that balances them, and packets that
 // leave the node take the node's address. Pure. The host's other tables are never touched here.
-import type { PortProtocol } from '../../../shared/model/endpoint.ts';
+import type { PortProtocol } from '../../../shared/model/networks/endpoint.ts';
 import { type Called, type HairpinCaller, hairpinCallers } from '../desired/hairpin.ts';
 import { TRANSFER_RANGE, TRANSFER_RANGE6 } from '../desired/transfer.ts';
 import { TABLE_NAME, hairpinSet } from './nft_network.ts';

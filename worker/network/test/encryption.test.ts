@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { NetworkKey } from '../../../shared/model/network_keys.ts';
+import type { NetworkKey } from '../../../shared/model/networks/network_keys.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { homeNamespace } from '../../kernel/namespace.ts';
 import { missingForEncryption } from '../encryption/probe.ts';

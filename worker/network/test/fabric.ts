@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { connectSocket, openSocket } from '../../kernel/socket.ts';
 import { LinuxNetworkPlane, type LinuxNetworkPlaneOptions } from '../plane.ts';

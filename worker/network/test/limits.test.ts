@@ -1,7 +1,7 @@
 // The load that one node must bear: 200 services with 1,000 endpoints on the mesh. Some are published, and some
 // endpoints are this node's own. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { Fabric, applyView, checkNetworks } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 

@@ -1,6 +1,6 @@
 // A node in the routing mesh of a large cluster. Two hosts are real, and the view names the others. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { returnTable } from '../desired/addressing.ts';
 import { Fabric, type Host, applyView, ask, call, checkNetworks, identityOf, sh } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';

@@ -1,7 +1,7 @@
 // Callers from outside whose address is in a subnet of an overlay, as when a LAN uses the same private range. The
 // replica would look for them among its neighbours there, so they appear under another address. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { Fabric, call, callUdp, sh, checkNetworks } from './fabric.ts';
 import { type TestTask, requestOf, serviceOf, viewOf } from './views.ts';
 

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ViewService } from '../../../shared/model/view.ts';
+import type { ViewService } from '../../../shared/model/networks/view.ts';
 import { Fabric, type Host, ask, call, callUdp, identityOf, sh, checkNetworks } from './fabric.ts';
 import { type TestTask, requestOf, serviceOf, viewOf } from './views.ts';
 

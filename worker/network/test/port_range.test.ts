@@ -1,7 +1,7 @@
 // A service publishes as many ports as it may, for both address families. Each port leads to its own target, and to one
 // replica after the other. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PortConfig } from '../../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { Fabric, applyView, call, checkNetworks, sh } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 

@@ -1,7 +1,7 @@
 // An update moves a published port to another target port. The old tasks still listen on the old one, and serve until
 // they are replaced. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PortConfig } from '../../../shared/model/endpoint.ts';
+import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { Fabric, call, checkNetworks } from './fabric.ts';
 import { type TestTask, requestOf, serviceOf, viewOf } from './views.ts';
 

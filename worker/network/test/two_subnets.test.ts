@@ -2,7 +2,7 @@
 // their default route, or none has. Root only.
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { Fabric, call, sh, checkNetworks } from './fabric.ts';
 import { endpointOf, requestOf, serviceOf, viewOf } from './views.ts';
 

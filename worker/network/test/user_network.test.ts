@@ -1,7 +1,7 @@
 // Networks of one host: containers come and go while they run, names follow them, other networks stay out of reach, and
 // ports are published on one address. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { NetworkView } from '../../../shared/model/view.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { DirectLink, Sandbox } from '../api.ts';
 import type { LinuxNetworkPlane } from '../plane.ts';
 import { Fabric, ask, call, checkNetworks, sh } from './fabric.ts';

@@ -1,5 +1,5 @@
 // Views and requests for tests, from a few words.
-import type { NetworkView, ViewEndpoint, ViewService } from '../../../shared/model/view.ts';
+import type { NetworkView, ViewEndpoint, ViewService } from '../../../shared/model/networks/view.ts';
 import type { AttachRequest } from '../api.ts';
 
 export interface ViewHost {

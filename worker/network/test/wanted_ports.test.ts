@@ -1,7 +1,7 @@
 // A service that publishes a port on every node, and a container of this node, want the same port. The first one gets
 // it, and the other is told. Root only.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PortConfig, PublishMode } from '../../../shared/model/endpoint.ts';
+import type { PortConfig, PublishMode } from '../../../shared/model/networks/endpoint.ts';
 import type { LinuxNetworkPlane } from '../plane.ts';
 import { Fabric, call, identityOf, checkNetworks } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';

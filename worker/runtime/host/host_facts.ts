@@ -7,7 +7,7 @@ import { CAPABILITIES } from '../../../shared/container/capabilities.ts';
 import { LOG_DRIVERS } from '../../../shared/logging/log_driver.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { NodeDescription } from '../../../shared/model/node.ts';
-import type { GenericResource } from '../../../shared/model/resources.ts';
+import type { GenericResource } from '../../../shared/model/placement/resources.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { MOUNT_TABLE } from '../../kernel/mount_table.ts';
 import { capabilityNames } from '../spec/capabilities.ts';

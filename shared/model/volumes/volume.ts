@@ -1,0 +1,56 @@
+// What the cluster stores about data on its nodes: one record for each volume or bound folder, and each node that has it.
+import type { Annotations, Id, Meta } from '../meta.ts';
+import type { Storage } from './storage.ts';
+import { isTerminal, type Task } from '../task.ts';
+
+/** Of a volume in a spec, a service or the cluster. `false`: replicas may start without their data. */
+export const WAIT_LABEL = 'skein.wait-for-data';
+/** Of a volume in a spec or a service. `true`: two tasks of one slot may write together. */
+export const SHARED_WRITES_LABEL = 'skein.shared-writes';
+/** `errorCode` of a task that waits for the node with its data, or for the choice of one. */
+export const WAITS_FOR_DATA = 'waits-for-data';
+
+export interface Volume {
+  readonly id: Id;
+  readonly meta: Meta;
+  /** `name` is that of a volume, or the absolute path of a folder. */
+  readonly spec: Annotations & { readonly driver: string };
+  /** Absent if a manager older than 1.1.0 has rewritten the record. It then says nothing. */
+  readonly copy?: Copy;
+}
+
+export interface Copy {
+  readonly nodeId: Id;
+  /** Names the node after a restore has removed it. */
+  readonly hostname: string;
+  /** `planned`: a task was sent there and has not started. `left`: a person gave this home up. */
+  readonly state: 'planned' | 'home' | 'left';
+  /** `local` until the node says otherwise. Only local data binds tasks to a node. */
+  readonly storage: Storage;
+  readonly writers: readonly Writer[];
+  /** Names of services that read a copy of their own before this one became a home. They do not follow it. */
+  readonly apart: readonly string[];
+}
+
+export interface Writer {
+  /** By name, so that a service finds its home when it is created again. */
+  readonly service: string;
+  /** The replica that stays at home when the service has more than one. */
+  readonly slot: number;
+  /** The last ones that allowed the node. Only others can move the home, so a changed label of a node cannot. */
+  readonly constraints: readonly string[];
+}
+
+export function isFolder(name: string): boolean {
+  return name.startsWith('/');
+}
+
+/** `volume data` or `folder /srv/data`. */
+export function dataText(name: string): string {
+  return `${isFolder(name) ? 'folder' : 'volume'} ${name}`;
+}
+
+/** A task that was given up keeps its last status, but waits no more. */
+export function waitsForData({ status, desiredState }: Task): boolean {
+  return status.errorCode === WAITS_FOR_DATA && !isTerminal(desiredState) && !isTerminal(status.state);
+}

@@ -1,0 +1,67 @@
+// The bytes of the message `Task`. A task's own fields come first. The shared part follows, and is encoded and decoded once
+// for all siblings, which then share one spec in memory. Every release reads this order of fields.
+import { memoOfText } from '../../memo.ts';
+import type { Task } from '../../model/task.ts';
+import { isPlain, joinParts, type OwnPart, oncePerSiblings } from '../../model/task_parts.ts';
+import { framed, partitioned, unframed } from '../framing.ts';
+import { MESSAGES } from '../generated/descriptor.ts';
+import { keptBytes } from '../kept_bytes.ts';
+import { messages } from '../messages.ts';
+import type { BytesCodec } from '../schema.ts';
+import {
+  decodeOwnPart,
+  decodeSharedPart,
+  decodeTask,
+  encodeOwnPart,
+  encodeTask,
+  isPlainOnWire,
+} from './task.ts';
+
+const WITHOUT_OWN_PART: Record<keyof OwnPart, undefined> = {
+  id: undefined,
+  meta: undefined,
+  name: undefined,
+  slot: undefined,
+  nodeId: undefined,
+  desiredState: undefined,
+  status: undefined,
+  networks: undefined,
+};
+const OWN_FIELDS: ReadonlySet<number> = new Set(
+  Object.entries(MESSAGES.Task.fields).flatMap(([name, { id }]) => (name in WITHOUT_OWN_PART ? [id] : [])),
+);
+const LIST = MESSAGES.ListTasksResponse.fields;
+
+/** Bytes of the decoded shared parts that are remembered: some thousand services. */
+const MAX_REMEMBERED_BYTES = 4 * 1024 * 1024;
+
+const taskMessage = messages.message('Task');
+
+const sharedBytes = oncePerSiblings((task) =>
+  keptBytes(taskMessage.encodeSome({ ...encodeTask(task), ...WITHOUT_OWN_PART })),
+);
+
+/** Undefined if the task is not plain. */
+const sharedPart = memoOfText(MAX_REMEMBERED_BYTES, (bytes) => {
+  const wire = taskMessage.decode(Buffer.from(bytes, 'latin1'));
+  return isPlainOnWire(wire) ? decodeSharedPart(wire) : undefined;
+});
+
+export const taskBytes: BytesCodec<Task> = {
+  encode: (task) =>
+    isPlain(task)
+      ? Buffer.concat([taskMessage.encodeSome(encodeOwnPart(task)), sharedBytes(task)])
+      : taskMessage.encode(encodeTask(task)),
+  decode(bytes) {
+    const { chosen, rest } = partitioned('Task', bytes, (id) => OWN_FIELDS.has(id));
+    const own = decodeOwnPart(taskMessage.decode(chosen));
+    const shared = sharedPart(rest.toString('latin1'));
+    return shared === undefined ? decodeTask(taskMessage.decode(bytes)) : joinParts(shared, own);
+  },
+};
+
+/** The message `ListTasksResponse`. */
+export const taskList: BytesCodec<readonly Task[]> = {
+  encode: (tasks) => framed(LIST.tasks, tasks.map(taskBytes.encode)),
+  decode: (bytes) => unframed('ListTasksResponse', LIST.tasks, bytes).messages.map(taskBytes.decode),
+};

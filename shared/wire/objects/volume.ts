@@ -1,0 +1,65 @@
+// Codec of the records of volumes and bound folders.
+import type { Storage } from '../../model/volumes/storage.ts';
+import type { Copy, Volume } from '../../model/volumes/volume.ts';
+import { enumCodec, integer, nonEmpty, required } from '../fields.ts';
+import type { CopyState__Output } from '../generated/skein/v1/CopyState.ts';
+import type { Storage__Output } from '../generated/skein/v1/Storage.ts';
+import type { Volume__Output } from '../generated/skein/v1/Volume.ts';
+import type { VolumeCopy__Output } from '../generated/skein/v1/VolumeCopy.ts';
+import type { VolumeSpec__Output } from '../generated/skein/v1/VolumeSpec.ts';
+import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
+import type { Encoded } from '../schema.ts';
+
+export const storageCodec = enumCodec<Storage__Output, Storage>()({
+  STORAGE_LOCAL: 'local',
+  STORAGE_SHARED: 'shared',
+  STORAGE_NONE: 'none',
+});
+
+const copyState = enumCodec<CopyState__Output, Copy['state']>()({
+  COPY_STATE_UNSPECIFIED: undefined,
+  COPY_STATE_PLANNED: 'planned',
+  COPY_STATE_HOME: 'home',
+  COPY_STATE_LEFT: 'left',
+});
+
+function encodeCopy(copy: Copy): Encoded<VolumeCopy__Output> {
+  return { ...copy, state: copyState.encode(copy.state), storage: storageCodec.encode(copy.storage) };
+}
+
+function decodeCopy(wire: VolumeCopy__Output): Copy {
+  return {
+    nodeId: nonEmpty(wire.nodeId, 'VolumeCopy.node_id'),
+    hostname: wire.hostname,
+    state: copyState.decode(wire.state, 'VolumeCopy.state'),
+    storage: storageCodec.decode(wire.storage, 'VolumeCopy.storage'),
+    writers: wire.writers.map(({ service, slot, constraints }) => ({
+      service,
+      slot: integer(slot, 'VolumeWriter.slot'),
+      constraints,
+    })),
+    apart: wire.apart,
+  };
+}
+
+export function encodeVolume(volume: Volume): Encoded<Volume__Output> {
+  return {
+    id: volume.id,
+    meta: encodeMeta(volume.meta),
+    spec: { annotations: encodeAnnotations(volume.spec), driver: volume.spec.driver },
+    copy: volume.copy && encodeCopy(volume.copy),
+  };
+}
+
+function decodeVolumeSpec(wire: VolumeSpec__Output): Volume['spec'] {
+  return { ...decodeAnnotations(wire.annotations, 'VolumeSpec'), driver: wire.driver };
+}
+
+export function decodeVolume(wire: Volume__Output): Volume {
+  return {
+    id: nonEmpty(wire.id, 'Volume.id'),
+    meta: decodeMeta(wire.meta, 'Volume'),
+    spec: decodeVolumeSpec(required(wire.spec, 'Volume.spec')),
+    ...(wire.copy && { copy: decodeCopy(wire.copy) }),
+  };
+}
