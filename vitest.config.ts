@@ -21,7 +21,7 @@ const ALONE = [
   'daemon/api/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'manager/free_memory.test.ts',
-  'manager/store/freeze.test.ts',
+  'manager/store/tables/freeze.test.ts',
   'shared/identity/unwatched.test.ts',
   'test/loops/*census.test.ts',
 ];

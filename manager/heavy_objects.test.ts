@@ -6,10 +6,10 @@ import type { ContainerTask } from '../shared/model/task.ts';
 import { seededRandom } from '../shared/random.ts';
 import { memoryStore } from '../test/support/memory_store.ts';
 import { node, service, serviceSpec, task } from '../test/support/objects.ts';
-import { hasLiveTasks, orphanTasks } from './control/nodes.ts';
+import { hasLiveTasks, orphanTasks } from './control/calls/nodes.ts';
 import { writeOrphans, writeUnknown } from './dispatcher/node_writer.ts';
-import { applyLasting } from './orchestrator/lasting_steps.ts';
-import type { Change, Step } from './orchestrator/plan.ts';
+import { applyLasting } from './orchestrator/loops/lasting_steps.ts';
+import type { Change, Step } from './orchestrator/plan/plan.ts';
 
 const COUNT = 200;
 const numbers = Array.from({ length: COUNT }, (_, at) => at + 1);

@@ -31,7 +31,7 @@ import { Scheduler } from './scheduler/scheduler.ts';
 import { ReplicatedStore } from './store/store.ts';
 import { VolumePlaces } from './store/volume_places.ts';
 import { AutoRebalance } from './scheduler/auto_rebalance.ts';
-import { DueLoop } from './store/due_loop.ts';
+import { DueLoop } from './store/loops/due_loop.ts';
 
 export interface PartsDependencies {
   readonly clock: Clock;

@@ -9,7 +9,7 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { WatchLoop } from '../store/watch_loop.ts';
+import { WatchLoop } from '../store/loops/watch_loop.ts';
 import { decideRotation, type RotationStep } from './rotation.ts';
 
 /** A pass reads all nodes, so the reports of this time share one. */

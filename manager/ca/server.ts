@@ -16,7 +16,7 @@ import type {
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
 import type { ReadView, Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { WriteBudget } from '../store/write_budget.ts';
+import { WriteBudget } from '../store/commit/write_budget.ts';
 import {
   demotionPending,
   noCluster,

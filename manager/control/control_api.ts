@@ -3,17 +3,17 @@
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import { ClusterCalls } from './cluster_calls.ts';
+import { ClusterCalls } from './calls/cluster.ts';
 import { CallRunner, type ControlDependencies } from './call_runner.ts';
-import { CONFIGS, DataCalls, SECRETS } from './data_objects.ts';
-import { watchEvents } from './events.ts';
-import { HomeCalls } from './homes.ts';
-import { MoveCalls } from './moves.ts';
-import { NetworkCalls } from './networks.ts';
-import { NodeCalls } from './nodes.ts';
-import { ServiceCalls } from './services.ts';
-import { TaskCalls } from './tasks.ts';
-import { promote } from './rollouts.ts';
+import { CONFIGS, DataCalls, SECRETS } from './calls/data_objects.ts';
+import { watchEvents } from './calls/events.ts';
+import { HomeCalls } from './calls/homes.ts';
+import { MoveCalls } from './calls/moves.ts';
+import { NetworkCalls } from './calls/networks.ts';
+import { NodeCalls } from './calls/nodes.ts';
+import { ServiceCalls } from './calls/services.ts';
+import { TaskCalls } from './calls/tasks.ts';
+import { promote } from './calls/rollouts.ts';
 
 type Call<Name extends keyof ControlService> = ControlService[Name];
 

@@ -5,12 +5,12 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
-import { judgeChange } from './changed_parts.ts';
-import { checkClusterChange } from './cluster_calls.ts';
-import { checkTemplateRelease } from './data_objects.ts';
-import { checkNetworkRelease } from './networks.ts';
+import { judgeChange } from './checks/changed_parts.ts';
+import { checkClusterChange } from './calls/cluster.ts';
+import { checkTemplateRelease } from './calls/data_objects.ts';
+import { checkNetworkRelease } from './calls/networks.ts';
 import { tryResolve } from './reference.ts';
-import { serviceChecks } from './service_checks.ts';
+import { serviceChecks } from './checks/service_values.ts';
 
 export interface EarlierLeaderDependencies {
   readonly store: { readonly view: ReadView };

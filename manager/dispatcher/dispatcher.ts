@@ -13,7 +13,7 @@ import type { CallContext } from '../../shared/protocol/peer.ts';
 import { KEEPALIVE_TIMEOUT_MS } from '../../shared/rpc/limits.ts';
 import { forgetRemoved, removedVolumes } from '../homes/release.ts';
 import type { Store } from '../store/api.ts';
-import { AddressClaimWriter } from './address_claim_writer.ts';
+import { AddressClaimWriter } from './claims/address_claim_writer.ts';
 import type { DispatcherDependencies } from './dispatcher_dependencies.ts';
 import { Distribution } from './distribution.ts';
 import {
@@ -25,11 +25,17 @@ import {
   notLeader,
   sessionReplaced,
 } from './errors.ts';
-import { jittered, MISSED_PERIODS, probeLeadMs, restartGraceMs, unansweredBeats } from './heartbeat.ts';
-import { Liveness } from './liveness.ts';
-import { NodeFacts } from './node_facts.ts';
+import {
+  jittered,
+  MISSED_PERIODS,
+  probeLeadMs,
+  restartGraceMs,
+  unansweredBeats,
+} from './liveness/heartbeat.ts';
+import { Liveness } from './liveness/liveness.ts';
+import { NodeFacts } from './sessions/node_facts.ts';
 import { writeDown, writeLeaving, writeReady, writeUnknown } from './node_writer.ts';
-import { Orphans } from './orphans.ts';
+import { Orphans } from './liveness/orphans.ts';
 import {
   checkDescription,
   checkEncryption,
@@ -38,12 +44,12 @@ import {
   firstOf,
   RegistrationRate,
   requireMember,
-} from './registration.ts';
-import { type AgentAbilities, Session } from './session.ts';
-import { receiveStatus } from './status_reports.ts';
-import { StatusWriter } from './status_writer.ts';
-import { usualPeriodReader } from './usual_period.ts';
-import { AwaitedNodes } from './awaited_nodes.ts';
+} from './sessions/registration.ts';
+import { type AgentAbilities, Session } from './sessions/session.ts';
+import { receiveStatus } from './status/status_reports.ts';
+import { StatusWriter } from './status/status_writer.ts';
+import { usualPeriodReader } from './liveness/usual_period.ts';
+import { AwaitedNodes } from './liveness/awaited_nodes.ts';
 
 /** Wait before a failed write of a node's state is retried, ms. */
 const DOWN_RETRY_MS = 500;

@@ -13,14 +13,14 @@ import { inSlices, Slice, type Sliced } from '../../shared/async/slices.ts';
 import type { Store, StoreChange, StoreEvent } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { presentTasks } from '../store/task_scans.ts';
-import { rejectionOf } from './address_claims.ts';
-import { AssignmentSender } from './assignment_sender.ts';
-import { StoppingTasks } from './stopping_tasks.ts';
-import type { Marks } from './node_assignments.ts';
-import { RootPace } from './root_pace.ts';
-import type { Session } from './session.ts';
-import { managersOf, sessionInfo, tellsTheSame } from './session_info.ts';
-import { Views } from './views.ts';
+import { rejectionOf } from './claims/address_claims.ts';
+import { AssignmentSender } from './assignments/assignment_sender.ts';
+import { StoppingTasks } from './assignments/stopping_tasks.ts';
+import type { Marks } from './assignments/node_assignments.ts';
+import { RootPace } from './sessions/root_pace.ts';
+import type { Session } from './sessions/session.ts';
+import { managersOf, sessionInfo, tellsTheSame } from './sessions/session_info.ts';
+import { Views } from './views/views.ts';
 
 /** Changes are collected for this long after a flush, ms. So a busy view gets 25 updates in a second. */
 const FLUSH_GAP_MS = 40;

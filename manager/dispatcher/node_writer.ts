@@ -7,7 +7,7 @@ import type { Task } from '../../shared/model/task.ts';
 import { tieOf } from '../homes/claims.ts';
 import { isOnNode } from '../homes/records.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
-import { firstBatch, inBatches, nodeWeight, taskWeight } from '../store/weight.ts';
+import { firstBatch, inBatches, nodeWeight, taskWeight } from '../store/commit/weight.ts';
 import { nodeRemoved } from './errors.ts';
 
 export interface ReadyNode {

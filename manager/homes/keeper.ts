@@ -9,9 +9,9 @@ import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
-import { DueLoop, type DueLoopDependencies } from '../store/due_loop.ts';
+import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { inBatches } from '../store/weight.ts';
+import { inBatches } from '../store/commit/weight.ts';
 import { homeClaims, isScalingDown } from './claims.ts';
 import {
   type CopyRecord,

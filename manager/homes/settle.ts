@@ -6,7 +6,7 @@ import type { Copy } from '../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { taskWeight } from '../store/weight.ts';
+import { taskWeight } from '../store/commit/weight.ts';
 import { claimsOf, homeClaims, isScalingDown } from './claims.ts';
 import { destinationOf, isSomewhere } from './destination.ts';
 import {

@@ -7,7 +7,7 @@ import { memoryStore } from '../../test/support/memory_store.ts';
 import { cluster, node, task } from '../../test/support/objects.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import type { WriteTransaction } from '../store/api.ts';
-import { hasCompactLog } from '../store/siblings.ts';
+import { hasCompactLog } from '../store/commit/siblings.ts';
 import { CompactLogSwitch } from './compact_log.ts';
 
 const { description, ...undescribed } = node({ id: 'old' });

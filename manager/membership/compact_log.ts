@@ -1,11 +1,11 @@
-// Switches a large cluster to the compact log (`store/siblings.ts`), once every manager can read it. There is no way back,
+// Switches a large cluster to the compact log (`manager/store/commit/siblings.ts`), once every manager can read it. There is no way back,
 // so a node of a release before 1.0.0 cannot become a manager afterwards. Small clusters would gain little, and never switch.
 import type { Startable } from '../../shared/lifecycle.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
-import { hasCompactLog } from '../store/siblings.ts';
+import { hasCompactLog } from '../store/commit/siblings.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { WatchLoop, type WatchLoopDependencies } from '../store/watch_loop.ts';
+import { WatchLoop, type WatchLoopDependencies } from '../store/loops/watch_loop.ts';
 
 /** So many whole tasks with ordinary specs make a snapshot of a few megabytes. */
 const LEAST_TASKS = 1_000;

@@ -10,7 +10,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { leaderMoved } from '../../shared/rpc/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { Store } from '../store/api.ts';
-import { hasCompactLog } from '../store/siblings.ts';
+import { hasCompactLog } from '../store/commit/siblings.ts';
 import { earlierRelease, notAManager, notYourNode, outdatedJoin, unreachableMember } from './errors.ts';
 
 export interface MembershipServiceDependencies {

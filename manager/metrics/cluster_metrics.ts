@@ -6,7 +6,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { TASK_STATES } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import { sourceOf } from '../../shared/task_data.ts';
-import { countTasks } from '../control/services.ts';
+import { countTasks } from '../control/calls/services.ts';
 import { dataWaitOf } from '../homes/waiters.ts';
 import type { ReplicatedStore } from '../store/store.ts';
 

@@ -9,7 +9,7 @@ import { isTerminal } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { WatchLoop } from '../store/watch_loop.ts';
+import { WatchLoop } from '../store/loops/watch_loop.ts';
 import { createKeyring, decideKeys, type KeyDecision, type KeyHolder, rotateKeyring } from './rotation.ts';
 
 /** Keys are not urgent, so changes of this time share a pass. */

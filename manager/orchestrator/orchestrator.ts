@@ -1,13 +1,13 @@
 // Starts and stops the loops of the orchestrator on the leader: the service loop (replicas, restarts, updates), the
 // constraint enforcer, the task reaper, drains and schedules. They communicate only through the store.
 import type { Startable } from '../../shared/lifecycle.ts';
-import { DueLoop } from '../store/due_loop.ts';
-import { ConstraintEnforcer } from './constraint_enforcer.ts';
-import { Drains } from './drains.ts';
-import type { LoopDependencies } from './loop_dependencies.ts';
-import { Schedules } from './schedules.ts';
-import { ServiceLoop } from './service_loop.ts';
-import { TaskReaper } from './task_reaper.ts';
+import { DueLoop } from '../store/loops/due_loop.ts';
+import { ConstraintEnforcer } from './loops/constraint_enforcer.ts';
+import { Drains } from './loops/drains.ts';
+import type { LoopDependencies } from './loops/loop_dependencies.ts';
+import { Schedules } from './loops/schedules.ts';
+import { ServiceLoop } from './loops/service_loop.ts';
+import { TaskReaper } from './loops/task_reaper.ts';
 
 export class Orchestrator implements Startable {
   private readonly parts: readonly Startable[];

@@ -13,8 +13,8 @@ import type {
   ServiceSummary,
   TaskSummary,
 } from '../../shared/api/overview.ts';
-import { countTasks } from '../control/services.ts';
-import { isUpToDate } from '../control/tasks.ts';
+import { countTasks } from '../control/calls/services.ts';
+import { isUpToDate } from '../control/calls/tasks.ts';
 import { dataWaitOf } from '../homes/waiters.ts';
 import type { ReadView } from '../store/api.ts';
 

@@ -8,7 +8,7 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Move } from '../../shared/model/service_progress.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import type { Store, StoreChange, WriteTransaction } from '../store/api.ts';
-import type { DueWork } from '../store/due_loop.ts';
+import type { DueWork } from '../store/loops/due_loop.ts';
 import type { Advisor } from './advisor.ts';
 import { MAX_MOVES } from './rebalance.ts';
 

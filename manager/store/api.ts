@@ -7,8 +7,8 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Volume } from '../../shared/model/volumes/volume.ts';
-import type { IdIndexName } from './index_names.ts';
-import type { TaskCounts } from './task_counts.ts';
+import type { IdIndexName } from './tables/index_names.ts';
+import type { TaskCounts } from './tables/task_counts.ts';
 
 export type Tables = ModelObjects;
 

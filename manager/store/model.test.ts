@@ -15,7 +15,7 @@ import type { ReadView, WriteTransaction } from './api.ts';
 import type { ObjectRecord } from './codec.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';
 import { ReplicatedStore } from './store.ts';
-import { counted, NO_TASKS } from './task_counts.ts';
+import { counted, NO_TASKS } from './tables/task_counts.ts';
 
 const IDS = ['a', 'ab', 'abc', 'b', 'ba', 'c', 'd', 'e'] as const;
 const KEYS = ['k1', 'k2', 'k3'] as const;

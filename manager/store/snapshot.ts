@@ -5,10 +5,10 @@ import { assert, errorMessage, type SkeinError } from '../../shared/errors.ts';
 import type { TableName, Tables } from './api.ts';
 import type { ObjectRecord, StoreCodec } from './codec.ts';
 import { badSnapshot, newerSnapshot } from './errors.ts';
-import { withMeta } from './freeze.ts';
+import { withMeta } from './tables/freeze.ts';
 import { TABLE_NAMES } from '../../shared/model/objects.ts';
-import { hasCompactLog, Siblings, wholeTask } from './siblings.ts';
-import { State } from './state.ts';
+import { hasCompactLog, Siblings, wholeTask } from './commit/siblings.ts';
+import { State } from './tables/state.ts';
 
 /** Version 2 may have tasks without their spec (`siblings.ts`). A cluster without a compact log still writes version 1. */
 const VERSION = 2;

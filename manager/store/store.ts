@@ -18,13 +18,13 @@ import type {
   WriteTransaction,
 } from './api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from './codec.ts';
-import { GroupCommit, type Proposer } from './group_commit.ts';
-import { wholeTask } from './siblings.ts';
+import { GroupCommit, type Proposer } from './commit/group_commit.ts';
+import { wholeTask } from './commit/siblings.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';
-import { State } from './state.ts';
+import { State } from './tables/state.ts';
 import { StoreTime } from './store_time.ts';
-import { withMeta } from './freeze.ts';
-import { View } from './view.ts';
+import { withMeta } from './tables/freeze.ts';
+import { View } from './tables/view.ts';
 
 export interface StoreDependencies {
   readonly proposer: Proposer;

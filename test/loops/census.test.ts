@@ -1,12 +1,12 @@
 // Random histories of one service that has a census. Each of its plans is compared with the plan from all tasks.
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { GrowingMap } from '../../manager/orchestrator/growing_map.ts';
-import { printStep } from '../../manager/orchestrator/plan.ts';
-import { planService } from '../../manager/orchestrator/service_plan.ts';
-import type { ServiceMemory, ServicePlan } from '../../manager/orchestrator/service_snapshot.ts';
-import { surroundings } from '../../manager/orchestrator/silence.ts';
-import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
+import { GrowingMap } from '../../manager/orchestrator/census/growing_map.ts';
+import { printStep } from '../../manager/orchestrator/plan/plan.ts';
+import { planService } from '../../manager/orchestrator/plan/service_plan.ts';
+import type { ServiceMemory, ServicePlan } from '../../manager/orchestrator/plan/service_snapshot.ts';
+import { surroundings } from '../../manager/orchestrator/plan/silence.ts';
+import { SlotCensus } from '../../manager/orchestrator/census/slot_census.ts';
 import { CANARY_LABEL, DEADLINE_LABEL } from '../../shared/model/rollout.ts';
 import type { Service, ServiceMode } from '../../shared/model/service.ts';
 import { Loops, policy } from './harness.ts';

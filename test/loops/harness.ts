@@ -2,7 +2,7 @@
 // are simulated. They do at once what the store asks.
 import { HomeKeeper } from '../../manager/homes/keeper.ts';
 import { noteStart } from '../../manager/homes/settle.ts';
-import type { LoopDependencies } from '../../manager/orchestrator/loop_dependencies.ts';
+import type { LoopDependencies } from '../../manager/orchestrator/loops/loop_dependencies.ts';
 import { Orchestrator } from '../../manager/orchestrator/orchestrator.ts';
 import { Scheduler } from '../../manager/scheduler/scheduler.ts';
 import type { ReplicatedStore } from '../../manager/store/store.ts';

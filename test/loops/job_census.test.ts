@@ -1,12 +1,12 @@
 // Random histories of one job that has a census. Each of its plans is compared with the plan from all tasks.
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { JobCensus } from '../../manager/orchestrator/job_census.ts';
-import { printStep } from '../../manager/orchestrator/plan.ts';
-import { planService } from '../../manager/orchestrator/service_plan.ts';
-import { NO_MEMORY, type ServicePlan } from '../../manager/orchestrator/service_snapshot.ts';
-import { surroundings } from '../../manager/orchestrator/silence.ts';
-import { historyLimit } from '../../manager/orchestrator/task_reaper.ts';
+import { JobCensus } from '../../manager/orchestrator/census/job_census.ts';
+import { printStep } from '../../manager/orchestrator/plan/plan.ts';
+import { planService } from '../../manager/orchestrator/plan/service_plan.ts';
+import { NO_MEMORY, type ServicePlan } from '../../manager/orchestrator/plan/service_snapshot.ts';
+import { surroundings } from '../../manager/orchestrator/plan/silence.ts';
+import { historyLimit } from '../../manager/orchestrator/loops/task_reaper.ts';
 import type { ServiceMode } from '../../shared/model/service.ts';
 import { taskSpec } from '../support/objects.ts';
 import { OperatedLoops } from './operated.ts';

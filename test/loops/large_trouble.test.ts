@@ -1,6 +1,6 @@
 // Trouble in every slot of a large service at once. Each plan must still read only a part of the slots.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
+import { SlotCensus } from '../../manager/orchestrator/census/slot_census.ts';
 import type { ReadView } from '../../manager/store/api.ts';
 import type { UpdateConfig } from '../../shared/model/service.ts';
 import { Loops, policy } from './harness.ts';

@@ -1,6 +1,6 @@
 // Updates that replace more replicas at once than one transaction holds.
 import { afterEach, expect, it, vi } from 'vitest';
-import { SlotCensus } from '../../manager/orchestrator/slot_census.ts';
+import { SlotCensus } from '../../manager/orchestrator/census/slot_census.ts';
 import { Loops, policy } from './harness.ts';
 
 const REPLICAS = 600;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { AutoRebalance, STEADY_MS } from '../../manager/scheduler/auto_rebalance.ts';
-import { DueLoop } from '../../manager/store/due_loop.ts';
+import { DueLoop } from '../../manager/store/loops/due_loop.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { Placement, ServiceSpec } from '../../shared/model/service.ts';
 import { containerSpec, node, service, serviceSpec, taskSpec } from '../support/objects.ts';

@@ -112,7 +112,7 @@ function read(path: string): string {
   }
   const files = readFolder(path, /\.ts$/).filter(isProduct);
   // The managers check what needs the rest of the spec.
-  const more = path === 'shared/container' ? [read('manager/control/validate_container.ts')] : [];
+  const more = path === 'shared/container' ? [read('manager/control/checks/container_spec.ts')] : [];
   return [...files.map(({ text }) => text), ...more].join('\n');
 }
 

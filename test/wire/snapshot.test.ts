@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readSnapshot, writeSnapshot } from '../../manager/store/snapshot.ts';
-import { State } from '../../manager/store/state.ts';
+import { State } from '../../manager/store/tables/state.ts';
 import { storeCodec } from '../../shared/wire/objects/store.ts';
 import { node, secret, task } from '../support/arbitraries.ts';
 import { bytes as anyBytes } from '../support/value_arbitraries.ts';

@@ -13,7 +13,7 @@ import { decodeHeader, encodeHeader } from '../../../manager/raft/storage/header
 import { decodeItems, encodeItems, type LogItem } from '../../../manager/raft/storage/log_items.ts';
 import { RaftStorage } from '../../../manager/raft/storage/storage.ts';
 import { readSnapshot, writeSnapshot } from '../../../manager/store/snapshot.ts';
-import { State } from '../../../manager/store/state.ts';
+import { State } from '../../../manager/store/tables/state.ts';
 import { LockFile } from '../../../shared/identity/lock_file.ts';
 import { Sealing } from '../../../shared/identity/sealing.ts';
 import { makeUnlockKey } from '../../../shared/identity/unlock_key.ts';

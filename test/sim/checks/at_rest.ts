@@ -1,6 +1,6 @@
 // Finds what is still wrong after all faults are over: leadership, membership, replicas, containers, views.
 
-import { Views } from '../../../manager/dispatcher/views.ts';
+import { Views } from '../../../manager/dispatcher/views/views.ts';
 import type { ReadView } from '../../../manager/store/api.ts';
 import { same } from '../../../shared/model/same.ts';
 import { isAddressClaimTask, isContainerTask, isTerminal } from '../../../shared/model/task.ts';

@@ -1,8 +1,8 @@
 // Checks two rules of a slot. First: a slot has one running container, or two during a start-first update. This
 // counts the containers on the machines, and asks the store for reasons to have more. Second: a start-first update
 // stops no serving task before its successor has proved itself.
-import { isNodeGone, mustLeave } from '../../../manager/orchestrator/instance.ts';
-import { stopLimitMs } from '../../../manager/orchestrator/restart.ts';
+import { isNodeGone, mustLeave } from '../../../manager/orchestrator/plan/instance.ts';
+import { stopLimitMs } from '../../../manager/orchestrator/plan/restart.ts';
 import type { ReadView, StoreEvent } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isUnhealthy, type Task } from '../../../shared/model/task.ts';

@@ -1,7 +1,7 @@
 // Defects that lose data: a forgotten home, and a second writer.
-import { ServiceLoop } from '../../../manager/orchestrator/service_loop.ts';
+import { ServiceLoop } from '../../../manager/orchestrator/loops/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
-import { Transaction } from '../../../manager/store/transaction.ts';
+import { Transaction } from '../../../manager/store/commit/transaction.ts';
 import { type Method, type Mutant, patch } from './mutant.ts';
 
 export const HOME_MUTANTS: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 // Defects of the replicated store, and of what the control API reports about it.
 import { CallRunner } from '../../../manager/control/call_runner.ts';
 import type { WriteTransaction } from '../../../manager/store/api.ts';
-import { Pipeline } from '../../../manager/store/pipeline.ts';
+import { Pipeline } from '../../../manager/store/commit/pipeline.ts';
 import { StoreTime } from '../../../manager/store/store_time.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';

@@ -1,9 +1,9 @@
 // Defects of the control loops and agents: slots, addresses, tasks.
 import { AddressPool } from '../../../manager/allocator/address_pool.ts';
-import { Views } from '../../../manager/dispatcher/views.ts';
-import { ServiceLoop } from '../../../manager/orchestrator/service_loop.ts';
+import { Views } from '../../../manager/dispatcher/views/views.ts';
+import { ServiceLoop } from '../../../manager/orchestrator/loops/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
-import { Transaction } from '../../../manager/store/transaction.ts';
+import { Transaction } from '../../../manager/store/commit/transaction.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { HeldView } from '../../../shared/protocol/dispatcher.ts';

@@ -1,0 +1,141 @@
+// The calls that list the cluster's data and give up a home. They change records and never a file.
+import { inSlices } from '../../../shared/async/slices.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import type { Task } from '../../../shared/model/task.ts';
+import { type Copy, dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import { cleanTarget } from '../../../shared/mount_target.ts';
+import {
+  type DataList,
+  type DataRelease,
+  isAway,
+  type ListDataRequest,
+  type ReleaseDataRequest,
+} from '../../../shared/protocol/data.ts';
+import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { shellWord } from '../../../shared/text.ts';
+import { absenceOf, inventory, replicasOf } from '../../homes/inventory.ts';
+import { outlook } from '../../homes/outlook.ts';
+import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/records.ts';
+import { releaseHome } from '../../homes/release.ts';
+import { awaitedHomes, replicaName } from '../../homes/waiters.ts';
+import { hostsText, listed } from '../../homes/waits.ts';
+import type { ReadView } from '../../store/api.ts';
+import type { VolumePlaces } from '../../store/volume_places.ts';
+import type { CallRunner } from '../call_runner.ts';
+import { invalid, notSupported, precondition } from '../errors.ts';
+import { resolve, tryResolve } from '../reference.ts';
+
+/** All names go in one transaction, so that a task never has half of its data released. */
+const MAX_RELEASED = 100;
+/** The answer speaks of so many replicas for each name. */
+const MAX_OUTLOOKS = 20;
+
+interface Chosen {
+  readonly name: string;
+  readonly copy: Copy;
+  readonly tasks: readonly Task[];
+}
+
+export class HomeCalls {
+  private readonly calls: CallRunner;
+  private readonly places: VolumePlaces;
+
+  constructor(calls: CallRunner, places: VolumePlaces) {
+    this.calls = calls;
+    this.places = places;
+  }
+
+  async list({ node }: ListDataRequest, context: CallContext): Promise<DataList> {
+    const work = await this.calls.read(context, (view) =>
+      inventory({ view, places: this.places }, node === '' ? undefined : resolve(view, 'node', node).id),
+    );
+    return inSlices(this.calls.clock, work, context.signal);
+  }
+
+  release(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease> {
+    if (request.dryRun) {
+      return this.calls.read(context, (view) => ({ notes: choose(view, request).map(questionText) }));
+    }
+    return this.calls.write(context, (tx) => {
+      const chosen = choose(tx, request);
+      for (const { name, copy } of chosen) {
+        if (copy.state === 'left') {
+          forgetCopy(tx, name, copy.nodeId);
+        } else {
+          releaseHome(tx, name, copy);
+        }
+      }
+      const next = chosen.flatMap(({ tasks, copy }) =>
+        tasks.slice(0, MAX_OUTLOOKS).map((task) => outlook({ view: tx, places: this.places }, task, copy)),
+      );
+      return { notes: [...chosen.map(resultText), ...new Set(next)] };
+    });
+  }
+}
+
+function choose(view: ReadView, { names, node }: ReleaseDataRequest): readonly Chosen[] {
+  if (names.length === 0 || names.length > MAX_RELEASED) {
+    throw invalid(`name 1 to ${MAX_RELEASED} volumes or folders`);
+  }
+  const problem = homesProblem(view);
+  if (problem !== undefined) {
+    throw notSupported(problem);
+  }
+  return [...new Set(names.map((name) => (isFolder(name) ? cleanTarget(name) : name)))].map((name) => {
+    const copy = chooseCopy(view, name, node);
+    return { name, copy, tasks: dependants(view, name, copy) };
+  });
+}
+
+function chooseCopy(view: ReadView, name: string, node: string): Copy {
+  const nodeId = node === '' ? undefined : tryResolve(view, 'node', node)?.id;
+  const isMeant = (copy: Copy) => copy.nodeId === (nodeId ?? node) || copy.hostname === node;
+  const homes = bindingCopies(view, name).filter((copy) => node === '' || isMeant(copy));
+  const left = copiesOf(view, name).filter((copy) => copy.state === 'left' && isMeant(copy));
+  const found = homes.length > 0 ? homes : left;
+  const [copy, other] = found;
+  if (copy === undefined) {
+    const message = `${dataText(name)} has no home${node && ` on ${node}`}: see \`skein volume ls --cluster\``;
+    throw new SkeinError('not-found', 'volume-not-found', message);
+  }
+  if (other !== undefined) {
+    const where = node === '' ? hostsText(found) : listed(found.map((one) => one.nodeId));
+    throw invalid(`${dataText(name)} is on ${where}: choose one with --node`);
+  }
+  if (copy.state === 'left' && !isFolder(name) && !isAway({ absence: absenceOf(view, copy.nodeId) })) {
+    throw precondition(
+      `${dataText(name)} on ${copy.hostname} is released already: to delete it, run \`skein volume rm ${shellWord(name)}\` there`,
+    );
+  }
+  return copy;
+}
+
+function dependants(view: ReadView, name: string, { nodeId, writers }: Copy): readonly Task[] {
+  const services = [
+    ...view.servicesByData(name),
+    ...writers.flatMap(({ service }) => view.byName('service', service)),
+  ];
+  return [...new Map(services.map((service) => [service.id, service])).values()]
+    .flatMap((service) => replicasOf(view, service))
+    .filter((task) => task.nodeId === '' || task.nodeId === nodeId)
+    .filter((task) => awaitedHomes(view, task).some((home) => home.name === name && home.nodeId === nodeId));
+}
+
+function questionText({ name, copy, tasks }: Chosen): string {
+  const data = `${dataText(name)} on ${copy.hostname}`;
+  if (copy.state === 'left') {
+    return `This forgets the old ${data}. If its files still exist, a task may use them again.`;
+  }
+  const stopped = tasks.length === 0 ? '' : ` It stops ${listed(tasks.map(replicaName))}.`;
+  return `This gives up ${data}.${stopped} New tasks start without the data. No file is deleted.`;
+}
+
+function resultText({ name, copy: { state, hostname } }: Chosen): string {
+  if (state === 'left') {
+    return `Forgot ${dataText(name)} on ${hostname}.`;
+  }
+  const removal = isFolder(name)
+    ? `empty the folder and run \`skein volume release --node ${shellWord(hostname)} ${shellWord(name)}\``
+    : `run \`skein volume rm ${shellWord(name)}\` there`;
+  return `Released ${dataText(name)}. The copy stays on ${hostname} until you ${removal}.`;
+}

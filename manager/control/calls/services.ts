@@ -1,0 +1,235 @@
+// The calls on services. Removing a service removes only the object. The orchestrator then ends its tasks.
+import { inSlices, mapped } from '../../../shared/async/slices.ts';
+import { newId } from '../../../shared/ids.ts';
+import { isOfNewestRun } from '../../../shared/model/job.ts';
+import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
+import type { Task } from '../../../shared/model/task.ts';
+import type { DryRun } from '../../../shared/protocol/advice.ts';
+import type {
+  ControlService,
+  ListedService,
+  ListRequest,
+  Page,
+  Reference,
+  ServiceStatusCounts,
+} from '../../../shared/protocol/control.ts';
+import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { sourceOf } from '../../../shared/task_data.ts';
+import { dataWarnings } from '../../homes/warnings.ts';
+import type { ReadView } from '../../store/api.ts';
+import { scanService } from '../../store/task_scans.ts';
+import type { VolumePlaces } from '../../store/volume_places.ts';
+import type { CallRunner, ControlDependencies } from '../call_runner.ts';
+import { versionNotes, withVersions } from './data_versions.ts';
+import { withDefaults } from '../defaults.ts';
+import { outOfSequence } from '../errors.ts';
+import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
+import { afterRequest } from './jobs.ts';
+import { resolve } from '../reference.ts';
+import { judgeChange } from '../checks/changed_parts.ts';
+import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
+import { serviceChecks } from '../checks/service_values.ts';
+import {
+  checkClusterPorts,
+  checkConfigs,
+  checkPorts,
+  checkSecrets,
+  checkServiceName,
+  resolveNetworks,
+} from '../checks/service_in_cluster.ts';
+import { validateServiceSpec } from '../checks/service_spec.ts';
+import { withHistory, withoutHistory } from './rollouts.ts';
+import { joined, slicesOf } from '../pages.ts';
+
+const NO_META = { version: 0, createdAt: 0, updatedAt: 0 };
+
+const FILTERS: FilterRules<Service> = {
+  id: idRule,
+  name: { test: (service, value) => service.spec.name.startsWith(value) },
+  label: labelRule((service) => service.spec.labels),
+  mode: {
+    test: (service, value) => service.spec.mode.kind === value,
+    values: ['replicated', 'global', 'replicated-job', 'global-job'],
+  },
+  // Every task of skein is a container.
+  runtime: { test: (_service, value) => value === 'container', values: ['container', 'plugin'] },
+};
+
+type UpdateRequest = Parameters<ControlService['updateService']>[0];
+type ServiceResult = Awaited<ReturnType<ControlService['createService']>>;
+
+export class ServiceCalls {
+  private readonly calls: CallRunner;
+  private readonly places: VolumePlaces;
+  private readonly forecast: ControlDependencies['forecast'];
+
+  constructor(calls: CallRunner, forecast: ControlDependencies['forecast'], places: VolumePlaces) {
+    this.places = places;
+    this.calls = calls;
+    this.forecast = forecast;
+  }
+
+  async list(
+    request: ListRequest & Page & { readonly status: boolean },
+    context: CallContext,
+  ): Promise<readonly ListedService[]> {
+    const matches = compileFilters(request.filters, FILTERS);
+    const { store, clock } = this.calls;
+    const services = await this.calls.read(context, () => store.scan('service', request));
+    const found = await joined(slicesOf(services, matches, request, clock));
+    const listed = (service: Service) =>
+      request.status ? { service, status: countTasks(store.view, service) } : { service };
+    return inSlices(clock, mapped(found.map(withoutHistory), listed), context.signal);
+  }
+
+  get(request: Reference & { readonly insertDefaults: boolean }, context: CallContext): Promise<Service> {
+    return this.calls.read(context, (view) => {
+      const service = resolve(view, 'service', request.ref);
+      return request.insertDefaults ? withDefaults(service) : service;
+    });
+  }
+
+  async create(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<ServiceResult> {
+    validateServiceSpec(request.spec);
+    const id = newId(this.calls.random);
+    let warnings: readonly string[] = [];
+    const service = await this.calls.writeObject(context, 'service', (tx) => {
+      const decided = decideCreation(tx, request, id, tx.now);
+      warnings = this.warningsOf(tx, decided);
+      tx.create('service', decided.service);
+      return id;
+    });
+    return { service, warnings };
+  }
+
+  async update(request: UpdateRequest, context: CallContext): Promise<ServiceResult> {
+    if (request.rollback === 'none') {
+      validateServiceSpec(request.spec);
+    }
+    let warnings: readonly string[] = [];
+    const updated = await this.calls.writeObject(context, 'service', (tx) => {
+      const decided = decideUpdate(tx, request, tx.now);
+      warnings = this.warningsOf(tx, decided);
+      // Written even if nothing differs, because clients wait for the next version.
+      tx.update('service', decided.service);
+      return decided.service.id;
+    });
+    return { service: updated, warnings };
+  }
+
+  async tryCreate(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun> {
+    validateServiceSpec(request.spec);
+    return this.simulate(context, (view, now) =>
+      decideCreation(view, request, newId(this.calls.random), now),
+    );
+  }
+
+  async tryUpdate(request: UpdateRequest, context: CallContext): Promise<DryRun> {
+    if (request.rollback === 'none') {
+      validateServiceSpec(request.spec);
+    }
+    return this.simulate(context, (view, now) => decideUpdate(view, request, now));
+  }
+
+  private async simulate(
+    context: CallContext,
+    decide: (view: ReadView, now: number) => ServiceResult,
+  ): Promise<DryRun> {
+    const { clock, store } = this.calls;
+    const decided = await this.calls.read(context, (view) => decide(view, clock.now()));
+    const { service } = decided;
+    const warnings = this.warningsOf(store.view, decided);
+    const simulated = this.forecast(service, scanService(store, service.id), store.view);
+    return { spec: service.spec, warnings, ...(await inSlices(clock, simulated, context.signal)) };
+  }
+
+  private warningsOf(view: ReadView, { service, warnings }: ServiceResult): readonly string[] {
+    return [...warnings, ...dataWarnings({ view, places: this.places }, service)];
+  }
+
+  async remove(request: Reference, context: CallContext): Promise<void> {
+    await this.calls.write(context, (tx) => tx.remove('service', resolve(tx, 'service', request.ref).id));
+  }
+}
+
+function decideCreation(
+  view: ReadView,
+  request: { readonly spec: ServiceSpec },
+  id: string,
+  now: number,
+): ServiceResult {
+  checkServiceName(view, request.spec.name);
+  const warnings = judgeChange(serviceChecks(view), [], request.spec);
+  const spec = withVersions(view, checkAgainstCluster(view, request.spec, id));
+  return { service: afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, now), warnings };
+}
+
+function decideUpdate(view: ReadView, request: UpdateRequest, now: number): ServiceResult {
+  const service = resolve(view, 'service', request.ref);
+  if (service.meta.version !== request.version) {
+    throw outOfSequence('service', service.id);
+  }
+  const changed =
+    request.rollback === 'previous'
+      ? rolledBack(view, service, now)
+      : respecified(view, service, request.spec);
+  // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
+  const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
+  const warnings = [
+    ...judgeChange(serviceChecks(view), stored, changed.spec),
+    ...versionNotes(view, service.spec, changed.spec),
+  ];
+  return { service: afterRequest(service, withHistory(service, changed, view, now), now), warnings };
+}
+
+function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {
+  checkUnchangeable(service, spec);
+  return changeSpec(service, withVersions(view, checkAgainstCluster(view, spec, service.id), service));
+}
+
+/** Checks the previous spec again, because its networks, secrets or configs may have been removed. */
+function rolledBack(view: ReadView, service: Service, now: number): Service {
+  const changed = rollBack(service, now);
+  checkAgainstCluster(view, changed.spec, service.id);
+  return changed;
+}
+
+function checkAgainstCluster(view: ReadView, spec: ServiceSpec, serviceId: string): ServiceSpec {
+  checkClusterPorts(view, spec, serviceId);
+  checkPorts(view, spec, serviceId);
+  checkSecrets(view, spec);
+  checkConfigs(view, spec);
+  return resolveNetworks(view, spec);
+}
+
+/** Docker's counts. For a global service, the desired number is that of tasks that should run. */
+export function countTasks(view: ReadView, service: Service): ServiceStatusCounts {
+  const { mode } = service.spec;
+  const { running: reported, desired, complete } = view.taskCounts(service.id);
+  const running = reported - countSilent(view, service);
+  if (mode.kind === 'replicated' || mode.kind === 'global') {
+    const desiredTasks = mode.kind === 'replicated' ? mode.replicas : desired;
+    return { runningTasks: running, desiredTasks, completedTasks: complete };
+  }
+  const run = view.tasksByService(service.id).filter((task) => isOfNewestRun(service, task));
+  const completedTasks = countPlaces(run.filter((task) => task.status.state === 'complete'));
+  const desiredTasks =
+    mode.kind === 'replicated-job' ? mode.maxConcurrent : countPlaces(run) - completedTasks;
+  return { runningTasks: running, desiredTasks, completedTasks };
+}
+
+/** A task with data is not replaced when its node is down. It still says `running`, but serves nobody. */
+function countSilent(view: ReadView, { id, spec }: Service): number {
+  const tasks = spec.task.container.mounts.some(sourceOf) ? view.tasksByService(id) : [];
+  return tasks.filter(
+    ({ desiredState, status, nodeId }) =>
+      desiredState === 'running' &&
+      status.state === 'running' &&
+      !status.unready &&
+      view.get('node', nodeId)?.status.state === 'down',
+  ).length;
+}
+
+function countPlaces(tasks: readonly Task[]): number {
+  return new Set(tasks.map(({ slot, nodeId }) => slot || nodeId)).size;
+}
