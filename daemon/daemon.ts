@@ -8,7 +8,7 @@ import { errorMessage, SkeinError } from '../shared/errors.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import { systemRandom } from '../shared/random.ts';
-import { forbidCoreDumps } from '../worker/kernel/core_dump.ts';
+import { forbidCoreDumps } from '../worker/kernel/process/core_dump.ts';
 import { ApiServer } from './api/server.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { createApiBackend } from './api_backend.ts';

@@ -23,7 +23,7 @@ import { DiskKeeper } from '../worker/image/cluster/disk_keeper.ts';
 import { LocalImageStore } from '../worker/image/local_store.ts';
 import { proxySettings } from '../worker/image/registry/proxy.ts';
 import { trustOptions } from '../worker/image/registry/trust.ts';
-import { UnpackThread } from '../worker/image/unpack_thread.ts';
+import { UnpackThread } from '../worker/image/layers/unpack_thread.ts';
 import { homeNamespace } from '../worker/kernel/namespace.ts';
 import type { Sampler } from '../worker/measures/sampler.ts';
 import { chooseBalancer } from '../worker/network/balance/balancer_choice.ts';

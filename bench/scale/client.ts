@@ -1,8 +1,8 @@
 // Runs a client as a process of its own, so that the simulated nodes go on. Node's own spawn would fork their large process,
 // and the time of the fork would count as the client's.
 import { systemClock as clock } from '../../shared/clock.ts';
-import { childResult } from '../../worker/kernel/child_result.ts';
-import { spawnProcess } from '../../worker/kernel/spawn.ts';
+import { childResult } from '../../worker/kernel/process/child_result.ts';
+import { spawnProcess } from '../../worker/kernel/process/spawn.ts';
 
 const LIMIT_MS = 120_000;
 const OUTPUT = { stdoutMaxBytes: 1 << 24, stderrMaxBytes: 1 << 16 };

@@ -25,7 +25,7 @@ import { Beat } from '../../worker/agent/beat.ts';
 import { ManagerBook } from '../../worker/agent/manager_book.ts';
 import { RetryPause } from '../../worker/agent/retry_pause.ts';
 import { FigureReporter } from '../../worker/agent/figure_reporter.ts';
-import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
+import { watchPeerHost } from '../../worker/kernel/sockets/peer_watch.ts';
 import { type LazyView, lazyRevised, lazyView, skimmingMethods } from './skimmed_views.ts';
 
 const QUEUE_MAX = 10_000;

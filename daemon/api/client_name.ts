@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { Id } from '../../shared/model/meta.ts';
-import { peerUser } from '../../worker/kernel/peer_user.ts';
+import { peerUser } from '../../worker/kernel/sockets/peer_user.ts';
 
 /** A manager names its client in this header. It counts only on a manager's channel. */
 const CLIENT_HEADER = 'skein-client';

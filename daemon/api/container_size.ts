@@ -1,6 +1,6 @@
 // How much disk a container takes: for `docker ps --size`, `docker inspect --size` and `docker system df`.
 import type { ContainerView } from '../../worker/plain_container/api.ts';
-import type { DiskUsage } from '../../worker/image/sizes.ts';
+import type { DiskUsage } from '../../worker/image/store/sizes.ts';
 import type { ContainerSource } from './find_container.ts';
 
 export interface ImageUsageSource {

@@ -16,8 +16,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
-import { canTakeDescriptors } from '../../worker/kernel/descriptor.ts';
-import { listenUnix } from '../../worker/kernel/unix_socket.ts';
+import { canTakeDescriptors } from '../../worker/kernel/process/descriptor.ts';
+import { listenUnix } from '../../worker/kernel/sockets/unix_socket.ts';
 import { ApiSocket, type ApiSocketOptions } from './api_socket.ts';
 
 /** Much shorter than a test, and long enough to start the next one in. */

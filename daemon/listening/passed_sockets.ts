@@ -1,7 +1,7 @@
 // Sockets that systemd opened for this daemon, by the protocol of sd_listen_fds(3): the environment says how many
 // descriptors there are, from number 3 on, and for which process.
 import { SkeinError } from '../../shared/errors.ts';
-import { boundPath } from '../../worker/kernel/unix_socket.ts';
+import { boundPath } from '../../worker/kernel/sockets/unix_socket.ts';
 
 const FIRST_DESCRIPTOR = 3;
 /** A socket unit has one or two; more is a mistake in the environment. */

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { takeDescriptor } from '../../worker/kernel/descriptor.ts';
+import { takeDescriptor } from '../../worker/kernel/process/descriptor.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { type SpawnedProcess, spawnProcess } from '../../worker/kernel/spawn.ts';
+import { type SpawnedProcess, spawnProcess } from '../../worker/kernel/process/spawn.ts';
 import {
   identifyProcess,
   isAlive,

@@ -7,7 +7,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { FigureReporterDependencies } from '../../worker/agent/figure_reporter.ts';
 import type { TaskManager } from '../../worker/agent/task_manager.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { connectLoopback } from '../../worker/kernel/loopback_connection.ts';
+import { connectLoopback } from '../../worker/kernel/sockets/loopback_connection.ts';
 import { readMachine } from '../../worker/measures/machine_counters.ts';
 import { MetricProber } from '../../worker/measures/metric_prober.ts';
 import { Sampler } from '../../worker/measures/sampler.ts';

@@ -9,7 +9,7 @@ import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
 import { callContext, echoMethods } from '../../shared/rpc/test/echo.ts';
 import { Harness } from '../../shared/rpc/test/harness.ts';
-import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
+import { watchPeerHost } from '../../worker/kernel/sockets/peer_watch.ts';
 
 it('an agent connects again after it has written to a connection that the manager had closed', async () => {
   const harness = new Harness();

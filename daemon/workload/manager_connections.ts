@@ -17,7 +17,7 @@ import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
-import { watchPeerHost } from '../../worker/kernel/peer_watch.ts';
+import { watchPeerHost } from '../../worker/kernel/sockets/peer_watch.ts';
 
 /** Three for each of seven managers, and for the addresses of some that moved. */
 const MAX_CONNECTIONS = 32;

@@ -13,7 +13,7 @@ import type { ContainerView, WaitCondition } from '../../worker/plain_container/
 import { Consoles } from '../../worker/plain_container/consoles.ts';
 import { readContainerLog } from '../../worker/plain_container/container_log.ts';
 import { notRunning } from '../../worker/plain_container/errors.ts';
-import { treeSize } from '../../worker/kernel/tree_size.ts';
+import { treeSize } from '../../worker/kernel/files/tree_size.ts';
 import type { ImageStore } from '../../worker/image/api.ts';
 import type { ContainerInfo, TerminalSize } from '../../worker/runtime/api.ts';
 import { ContainerConsole, resizeConsole } from '../../worker/runtime/conmon/console.ts';

@@ -1,7 +1,7 @@
 // The limits of the product that its users can reach: what is limited, the constant that holds the value, and what
 // happens beyond it. docs/reference.md is made from this table.
 import { CONFIGS, SECRETS } from '../../manager/control/calls/data_objects.ts';
-import { MAX_DOCUMENT_BYTES } from '../../worker/image/content.ts';
+import { MAX_DOCUMENT_BYTES } from '../../worker/image/store/content.ts';
 import { readSources } from '../rules/sources.ts';
 
 type Unit = 'count' | 'bytes' | 'ms';

@@ -5,7 +5,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { fetchImageRequest } from '../../shared/wire/calls/images.ts';
 import { DiskKeeper, type DiskPolicy } from '../../worker/image/cluster/disk_keeper.ts';
 import { Pinner } from '../../worker/image/cluster/pinner.ts';
-import { digestOf } from '../../worker/image/content.ts';
+import { digestOf } from '../../worker/image/store/content.ts';
 import { tarOfFiles } from '../support/tar.ts';
 import { callOf, Scene, signal, specOf } from './scene.ts';
 

@@ -19,8 +19,8 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'daemon/api/routes/system.ts': 'compares times of requests with the time of day',
   'daemon/main.ts': 'ends the process when its stop hangs',
   'daemon/node/local_manager.ts': 'limits calls to the manager process',
-  'worker/image/content.ts': 'names of temporary files',
-  'worker/image/layers.ts': 'names of temporary directories',
+  'worker/image/store/content.ts': 'names of temporary files',
+  'worker/image/layers/layers.ts': 'names of temporary directories',
   'worker/image/registry/connection.ts': 'limits a handshake',
 };
 

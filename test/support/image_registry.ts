@@ -1,5 +1,5 @@
 // For tests: a registry on this machine with small images of one layer.
-import { digestOf } from '../../worker/image/content.ts';
+import { digestOf } from '../../worker/image/store/content.ts';
 import { localPlatform } from '../../worker/image/platform.ts';
 import { serve } from '../../worker/image/registry/test/scripted_server.ts';
 import { tarOfFiles } from './tar.ts';

@@ -1,7 +1,7 @@
 // For tests: a registry on this machine that images can be pushed to. It checks digests, and refuses a manifest without its parts, as
 // a real one does. Tests make it slow-witted: it can break uploads, refuse large requests, and move clients elsewhere.
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { digestOf } from '../../worker/image/content.ts';
+import { digestOf } from '../../worker/image/store/content.ts';
 
 export interface StoredManifest {
   readonly mediaType: string;

@@ -10,7 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { type ContainerTask, isContainerTask } from '../../shared/model/task.ts';
 import { oncePerSiblings } from '../../shared/model/task_parts.ts';
 import { decodeObject, encodeObject } from '../../shared/wire/objects/objects.ts';
-import { replaceSmallFile } from '../kernel/small_file.ts';
+import { replaceSmallFile } from '../kernel/files/small_file.ts';
 
 export class TaskDatabase {
   private readonly log: Logger;

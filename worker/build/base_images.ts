@@ -1,6 +1,6 @@
 // The images that one build names in FROM and `--from`. Each is looked up once, so all stages get the same one.
 import type { ImageStore, LocalImage, PullProgress } from '../image/api.ts';
-import { CACHED_STEP } from '../image/removal.ts';
+import { CACHED_STEP } from '../image/store/removal.ts';
 import type { BuildRequest } from './api.ts';
 
 /** The empty image counts as a step, so `docker images` hides it. */

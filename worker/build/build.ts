@@ -8,7 +8,7 @@ import { assert, errorMessage } from '../../shared/errors.ts';
 import { familiarName, parseReference } from '../../shared/image_reference.ts';
 import type { LocalImage } from '../image/api.ts';
 import { localPlatform } from '../image/platform.ts';
-import { BUILD_RESULT } from '../image/removal.ts';
+import { BUILD_RESULT } from '../image/store/removal.ts';
 import type { BuildRequest, Tell } from './api.ts';
 import { BaseImages } from './base_images.ts';
 import type { BuildTools } from './build_tools.ts';

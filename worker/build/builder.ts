@@ -10,7 +10,7 @@ import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { LocalImage } from '../image/api.ts';
 import { explainFullDisk } from '../image/disk_space.ts';
-import { mountsBelow } from '../kernel/mount_table.ts';
+import { mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { unmountIfMounted } from '../runtime/bundle/rootfs.ts';
 import { AgentSockets } from './agent_sockets.ts';
 import type { BuildRequest, CacheUsage, Tell } from './api.ts';

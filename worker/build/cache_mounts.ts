@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Turns } from '../../shared/async/turns.ts';
-import { treeSize } from '../kernel/tree_size.ts';
+import { treeSize } from '../kernel/files/tree_size.ts';
 import type { CacheUsage } from './api.ts';
 import type { CacheMount } from './dockerfile/run.ts';
 import { Locks } from './locks.ts';

@@ -1,7 +1,7 @@
 // The cache of steps as one build sees it. The image store holds the image of each step by a digest of all that decides it.
 import { createHash } from 'node:crypto';
 import type { ImageStore, LocalImage } from '../image/api.ts';
-import { CACHED_STEP } from '../image/removal.ts';
+import { CACHED_STEP } from '../image/store/removal.ts';
 import { Locks } from './locks.ts';
 
 export function stepKey(parts: readonly unknown[]): string {

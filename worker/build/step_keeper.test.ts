@@ -7,7 +7,7 @@ import { silentLogger } from '../../shared/log.ts';
 import { tarOfFiles } from '../../test/support/tar.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { LocalImageStore } from '../image/local_store.ts';
-import { BUILD_RESULT } from '../image/removal.ts';
+import { BUILD_RESULT } from '../image/store/removal.ts';
 import { stepKey } from './step_cache.ts';
 import { StepKeeper } from './step_keeper.ts';
 

@@ -3,7 +3,7 @@
 import { statfs } from 'node:fs/promises';
 import type { Clock } from '../../shared/clock.ts';
 import type { ImageStore, LocalImage } from '../image/api.ts';
-import { BUILD_RESULT, isCachedStep } from '../image/removal.ts';
+import { BUILD_RESULT, isCachedStep } from '../image/store/removal.ts';
 
 export interface StepLimits {
   /** Any path on the disk of the images. */

@@ -11,7 +11,7 @@ import { systemRandom } from '../../shared/random.ts';
 import { type BuiltProgram, buildProgram } from '../../test/support/built_program.ts';
 import { tarOf, type TestEntry } from '../../test/support/tar.ts';
 import { fakeImages, fakeNetwork } from '../agent/test/fake_node.ts';
-import { unpackLayer } from '../image/unpack.ts';
+import { unpackLayer } from '../image/layers/unpack.ts';
 import type { ContainerConfig } from '../plain_container/api.ts';
 import { Containers } from '../plain_container/containers.ts';
 import type { PlainContainer } from '../plain_container/plain_container.ts';

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { inBatches } from '../../shared/async/batches.ts';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { decompressed } from '../image/compression.ts';
+import { decompressed } from '../image/layers/compression.ts';
 import type { ImageStore } from '../image/api.ts';
 import { imageNotFound } from '../image/errors.ts';
 import type { ContainerView } from '../plain_container/api.ts';

@@ -2,9 +2,9 @@
 // container's mounts, and holds all memory that the work needs. skeind can kill it at any time.
 import { readSync, writeSync } from 'node:fs';
 import { growPipe } from '../../shared/system_calls/files.ts';
-import { dieWithParent } from '../kernel/parent_death.ts';
-import { createFilesAs } from '../kernel/user_namespace.ts';
-import { writeError } from '../image/unpack_messages.ts';
+import { dieWithParent } from '../kernel/process/parent_death.ts';
+import { createFilesAs } from '../kernel/process/user_namespace.ts';
+import { writeError } from '../image/layers/unpack_messages.ts';
 import { ANSWER_FD, type FileAnswer, type FileRequest, leavesNoTrace, REQUEST_FD } from './file_request.ts';
 import { perform } from './file_tasks.ts';
 import { openPlace } from './open_place.ts';

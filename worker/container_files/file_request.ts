@@ -1,6 +1,6 @@
 // The messages between skeind and the helper process for the files of one container (file_process.ts). Paths in a container are
 // strings with one character for each byte.
-import type { SentError } from '../image/unpack_messages.ts';
+import type { SentError } from '../image/layers/unpack_messages.ts';
 import type { HostMount } from '../runtime/api.ts';
 import type { ProcessIdentity } from '../runtime/host/process_identity.ts';
 

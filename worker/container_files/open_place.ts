@@ -4,11 +4,11 @@ import { closeSync, constants, mkdirSync, openSync, rmdirSync, rmSync, statSync 
 import { join, posix } from 'node:path';
 import { inDirectory } from '../../shared/file_tree/open_directory.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { enterOwnMounts, openRootOf } from '../kernel/mount_namespace.ts';
-import { MNT, MS, mount, umount2 } from '../kernel/mount.ts';
+import { enterOwnMounts, openRootOf } from '../kernel/mounts/mount_namespace.ts';
+import { MNT, MS, mount, umount2 } from '../kernel/mounts/mount.ts';
 import { O_PATH, openInRoot, pathOfOpen } from '../../shared/system_calls/open_file.ts';
 import type { IdMap } from '../../shared/system_calls/id_map.ts';
-import { idMapOf } from '../kernel/user_namespace.ts';
+import { idMapOf } from '../kernel/process/user_namespace.ts';
 import { notRunning } from '../plain_container/errors.ts';
 import { mountRoot } from '../runtime/bundle/rootfs.ts';
 import { type ProcessIdentity, isAlive } from '../runtime/host/process_identity.ts';

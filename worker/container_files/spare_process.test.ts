@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
-import { type SpawnedProcess, textOf } from '../kernel/spawn.ts';
+import { type SpawnedProcess, textOf } from '../kernel/process/spawn.ts';
 import { SpareProcess } from './spare_process.ts';
 
 const clock = new VirtualClock();

@@ -1,7 +1,7 @@
 // Starts the next helper process while the present one works. Node.js needs longer to start than a small copy takes, and
 // one `docker cp` makes two or three requests.
 import type { Clock, Timer } from '../../shared/clock.ts';
-import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../kernel/spawn.ts';
+import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../kernel/process/spawn.ts';
 
 /** Longer than the pauses of a script. After that the spare gives its memory back. */
 const KEPT_MS = 30_000;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../shared/formats/tar/writer.ts';
-import { ContentStore, digestOf } from './content.ts';
-import { LayerStore } from './layers.ts';
+import { ContentStore, digestOf } from './store/content.ts';
+import { LayerStore } from './layers/layers.ts';
 
 const run = promisify(execFile);
 

@@ -15,7 +15,7 @@ import {
 } from '../../shared/image_reference.ts';
 import { Tally } from '../../shared/metrics/tally.ts';
 import type { EmitEvent } from '../events/api.ts';
-import { addLayer } from './add_layer.ts';
+import { addLayer } from './layers/add_layer.ts';
 import type {
   CommitOptions,
   ImageStore,
@@ -26,28 +26,28 @@ import type {
   PushOptions,
   RegistryAuth,
 } from './api.ts';
-import { readArchive } from './archive.ts';
-import { keepIndex, wholeIndexes } from './archive_index.ts';
-import { layOut } from './archive_members.ts';
-import { Assembler } from './assemble.ts';
-import { ContentStore } from './content.ts';
+import { readArchive } from './archive/archive.ts';
+import { keepIndex, wholeIndexes } from './archive/archive_index.ts';
+import { layOut } from './archive/archive_members.ts';
+import { Assembler } from './store/assemble.ts';
+import { ContentStore } from './store/content.ts';
 import { imageNotFound } from './errors.ts';
 import { pruneEvent } from '../events/prune_event.ts';
-import { imageEvent, registryEvent, removalEvents } from './image_events.ts';
-import { ImageRecords } from './image_records.ts';
-import { LayerRepair } from './layer_repair.ts';
-import { LayerStore } from './layers.ts';
+import { imageEvent, registryEvent, removalEvents } from './store/image_events.ts';
+import { ImageRecords } from './store/image_records.ts';
+import { LayerRepair } from './layers/layer_repair.ts';
+import { LayerStore } from './layers/layers.ts';
 import { localPlatform } from './platform.ts';
 import { Puller } from './pull.ts';
 import { pushImage } from './push_image.ts';
-import { cachedSteps, type RemovalOptions } from './removal.ts';
+import { cachedSteps, type RemovalOptions } from './store/removal.ts';
 import { fingerprint } from './registry/authorization.ts';
 import type { RegistryClient } from './registry/client.ts';
 import type { Network } from './registry/network.ts';
 import { Registries, type RegistryOptions } from './registry/registries.ts';
-import { type SavedImage, saveArchive } from './save.ts';
+import { type SavedImage, saveArchive } from './archive/save.ts';
 import { SharedWork } from '../../shared/async/shared_work.ts';
-import type { UnpackBlob } from './unpack.ts';
+import type { UnpackBlob } from './layers/unpack.ts';
 import { Copier } from './cluster/copier.ts';
 import { Inventory } from './cluster/inventory.ts';
 

@@ -3,8 +3,8 @@
 import { eachOf } from '../../shared/async/each_of.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Platform, PullProgress } from './api.ts';
-import type { ArchivedParts, Assembler, StoredLayer } from './assemble.ts';
-import { type ContentStore, digestOf, MAX_DOCUMENT_BYTES } from './content.ts';
+import type { ArchivedParts, Assembler, StoredLayer } from './store/assemble.ts';
+import { type ContentStore, digestOf, MAX_DOCUMENT_BYTES } from './store/content.ts';
 import {
   type Descriptor,
   isIndex,

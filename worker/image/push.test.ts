@@ -8,7 +8,7 @@ import { silentLogger } from '../../shared/log.ts';
 import { tarOfFiles } from '../../test/support/tar.ts';
 import { WritableRegistry } from '../../test/support/writable_registry.ts';
 import type { PullProgress } from './api.ts';
-import { digestOf } from './content.ts';
+import { digestOf } from './store/content.ts';
 import { MEDIA } from './documents.ts';
 import { LocalImageStore } from './local_store.ts';
 import { localPlatform } from './platform.ts';

@@ -3,7 +3,7 @@
 import { eachOf } from '../../shared/async/each_of.ts';
 import type { Published, PullProgress, PushedImage } from './api.ts';
 import { parseManifest, parseJson } from './documents.ts';
-import type { ImageRecord } from './index_file.ts';
+import type { ImageRecord } from './store/index_file.ts';
 import { type IndexParts, type IndexSources, indexParts, mediaTypeOf } from './push_index.ts';
 import type { PushClient } from './registry/push_client.ts';
 

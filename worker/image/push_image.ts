@@ -1,14 +1,14 @@
 // Pushes an image of this node under one of its names, and remembers the digest that it has at the registry.
 import { familiarName, fullName, parseReference, type Reference } from '../../shared/image_reference.ts';
 import type { LocalImage, PushedImage, PushOptions } from './api.ts';
-import type { Assembler } from './assemble.ts';
-import { isPublished, repositoryWith } from './catalog.ts';
-import { compressLayers, isCompressed } from './compress_layers.ts';
-import type { ContentStore } from './content.ts';
+import type { Assembler } from './store/assemble.ts';
+import { isPublished, repositoryWith } from './store/catalog.ts';
+import { compressLayers, isCompressed } from './layers/compress_layers.ts';
+import type { ContentStore } from './store/content.ts';
 import { parseImageConfig } from './documents.ts';
 import { imageNotFound } from './errors.ts';
-import type { ImageRecords } from './image_records.ts';
-import type { ImageRecord } from './index_file.ts';
+import type { ImageRecords } from './store/image_records.ts';
+import type { ImageRecord } from './store/index_file.ts';
 import { Pusher } from './push.ts';
 import type { Registries } from './registry/registries.ts';
 

@@ -1,7 +1,7 @@
 // Decides whether an index of several platforms can be pushed whole: the parts of its other images must be on this node, or at the
 // registry already, in any repository.
 import type { Published } from './api.ts';
-import type { ContentStore } from './content.ts';
+import type { ContentStore } from './store/content.ts';
 import { isIndex, MEDIA, parseIndex, parseJson, parseManifest } from './documents.ts';
 import type { RegistryClient } from './registry/client.ts';
 import type { PushClient } from './registry/push_client.ts';

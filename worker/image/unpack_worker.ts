@@ -1,8 +1,8 @@
 // The thread that unpacks layers, started by `UnpackThread`. Its file calls are synchronous. Several layers take turns, chunk by
 // chunk, while the thread pool decompresses the next chunks.
 import { parentPort } from 'node:worker_threads';
-import { unpackBlob } from './unpack.ts';
-import { type UnpackAnswer, type UnpackRequest, writeError } from './unpack_messages.ts';
+import { unpackBlob } from './layers/unpack.ts';
+import { type UnpackAnswer, type UnpackRequest, writeError } from './layers/unpack_messages.ts';
 
 const jobs = new Map<number, AbortController>();
 

@@ -17,9 +17,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { errnoName, hasErrno } from '../../shared/system_calls/errors.ts';
 import { syncFileSystem } from '../../shared/system_calls/files.ts';
-import { MNT, mount, umount2, unmountAside } from './mount.ts';
+import { MNT, mount, umount2, unmountAside } from './mounts/mount.ts';
 import { createNamespace, homeNamespace, inNamespace, isNamespace, removeNamespace } from './namespace.ts';
-import { addressBytes, openSocket } from './socket.ts';
+import { addressBytes, openSocket } from './sockets/socket.ts';
 
 const root = process.getuid?.() === 0;
 let dir = '';

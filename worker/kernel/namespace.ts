@@ -6,7 +6,7 @@ import { assert } from '../../shared/errors.ts';
 import { once } from '../../shared/once.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { check, raw } from '../../shared/system_calls/libc.ts';
-import { MNT, MS, mount, umount2 } from './mount.ts';
+import { MNT, MS, mount, umount2 } from './mounts/mount.ts';
 
 /** From linux/sched.h. */
 const CLONE_NEWNET = 0x40000000;

@@ -6,7 +6,7 @@ import type { NetworkAttachment, PortConfig } from '../../shared/model/networks/
 import type { Id } from '../../shared/model/meta.ts';
 import type { NodeEncryption } from '../../shared/model/networks/network_keys.ts';
 import type { NetworkView } from '../../shared/model/networks/view.ts';
-import type { SharedLinkKind } from '../kernel/shared_link.ts';
+import type { SharedLinkKind } from '../kernel/netlink/shared_link.ts';
 
 /** How this node appears on overlays. A manager tells it at the start of each session. */
 export interface OverlayIdentity {

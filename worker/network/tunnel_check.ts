@@ -3,7 +3,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkView, ViewNode } from '../../shared/model/networks/view.ts';
-import { roundTrips } from '../kernel/echo.ts';
+import { roundTrips } from '../kernel/sockets/echo.ts';
 import type { OverlayIdentity } from './api.ts';
 import type { Finding } from './check_report.ts';
 import type { HostSide } from './host/host_side.ts';

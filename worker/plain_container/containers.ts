@@ -12,7 +12,7 @@ import type { Random } from '../../shared/random.ts';
 import type { ContainerAddresses } from '../address_claim/api.ts';
 import { imageNotFound } from '../image/errors.ts';
 import type { ImageStore } from '../image/api.ts';
-import { treeSize } from '../kernel/tree_size.ts';
+import { treeSize } from '../kernel/files/tree_size.ts';
 import type { AttachRequest } from '../network/api.ts';
 import type { DesiredContainer } from '../runtime/api.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';

@@ -7,7 +7,7 @@ import { writeDurably } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { removeTree } from '../kernel/remove_tree.ts';
+import { removeTree } from '../kernel/files/remove_tree.ts';
 import type { ContainerRecord } from './api.ts';
 
 const FORMAT = 1;

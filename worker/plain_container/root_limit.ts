@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
-import { limitDirectory } from '../kernel/quota.ts';
+import { limitDirectory } from '../kernel/files/quota.ts';
 
 /**
  * @param writable the container's directory. The overlay's two folders in it share one limit.

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
-import { MS, mount } from '../kernel/mount.ts';
+import { MS, mount } from '../kernel/mounts/mount.ts';
 import type { HostMount } from './api.ts';
 import { monitorHealth } from './health/health_monitor.ts';
 import { findProgram } from './host/host_facts.ts';

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
-import { canTakeDescriptors, takeDescriptor } from '../kernel/descriptor.ts';
+import { canTakeDescriptors, takeDescriptor } from '../kernel/process/descriptor.ts';
 import { ContainerStates } from './state/container_states.ts';
 import { canRunContainers, INSTALLED_RUNTIMES } from './test/able.ts';
 import { BusyboxHost } from './test/busybox.ts';

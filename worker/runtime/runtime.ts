@@ -12,7 +12,7 @@ import { PendingWork } from '../../shared/async/pending_work.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { EmitContainerEvent } from '../events/api.ts';
-import { removeTree } from '../kernel/remove_tree.ts';
+import { removeTree } from '../kernel/files/remove_tree.ts';
 import type { ContainerExit, ContainerInfo, DesiredContainer, ExecResult, ProbeCommand } from './api.ts';
 import { removeCgroup, wasOomKilled } from './host/cgroups.ts';
 import { type BundlePaths, bundlePaths, ContainerBundles } from './bundle/container_bundles.ts';

@@ -3,7 +3,7 @@ import { eachOf } from '../../shared/async/each_of.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
-import { treeSize } from '../kernel/tree_size.ts';
+import { treeSize } from '../kernel/files/tree_size.ts';
 import type { LocalVolumes } from './local_volumes.ts';
 
 /** A person waits for the list. */

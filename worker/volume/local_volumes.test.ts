@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
-import { MNT, umount2 } from '../kernel/mount.ts';
+import { MNT, umount2 } from '../kernel/mounts/mount.ts';
 import { LocalVolumes } from './local_volumes.ts';
 
 const never = new AbortController().signal;

@@ -3,10 +3,10 @@
 import { opendir } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { mountFileSystem } from '../kernel/file_system.ts';
-import { MNT, umount2 } from '../kernel/mount.ts';
-import { mountedOf } from '../kernel/mount_table.ts';
-import { dieWithParent } from '../kernel/parent_death.ts';
+import { mountFileSystem } from '../kernel/files/file_system.ts';
+import { MNT, umount2 } from '../kernel/mounts/mount.ts';
+import { mountedOf } from '../kernel/mounts/mount_table.ts';
+import { dieWithParent } from '../kernel/process/parent_death.ts';
 import { mountFailure } from './errors.ts';
 import type { MountAnswer, MountRequest } from './mount_request.ts';
 import { completed } from './network_options.ts';

@@ -6,12 +6,12 @@ import type { Clock } from '../../shared/clock.ts';
 import type { VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
-import { killWhenAborted } from '../kernel/child_result.ts';
+import { killWhenAborted } from '../kernel/process/child_result.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { mountFileSystem } from '../kernel/file_system.ts';
-import { MNT, MS, mount, unmountAside } from '../kernel/mount.ts';
-import { mountedOf } from '../kernel/mount_table.ts';
-import { spawnProcess, textOf } from '../kernel/spawn.ts';
+import { mountFileSystem } from '../kernel/files/file_system.ts';
+import { MNT, MS, mount, unmountAside } from '../kernel/mounts/mount.ts';
+import { mountedOf } from '../kernel/mounts/mount_table.ts';
+import { spawnProcess, textOf } from '../kernel/process/spawn.ts';
 import { mountFailed, mountFailure, mountTimedOut } from './errors.ts';
 import type { MountAnswer, MountRequest } from './mount_request.ts';
 

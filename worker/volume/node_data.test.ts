@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { storageOf } from '../../shared/model/volumes/storage.ts';
 import { containerSpec, task, taskSpec } from '../../test/support/objects.ts';
-import { fileSystemOf } from '../kernel/mount_table.ts';
+import { fileSystemOf } from '../kernel/mounts/mount_table.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
 import { NodeData } from './node_data.ts';
 

@@ -12,7 +12,7 @@ import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
-import { fileSystemOf } from '../kernel/mount_table.ts';
+import { fileSystemOf } from '../kernel/mounts/mount_table.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
 import type { LocalVolumes } from './local_volumes.ts';
 

@@ -1,7 +1,7 @@
 // Limits the size of volumes on this node, by project quotas.
 import { createHash } from 'node:crypto';
 import { errorMessage } from '../../shared/errors.ts';
-import { limitDirectory } from '../kernel/quota.ts';
+import { limitDirectory } from '../kernel/files/quota.ts';
 import type { LocalVolume } from './api.ts';
 import { noSizeLimits } from './errors.ts';
 

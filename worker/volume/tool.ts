@@ -1,8 +1,8 @@
 // Runs a file tool such as cp or du, with a time limit.
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import { childResult } from '../kernel/child_result.ts';
-import { spawnProcess } from '../kernel/spawn.ts';
+import { childResult } from '../kernel/process/child_result.ts';
+import { spawnProcess } from '../kernel/process/spawn.ts';
 
 const TEXT_MAX_BYTES = 2000;
 

@@ -5,7 +5,7 @@ import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { readVolumeOptions, type VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import { Turns } from '../../shared/async/turns.ts';
-import { mountedOf } from '../kernel/mount_table.ts';
+import { mountedOf } from '../kernel/mounts/mount_table.ts';
 import type { LocalVolume, VolumeUser } from './api.ts';
 import type { Mounter } from './mounter.ts';
 

@@ -1,7 +1,7 @@
 // What images, containers and volumes take on the disk, in the Engine API's JSON: GET /system/df.
 import type { CacheUsage } from '../../../worker/build/api.ts';
 import type { LocalImage } from '../../../worker/image/api.ts';
-import type { DiskUsage } from '../../../worker/image/sizes.ts';
+import type { DiskUsage } from '../../../worker/image/store/sizes.ts';
 import type { LocalVolume } from '../../../worker/volume/api.ts';
 import { timestamp } from './fields.ts';
 import { writeImageSummary } from './image.ts';

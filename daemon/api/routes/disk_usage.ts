@@ -5,7 +5,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { Builder } from '../../../worker/build/builder.ts';
 import type { ContainerView } from '../../../worker/plain_container/api.ts';
 import type { ImageStore } from '../../../worker/image/api.ts';
-import type { DiskUsage } from '../../../worker/image/sizes.ts';
+import type { DiskUsage } from '../../../worker/image/store/sizes.ts';
 import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { containerSize, type ImageUsageSource } from '../container_size.ts';
 import type { ContainerSource } from '../find_container.ts';

@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { connectLoopback } from '../../../worker/kernel/loopback_connection.ts';
+import { connectLoopback } from '../../../worker/kernel/sockets/loopback_connection.ts';
 import { notRunning } from '../../../worker/plain_container/errors.ts';
 import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from '../find_container.ts';

@@ -13,7 +13,7 @@ import { parseConstraints } from '../../../shared/model/placement/constraint.ts'
 import { seededRandom, systemRandom } from '../../../shared/random.ts';
 import { parseReference } from '../../../shared/image_reference.ts';
 import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
-import { applyChanges } from '../../../worker/image/changes.ts';
+import { applyChanges } from '../../../worker/image/store/changes.ts';
 import type { FuzzTarget } from '../target.ts';
 
 const PARAMETERS = {

@@ -12,17 +12,17 @@ import { metricValue } from '../../../worker/measures/metric_text.ts';
 import { task } from '../../support/objects.ts';
 import { parseDockerfile } from '../../../worker/build/dockerfile/parse.ts';
 import { planStages } from '../../../worker/build/dockerfile/stages.ts';
-import { readArchive } from '../../../worker/image/archive.ts';
-import { layOut } from '../../../worker/image/archive_members.ts';
+import { readArchive } from '../../../worker/image/archive/archive.ts';
+import { layOut } from '../../../worker/image/archive/archive_members.ts';
 import { parseImageConfig, parseIndex, parseJson, parseManifest } from '../../../worker/image/documents.ts';
-import { unpackLayer } from '../../../worker/image/unpack.ts';
-import { parseDestination, parseService } from '../../../worker/kernel/genetlink_ipvs.ts';
+import { unpackLayer } from '../../../worker/image/layers/unpack.ts';
+import { parseDestination, parseService } from '../../../worker/kernel/netlink/genetlink_ipvs.ts';
 import {
   decodeAttributes,
   decodeError,
   decodeMessages,
   encodeMessage,
-} from '../../../worker/kernel/netlink_message.ts';
+} from '../../../worker/kernel/netlink/netlink_message.ts';
 import {
   decide,
   fitDatagram,

@@ -8,7 +8,7 @@ import { OUTSIDE_DOCKERFILE } from '../../../shared/file_tree/context_packer.ts'
 import { damagedArchive } from '../../../shared/file_tree/errors.ts';
 import { BadPattern } from '../../../shared/formats/glob.ts';
 import { IgnoreRules } from '../../../shared/file_tree/ignore_rules.ts';
-import { decompressed } from '../../image/compression.ts';
+import { decompressed } from '../../image/layers/compression.ts';
 import { DiskSpace } from '../../image/disk_space.ts';
 import { resolveInRoot } from '../../runtime/bundle/rootfs.ts';
 import { TarError } from '../../../shared/formats/tar/entry.ts';

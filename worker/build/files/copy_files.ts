@@ -12,7 +12,7 @@ import { hasWildcard } from '../../../shared/formats/glob.ts';
 import { bytesOf, readable, textOf } from '../../../shared/file_tree/names.ts';
 import { type Chunks, TreePacker } from '../../../shared/file_tree/tree_packer.ts';
 import { type Owner, TreeWriter, type WriteOptions } from '../../../shared/file_tree/tree_writer.ts';
-import { decompressed } from '../../image/compression.ts';
+import { decompressed } from '../../image/layers/compression.ts';
 import { DiskSpace } from '../../image/disk_space.ts';
 import { openInRoot } from '../../../shared/system_calls/open_file.ts';
 import { resolveUser } from '../../runtime/spec/accounts.ts';

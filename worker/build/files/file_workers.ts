@@ -5,8 +5,8 @@ import { buffer } from 'node:stream/consumers';
 import { ExactReader } from '../../../shared/async/exact_reader.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { readError } from '../../image/unpack_messages.ts';
-import { type SpawnedProcess, spawnProcess } from '../../kernel/spawn.ts';
+import { readError } from '../../image/layers/unpack_messages.ts';
+import { type SpawnedProcess, spawnProcess } from '../../kernel/process/spawn.ts';
 import { type FileJob, FRAME, FRAME_HEAD_BYTES } from './job.ts';
 
 /** Each takes about 50 MB. */

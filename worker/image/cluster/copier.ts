@@ -5,9 +5,9 @@ import { SharedWork } from '../../../shared/async/shared_work.ts';
 import { CONTENTS } from '../../../shared/protocol/images.ts';
 import type { EmitEvent } from '../../events/api.ts';
 import type { LocalImage } from '../api.ts';
-import { type Assembler, LAYER_TYPES, type StoredLayer } from '../assemble.ts';
-import { fileCompression } from '../compression.ts';
-import { type ContentStore, MAX_DOCUMENT_BYTES } from '../content.ts';
+import { type Assembler, LAYER_TYPES, type StoredLayer } from '../store/assemble.ts';
+import { fileCompression } from '../layers/compression.ts';
+import { type ContentStore, MAX_DOCUMENT_BYTES } from '../store/content.ts';
 import {
   type Descriptor,
   type Manifest,
@@ -17,9 +17,9 @@ import {
   parseManifest,
 } from '../documents.ts';
 import { damaged } from '../errors.ts';
-import { imageEvent } from '../image_events.ts';
-import type { ImageRecords } from '../image_records.ts';
-import type { LayerStore } from '../layers.ts';
+import { imageEvent } from '../store/image_events.ts';
+import type { ImageRecords } from '../store/image_records.ts';
+import type { LayerStore } from '../layers/layers.ts';
 import { checkSystem } from '../platform.ts';
 
 /** As for pulls. */

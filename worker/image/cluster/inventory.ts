@@ -3,12 +3,12 @@ import { fullName, parseNameIfValid, withDefaultTag } from '../../../shared/imag
 import type { ImageName, KeptImage } from '../../../shared/model/image.ts';
 import { CONTENTS, MAX_KEPT_NAME } from '../../../shared/protocol/images.ts';
 import { compressZstd } from '../../kernel/compressor.ts';
-import { findImage } from '../catalog.ts';
-import type { ContentStore } from '../content.ts';
+import { findImage } from '../store/catalog.ts';
+import type { ContentStore } from '../store/content.ts';
 import { MEDIA } from '../documents.ts';
 import { imageNotFound } from '../errors.ts';
-import type { ImageRecords } from '../image_records.ts';
-import { namesToRemove, type RemovalOptions, sparedImages } from '../removal.ts';
+import type { ImageRecords } from '../store/image_records.ts';
+import { namesToRemove, type RemovalOptions, sparedImages } from '../store/removal.ts';
 
 /** Names of one image that the cluster knows. One image must fit into a message. */
 const NAMES_MAX = 1_000;

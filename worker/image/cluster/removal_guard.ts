@@ -8,7 +8,7 @@ import type { ImageVerdict } from '../../../shared/protocol/images.ts';
 import type { LocalImage } from '../api.ts';
 import { imageInUse } from '../errors.ts';
 import type { LocalImageStore } from '../local_store.ts';
-import type { RemovalOptions } from '../removal.ts';
+import type { RemovalOptions } from '../store/removal.ts';
 import { isEarlierLeader, type LeaderLink } from './leader_link.ts';
 
 /** The leader answers from memory. */

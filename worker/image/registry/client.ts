@@ -5,7 +5,7 @@ import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import { fieldOf } from '../../../shared/json_fields.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { digestOf } from '../content.ts';
+import { digestOf } from '../store/content.ts';
 import { MEDIA, parseJson, DIGEST } from '../documents.ts';
 import { damaged } from '../errors.ts';
 import { explain, reasonOf } from './failures.ts';

@@ -6,8 +6,8 @@ import {
   familyRequest,
   parseDestination,
   parseService,
-} from '../../kernel/genetlink_ipvs.ts';
-import { decodeMessages, encodeMessage } from '../../kernel/netlink_message.ts';
+} from '../../kernel/netlink/genetlink_ipvs.ts';
+import { decodeMessages, encodeMessage } from '../../kernel/netlink/netlink_message.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
 import { diffIpvs, desiredIpvs, sameTable, vipMark } from './ipvs_table.ts';
 

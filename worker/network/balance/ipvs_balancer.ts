@@ -8,10 +8,10 @@ import {
   parseService,
   parseTimeouts,
   resolveFamily,
-} from '../../kernel/genetlink_ipvs.ts';
+} from '../../kernel/netlink/genetlink_ipvs.ts';
 import { type NamespaceRef, inNamespace } from '../../kernel/namespace.ts';
-import type { Request } from '../../kernel/netlink_message.ts';
-import { NETLINK_GENERIC, NetlinkSocket } from '../../kernel/netlink_socket.ts';
+import type { Request } from '../../kernel/netlink/netlink_message.ts';
+import { NETLINK_GENERIC, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
 import { differingSysctls, writeSysctls } from '../../kernel/sysctl.ts';
 import { balancerUnavailable } from '../errors.ts';
 import type { DesiredBalance } from '../desired/balance.ts';

@@ -2,10 +2,10 @@
 // tables. Pure.
 import { isIPv4 } from 'node:net';
 import { memo, memoWith } from '../../../shared/memo.ts';
-import type { IpvsDestination, IpvsRequests, IpvsService } from '../../kernel/genetlink_ipvs.ts';
-import { describeService } from '../../kernel/genetlink_ipvs.ts';
-import { IP_PROTOCOL } from '../../kernel/ip_protocol.ts';
-import type { Request } from '../../kernel/netlink_message.ts';
+import type { IpvsDestination, IpvsRequests, IpvsService } from '../../kernel/netlink/genetlink_ipvs.ts';
+import { describeService } from '../../kernel/netlink/genetlink_ipvs.ts';
+import { IP_PROTOCOL } from '../../kernel/sockets/ip_protocol.ts';
+import type { Request } from '../../kernel/netlink/netlink_message.ts';
 import { ipv4Number } from '../desired/addressing.ts';
 import type { Backend, DesiredBalance, BalancedPort, BalancedVip } from '../desired/balance.ts';
 import { type BalanceRules, nftBalanceRules } from '../table/nft_balance.ts';

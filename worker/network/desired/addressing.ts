@@ -2,8 +2,8 @@
 // Every node derives the same ones without asking. Pure.
 import { isIPv4, isIPv6 } from 'node:net';
 import { cidrHasIp, parseCidr, parseIp } from '../../../shared/model/networks/cidr.ts';
-import { addressText } from '../../kernel/rtnetlink_read.ts';
-import { addressBytes } from '../../kernel/socket.ts';
+import { addressText } from '../../kernel/netlink/rtnetlink_read.ts';
+import { addressBytes } from '../../kernel/sockets/socket.ts';
 
 /** Links of a network's namespace. */
 export const VXLAN_LINK = 'vxlan0';

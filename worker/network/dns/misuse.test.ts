@@ -8,7 +8,7 @@ import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { check, raw } from '../../../shared/system_calls/libc.ts';
 import { homeNamespace } from '../../kernel/namespace.ts';
-import { encodeSocketAddress } from '../../kernel/socket.ts';
+import { encodeSocketAddress } from '../../kernel/sockets/socket.ts';
 import { serviceOf, viewOf } from '../test/views.ts';
 import { Resolver } from './resolver.ts';
 import { Upstream } from './upstream.ts';

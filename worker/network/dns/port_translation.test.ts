@@ -6,10 +6,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { attribute, u32be } from '../../kernel/netlink_message.ts';
-import { NETLINK_NETFILTER, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { listNft, runNft } from '../../kernel/nft.ts';
-import { NFNL_SUBSYS_NFTABLES, addOutputChain, addTable } from '../../kernel/nft_message.ts';
+import { attribute, u32be } from '../../kernel/netlink/netlink_message.ts';
+import { NETLINK_NETFILTER, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { listNft, runNft } from '../../kernel/netlink/nft.ts';
+import { NFNL_SUBSYS_NFTABLES, addOutputChain, addTable } from '../../kernel/netlink/nft_message.ts';
 import { listeningPort } from './port_translation.ts';
 
 /** Connection tracking accepts no batches. It stands for nftables on a kernel without them. */

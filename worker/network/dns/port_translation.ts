@@ -5,8 +5,8 @@ import type { Logger } from '../../../shared/log.ts';
 import { memoOfText } from '../../../shared/memo.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { type Request, u16be } from '../../kernel/netlink_message.ts';
-import { NETLINK_NETFILTER, NetlinkSocket } from '../../kernel/netlink_socket.ts';
+import { type Request, u16be } from '../../kernel/netlink/netlink_message.ts';
+import { NETLINK_NETFILTER, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
 import {
   HEADER,
   NFNL_SUBSYS_NFTABLES,
@@ -14,8 +14,8 @@ import {
   addRewriteRule,
   addTable,
   deleteTable,
-} from '../../kernel/nft_message.ts';
-import { addressBytes } from '../../kernel/socket.ts';
+} from '../../kernel/netlink/nft_message.ts';
+import { addressBytes } from '../../kernel/sockets/socket.ts';
 
 /** Port that programs send queries to (RFC 1035). */
 const DNS_PORT = 53;

@@ -5,10 +5,10 @@ import { type Answer, type Packet, decode, encode, streamDecode, streamEncode } 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { canTakeDescriptors } from '../../kernel/descriptor.ts';
+import { canTakeDescriptors } from '../../kernel/process/descriptor.ts';
 import { homeNamespace } from '../../kernel/namespace.ts';
-import { openSocket } from '../../kernel/socket.ts';
-import { spawnProcess } from '../../kernel/spawn.ts';
+import { openSocket } from '../../kernel/sockets/socket.ts';
+import { spawnProcess } from '../../kernel/process/spawn.ts';
 import { views } from '../test/named_views.ts';
 import { Resolver, type ResolverOptions } from './resolver.ts';
 import { Upstream } from './upstream.ts';

@@ -9,10 +9,10 @@ import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
-import { canTakeDescriptors, takeDescriptor } from '../../kernel/descriptor.ts';
+import { canTakeDescriptors, takeDescriptor } from '../../kernel/process/descriptor.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { muteSocket, openSocket, unmuteSocket } from '../../kernel/socket.ts';
+import { muteSocket, openSocket, unmuteSocket } from '../../kernel/sockets/socket.ts';
 import { RCODE, decide, fitDatagram, parseQuery, tcpResponse, udpResponse } from './answer.ts';
 import type { Upstream } from './upstream.ts';
 

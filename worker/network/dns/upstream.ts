@@ -6,7 +6,7 @@ import { isIPv4, Socket } from 'node:net';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { SkeinError, errorMessage } from '../../../shared/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import { RCODE, isAnswerTo } from './answer.ts';
 import { firstAnswer } from './hedge.ts';
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../shared/random.ts';
-import type { XfrmPolicy, XfrmState } from '../../kernel/xfrm.ts';
+import type { XfrmPolicy, XfrmState } from '../../kernel/netlink/xfrm.ts';
 import {
   describeChanges,
   diffEncryption,

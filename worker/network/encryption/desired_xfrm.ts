@@ -2,7 +2,7 @@
 // networks. Also computes the changes from what the kernel has. Pure; knows nothing of netlink.
 import type { NetworkKey } from '../../../shared/model/networks/network_keys.ts';
 import { same } from '../../../shared/model/same.ts';
-import type { XfrmPolicy, XfrmState } from '../../kernel/xfrm.ts';
+import type { XfrmPolicy, XfrmState } from '../../kernel/netlink/xfrm.ts';
 import { hostCidr } from '../desired/addressing.ts';
 import { TAG_BITS } from '../desired/encrypted.ts';
 import { ALGORITHM, type End, pairKey, spiOf } from './derive.ts';

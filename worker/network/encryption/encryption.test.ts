@@ -9,8 +9,8 @@ import type { NodeEncryption } from '../../../shared/model/networks/network_keys
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { type Random, seededRandom } from '../../../shared/random.ts';
 import { VirtualClock } from '../../../test/support/virtual_clock.ts';
-import type { XfrmPolicy } from '../../kernel/xfrm.ts';
-import type { XfrmStateReport } from '../../kernel/xfrm_read.ts';
+import type { XfrmPolicy } from '../../kernel/netlink/xfrm.ts';
+import type { XfrmStateReport } from '../../kernel/netlink/xfrm_read.ts';
 import { viewOf } from '../test/views.ts';
 import { Encryption } from './encryption.ts';
 import { policyKey, stateKey } from './desired_xfrm.ts';

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { isIncarnation } from '../../../shared/model/networks/network_keys.ts';
 import type { Random } from '../../../shared/random.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import type { XfrmState } from '../../kernel/xfrm.ts';
+import type { XfrmState } from '../../kernel/netlink/xfrm.ts';
 import { type KeyUse, type DesiredAssociation, stateKey, useKey } from './desired_xfrm.ts';
 
 const INCARNATION_BYTES = 8;

@@ -2,8 +2,8 @@
 import { errorMessage } from '../../../shared/errors.ts';
 import { errnoName } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { NETLINK_XFRM, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { addState, deleteState, type XfrmState } from '../../kernel/xfrm.ts';
+import { NETLINK_XFRM, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { addState, deleteState, type XfrmState } from '../../kernel/netlink/xfrm.ts';
 import { TAG_BITS } from '../desired/encrypted.ts';
 import { ALGORITHM } from './derive.ts';
 import { REQID } from './desired_xfrm.ts';

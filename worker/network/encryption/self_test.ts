@@ -3,8 +3,8 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
-import { roundTrips } from '../../kernel/echo.ts';
-import type { XfrmStateReport } from '../../kernel/xfrm_read.ts';
+import { roundTrips } from '../../kernel/sockets/echo.ts';
+import type { XfrmStateReport } from '../../kernel/netlink/xfrm_read.ts';
 import type { PeerReport } from '../api.ts';
 import { innerAddress } from '../desired/addressing.ts';
 import type { Encryption } from './encryption.ts';

@@ -1,9 +1,15 @@
 // Reads and changes the IPsec state of the host's kernel. Applies changes in an order that loses no packet. Decides
 // nothing.
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { NETLINK_XFRM, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { addState, deletePolicy, deleteState, putPolicy, type XfrmPolicy } from '../../kernel/xfrm.ts';
-import { readPolicies, readStates, type XfrmStateReport } from '../../kernel/xfrm_read.ts';
+import { NETLINK_XFRM, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import {
+  addState,
+  deletePolicy,
+  deleteState,
+  putPolicy,
+  type XfrmPolicy,
+} from '../../kernel/netlink/xfrm.ts';
+import { readPolicies, readStates, type XfrmStateReport } from '../../kernel/netlink/xfrm_read.ts';
 import type { EncryptionChanges } from './desired_xfrm.ts';
 import { missingForEncryption } from './probe.ts';
 

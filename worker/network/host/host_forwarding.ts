@@ -4,7 +4,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError, errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { applyNft, runNft } from '../../kernel/nft.ts';
+import { applyNft, runNft } from '../../kernel/netlink/nft.ts';
 import { HOST_LINKS } from '../table/nft_host.ts';
 import { describeDropping, droppingChains, dropsOurs } from './dropping_chains.ts';
 import { closeLegacy, openLegacy } from './legacy_forwarding.ts';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import type { Logger } from '../../../shared/log.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import type { LinkState } from '../../kernel/rtnetlink_read.ts';
+import type { LinkState } from '../../kernel/netlink/rtnetlink_read.ts';
 import { readSysctl } from '../../kernel/sysctl.ts';
 import { HOST_LINK_PREFIX } from '../desired/addressing.ts';
 import type { HostLegs } from '../table/nft_host.ts';

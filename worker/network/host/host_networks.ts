@@ -1,9 +1,9 @@
 // Reads the networks around this host from its routes. An overlay with the same range would hide them from its tasks.
 // The managers avoid these ranges for automatic subnets, and `network check` reports overlaps.
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { AF } from '../../kernel/rtnetlink.ts';
-import { readLinks, readRoutes } from '../../kernel/rtnetlink_read.ts';
+import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { AF } from '../../kernel/netlink/rtnetlink.ts';
+import { readLinks, readRoutes } from '../../kernel/netlink/rtnetlink_read.ts';
 import { HOST_LINK_PREFIX } from '../desired/addressing.ts';
 
 const MAIN_TABLE = 254;

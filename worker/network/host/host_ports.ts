@@ -7,7 +7,7 @@ import type { PortProtocol } from '../../../shared/model/networks/endpoint.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { openSocket } from '../../kernel/socket.ts';
+import { openSocket } from '../../kernel/sockets/socket.ts';
 import type { HostPortConfig } from '../api.ts';
 import { hostAddressMissing, hostPortTaken } from '../errors.ts';
 import type { HostSide } from './host_side.ts';

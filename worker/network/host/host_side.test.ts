@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { openSocket } from '../../kernel/socket.ts';
+import { openSocket } from '../../kernel/sockets/socket.ts';
 import { ask, call, callUdp, sh } from '../test/fabric.ts';
 import { HostSide } from './host_side.ts';
 

@@ -9,9 +9,14 @@ import { cidrsOverlap, parseCidr } from '../../../shared/model/networks/cidr.ts'
 import { same } from '../../../shared/model/same.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { openNamespace } from '../../kernel/namespace.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { applyNft } from '../../kernel/nft.ts';
-import { type AddressState, hasRoute, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
+import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { applyNft } from '../../kernel/netlink/nft.ts';
+import {
+  type AddressState,
+  hasRoute,
+  readAddresses,
+  readLinks,
+} from '../../kernel/netlink/rtnetlink_read.ts';
 import { differingSysctls, readSysctl, writeSysctls } from '../../kernel/sysctl.ts';
 import type { OverlayIdentity } from '../api.ts';
 import { Coalescer } from '../coalescer.ts';

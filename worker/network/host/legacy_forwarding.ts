@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Clock } from '../../../shared/clock.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { type NamespaceRef, inNamespace } from '../../kernel/namespace.ts';
-import { type PacketTool, runPacketTool } from '../../kernel/packet_tool.ts';
+import { type PacketTool, runPacketTool } from '../../kernel/process/packet_tool.ts';
 
 /** `sk-*` in the notation of iptables. */
 const LINKS = 'sk-+';

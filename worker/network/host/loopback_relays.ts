@@ -3,7 +3,7 @@
 import { createServer, type Server, Socket } from 'node:net';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import type { HostPort } from '../table/nft_host.ts';
 
 /** Of all ports together. Each takes two of skeind's descriptors. */

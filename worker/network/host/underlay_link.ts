@@ -1,7 +1,7 @@
 // The host's link that carries the tunnels. Every change of every network asks for its MTU. The host has a link and
 // addresses for each network, so they are searched only when the link is unknown.
-import type { NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { type LinkState, findLink, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
+import type { NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { type LinkState, findLink, readAddresses, readLinks } from '../../kernel/netlink/rtnetlink_read.ts';
 import { ipOf } from '../desired/addressing.ts';
 
 const DEFAULT_MTU = 1500;

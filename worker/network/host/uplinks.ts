@@ -1,10 +1,15 @@
 // The host's ends of the networks' uplinks: links named sk-*, with their addresses and the way to the other end.
 // Synchronous netlink. Knows nothing of ports and tables.
-import type { Request } from '../../kernel/netlink_message.ts';
-import type { NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { deleteLink, putAddress, setLink } from '../../kernel/rtnetlink.ts';
-import { type AddressState, findLink, readAddresses, readLinks } from '../../kernel/rtnetlink_read.ts';
-import { putNeighbour, putRoute } from '../../kernel/rtnetlink_routes.ts';
+import type { Request } from '../../kernel/netlink/netlink_message.ts';
+import type { NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { deleteLink, putAddress, setLink } from '../../kernel/netlink/rtnetlink.ts';
+import {
+  type AddressState,
+  findLink,
+  readAddresses,
+  readLinks,
+} from '../../kernel/netlink/rtnetlink_read.ts';
+import { putNeighbour, putRoute } from '../../kernel/netlink/rtnetlink_routes.ts';
 import { differingSysctls, writeSysctls } from '../../kernel/sysctl.ts';
 import { GATEWAY_MAC, HOST_LINK_PREFIX, hostCidr, hostLinkName } from '../desired/addressing.ts';
 import { TRANSFER_LENGTH, TRANSFER_LENGTH6, type Transfer } from '../desired/transfer.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../shared/log.ts';
 import { atOnce } from '../../../shared/async/slices.ts';
 import { createNamespace, openNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { addVeth, addVxlan } from '../../kernel/rtnetlink.ts';
+import { addVeth, addVxlan } from '../../kernel/netlink/rtnetlink.ts';
 import { taskLinkName } from '../desired/addressing.ts';
 import { type LocalAttachment, taskObjects } from '../desired/network_state.ts';
 import { NetworkStateCache } from '../desired/state_cache.ts';

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../../../shared/log.ts';
 import { VirtualClock } from '../../../test/support/virtual_clock.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { openSocket } from '../../kernel/socket.ts';
+import { openSocket } from '../../kernel/sockets/socket.ts';
 import { sh } from '../test/fabric.ts';
 import { Crowding } from './crowding.ts';
 

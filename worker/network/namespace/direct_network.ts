@@ -3,10 +3,10 @@
 import { closeSync } from 'node:fs';
 import type { Id } from '../../../shared/model/meta.ts';
 import { openNamespace } from '../../kernel/namespace.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { deleteLink } from '../../kernel/rtnetlink.ts';
-import { findLink } from '../../kernel/rtnetlink_read.ts';
-import { addSharedLink } from '../../kernel/shared_link.ts';
+import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { deleteLink } from '../../kernel/netlink/rtnetlink.ts';
+import { findLink } from '../../kernel/netlink/rtnetlink_read.ts';
+import { addSharedLink } from '../../kernel/netlink/shared_link.ts';
 import type { HostNetworkView } from '../api.ts';
 import { taskMac } from '../desired/addressing.ts';
 import { overlayMtu } from '../desired/underlay.ts';

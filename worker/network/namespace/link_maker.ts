@@ -4,9 +4,15 @@ import { closeSync } from 'node:fs';
 import { assert } from '../../../shared/errors.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { openNamespace } from '../../kernel/namespace.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { addVeth, addVxlan, deleteLinkByName, setLink, setProxyDelayZero } from '../../kernel/rtnetlink.ts';
-import { findLink } from '../../kernel/rtnetlink_read.ts';
+import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import {
+  addVeth,
+  addVxlan,
+  deleteLinkByName,
+  setLink,
+  setProxyDelayZero,
+} from '../../kernel/netlink/rtnetlink.ts';
+import { findLink } from '../../kernel/netlink/rtnetlink_read.ts';
 import { tunnelRefused } from '../errors.ts';
 import type { HostSide } from '../host/host_side.ts';
 import { hostLinkName, taskMac } from '../desired/addressing.ts';

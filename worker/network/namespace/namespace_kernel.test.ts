@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { atOnce } from '../../../shared/async/slices.ts';
 import { createNamespace, openNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { addVeth } from '../../kernel/rtnetlink.ts';
+import { addVeth } from '../../kernel/netlink/rtnetlink.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { LinkObject } from '../desired/kernel_state.ts';
 import { NamespaceKernel } from './namespace_kernel.ts';

@@ -4,10 +4,10 @@ import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { errnoName, kernelError } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { NetlinkListener } from '../../kernel/netlink_listener.ts';
-import type { Message, Request } from '../../kernel/netlink_message.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { AF, deleteAddress, deleteLink, putAddress, RTM, setLink } from '../../kernel/rtnetlink.ts';
+import { NetlinkListener } from '../../kernel/netlink/netlink_listener.ts';
+import type { Message, Request } from '../../kernel/netlink/netlink_message.ts';
+import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { AF, deleteAddress, deleteLink, putAddress, RTM, setLink } from '../../kernel/netlink/rtnetlink.ts';
 import {
   type LinkState,
   readAddresses,
@@ -17,7 +17,7 @@ import {
   readRoutes,
   readRules,
   toLink,
-} from '../../kernel/rtnetlink_read.ts';
+} from '../../kernel/netlink/rtnetlink_read.ts';
 import {
   addRule,
   deleteForwarding,
@@ -27,7 +27,7 @@ import {
   putForwarding,
   putNeighbour,
   putRoute,
-} from '../../kernel/rtnetlink_routes.ts';
+} from '../../kernel/netlink/rtnetlink_routes.ts';
 import { LOOPBACK, UPLINK, VXLAN_LINK, isTaskLink } from '../desired/addressing.ts';
 import type { Change, KernelObject, LinkObject } from '../desired/kernel_state.ts';
 import { keyOf, linkOf, sameObject, stateOf } from '../desired/kernel_state.ts';

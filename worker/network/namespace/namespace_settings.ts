@@ -1,7 +1,7 @@
 // Settings of a network's namespace besides objects and tables: kernel parameters, and packet merging of its tunnel.
 // Compared and repaired together.
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { setMerging } from '../../kernel/offload.ts';
+import { setMerging } from '../../kernel/netlink/offload.ts';
 import { differingSysctls, writeSysctls } from '../../kernel/sysctl.ts';
 import { VXLAN_LINK } from '../desired/addressing.ts';
 

@@ -8,7 +8,11 @@ import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { isEncrypted } from '../../../shared/model/networks/network.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
-import { forgetConnections, forgetConnectionsWhere, forgetUnanswered } from '../../kernel/conntrack.ts';
+import {
+  forgetConnections,
+  forgetConnectionsWhere,
+  forgetUnanswered,
+} from '../../kernel/netlink/conntrack.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import type { OverlayIdentity } from '../api.ts';
 import type { Balancer } from '../balance/balancer.ts';

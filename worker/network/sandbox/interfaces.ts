@@ -1,8 +1,8 @@
 // A task's side of its networks: interfaces, addresses, routes and kernel parameters of its namespace. Pure.
 import { type EndpointOptions, interfaceNameOf } from '../../../shared/container/endpoint_options.ts';
-import type { Request } from '../../kernel/netlink_message.ts';
-import { putAddress, setLink } from '../../kernel/rtnetlink.ts';
-import { putNeighbour, putRoute } from '../../kernel/rtnetlink_routes.ts';
+import type { Request } from '../../kernel/netlink/netlink_message.ts';
+import { putAddress, setLink } from '../../kernel/netlink/rtnetlink.ts';
+import { putNeighbour, putRoute } from '../../kernel/netlink/rtnetlink_routes.ts';
 import { GATEWAY_MAC, ipv4Range, ipv4Text } from '../desired/addressing.ts';
 
 const LOOPBACK_INDEX = 1;

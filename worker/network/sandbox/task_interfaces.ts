@@ -7,8 +7,8 @@ import {
 } from '../../../shared/container/endpoint_options.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink_socket.ts';
-import { deleteLink } from '../../kernel/rtnetlink.ts';
+import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { deleteLink } from '../../kernel/netlink/rtnetlink.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, HostNetworkView, SandboxAttachment } from '../api.ts';
 import { cidrContains, ipv4Of, ipv6Of } from '../desired/addressing.ts';

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connectSocket } from '../../kernel/socket.ts';
+import { connectSocket } from '../../kernel/sockets/socket.ts';
 import { Fabric, type Host, sh, checkNetworks } from '../test/fabric.ts';
 import { requestOf, serviceOf, viewOf } from '../test/views.ts';
 import { undelivered } from './undelivered.ts';

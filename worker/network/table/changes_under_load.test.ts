@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
-import { applyNft } from '../../kernel/nft.ts';
+import { applyNft } from '../../kernel/netlink/nft.ts';
 import { Fabric, sh } from '../test/fabric.ts';
 import { nftBalanceRules } from './nft_balance.ts';
 import { TABLE_NAME } from './nft_network.ts';

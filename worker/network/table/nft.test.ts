@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { applyNft, listNft, runNft } from '../../kernel/nft.ts';
+import { applyNft, listNft, runNft } from '../../kernel/netlink/nft.ts';
 import { ipvsRules } from '../balance/ipvs_table.ts';
 import { HostForwarding, forwardingRules } from '../host/host_forwarding.ts';
 import type { DesiredBalance } from '../desired/balance.ts';

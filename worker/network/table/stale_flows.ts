@@ -2,7 +2,12 @@
 // without a pause. The kernel treats them as one connection and consults the table only for the first packet. Once such
 // a flow is forgotten, its next datagram follows the new table. TCP and SCTP do not need this, because the kernel
 // forgets their connections when new ones begin.
-import { type Callee, type DatagramFlow, calleeKey, forgetDatagrams } from '../../kernel/conntrack_udp.ts';
+import {
+  type Callee,
+  type DatagramFlow,
+  calleeKey,
+  forgetDatagrams,
+} from '../../kernel/netlink/conntrack_udp.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { subnetTest } from '../desired/addressing.ts';
 import type { Backend, DesiredBalance } from '../desired/balance.ts';

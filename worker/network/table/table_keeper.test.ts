@@ -7,7 +7,7 @@ import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { VirtualClock } from '../../../test/support/virtual_clock.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { applyNft, listNft } from '../../kernel/nft.ts';
+import { applyNft, listNft } from '../../kernel/netlink/nft.ts';
 import type { NftTable } from './nft_table.ts';
 import { TableKeeper } from './table_keeper.ts';
 

@@ -9,7 +9,7 @@ import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
-import { applyNft, listNft, nftGeneration } from '../../kernel/nft.ts';
+import { applyNft, listNft, nftGeneration } from '../../kernel/netlink/nft.ts';
 import { type NftTable, renderDelta, renderTable } from './nft_table.ts';
 
 /** Wait after the last change before the listing is taken, because the listing costs a process. */

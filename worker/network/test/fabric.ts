@@ -11,7 +11,7 @@ import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import { LinuxNetworkPlane, type LinuxNetworkPlaneOptions } from '../plane.ts';
 import { CheckClock } from './check_clock.ts';
 

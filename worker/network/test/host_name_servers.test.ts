@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decode, encode } from 'dns-packet';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openSocket } from '../../kernel/socket.ts';
+import { openSocket } from '../../kernel/sockets/socket.ts';
 import { Fabric, ask, sh } from './fabric.ts';
 import { requestOf } from './views.ts';
 

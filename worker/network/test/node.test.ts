@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { homeNamespace } from '../../kernel/namespace.ts';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import type { Sandbox } from '../api.ts';
 import { hasIpvs } from '../balance/ipvs_balancer.ts';
 import { LinuxNetworkPlane } from '../plane.ts';

@@ -5,9 +5,9 @@ import { closeSync } from 'node:fs';
 import { createServer, Socket } from 'node:net';
 import { type Packet, decode, encode, streamDecode, streamEncode } from 'dns-packet';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { canTakeDescriptors } from '../../kernel/descriptor.ts';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
-import { spawnProcess } from '../../kernel/spawn.ts';
+import { canTakeDescriptors } from '../../kernel/process/descriptor.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
+import { spawnProcess } from '../../kernel/process/spawn.ts';
 import { Fabric, call, callUdp, identityOf, sh } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 

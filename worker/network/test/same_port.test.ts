@@ -3,7 +3,7 @@
 import { type Server, Socket, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { randomInt, seededRandom } from '../../../shared/random.ts';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import { Fabric, sh, checkNetworks } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 

@@ -5,7 +5,7 @@ import { crc32c } from '../../../manager/raft/storage/crc32c.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { check, raw } from '../../../shared/system_calls/libc.ts';
 import { inNamespace } from '../../kernel/namespace.ts';
-import { encodeSocketAddress } from '../../kernel/socket.ts';
+import { encodeSocketAddress } from '../../kernel/sockets/socket.ts';
 import { Fabric, checkNetworks } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 

@@ -2,7 +2,7 @@
 // elsewhere. Open connections go on. Root only.
 import { type Server, Socket, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connectSocket, openSocket } from '../../kernel/socket.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import { Fabric } from './fabric.ts';
 import { requestOf, serviceOf, viewOf } from './views.ts';
 

@@ -3,7 +3,7 @@
 import { closeSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openSocket } from '../../kernel/socket.ts';
+import { openSocket } from '../../kernel/sockets/socket.ts';
 import { Fabric, ask, call, identityOf, sh, checkNetworks } from './fabric.ts';
 import { type TestTask, requestOf, serviceOf, viewOf } from './views.ts';
 

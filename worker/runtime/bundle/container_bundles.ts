@@ -7,7 +7,7 @@ import { writeLongJson } from '../../../shared/long_json.ts';
 import { allEnded } from '../../../shared/async/all_ended.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { removeEntries, removeTree } from '../../kernel/remove_tree.ts';
+import { removeEntries, removeTree } from '../../kernel/files/remove_tree.ts';
 import { resolveUser } from '../spec/accounts.ts';
 import type { DesiredContainer, HostMount } from '../api.ts';
 import type { AppArmor } from '../host/apparmor.ts';
@@ -28,7 +28,7 @@ import { startError } from '../conmon/start_error.ts';
 import { ImageAccounts } from './image_accounts.ts';
 import { ensureDirectory, mountRoot, resolveInRoot, unmountIfMounted } from './rootfs.ts';
 import type { UserRemap } from '../remap/user_remap.ts';
-import { writeSmallFile } from '../../kernel/small_file.ts';
+import { writeSmallFile } from '../../kernel/files/small_file.ts';
 
 /** Files that nobody needs after a container has ended. Its log and its state file stay. */
 const PARTS_IN_BUNDLE = new Set(['upper', 'work', 'merged', 'l', 'attach', 'ctl', 'winsz', 'config.json']);

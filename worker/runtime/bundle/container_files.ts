@@ -1,12 +1,12 @@
 // Writes the files that this host makes for a container: resolv.conf, hosts, hostname, and its secrets and configs, which
 // are on a tmpfs only.
 import { chmod, chown, mkdir } from 'node:fs/promises';
-import { MS, mount } from '../../kernel/mount.ts';
+import { MS, mount } from '../../kernel/mounts/mount.ts';
 import { pageBytes } from '../../kernel/page_size.ts';
 import type { DesiredContainer, FilePayload } from '../api.ts';
 import { type ContainerFiles, payloadPath, SHM_BYTES } from '../spec/container_mounts.ts';
 import { badSpec } from '../errors.ts';
-import { writeSmallFile } from '../../kernel/small_file.ts';
+import { writeSmallFile } from '../../kernel/files/small_file.ts';
 
 /** The largest uid or gid that the kernel takes. */
 const ID_MAX = 2 ** 31 - 1;

@@ -3,7 +3,7 @@
 import { constants } from 'node:fs';
 import { lstat, mkdir, open, readlink, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { MNT, mount, unmountAside } from '../../kernel/mount.ts';
+import { MNT, mount, unmountAside } from '../../kernel/mounts/mount.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { badSpec } from '../errors.ts';
 

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { type SpawnedProcess, spawnProcess } from '../../kernel/spawn.ts';
+import { type SpawnedProcess, spawnProcess } from '../../kernel/process/spawn.ts';
 import { runtimeFailed, runtimeMissing } from '../errors.ts';
 import type { CommandLine } from './oci_runtime.ts';
 

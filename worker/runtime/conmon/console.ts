@@ -3,7 +3,7 @@
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { connectPackets, type PacketStream } from '../../kernel/packet_stream.ts';
+import { connectPackets, type PacketStream } from '../../kernel/sockets/packet_stream.ts';
 import type { TerminalSize } from '../api.ts';
 
 /** conmon cuts packets that are longer than its CONN_SOCK_BUF_SIZE, which is four times this. */

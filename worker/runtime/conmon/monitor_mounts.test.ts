@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../shared/log.ts';
-import { MNT, mount, umount2 } from '../../kernel/mount.ts';
-import { mountsBelow } from '../../kernel/mount_table.ts';
+import { MNT, mount, umount2 } from '../../kernel/mounts/mount.ts';
+import { mountsBelow } from '../../kernel/mounts/mount_table.ts';
 import { MonitorMounts, type NeededFiles } from './monitor_mounts.ts';
 
 /** The directory is a shared mount, as all mounts are under systemd. Each container's root has a file `mark`. */

@@ -3,8 +3,8 @@
 import { realpath } from 'node:fs/promises';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { mountsAbove } from '../../kernel/mount_table.ts';
-import { MountTemplate } from '../../kernel/mount_template.ts';
+import { mountsAbove } from '../../kernel/mounts/mount_table.ts';
+import { MountTemplate } from '../../kernel/mounts/mount_template.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 
 /** Where programs find their libraries, their settings and devices. */

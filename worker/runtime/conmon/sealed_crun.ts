@@ -4,7 +4,7 @@ import { mkdir, rename, rm, stat, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { type SealedCopy, sealedCopy } from '../../kernel/sealed_copy.ts';
+import { type SealedCopy, sealedCopy } from '../../kernel/process/sealed_copy.ts';
 
 export interface SealedCrunDependencies {
   readonly log: Logger;

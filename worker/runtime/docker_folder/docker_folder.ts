@@ -12,7 +12,7 @@ import { type ForwardingDependencies, LogForwarding } from '../logs/forward/log_
 import type { LogRoute } from '../logs/forward/log_forwarder.ts';
 import type { ContainerState } from '../state/state_file.ts';
 import { JsonLogFile } from './json_log_file.ts';
-import { replaceSmallFile } from '../../kernel/small_file.ts';
+import { replaceSmallFile } from '../../kernel/files/small_file.ts';
 
 const LOGS = 'containers';
 const LAYERS = 'overlay2';

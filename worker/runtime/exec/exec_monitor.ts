@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import type { Clock } from '../../../shared/clock.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { errorMessage } from '../../../shared/errors.ts';
-import { type SpawnedProcess, spawnProcess } from '../../kernel/spawn.ts';
+import { type SpawnedProcess, spawnProcess } from '../../kernel/process/spawn.ts';
 import { parseAnswer } from '../conmon/conmon.ts';
 import { ContainerConsole } from '../conmon/console.ts';
 import type { CommandLine } from '../conmon/oci_runtime.ts';

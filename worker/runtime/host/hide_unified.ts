@@ -1,7 +1,7 @@
 // crun refuses to create a container on hybrid cgroups. On such a host, it gets a mount namespace in which a new tmpfs
 // covers the unified hierarchy. crun still writes files there, and they end with the namespace.
 import { execFile } from 'node:child_process';
-import { mount } from '../../kernel/mount.ts';
+import { mount } from '../../kernel/mounts/mount.ts';
 
 const UNIFIED = '/sys/fs/cgroup/unified';
 /** The trial takes 3 ms. */

@@ -9,7 +9,7 @@ import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { NodeDescription } from '../../../shared/model/node.ts';
 import type { GenericResource } from '../../../shared/model/placement/resources.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { MOUNT_TABLE } from '../../kernel/mount_table.ts';
+import { MOUNT_TABLE } from '../../kernel/mounts/mount_table.ts';
 import { capabilityNames } from '../spec/capabilities.ts';
 import { badSpec, runtimeMissing } from '../errors.ts';
 import { CDI_FOLDERS } from './cdi.ts';

@@ -1,6 +1,6 @@
 // Recognizes a process again. The kernel reuses pids, but a pid with its start time is unique until the next reboot.
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
-import { readShortFile } from '../../kernel/small_file.ts';
+import { readShortFile } from '../../kernel/files/small_file.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;

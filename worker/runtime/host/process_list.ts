@@ -2,8 +2,8 @@
 // are shown.
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { childResult, type ChildResult } from '../../kernel/child_result.ts';
-import { spawnProcess } from '../../kernel/spawn.ts';
+import { childResult, type ChildResult } from '../../kernel/process/child_result.ts';
+import { spawnProcess } from '../../kernel/process/spawn.ts';
 import { runtimeMissing } from '../errors.ts';
 import { findProgram } from './host_facts.ts';
 

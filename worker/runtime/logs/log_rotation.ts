@@ -10,7 +10,7 @@ import { pipeToFile } from '../../../shared/pipe_to_file.ts';
 import { PendingWork } from '../../../shared/async/pending_work.ts';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { Turns } from '../../../shared/async/turns.ts';
-import { RenameWatch } from '../../kernel/inotify.ts';
+import { RenameWatch } from '../../kernel/files/inotify.ts';
 import type { ContainerState } from '../state/state_file.ts';
 import { RUN_MARK } from './cri_log.ts';
 import { LOG_FILE, type LogFile, LogSegments } from './log_segments.ts';

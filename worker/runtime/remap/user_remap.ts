@@ -17,8 +17,8 @@ import type { Clock } from '../../../shared/clock.ts';
 import { isAtLeast } from '../../../shared/container/seccomp_profile.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import { type IdMap, idsOnHost } from '../../../shared/system_calls/id_map.ts';
-import { MNT, MS, mount, umount2 } from '../../kernel/mount.ts';
-import { mountsBelow } from '../../kernel/mount_table.ts';
+import { MNT, MS, mount, umount2 } from '../../kernel/mounts/mount.ts';
+import { mountsBelow } from '../../kernel/mounts/mount_table.ts';
 import { O_PATH, pathOfOpen } from '../../../shared/system_calls/open_file.ts';
 import {
   createOwnedNetwork,
@@ -26,7 +26,7 @@ import {
   idMapOf,
   mountMapped,
   pathForOthers,
-} from '../../kernel/user_namespace.ts';
+} from '../../kernel/process/user_namespace.ts';
 import type { DesiredContainer } from '../api.ts';
 import { mountRoot, unmountIfMounted } from '../bundle/rootfs.ts';
 import { badSpec } from '../errors.ts';

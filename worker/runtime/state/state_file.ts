@@ -9,7 +9,7 @@ import { keptDescriptors } from '../conmon/conmon.ts';
 import type { LogLimits } from '../logs/log_options.ts';
 import type { ProcessIdentity } from '../host/process_identity.ts';
 import { type LogOrigin, readLogFields } from '../logs/log_origin.ts';
-import { replaceSmallFile } from '../../kernel/small_file.ts';
+import { replaceSmallFile } from '../../kernel/files/small_file.ts';
 
 const FORMAT = 1;
 const FILE = 'state.json';

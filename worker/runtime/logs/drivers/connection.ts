@@ -11,7 +11,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { dial } from '../../../../shared/dial.ts';
 import { assert } from '../../../../shared/errors.ts';
 import { type HostAddress, type LogAddress, showLogAddress } from '../../../../shared/logging/log_server.ts';
-import { connectDatagrams } from '../../../kernel/datagram_stream.ts';
+import { connectDatagrams } from '../../../kernel/sockets/datagram_stream.ts';
 import { hasErrno } from '../../../../shared/system_calls/errors.ts';
 
 /** For the name, the connection and the TLS handshake together. */

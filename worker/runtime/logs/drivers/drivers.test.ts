@@ -12,7 +12,7 @@ import { systemClock } from '../../../../shared/clock.ts';
 import { seededRandom } from '../../../../shared/random.ts';
 import { authority, certificateOf } from '../../../image/registry/test/certificates.ts';
 import { raw } from '../../../../shared/system_calls/libc.ts';
-import { unixAddress } from '../../../kernel/unix_socket.ts';
+import { unixAddress } from '../../../kernel/sockets/unix_socket.ts';
 import { originOf, receiver } from '../test/receiver.ts';
 import type { LogSink } from './api.ts';
 import * as fluentd from './fluentd.ts';
