@@ -18,7 +18,7 @@ const ALONE = [
   'shared/{file_tree,system_calls}/*.test.ts',
   'shared/rpc/**/*.test.ts',
   'cli/client/ssh.test.ts',
-  'daemon/api/json/container_stats.test.ts',
+  'daemon/api/containers/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'manager/free_memory.test.ts',
   'manager/store/tables/freeze.test.ts',

@@ -16,7 +16,7 @@ const LONGER = files([
   'propagation',
   'host_loss',
 ]).concat(
-  'daemon/api/routes/container_create.test.ts',
+  'daemon/api/containers/container_create.test.ts',
   'test/install/debian.test.ts',
   'test/install/npm.test.ts',
   'test/compat/compose.test.ts',

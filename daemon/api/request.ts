@@ -5,7 +5,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Filters, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import { Fields } from './json/fields.ts';
+import { Fields } from './fields.ts';
 
 /** The operator behind the local socket; aborted when the client goes away. */
 export function callContext(reply: FastifyReply): CallContext {

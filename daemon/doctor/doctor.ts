@@ -5,7 +5,7 @@ import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { allTasks } from '../api/task_list.ts';
+import { allTasks } from '../api/swarm/task_list.ts';
 import { askNode } from '../api/remote/ask_node.ts';
 import { checkCluster, checkImages, type ClusterState, imagesFor, nameOf } from './cluster_checks.ts';
 import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
@@ -13,7 +13,7 @@ import { type NodeFacts, readNodeFacts } from './facts.ts';
 import { type Finding, READ_LOG, type Report, SEVERITIES } from './finding.ts';
 import { checkClocks, checkPorts, type Examined } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
-import { allNodes, allServices } from '../api/paged_lists.ts';
+import { allNodes, allServices } from '../api/swarm/paged_lists.ts';
 
 /** Nodes that are examined at the same time. */
 const MAX_NODES_AT_ONCE = 64;

@@ -3,7 +3,7 @@
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { countNodes } from '../api/paged_lists.ts';
+import { countNodes } from '../api/swarm/paged_lists.ts';
 import { leaveNeedsForce, type ManagerCount } from './errors.ts';
 import { localContext } from './local_manager.ts';
 import type { LocalManager } from './manager_supervisor.ts';

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { status } from '../../test/support/dispatcher_agent.ts';
 import { containerSpec, task, taskSpec } from '../../test/support/objects.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
-import { containerFilter } from '../api/filters/container_filter.ts';
-import { writeContainer } from '../api/json/container_view.ts';
+import { containerFilter } from '../api/containers/container_filter.ts';
+import { writeContainer } from '../api/containers/json/container_view.ts';
 import { TaskContainers } from './task_containers.ts';
 
 /** What filters refer to. */

@@ -16,7 +16,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cli/ui/server.ts': 'pings browsers',
   'cli/ui/sessions.ts': 'tokens and keys of sessions',
   'ui/live/clock.ts': "the web page's own clock",
-  'daemon/api/routes/system.ts': 'compares times of requests with the time of day',
+  'daemon/api/system/system.ts': 'compares times of requests with the time of day',
   'daemon/main.ts': 'ends the process when its stop hangs',
   'daemon/node/local_manager.ts': 'limits calls to the manager process',
   'worker/image/store/content.ts': 'names of temporary files',

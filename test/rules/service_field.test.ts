@@ -51,13 +51,13 @@ const PLACES: readonly Place[] = [
   { name: 'sample for the wire', path: 'test/support/container_arbitraries.ts', handles: hasWord },
   {
     name: 'API in',
-    path: 'daemon/api/json/container.ts',
+    path: 'daemon/api/swarm/json/container.ts',
     handles: (text, field) => text.includes(`('${jsonName(field)}')`),
     except: HIDDEN,
   },
   {
     name: 'API out',
-    path: 'daemon/api/json/container.ts',
+    path: 'daemon/api/swarm/json/container.ts',
     handles: (text, field) => halves(text, 'function writeContainerSpec')[1].includes(` ${jsonName(field)}:`),
     except: HIDDEN,
   },

@@ -9,8 +9,8 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
-import { findContainer, type ContainerSource } from '../find_container.ts';
-import { allTasks } from '../task_list.ts';
+import { findContainer, type ContainerSource } from '../containers/find_container.ts';
+import { allTasks } from '../swarm/task_list.ts';
 import type { NodeBackend } from '../backend.ts';
 
 /** Commands on other nodes that this daemon remembers. Clients use the id of a new command at once. */

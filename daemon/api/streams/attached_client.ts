@@ -5,7 +5,7 @@ import type { Logger } from '../../../shared/log.ts';
 import type { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
 import type { ContainerConsole } from '../../../worker/runtime/conmon/console.ts';
 import { closeConnection, type ConsoleClient, sendInput, sendOutput } from './console_client.ts';
-import { logFrames } from '../routes/container_log.ts';
+import { logFrames } from '../containers/container_log.ts';
 
 export interface Wishes {
   readonly stdin: boolean;

@@ -1,0 +1,192 @@
+// /images and /distribution. Names hold slashes, so the verb is taken off the end of the path.
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { systemClock } from '../../../shared/clock.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import type { ImageStore, LocalImage } from '../../../worker/image/api.ts';
+import type { ClusterImages } from '../../../worker/image/cluster/cluster_images.ts';
+import { imageNotFound } from '../../../worker/image/errors.ts';
+import type { ContainerSource } from '../containers/find_container.ts';
+import { type FilterContext, filterImages, pruneTest } from './image_filter.ts';
+import { requireLocalPlatform, requirePlatform } from './image_platform.ts';
+import { withNoneNames, writeHistory, writeImage, writeImageSummary, writeRemoved } from './json/image.ts';
+import { answerWithProgress, failureLine, type SendLine } from '../streams/progress.ts';
+import { registryAuth } from './registry_auth.ts';
+import { callContext, parameter, Query } from '../request.ts';
+import type { RouteTools } from '../route_group.ts';
+import { sendStream } from '../streams/streaming.ts';
+import { drain, withUpload } from '../streams/upload.ts';
+import { isOlderApi } from '../version.ts';
+import { createImage, type ImageTools, readTarget } from './image_create.ts';
+import { pushImages } from './image_push.ts';
+import { searchImages } from './image_search.ts';
+
+export interface ImageBackend extends ContainerSource {
+  readonly images: ImageStore;
+  readonly clusterImages: ClusterImages;
+}
+
+export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }: RouteTools): void {
+  const { images } = backend;
+  const tools = { images, log };
+  app.get('/images/json', async (request) => {
+    const listed = await listImages(images, new Query(request));
+    return isOlderApi(request.originalUrl, '1.43') ? listed.map(withNoneNames) : listed;
+  });
+  app.post('/images/create', (request, reply) => createImage(tools, request, reply));
+  app.post('/images/load', (request, reply) => loadImages(tools, request, reply));
+  app.get('/images/get', (request, reply) => {
+    const query = new Query(request);
+    return saveImages(tools, query.strings('names'), query, reply);
+  });
+  app.get('/images/search', (request, reply) => searchImages(images, request, reply));
+  app.post('/images/prune', async (request) => {
+    const isChosen = pruneTest(new Query(request).filters(), filterContext(images));
+    const pruned = await backend.clusterImages.guard.prune(isChosen);
+    return { ImagesDeleted: writeRemoved(pruned), SpaceReclaimed: pruned.reclaimedBytes };
+  });
+
+  app.get('/images/*', async (request, reply) => {
+    const path = parameter(request, '*');
+    const query = new Query(request);
+    const [, name = '', verb] = /^(.*)\/(json|history|get)$/s.exec(path) ?? [];
+    switch (verb) {
+      case 'json':
+        return inspectImage(images, name, query);
+      case 'history':
+        requirePlatform(mustFind(images, name), name, query.string('platform'));
+        return writeHistory(await images.history(name));
+      case 'get':
+        return saveImages(tools, [name], query, reply);
+      default:
+        throw new SkeinError('not-found', 'page-not-found', 'page not found');
+    }
+  });
+  app.post('/images/*', async (request, reply) => {
+    const path = parameter(request, '*');
+    if (path.endsWith('/tag')) {
+      await images.tag(path.slice(0, -'/tag'.length), readTarget(new Query(request)));
+      return reply.code(201).send();
+    }
+    if (path.endsWith('/push')) {
+      return pushImages(tools, path.slice(0, -'/push'.length), request, reply);
+    }
+    throw new SkeinError('not-found', 'page-not-found', 'page not found');
+  });
+  app.delete('/images/*', async (request) => {
+    const name = parameter(request, '*');
+    const query = new Query(request);
+    for (const platform of query.strings('platforms')) {
+      requirePlatform(mustFind(images, name), name, platform);
+    }
+    // `noprune` keeps untagged parents. An image here has no parents.
+    return writeRemoved(
+      await backend.clusterImages.guard.remove(name, {
+        force: query.boolean('force'),
+        isRunning: (holder) => isRunning(backend, holder),
+      }),
+    );
+  });
+
+  app.get('/distribution/*', async (request, reply) => {
+    const path = parameter(request, '*');
+    if (!path.endsWith('/json')) {
+      throw new SkeinError('not-found', 'page-not-found', 'page not found');
+    }
+    const auth = registryAuth(request);
+    const resolved = await images.resolve(path.slice(0, -'/json'.length), {
+      signal: callContext(reply).signal,
+      ...(auth !== undefined && { auth }),
+    });
+    return {
+      Descriptor: { mediaType: resolved.mediaType, digest: resolved.digest, size: resolved.sizeBytes },
+      Platforms: resolved.platforms,
+    };
+  });
+}
+
+async function listImages(images: ImageStore, query: Query): Promise<Record<string, unknown>[]> {
+  const hidden = query.boolean('all') ? new Map() : images.cachedSteps();
+  const shown = images.list().filter(({ id }) => !hidden.has(id));
+  const chosen = filterImages(shown, query.filters(), filterContext(images));
+  // `digests` needs no work: every answer has them.
+  const sharedSizes = query.boolean('shared-size') ? await images.sharedSizes() : undefined;
+  return chosen.map((image) => writeImageSummary(image, sharedSizes?.get(image.id)));
+}
+
+function inspectImage(images: ImageStore, name: string, query: Query): unknown {
+  const image = mustFind(images, name);
+  const platform = query.string('platform');
+  // An image here has one platform. Docker's store of this kind answers without the field `Manifests`, too.
+  if (platform !== '' && query.boolean('manifests')) {
+    throw new SkeinError('invalid', 'bad-query', 'platform and manifests cannot be asked for together');
+  }
+  requirePlatform(image, name, platform);
+  return writeImage(image);
+}
+
+export function filterContext(images: ImageStore): FilterContext {
+  return { mustFind: (reference) => mustFind(images, reference), now: systemClock.now() };
+}
+
+function mustFind(images: ImageStore, reference: string): LocalImage {
+  const image = images.find(reference);
+  if (image === undefined) {
+    throw imageNotFound(reference);
+  }
+  return image;
+}
+
+function isRunning({ containers, taskContainers }: ImageBackend, holder: string): boolean {
+  const container = containers.list().find(({ record }) => record.id === holder);
+  return container === undefined ? taskContainers.isRunning(holder) : container.view().pid > 0;
+}
+
+function saveImages(
+  { images, log }: ImageTools,
+  names: readonly string[],
+  query: Query,
+  reply: FastifyReply,
+): FastifyReply {
+  if (names.length === 0) {
+    throw new SkeinError('invalid', 'no-image', 'name the images to save: ?names=');
+  }
+  for (const platform of query.strings('platform')) {
+    for (const name of names) {
+      requirePlatform(mustFind(images, name), name, platform);
+    }
+  }
+  return sendStream(reply, 'application/x-tar', images.save(names), log);
+}
+
+/** Docker answers 200 to every archive, and clients look for a failure in the stream. */
+function loadImages(
+  { images, log }: ImageTools,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
+  const { signal } = callContext(reply);
+  new Query(request).strings('platform').forEach(requireLocalPlatform);
+  return withUpload(request, (archive) =>
+    answerWithProgress(reply, log, async (send) => {
+      try {
+        const loaded = await images.load(archive, { signal });
+        request.made = loaded.map(({ id, repoTags }) => repoTags.join(' ') || id).join(' ');
+        sendLoaded(loaded, send);
+      } catch (error) {
+        archive.destroy();
+        await drain(request.raw);
+        send(failureLine(error));
+      }
+    }),
+  );
+}
+
+function sendLoaded(loaded: readonly LocalImage[], send: SendLine): void {
+  const names = new Set(loaded.flatMap((image) => image.repoTags));
+  for (const name of names) {
+    send({ stream: `Loaded image: ${name}\n` });
+  }
+  for (const image of loaded.filter(({ repoTags }) => repoTags.length === 0)) {
+    send({ stream: `Loaded image ID: ${image.id}\n` });
+  }
+}

@@ -1,0 +1,56 @@
+// The run-time defaults of an image that is made from a container: those of the container, changed by the request.
+import type { ImageConfig } from '../../../../worker/image/api.ts';
+import type { ContainerView } from '../../../../worker/plain_container/api.ts';
+import { writeContainer } from '../../containers/json/container_view.ts';
+import type { Fields } from '../../fields.ts';
+
+interface Section {
+  readonly [name: string]: unknown;
+}
+
+/** Docker's names of what an image can hold. */
+const LISTS = ['Cmd', 'Entrypoint', 'Shell', 'OnBuild'] as const;
+const TEXTS = ['User', 'WorkingDir', 'StopSignal'] as const;
+const MAPS = ['ExposedPorts', 'Volumes', 'Labels'] as const;
+
+/** @param body Docker's ContainerConfig. Empty for the docker command */
+export function commitConfig(view: ContainerView, image: ImageConfig | undefined, body: Fields): Section {
+  const own: Section = {
+    ...section(writeContainer(view, image)['Config']),
+    Volumes: volumesOf(view, image),
+  };
+  const asked = {
+    ...Object.fromEntries(TEXTS.map((name) => [name, body.string(name)])),
+    ...Object.fromEntries(LISTS.map((name) => [name, body.stringOrStrings(name)])),
+  };
+  const replaced = Object.entries(asked).filter(([, value]) => value.length > 0);
+  const merged = MAPS.map((name) => [name, { ...section(own[name]), ...section(body.anything(name)) }]);
+  const healthcheck = body.anything('Healthcheck') ?? own['Healthcheck'];
+  return {
+    ...Object.fromEntries([...TEXTS, ...LISTS].flatMap((name) => (name in own ? [[name, own[name]]] : []))),
+    ...Object.fromEntries(replaced),
+    ...Object.fromEntries(merged),
+    ...(healthcheck !== undefined && healthcheck !== null && { Healthcheck: healthcheck }),
+    Env: mergeEnvironment(own['Env'], body.strings('Env')),
+  };
+}
+
+function volumesOf({ record }: ContainerView, image: ImageConfig | undefined): Section {
+  const own = record.config.spec.mounts.filter(({ type, source }) => type === 'volume' && source === '');
+  const targets = [...(image?.volumes ?? []), ...own.map(({ target }) => target)];
+  return Object.fromEntries(targets.map((target) => [target, {}]));
+}
+
+/** Without the bare names, which take a variable of the image away. */
+function mergeEnvironment(own: unknown, asked: readonly string[]): readonly string[] {
+  const lines = Array.isArray(own) ? own.filter((line) => typeof line === 'string') : [];
+  const names = new Set(asked.map((line) => line.replace(/=.*/s, '')));
+  return [
+    ...lines.filter((line) => line.includes('=') && !names.has(line.replace(/=.*/s, ''))),
+    ...asked.filter((line) => line.includes('=')),
+  ];
+}
+
+function section(value: unknown): Section {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
+}

@@ -1,0 +1,134 @@
+// Tasks in the Engine API's JSON. They are written piece by piece, so that a long list renders each spec and network once.
+import { taskContainerId } from '../../../../shared/ids.ts';
+import type { Id } from '../../../../shared/model/meta.ts';
+import { assignedResources } from '../../../../shared/model/placement/named_resources.ts';
+import type { Network } from '../../../../shared/model/networks/network.ts';
+import type { Task } from '../../../../shared/model/task.ts';
+import { isPlain, oncePerSiblings } from '../../../../shared/model/task_parts.ts';
+import { taskSpecOf } from '../../../../shared/model/task_spec.ts';
+import { waitsForData } from '../../../../shared/model/volumes/volume.ts';
+import { keptBytes } from '../../../../shared/wire/kept_bytes.ts';
+import { listOrNothing, textOrNothing, timestamp } from '../../fields.ts';
+import { writeAttachedNetwork } from '../../networks/json/network.ts';
+import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
+
+const NEEDS_NO_ESCAPE = /^[\w ]*$/;
+/** A UTF-16 unit takes at most so many bytes in UTF-8. */
+const MOST_BYTES_PER_UNIT = 3;
+
+/** A member of an object with its leading comma; empty for undefined. */
+function member(name: string, value: unknown): string {
+  return value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`;
+}
+
+/** The JSON of a text without its quotes. Ids and most messages take the faster way. */
+function escaped(text: string): string {
+  return NEEDS_NO_ESCAPE.test(text) ? text : JSON.stringify(text).slice(1, -1);
+}
+
+function sharedMembers(task: Task): { readonly spec: Uint8Array; readonly resources: string } {
+  const resources = listOrNothing(assignedResources(task).map(writeGenericResource));
+  const spec = { Labels: task.labels, Spec: writeTaskSpec(taskSpecOf(task)), ServiceID: task.serviceId };
+  return {
+    spec: keptBytes(Buffer.from(JSON.stringify(spec).slice(1, -1))),
+    // Docker's command reads the first name, and the API's description has the second.
+    resources: member('GenericResources', resources) + member('AssignedGenericResources', resources),
+  };
+}
+
+const membersOfSiblings = oncePerSiblings(sharedMembers);
+
+export function networkTexts(networks: readonly Network[]): ReadonlyMap<Id, string> {
+  return new Map(networks.map((network) => [network.id, JSON.stringify(writeAttachedNetwork(network))]));
+}
+
+/**
+ * The tasks with commas between them.
+ * @param networks from `networkTexts`
+ * @param before text to put in front of the first task
+ */
+export function tasksJson(tasks: readonly Task[], networks: ReadonlyMap<Id, string>, before = ''): Buffer {
+  const pieces: (string | Uint8Array)[] = [];
+  let text = before;
+  for (const task of tasks) {
+    const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
+    pieces.push(text + (pieces.length === 0 ? '' : ',') + textBeforeSpec(task), spec);
+    text = textAfterSpec(task, resources, networks);
+  }
+  return joinedBytes([...pieces, text]);
+}
+
+function joinedBytes(pieces: readonly (string | Uint8Array)[]): Buffer {
+  const most = pieces.reduce(
+    (sum, piece) => sum + piece.length * (typeof piece === 'string' ? MOST_BYTES_PER_UNIT : 1),
+    0,
+  );
+  const bytes = Buffer.allocUnsafe(most);
+  let at = 0;
+  for (const piece of pieces) {
+    if (typeof piece === 'string') {
+      at += bytes.write(piece, at);
+    } else {
+      bytes.set(piece, at);
+      at += piece.length;
+    }
+  }
+  return bytes.subarray(0, at);
+}
+
+function textBeforeSpec({ id, meta }: Task): string {
+  return (
+    `{"ID":"${escaped(id)}","Version":{"Index":${meta.version}},"CreatedAt":"${timestamp(meta.createdAt)}` +
+    `","UpdatedAt":"${timestamp(meta.updatedAt)}",`
+  );
+}
+
+function textAfterSpec(task: Task, resources: string, networks: ReadonlyMap<Id, string>): string {
+  const { jobIteration } = task;
+  return (
+    (task.slot === 0 ? '' : `,"Slot":${task.slot}`) +
+    (task.nodeId === '' ? '' : `,"NodeID":"${escaped(task.nodeId)}"${resources}`) +
+    `,"Status":${statusText(task)},"DesiredState":"${isJobDone(task) ? 'complete' : task.desiredState}"` +
+    member('JobIteration', jobIteration === undefined ? undefined : { Index: jobIteration }) +
+    // Not in Docker: the task that this one moves to another node.
+    member('Replaces', task.replaces) +
+    // Not in Docker: the task whose end this one waits for.
+    member('BlockedBy', task.status.blockedBy) +
+    // Not in Docker: the task does not serve, and `Status.Err` names the node that it waits for.
+    member('WaitsForData', waitsForData(task) || undefined) +
+    `${attachmentsMember(task, networks)}}`
+  );
+}
+
+function statusText(task: Task): string {
+  const { timestamp: at, state, message, error, container, ports } = task.status;
+  // Agents report the runtime's id, which clients do not know.
+  const shown =
+    container &&
+    `{"ContainerID":"${escaped(containerIdOf(task))}","PID":${container.pid},"ExitCode":${container.exitCode}}`;
+  return (
+    `{"Timestamp":"${timestamp(at)}","State":"${state}"` +
+    (message === '' ? '' : `,"Message":"${escaped(message)}"`) +
+    member('Err', textOrNothing(error)) +
+    (shown === undefined ? '' : `,"ContainerStatus":${shown}`) +
+    `,"PortStatus":${ports.length === 0 ? '{}' : JSON.stringify({ Ports: ports.map(writePort) })}}`
+  );
+}
+
+function attachmentsMember(task: Task, networks: ReadonlyMap<Id, string>): string {
+  const texts = task.networks
+    .filter(({ networkId }) => networks.has(networkId))
+    .map(
+      ({ networkId, addresses }) => `{"Network":${networks.get(networkId)}${member('Addresses', addresses)}}`,
+    );
+  return texts.length === 0 ? '' : `,"NetworksAttachments":[${texts.join(',')}]`;
+}
+
+function isJobDone({ jobIteration, status, desiredState }: Task): boolean {
+  return jobIteration !== undefined && status.state === 'complete' && desiredState !== 'remove';
+}
+
+/** As users know the container. The runtime knows a task's container by the task's id. */
+export function containerIdOf(task: Task): string {
+  return task.work === 'container' ? taskContainerId(task.id) : task.claim.containerId;
+}

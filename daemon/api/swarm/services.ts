@@ -1,0 +1,195 @@
+// /services and /tasks, without their logs.
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { Random } from '../../../shared/random.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
+import type { Task } from '../../../shared/model/task.ts';
+import type { CallContext } from '../../../shared/protocol/peer.ts';
+import type { ClusterBackend } from '../backend.ts';
+import { readServiceSpec, writeService } from './json/service.ts';
+import { networkTexts, tasksJson } from './json/task.ts';
+import { randomName } from '../containers/random_name.ts';
+import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
+import { registryAuthHeader } from '../images/registry_auth.ts';
+import type { RouteTools } from '../route_group.ts';
+import { body, callContext, parameter, Query } from '../request.ts';
+import { sendStream } from '../streams/streaming.ts';
+import { taskSlices } from './task_list.ts';
+import type { ImageBackend } from '../images/images.ts';
+import { specOfVersion } from '../../../shared/model/rollout.ts';
+import { allServices } from './paged_lists.ts';
+
+/** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
+const NAME_ATTEMPTS = 5;
+
+export type ServiceBackend = ClusterBackend & Pick<ImageBackend, 'clusterImages'>;
+
+export function serviceRoutes(
+  app: FastifyInstance,
+  backend: ServiceBackend,
+  { log, random }: RouteTools,
+): void {
+  app.get('/services', async (request, reply) => {
+    const query = new Query(request);
+    const asked = { filters: query.filters(), status: query.boolean('status') };
+    return await allServices(backend.node.control(), asked, callContext(reply), ({ service, status }) =>
+      writeService(service, status),
+    );
+  });
+
+  app.post('/services/create', async (request, reply) => {
+    const context = callContext(reply);
+    const pinned = await readCreation(request, backend, context);
+    const { service, ...created } = await create(backend, pinned.spec, random, context);
+    const warnings = [...pinned.warnings, ...created.warnings];
+    return reply.code(201).send({ ID: service.id, ...(warnings.length > 0 && { Warnings: warnings }) });
+  });
+
+  app.get('/services/:id', async (request, reply) => {
+    const insertDefaults = new Query(request).boolean('insertDefaults');
+    const ref = parameter(request, 'id');
+    return writeService(await backend.node.control().getService({ ref, insertDefaults }, callContext(reply)));
+  });
+
+  app.post('/services/:id/update', async (request, reply) => {
+    const context = callContext(reply);
+    const pinned = await readUpdate(request, backend, context);
+    const updated = await backend.node.control().updateService(pinned.update, context);
+    const warnings = [...pinned.warnings, ...updated.warnings];
+    return { Warnings: warnings.length > 0 ? warnings : null };
+  });
+
+  app.delete('/services/:id', async (request, reply) => {
+    await backend.node.control().removeService({ ref: parameter(request, 'id') }, callContext(reply));
+    return reply.code(200).send();
+  });
+
+  app.get('/tasks', async (request, reply) => {
+    const context = callContext(reply);
+    const query = new Query(request);
+    const filters = query.filters();
+    const slices = await taskSlices(backend.node.control(), filters, context, query.page());
+    const writer = taskWriter(backend, context);
+    const write: typeof writer = (tasks, before) =>
+      writer('_up-to-date' in filters ? tasks.map(forProgress) : tasks, before);
+    return Symbol.asyncIterator in slices
+      ? sendStream(reply, 'application/json', jsonList(slices, write), log)
+      : reply.type('application/json').send(`[${await write([...slices].flat())}]`);
+  });
+
+  app.get('/tasks/:id', async (request, reply) => {
+    const context = callContext(reply);
+    const task = await backend.node.control().getTask({ ref: parameter(request, 'id') }, context);
+    return reply.type('application/json').send(String(await taskWriter(backend, context)([task])));
+  });
+}
+
+export function readCreation(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
+  const spec = withRegistryAuth(readServiceSpec(body(request, 'ServiceSpec')), request);
+  return backend.clusterImages.pinner.pin(spec, context);
+}
+
+export async function readUpdate(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
+  const query = new Query(request);
+  const ref = parameter(request, 'id');
+  const rollback = query.string('rollback') || 'none';
+  // A number is skein's own: a version of the service's history.
+  const isNumber = /^\d+$/.test(rollback);
+  if (rollback !== 'none' && rollback !== 'previous' && !isNumber) {
+    throw new SkeinError('invalid', 'bad-rollback', `unrecognized rollback option ${rollback}`);
+  }
+  const control = backend.node.control();
+  const version = query.version();
+  const given = readServiceSpec(body(request, 'ServiceSpec'));
+  const stored = await control.getService({ ref, insertDefaults: false }, context);
+  const sent = isNumber ? specOfVersion(stored, Number(rollback)) : given;
+  const spec =
+    registryAuthHeader(request) === undefined
+      ? keepRegistryAuth(sent, stored, query.string('registryAuthFrom'))
+      : withRegistryAuth(sent, request);
+  // `resolveImage` is skein's own parameter. A rollback returns to the pin of the previous spec.
+  const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
+  const pinned =
+    rollback === 'none' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+  const update = {
+    ref,
+    version,
+    spec: pinned.spec,
+    rollback: rollback === 'previous' ? 'previous' : 'none',
+  } as const;
+  return { update, warnings: pinned.warnings };
+}
+
+/** A service without a name gets a random one, and another if that is taken. */
+async function create(
+  backend: ClusterBackend,
+  spec: ServiceSpec,
+  random: Random,
+  context: CallContext,
+): Promise<{ readonly service: Service; readonly warnings: readonly string[] }> {
+  const control = backend.node.control();
+  if (spec.name !== '') {
+    return control.createService({ spec }, context);
+  }
+  for (let attempt = 0; ; attempt += 1) {
+    try {
+      return await control.createService({ spec: { ...spec, name: randomName(random, attempt) } }, context);
+    } catch (error) {
+      const taken = error instanceof SkeinError && error.kind === 'already-exists';
+      if (!taken || attempt + 1 >= NAME_ATTEMPTS) {
+        throw error;
+      }
+    }
+  }
+}
+
+/**
+ * The progress display of the docker command asks with the private filter `_up-to-date`. It waits for ever unless the slots
+ * of a job count from 0. Everywhere else they count from 1, because clients take slot 0 for a task of a global service.
+ */
+function forProgress(task: Task): Task {
+  return task.jobIteration !== undefined && task.slot > 0 ? { ...task, slot: task.slot - 1 } : task;
+}
+
+/** The writer returns the JSON of the tasks, with commas between them. */
+function taskWriter(backend: ClusterBackend, context: CallContext) {
+  let byId: ReadonlyMap<string, string> | undefined;
+  return async (tasks: readonly Task[], before?: string): Promise<Buffer> => {
+    if (byId === undefined && tasks.some((task) => task.networks.length > 0)) {
+      const networks = await backend.node.control().listNetworks({ filters: {} }, context);
+      byId = networkTexts(networks);
+    }
+    return tasksJson(tasks, byId ?? new Map(), before);
+  };
+}
+
+/** One JSON array from slices, none of which is empty. */
+async function* jsonList(
+  slices: AsyncIterable<readonly Task[]>,
+  write: ReturnType<typeof taskWriter>,
+): AsyncGenerator<string | Buffer> {
+  let before = '';
+  yield '[';
+  for await (const slice of slices) {
+    yield await write(slice, before);
+    before = ',';
+  }
+  yield ']';
+}
+
+/** The client's credentials travel in a header; the nodes need them to pull. */
+function withRegistryAuth(spec: ServiceSpec, request: FastifyRequest): ServiceSpec {
+  const header = registryAuthHeader(request);
+  return header === undefined || parseRegistryAuth(header) === undefined ? spec : withAuth(spec, header);
+}
+
+function withAuth(spec: ServiceSpec, registryAuth: string): ServiceSpec {
+  return { ...spec, task: { ...spec.task, container: { ...spec.task.container, registryAuth } } };
+}
+
+/** An update without credentials keeps those of the present spec, or of the one before it. */
+function keepRegistryAuth(spec: ServiceSpec, service: Service, from: string): ServiceSpec {
+  const source = from === 'previous-spec' ? service.previousSpec : service.spec;
+  const kept = source?.task.container.registryAuth;
+  return kept === undefined ? spec : withAuth(spec, kept);
+}

@@ -1,0 +1,57 @@
+// GET /events: what happens on this node, and on a manager what happens in the cluster. One JSON object a line.
+import type { FastifyInstance } from 'fastify';
+import { systemClock } from '../../../shared/clock.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import type { DatedEvent } from '../../../worker/events/api.ts';
+import type { EventBus, EventSpan } from '../../../worker/events/event_bus.ts';
+import { eventFilter } from './event_filter.ts';
+import { writeEvent } from './json/event.ts';
+import { limited } from '../limited.ts';
+import { callContext, Query } from '../request.ts';
+import type { RouteTools } from '../route_group.ts';
+import { sendStream } from '../streams/streaming.ts';
+
+export interface EventBackend {
+  readonly events: EventBus;
+}
+
+export function eventRoutes(app: FastifyInstance, { events }: EventBackend, { log }: RouteTools): void {
+  app.get('/events', (request, reply) => {
+    const query = new Query(request);
+    const passes = eventFilter(query.filters());
+    const span = readSpan(query);
+    const leftMs = (span.untilMicros ?? Infinity) / 1000 - systemClock.now();
+    if (leftMs <= 0) {
+      return sendStream(reply, 'application/json', lines(events.past(span), passes), log);
+    }
+    const context = callContext(reply);
+    const { signal } = leftMs === Infinity ? context : limited(systemClock, context, Math.ceil(leftMs));
+    return sendStream(reply, 'application/json', lines(events.read(span, signal), passes), log);
+  });
+}
+
+function readSpan(query: Query): EventSpan {
+  const [since, until] = [query.time('since'), query.time('until')];
+  if (since !== undefined && until !== undefined && since > until) {
+    throw new SkeinError(
+      'invalid',
+      'bad-time',
+      `\`since\` time (${query.string('since')}) cannot be after \`until\` time (${query.string('until')})`,
+    );
+  }
+  return {
+    ...(since !== undefined && { sinceMicros: Math.round(since * 1000) }),
+    ...(until !== undefined && { untilMicros: Math.round(until * 1000) }),
+  };
+}
+
+async function* lines(
+  events: Iterable<DatedEvent> | AsyncIterable<DatedEvent>,
+  passes: (event: DatedEvent) => boolean,
+): AsyncGenerator<string> {
+  for await (const event of events) {
+    if (passes(event)) {
+      yield `${JSON.stringify(writeEvent(event))}\n`;
+    }
+  }
+}

@@ -1,0 +1,89 @@
+// /skein/volumes lists the data of all nodes, and /skein/volumes/release gives up a home. /skein/volumes/sizes is how a
+// manager asks each node.
+import type { FastifyInstance } from 'fastify';
+import { eachOf } from '../../../shared/async/each_of.ts';
+import { withTimeLimit } from '../../../shared/async/time_limit.ts';
+import { systemClock } from '../../../shared/clock.ts';
+import { Fields } from '../../../shared/json_fields.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
+import { type DataCopy, isAway } from '../../../shared/protocol/data.ts';
+import { dataSizes, MEASURE_MS, UNKNOWN_SIZE } from '../../../worker/volume/data_sizes.ts';
+import { askNode } from '../remote/ask_node.ts';
+import { body, callContext, Query } from '../request.ts';
+import { nameOldLeader } from '../swarm/advice.ts';
+import type { VolumeBackend } from './volumes.ts';
+
+const MAX_NODES_AT_ONCE = 64;
+/** For the answers of all nodes. */
+const SIZES_MS = MEASURE_MS + 3_000;
+
+export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: VolumeBackend): void {
+  app.get('/skein/volumes', async (request, reply) => {
+    const [control, context, query] = [node.control(), callContext(reply), new Query(request)];
+    const { copies, omitted } = await control
+      .listData({ node: query.string('node') }, context)
+      .catch(nameOldLeader("listing the cluster's volumes", control, context));
+    const sizes = await withTimeLimit(
+      { clock: systemClock, limitMs: SIZES_MS, signal: context.signal },
+      (signal) => sizesOf(query.boolean('size') ? copies : [], signal),
+    );
+    return { Copies: copies.map((copy) => writeCopy(copy, sizes.get(copy))), Omitted: omitted };
+  });
+
+  app.post('/skein/volumes/release', async (request, reply) => {
+    const [control, context, asked] = [node.control(), callContext(reply), body(request, 'Release')];
+    const dryRun = new Query(request).boolean('dryRun');
+    const { notes } = await control
+      .releaseData({ names: asked.strings('Names'), node: asked.string('Node'), dryRun }, context)
+      .catch(nameOldLeader('releasing a volume', control, context));
+    return { Notes: notes };
+  });
+
+  app.post('/skein/volumes/sizes', async (request) => ({
+    Sizes: await dataSizes(systemClock, volumes, body(request, 'SizesRequest').strings('Names')),
+  }));
+
+  /** A node that is away, late or of an earlier release leaves its sizes unknown. */
+  async function sizesOf(copies: readonly DataCopy[], signal: AbortSignal) {
+    const byNode = new Map<string, DataCopy[]>(copies.map(({ nodeId }) => [nodeId, []]));
+    for (const copy of copies.filter((one) => !isAway(one) && one.state !== 'shared')) {
+      byNode.get(copy.nodeId)?.push(copy);
+    }
+    const sizes = new Map<DataCopy, number | undefined>();
+    await eachOf([...byNode], MAX_NODES_AT_ONCE, signal, async ([nodeId, there]) => {
+      const names = there.map(({ name }) => name);
+      const told = names.length === 0 ? [] : await ask(nodeId, names, signal).catch(() => []);
+      for (const [index, copy] of there.entries()) {
+        sizes.set(copy, told[index]);
+      }
+    }).catch(() => undefined);
+    return sizes;
+  }
+
+  async function ask(
+    nodeId: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly number[]> {
+    if (nodeId === node.status().nodeId) {
+      return dataSizes(systemClock, volumes, names);
+    }
+    const answer = await askNode(node.openChannel(nodeId), '/skein/volumes/sizes', { Names: names }, signal);
+    return new Fields(answer ?? {}, 'Sizes').numbers('Sizes');
+  }
+}
+
+function writeCopy(copy: DataCopy, size = UNKNOWN_SIZE): object {
+  return {
+    Name: copy.name,
+    Type: isFolder(copy.name) ? 'folder' : 'volume',
+    NodeID: copy.nodeId,
+    Hostname: copy.hostname,
+    NodeState: copy.absence || 'active',
+    State: copy.state,
+    Bytes: size,
+    Users: copy.users,
+    Replicas: copy.replicas,
+    Apart: copy.apart,
+  };
+}

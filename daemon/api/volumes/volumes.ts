@@ -1,0 +1,68 @@
+// /volumes: the volumes of this node.
+import type { FastifyInstance } from 'fastify';
+import { SkeinError } from '../../../shared/errors.ts';
+import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
+import type { ClusterBackend } from '../backend.ts';
+import { readVolume, writeVolume } from './json/volume.ts';
+import { body, callContext, parameter, Query } from '../request.ts';
+import type { RouteTools } from '../route_group.ts';
+import { isOlderApi } from '../version.ts';
+import { listTest, pruneTest } from './volume_filter.ts';
+
+/** As Docker names a volume that nobody gave a name. */
+const NAME_BYTES = 32;
+
+export interface VolumeBackend extends ClusterBackend {
+  readonly volumes: LocalVolumes;
+}
+
+export function volumeRoutes(
+  app: FastifyInstance,
+  { volumes, node }: VolumeBackend,
+  { random }: RouteTools,
+): void {
+  app.get('/volumes', async (request) => {
+    const isShown = listTest(new Query(request).filters(), ({ name }) => volumes.holdersOf(name).length > 0);
+    return { Volumes: (await volumes.list()).filter(isShown).map(writeVolume), Warnings: [] };
+  });
+  app.post('/volumes/create', async (request, reply) => {
+    const asked = readVolume(body(request, 'VolumeCreateOptions'), () =>
+      Buffer.from(random.bytes(NAME_BYTES)).toString('hex'),
+    );
+    return reply.code(201).send(writeVolume(await volumes.create(asked)));
+  });
+  app.post('/volumes/prune', async (request, reply) => {
+    const takesAll = isOlderApi(request.originalUrl, '1.42');
+    const isChosen = pruneTest(new Query(request).filters(), takesAll);
+    const { names, reclaimedBytes } = await volumes.prune(isChosen, callContext(reply).signal);
+    return { VolumesDeleted: names, SpaceReclaimed: reclaimedBytes };
+  });
+  app.get('/volumes/:name', async (request) =>
+    writeVolume(await volumes.inspect(parameter(request, 'name'))),
+  );
+
+  app.put('/volumes/:name', (request) => {
+    // Docker changes only cluster volumes, and skein has none.
+    if (!node.status().controlAvailable) {
+      throw new SkeinError(
+        'unavailable',
+        'not-a-manager',
+        'volume update only valid for cluster volumes, but swarm is unavailable',
+      );
+    }
+    new Query(request).version();
+    throw new SkeinError('not-found', 'volume-not-found', `volume ${parameter(request, 'name')} not found`);
+  });
+
+  app.delete('/volumes/:name', async (request, reply) => {
+    try {
+      await volumes.remove(parameter(request, 'name'));
+    } catch (error) {
+      const isGone = error instanceof SkeinError && error.code === 'volume-not-found';
+      if (!(isGone && new Query(request).boolean('force'))) {
+        throw error;
+      }
+    }
+    return reply.code(204).send();
+  });
+}
