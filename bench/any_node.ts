@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
-import { Engine, until } from './engine.ts';
-import { Lab, labOptions } from './lab.ts';
-import { median, table } from './numbers.ts';
-import { readOptions } from './options.ts';
+import { IMAGE, importWebImage, run, say, webArchive } from './support/contender.ts';
+import { Engine, until } from './support/engine.ts';
+import { Lab, labOptions } from './support/lab.ts';
+import { median, table } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
 
 const COPY_ROUNDS = 5;
 const START_LIMIT_MS = 60_000;

@@ -4,11 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BASE, writeProjects } from './build/projects.ts';
-import { type Contender, PROJECT, run, say } from './contender.ts';
-import { Dockerd, dockerdVersion } from './dockerd.ts';
-import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { median, seconds, table } from './numbers.ts';
-import { readOptions } from './options.ts';
+import { type Contender, PROJECT, run, say } from './support/contender.ts';
+import { Dockerd, dockerdVersion } from './support/dockerd.ts';
+import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import { median, seconds, table } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
 
 const BASE_ARCHIVE = '/var/cache/skein-test/build-bench.tar';
 const CASES = ['no cache', 'one file changed', 'unchanged'] as const;

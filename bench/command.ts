@@ -1,11 +1,11 @@
 // How soon the command answers, beside a Node.js that does nothing and the docker command at the same daemon.
 // Build, then as root: node dist/bench/command.js [--rounds N] [--beside COMMIT|SKEIND] [--format json]
 import { dirname, join } from 'node:path';
-import { IMAGE, PROJECT, run } from './contender.ts';
-import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { median, table } from './numbers.ts';
-import { readOptions } from './options.ts';
-import { OTHER_BUILD, otherSkeind } from './other_build.ts';
+import { IMAGE, PROJECT, run } from './support/contender.ts';
+import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import { median, table } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
+import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
 
 const SERVICES = 10;
 const LINES = ['--version', 'service ls'];

@@ -5,11 +5,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type Contender, IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
-import { Dockerd, dockerdVersion } from './dockerd.ts';
-import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { median, table } from './numbers.ts';
-import { readOptions } from './options.ts';
+import { type Contender, IMAGE, importWebImage, run, say, webArchive } from './support/contender.ts';
+import { Dockerd, dockerdVersion } from './support/dockerd.ts';
+import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import { median, table } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
 
 const execute = promisify(execFile);
 /** Made at once, so that making some hundred does not take minutes. */

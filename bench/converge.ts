@@ -5,14 +5,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { errorMessage } from '../shared/errors.ts';
-import { type Contender, IMAGE, importWebImage, say, webArchive } from './contender.ts';
-import { Dockerd, dockerdVersion } from './dockerd.ts';
-import { until } from './engine.ts';
-import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { mebibytes, median, seconds, table } from './numbers.ts';
-import { readOptions } from './options.ts';
-import { OTHER_BUILD, otherSkeind } from './other_build.ts';
-import { memoryOf, processorMs, sumMemory } from './processes.ts';
+import { type Contender, IMAGE, importWebImage, say, webArchive } from './support/contender.ts';
+import { Dockerd, dockerdVersion } from './support/dockerd.ts';
+import { until } from './support/engine.ts';
+import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import { mebibytes, median, seconds, table } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
+import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
+import { memoryOf, processorMs, sumMemory } from './support/processes.ts';
 
 const NETWORK = 'skein-bench';
 /** Each poll costs either daemon some milliseconds for 100 tasks; finer would measure the polling. */

@@ -2,16 +2,16 @@
 // service's replicas fail no more on any of the others, until the others name a new leader, and until all replicas run
 // on them. Build, then as root: node dist/bench/failover.js [--rounds N] [--leader-only]
 //   [--health-interval SECONDS] [--beside COMMIT|SKEIND] [--format json]
-import { say } from './contender.ts';
-import { until } from './engine.ts';
-import { type LabOptions, labOptions } from './lab.ts';
-import { median, seconds, table, worst } from './numbers.ts';
-import { ProcessorWait } from './processes.ts';
-import { HOSTS, type Host, ThreeManagers } from './three_managers.ts';
-import { endWatches } from './watch.ts';
-import { HEALTH_SECONDS, type StampedTask, WebService } from './web_service.ts';
-import { readOptions } from './options.ts';
-import { OTHER_BUILD, otherSkeind } from './other_build.ts';
+import { say } from './support/contender.ts';
+import { until } from './support/engine.ts';
+import { type LabOptions, labOptions } from './support/lab.ts';
+import { median, seconds, table, worst } from './support/numbers.ts';
+import { ProcessorWait } from './support/processes.ts';
+import { HOSTS, type Host, ThreeManagers } from './support/three_managers.ts';
+import { endWatches } from './support/watch.ts';
+import { HEALTH_SECONDS, type StampedTask, WebService } from './support/web_service.ts';
+import { readOptions } from './support/options.ts';
+import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
 
 /** Two on each host. */
 const REPLICAS = 6;

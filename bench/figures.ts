@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { FIGURES_PERIOD_MS } from '../shared/model/figures.ts';
-import { IMAGE, importWebImage, run, say, webArchive } from './contender.ts';
-import { until } from './engine.ts';
-import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { median, table } from './numbers.ts';
-import { readOptions } from './options.ts';
+import { IMAGE, importWebImage, run, say, webArchive } from './support/contender.ts';
+import { until } from './support/engine.ts';
+import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import { median, table } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
 
 const START_LIMIT_MS = 300_000;
 /** What is read, and the usual seconds between two reads. */

@@ -5,10 +5,10 @@ import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PROJECT, say } from './contender.ts';
-import { labOptions } from './lab.ts';
-import { median, seconds, table, worst } from './numbers.ts';
-import { readOptions } from './options.ts';
+import { PROJECT, say } from './support/contender.ts';
+import { labOptions } from './support/lab.ts';
+import { median, seconds, table, worst } from './support/numbers.ts';
+import { readOptions } from './support/options.ts';
 
 /** As the tests write it, a line each (test/cluster/support/force.ts). */
 interface Figures {

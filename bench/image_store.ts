@@ -1,14 +1,14 @@
 // What many images cost: the list of images and the start of skeind, on a host with ten images and on one with a thousand, in turn.
 // Build, then as root: node dist/bench/image_store.js [--images 1000] [--rounds 5]
 import { readFile } from 'node:fs/promises';
-import { tarOf } from './big_image.ts';
-import { say } from './contender.ts';
-import { Engine } from './engine.ts';
-import { Lab, labOptions } from './lab.ts';
-import { median, table } from './numbers.ts';
-import { processorMs } from './processes.ts';
-import { digestOf } from './registry.ts';
-import { readOptions } from './options.ts';
+import { tarOf } from './support/big_image.ts';
+import { say } from './support/contender.ts';
+import { Engine } from './support/engine.ts';
+import { Lab, labOptions } from './support/lab.ts';
+import { median, table } from './support/numbers.ts';
+import { processorMs } from './support/processes.ts';
+import { digestOf } from './support/registry.ts';
+import { readOptions } from './support/options.ts';
 
 const FEW = 10;
 /** Images that share a layer, as the versions of one program do. */

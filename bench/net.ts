@@ -4,16 +4,16 @@
 // [--format json]. Needs iperf3, wrk and sockperf.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { IMAGE, importWebImage, say, webArchive } from './contender.ts';
-import { dockerdVersion } from './dockerd.ts';
-import { DockerdPair } from './dockerd_pair.ts';
-import { type Engine, type TaskJson, until } from './engine.ts';
-import { addedLatency, connections, requests, roundTrip, throughput } from './gauges.ts';
-import { Lab, labOptions } from './lab.ts';
-import { Engine as EngineClient } from './engine.ts';
-import { median, table } from './numbers.ts';
-import { ECHO_PORT, HTTP_PORT, IPERF_PORT, OWN_PORTS, PlainVxlan, type Wire } from './wires.ts';
-import { readOptions } from './options.ts';
+import { IMAGE, importWebImage, say, webArchive } from './support/contender.ts';
+import { dockerdVersion } from './support/dockerd.ts';
+import { DockerdPair } from './support/dockerd_pair.ts';
+import { type Engine, type TaskJson, until } from './support/engine.ts';
+import { addedLatency, connections, requests, roundTrip, throughput } from './support/gauges.ts';
+import { Lab, labOptions } from './support/lab.ts';
+import { Engine as EngineClient } from './support/engine.ts';
+import { median, table } from './support/numbers.ts';
+import { ECHO_PORT, HTTP_PORT, IPERF_PORT, OWN_PORTS, PlainVxlan, type Wire } from './support/wires.ts';
+import { readOptions } from './support/options.ts';
 
 const NETWORK = 'skein-bench';
 const READY_LIMIT_MS = 60_000;

@@ -1,12 +1,12 @@
 // How soon every node follows a change: from a replica reported healthy to its first answer, and from a replica's
 // death noticed to the last connection led to it, on each of three hosts, at the virtual IP from inside and at the
 // published port from outside. Build, then as root: node dist/bench/propagation.js [--samples N] [--format json]
-import { until } from './engine.ts';
-import { median, quantile, table, worst } from './numbers.ts';
-import { ThreeManagers } from './three_managers.ts';
-import type { Watch } from './watch.ts';
-import { type StampedTask, WebService } from './web_service.ts';
-import { readOptions } from './options.ts';
+import { until } from './support/engine.ts';
+import { median, quantile, table, worst } from './support/numbers.ts';
+import { ThreeManagers } from './support/three_managers.ts';
+import type { Watch } from './support/watch.ts';
+import { type StampedTask, WebService } from './support/web_service.ts';
+import { readOptions } from './support/options.ts';
 
 const LIMIT_MS = 60_000;
 /** Between turns: tables and views are at rest. */

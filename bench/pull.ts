@@ -4,14 +4,14 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeLayer } from './big_image.ts';
-import { type Contender, say } from './contender.ts';
-import { Dockerd, dockerdVersion } from './dockerd.ts';
-import { Lab, labOptions, SkeinHost } from './lab.ts';
-import { mebibytes, median, seconds, table, worst } from './numbers.ts';
-import { LocalRegistry, type PackedLayer } from './registry.ts';
-import { processorMs } from './processes.ts';
-import { readOptions } from './options.ts';
+import { makeLayer } from './support/big_image.ts';
+import { type Contender, say } from './support/contender.ts';
+import { Dockerd, dockerdVersion } from './support/dockerd.ts';
+import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import { mebibytes, median, seconds, table, worst } from './support/numbers.ts';
+import { LocalRegistry, type PackedLayer } from './support/registry.ts';
+import { processorMs } from './support/processes.ts';
+import { readOptions } from './support/options.ts';
 
 const ADDRESS = '127.0.0.1:5000';
 const NAME = 'bench/large';

@@ -5,14 +5,14 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PROJECT, run, say } from './contender.ts';
-import { median, table } from './numbers.ts';
+import { PROJECT, run, say } from './support/contender.ts';
+import { median, table } from './support/numbers.ts';
 import type { Group } from './raft/contender.ts';
 import { EtcdGroup } from './raft/etcd_group.ts';
 import { load, type LoadResult } from './raft/load.ts';
 import { SkeinGroup } from './raft/skein_group.ts';
-import { readOptions } from './options.ts';
-import { OTHER_BUILD, otherSkeind } from './other_build.ts';
+import { readOptions } from './support/options.ts';
+import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
 
 interface Options {
   readonly clients: readonly number[];

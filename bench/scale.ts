@@ -3,12 +3,12 @@
 //   [--managers 1] [--global] [--publish] [--streams] [--figures] [--stall SECONDS] [--restart] [--rotate] [--lose]
 //   [--requests] [--change] [--trouble] [--env-bytes 0] [--beside COMMIT|SKEIND] [--format json]
 import { errorMessage } from '../shared/errors.ts';
-import { say } from './contender.ts';
-import { table } from './numbers.ts';
+import { say } from './support/contender.ts';
+import { table } from './support/numbers.ts';
 import { type Cost, SimulatedCluster } from './scale/simulated_cluster.ts';
 import { requestSteps, type Step } from './scale/requests.ts';
-import { readOptions } from './options.ts';
-import { OTHER_BUILD, otherSkeind } from './other_build.ts';
+import { readOptions } from './support/options.ts';
+import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
 
 const HEAD = [
   '',

@@ -17,7 +17,7 @@ import type { Node } from '../shared/model/node.ts';
 import type { Task } from '../shared/model/task.ts';
 import { seededRandom, systemRandom } from '../shared/random.ts';
 import { storeCodec } from '../shared/wire/objects/store.ts';
-import { readOptions } from './options.ts';
+import { readOptions } from './support/options.ts';
 
 const NODES = 5_000;
 const SERVICES = 1_000;

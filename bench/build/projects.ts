@@ -1,7 +1,7 @@
 // The projects of the build bench. They bring their dependencies along, so no network is measured.
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { run } from '../contender.ts';
+import { run } from '../support/contender.ts';
 
 export const BASE = 'skein-bench-debian:1';
 const SOURCE_FILES = 200;

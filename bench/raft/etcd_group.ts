@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
-import { PROJECT } from '../contender.ts';
-import { until } from '../engine.ts';
+import { PROJECT } from '../support/contender.ts';
+import { until } from '../support/engine.ts';
 import { Member } from './child.ts';
 import { CLIENT_OPTIONS, type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
 import { freePorts } from './ports.ts';

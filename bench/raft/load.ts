@@ -2,7 +2,7 @@
 // their last write before they send the next. Writes that fail end the bench: nothing fails here.
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { quantile } from '../numbers.ts';
+import { quantile } from '../support/numbers.ts';
 import { type Group, MEMBERS } from './contender.ts';
 
 export interface LoadOptions {

@@ -20,7 +20,7 @@ import { controlMethods } from '../../shared/wire/methods/control.ts';
 import { Member } from './child.ts';
 import { CLIENT_OPTIONS, type Group, MEMBERS, type Put, START_LIMIT_MS } from './contender.ts';
 import { freePorts } from './ports.ts';
-import { until } from '../engine.ts';
+import { until } from '../support/engine.ts';
 
 const asBytes = (bytes: Buffer): Buffer => bytes;
 const POOL = { defaultAddressPool: ['10.0.0.0/8'], subnetSize: 24, dataPathPort: 4789 } as const;

@@ -1,6 +1,6 @@
 // Everyday requests for which the leader reads all nodes or all tasks.
 import { assert } from '../../shared/errors.ts';
-import { filters, type ServiceJson } from '../engine.ts';
+import { filters, type ServiceJson } from '../support/engine.ts';
 import type { SimulatedCluster } from './simulated_cluster.ts';
 import { createService, ON_WORKERS } from './services.ts';
 

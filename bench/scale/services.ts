@@ -1,6 +1,6 @@
 // The services that the bench puts on simulated workers.
-import { IMAGE } from '../contender.ts';
-import type { Engine } from '../engine.ts';
+import { IMAGE } from '../support/contender.ts';
+import type { Engine } from '../support/engine.ts';
 
 export const ON_WORKERS = {
   ContainerSpec: { Image: IMAGE },

@@ -2,8 +2,8 @@
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
-import { chooseContainer } from './choose.ts';
-import { containerPath } from './container_path.ts';
+import { chooseContainer } from './lists/choose.ts';
+import { containerPath } from './copy/container_path.ts';
 import type { InspectedContainer } from './inspected.ts';
 import { runAttached } from './run.ts';
 

@@ -1,7 +1,7 @@
 // What the commands for containers send to the daemon, what they print, and their exit codes.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Answers, FakeDaemon, NOW, skein } from '../test/fake_daemon.ts';
-import { showPorts } from './container_row.ts';
+import { showPorts } from './lists/container_row.ts';
 
 const WEB = {
   Id: 'c'.repeat(64),

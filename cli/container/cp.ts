@@ -7,8 +7,8 @@ import { CliError, messageOf } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { humanSize } from '../../shared/formats/units.ts';
 import { receiveArchive } from '../image/archive.ts';
-import { baseOf, copyPlace, splitArgument } from './copy_place.ts';
-import { isLocalDirectory, packLocal, unpackLocal } from './local_files.ts';
+import { baseOf, copyPlace, splitArgument } from './copy/copy_place.ts';
+import { isLocalDirectory, packLocal, unpackLocal } from './copy/local_files.ts';
 
 const STAT_HEADER = 'x-docker-container-path-stat';
 /** Bits of Go's os.FileMode. */

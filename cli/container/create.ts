@@ -1,8 +1,8 @@
 // skein create
 import { defineCommand } from '../command.ts';
-import { chosenStreams } from './attach_flags.ts';
+import { chosenStreams } from './options/attach_flags.ts';
 import { createContainer } from './create_container.ts';
-import { CREATE_FLAGS } from './create_flags.ts';
+import { CREATE_FLAGS } from './options/create_flags.ts';
 
 export const command = defineCommand({
   usage: 'container create [OPTIONS] IMAGE [COMMAND] [ARG...]',

@@ -9,8 +9,8 @@ import { showMessages } from '../image/messages.ts';
 import { splitReference } from '../image/reference.ts';
 import { readEnvironmentFile } from '../opts/pairs.ts';
 import { readTextFile } from '../opts/text_file.ts';
-import { createBody, type Streams } from './create_body.ts';
-import type { CREATE_FLAGS } from './create_flags.ts';
+import { createBody, type Streams } from './options/create_body.ts';
+import type { CREATE_FLAGS } from './options/create_flags.ts';
 
 const PULL = ['always', 'missing', 'never'];
 

@@ -4,8 +4,8 @@ import type { Context } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED } from '../errors.ts';
 import { list, text, toggle } from '../flags/flag.ts';
 import { readEnvironmentFile, resolveEnvironment } from '../opts/pairs.ts';
-import { chooseContainer } from './choose.ts';
-import { containerPath } from './container_path.ts';
+import { chooseContainer } from './lists/choose.ts';
+import { containerPath } from './copy/container_path.ts';
 import { joinStreams } from './streams.ts';
 
 export const command = defineCommand({

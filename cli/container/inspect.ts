@@ -2,7 +2,7 @@
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { inspect } from '../format/inspect.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 
 export const command = defineCommand({
   usage: 'container inspect [OPTIONS] CONTAINER [CONTAINER...]',

@@ -2,7 +2,7 @@
 import { defineCommand } from '../command.ts';
 import { forEach } from '../each.ts';
 import { text } from '../flags/flag.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 
 export const command = defineCommand({
   usage: 'container kill [OPTIONS] CONTAINER [CONTAINER...]',

@@ -6,7 +6,7 @@ import { text, toggle } from '../flags/flag.ts';
 import { parseTime } from '../opts/time.ts';
 import { writePaced } from '../paced_write.ts';
 import { demultiplex } from '../service/frames.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 import type { InspectedContainer } from './inspected.ts';
 
 export const command = defineCommand({

@@ -3,8 +3,8 @@ import { defineCommand } from '../command.ts';
 import { integer, text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
-import { clusterContainers } from './cluster_containers.ts';
-import { containerRow, type ListedContainer } from './container_row.ts';
+import { clusterContainers } from './lists/cluster_containers.ts';
+import { containerRow, type ListedContainer } from './lists/container_row.ts';
 
 const HEADERS = {
   ID: 'CONTAINER ID',

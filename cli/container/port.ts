@@ -2,7 +2,7 @@
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { naturalOrder } from '../../shared/formats/units.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 import type { InspectedContainer } from './inspected.ts';
 
 export const command = defineCommand({

@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import type { Output } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED, EXIT_USAGE, messageOf } from '../errors.ts';
 import { text } from '../flags/flag.ts';
-import { chooseContainer } from './choose.ts';
+import { chooseContainer } from './lists/choose.ts';
 
 const PORT_MAX = 65_535;
 /** Browsers open some tens at once. */

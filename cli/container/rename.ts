@@ -1,6 +1,6 @@
 // skein rename
 import { defineCommand } from '../command.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 
 export const command = defineCommand({
   usage: 'container rename CONTAINER NEW_NAME',

@@ -3,7 +3,7 @@ import { ApiError } from '../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { forEach } from '../each.ts';
 import { toggle } from '../flags/flag.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 
 export const command = defineCommand({
   usage: 'container rm [OPTIONS] CONTAINER [CONTAINER...]',

@@ -4,10 +4,10 @@ import { jsonLines } from '../client/json_lines.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, EXIT_FAILURE, EXIT_USAGE } from '../errors.ts';
-import { chosenStreams } from './attach_flags.ts';
-import type { Streams } from './create_body.ts';
+import { chosenStreams } from './options/attach_flags.ts';
+import type { Streams } from './options/create_body.ts';
 import { createContainer } from './create_container.ts';
-import { RUN_FLAGS } from './create_flags.ts';
+import { RUN_FLAGS } from './options/create_flags.ts';
 import { joinStreams } from './streams.ts';
 
 /** Shells' exit codes for a program that cannot be executed, or is not there. */

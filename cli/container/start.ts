@@ -3,7 +3,7 @@ import { defineCommand } from '../command.ts';
 import { forEach } from '../each.ts';
 import { UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 import type { InspectedContainer } from './inspected.ts';
 import { runAttached } from './run.ts';
 

@@ -5,9 +5,9 @@ import { defineCommand } from '../command.ts';
 import { EXIT_INTERRUPTED } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import type { ListedContainer } from './container_row.ts';
-import { containerPath } from './container_path.ts';
-import { type Stats, statsRow } from './stats_row.ts';
+import type { ListedContainer } from './lists/container_row.ts';
+import { containerPath } from './copy/container_path.ts';
+import { type Stats, statsRow } from './lists/stats_row.ts';
 
 const COLUMNS = {
   headers: {

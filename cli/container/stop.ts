@@ -1,8 +1,8 @@
 // skein stop
 import { defineCommand } from '../command.ts';
 import { forEach } from '../each.ts';
-import { containerPath } from './container_path.ts';
-import { STOP_FLAGS, stopQuery } from './stop_flags.ts';
+import { containerPath } from './copy/container_path.ts';
+import { STOP_FLAGS, stopQuery } from './options/stop_flags.ts';
 
 export const command = defineCommand({
   usage: 'container stop [OPTIONS] CONTAINER [CONTAINER...]',

@@ -1,7 +1,7 @@
 // skein top: the processes of a container, as the ps of its host shows them.
 import { defineCommand } from '../command.ts';
 import { alignColumns } from '../format/table.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 
 /** Wider than other tables, as docker's. */
 const STYLE = { minColumn: 20, padding: 3 };

@@ -1,7 +1,7 @@
 // skein unpause
 import { defineCommand } from '../command.ts';
 import { forEach } from '../each.ts';
-import { containerPath } from './container_path.ts';
+import { containerPath } from './copy/container_path.ts';
 
 export const command = defineCommand({
   usage: 'container unpause CONTAINER [CONTAINER...]',

@@ -4,8 +4,8 @@ import { forEach } from '../each.ts';
 import { UsageError } from '../errors.ts';
 import { bytes, cpus, integer, text, unsigned } from '../flags/flag.ts';
 import { parseBytes } from '../flags/bytes.ts';
-import { containerPath } from './container_path.ts';
-import { parseRestartPolicy } from './restart_policy.ts';
+import { containerPath } from './copy/container_path.ts';
+import { parseRestartPolicy } from './options/restart_policy.ts';
 
 export const command = defineCommand({
   usage: 'container update [OPTIONS] CONTAINER [CONTAINER...]',

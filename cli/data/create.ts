@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Context } from '../context.ts';
 import { CliError, messageOf } from '../errors.ts';
-import type { Json } from '../service/scalars.ts';
+import type { Json } from '../service/spec/scalars.ts';
 
 /** Swarm refuses more than 500 KB of secret and 1000 KB of config; this only bounds what is read. */
 const READ_LIMIT_BYTES = 8 * 1024 * 1024;

@@ -1,7 +1,7 @@
 // Subnets with the ranges, gateways and auxiliary addresses that lie in them, as the API wants them grouped.
 import { BlockList, isIP } from 'node:net';
 import { UsageError } from '../errors.ts';
-import type { Json } from '../service/scalars.ts';
+import type { Json } from '../service/spec/scalars.ts';
 
 /** @throws UsageError for subnets that overlap and for addresses that lie in none */
 export function ipamConfigs(

@@ -3,10 +3,10 @@ import { registryAuthFor } from '../client/registry_auth.ts';
 import { defineCommand } from '../command.ts';
 import { readEnvironmentFile } from '../opts/pairs.ts';
 import { waitForService } from '../progress/wait.ts';
-import { CREATE_FLAGS } from './create_flags.ts';
-import { buildSpec } from './create_spec.ts';
-import { dryRun } from './dry_run_flag.ts';
-import { pinImage, resolveFiles, resolveNetworks } from './resolve.ts';
+import { CREATE_FLAGS } from './spec/create_flags.ts';
+import { buildSpec } from './spec/create_spec.ts';
+import { dryRun } from './spec/dry_run_flag.ts';
+import { pinImage, resolveFiles, resolveNetworks } from './spec/resolve.ts';
 
 export const command = defineCommand({
   usage: 'service create [OPTIONS] IMAGE [COMMAND] [ARG...]',

@@ -9,7 +9,7 @@ import { printable, wrapped } from '../format/cells.ts';
 import { alignColumns } from '../format/table.ts';
 import { naturalOrder } from '../../shared/formats/units.ts';
 import { verdictLines } from '../task/explanation.ts';
-import { specDifference } from './spec_difference.ts';
+import { specDifference } from './spec/spec_difference.ts';
 
 /** Nodes whose reasons are printed. */
 const MAX_REFUSALS = 20;

@@ -2,8 +2,8 @@
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { ago, binarySize, localTime } from '../../shared/formats/units.ts';
-import { autoscaleLines } from './autoscale.ts';
-import { CONTAINER_LABELS } from './policy_labels.ts';
+import { autoscaleLines } from './spec/autoscale.ts';
+import { CONTAINER_LABELS } from './spec/policy_labels.ts';
 
 export function prettyService(service: Service, networks: ReadonlyMap<string, string>): string {
   const { Spec: spec } = service;

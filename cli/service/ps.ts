@@ -9,7 +9,7 @@ import { toggle } from '../flags/flag.ts';
 import { toFilters } from '../opts/filter.ts';
 import { TASK_LIST_FLAGS } from '../task/flags.ts';
 import { printTasks } from '../task/list.ts';
-import { autoscaleLines } from './autoscale.ts';
+import { autoscaleLines } from './spec/autoscale.ts';
 
 export const command = defineCommand({
   usage: 'service ps [OPTIONS] SERVICE [SERVICE...]',

@@ -3,7 +3,7 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { toggle, unsigned } from '../flags/flag.ts';
 import { waitForService } from '../progress/wait.ts';
-import { DRY_RUN, dryRun } from './dry_run_flag.ts';
+import { DRY_RUN, dryRun } from './spec/dry_run_flag.ts';
 
 export const command = defineCommand({
   usage: 'service rollback [OPTIONS] SERVICE',

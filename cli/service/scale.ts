@@ -6,7 +6,7 @@ import { forEach } from '../each.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { waitForService } from '../progress/wait.ts';
-import { DRY_RUN, dryRun } from './dry_run_flag.ts';
+import { DRY_RUN, dryRun } from './spec/dry_run_flag.ts';
 
 export const command = defineCommand({
   usage: 'service scale SERVICE=REPLICAS [SERVICE=REPLICAS...]',

@@ -4,10 +4,10 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { waitForService } from '../progress/wait.ts';
-import { dryRun } from './dry_run_flag.ts';
-import { pinImage, resolveFiles, resolveNetworks } from './resolve.ts';
-import { UPDATE_FLAGS } from './update_flags.ts';
-import { updateSpec } from './update_spec.ts';
+import { dryRun } from './spec/dry_run_flag.ts';
+import { pinImage, resolveFiles, resolveNetworks } from './spec/resolve.ts';
+import { UPDATE_FLAGS } from './spec/update_flags.ts';
+import { updateSpec } from './spec/update_spec.ts';
 
 /** Flags that say how to update, not what. */
 const MANNER_FLAGS: readonly string[] = [

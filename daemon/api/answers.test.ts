@@ -1,7 +1,7 @@
 // Every answer that skein gives, held against Docker's own API descriptions, the oldest and the newest.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed, SELF } from '../../test/support/api_bed.ts';
-import { DESCRIBED_VERSIONS, deviations } from '../../test/support/engine_schemas.ts';
+import { type ApiBed, apiBed, SELF } from '../../test/support/api/api_bed.ts';
+import { DESCRIBED_VERSIONS, deviations } from '../../test/support/api/engine_schemas.ts';
 import { config, network, secret, service, serviceSpec, task } from '../../test/support/objects.ts';
 
 const NETWORK = network({

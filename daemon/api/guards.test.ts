@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import { pino } from 'pino';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { type ApiBed, apiBed } from '../../test/support/api_bed.ts';
+import { type ApiBed, apiBed } from '../../test/support/api/api_bed.ts';
 import { buildApi } from './app.ts';
 
 const SECRET = 'c2VjcmV0';

@@ -1,7 +1,7 @@
 // What the face answers to requests that are wrong: Docker's status codes and a sentence that helps, and
 // the daemon goes on as before.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed, SELF } from '../../test/support/api_bed.ts';
+import { type ApiBed, apiBed, SELF } from '../../test/support/api/api_bed.ts';
 import { secret } from '../../test/support/objects.ts';
 
 describe('wrong requests', () => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
-import { apiBed } from '../../test/support/api_bed.ts';
+import { apiBed } from '../../test/support/api/api_bed.ts';
 import { selfSigned } from '../../test/support/self_signed.ts';
 import { ApiServer } from './server.ts';
 import { freePort } from '../../test/support/free_port.ts';

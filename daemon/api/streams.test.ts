@@ -5,10 +5,10 @@ import type { IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed, SELF } from '../../test/support/api_bed.ts';
+import { type ApiBed, apiBed, SELF } from '../../test/support/api/api_bed.ts';
 import { service, serviceSpec } from '../../test/support/objects.ts';
-import { call, text } from '../../test/support/socket_client.ts';
-import { tinyRootfs } from '../../test/support/tiny_rootfs.ts';
+import { call, text } from '../../test/support/api/socket_client.ts';
+import { tinyRootfs } from '../../test/support/images/tiny_rootfs.ts';
 
 const MIB = 1024 * 1024;
 const RESTORE = {

@@ -3,7 +3,7 @@ import { systemClock } from '../../shared/clock.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { objects } from '../../test/support/arbitraries.ts';
+import { objects } from '../../test/support/arbitraries/objects.ts';
 import { jsonCodec } from '../../test/support/json_codec.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import { containerSpec, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';

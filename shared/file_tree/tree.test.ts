@@ -17,8 +17,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { archiveOf, ATTRIBUTES, consistent, member, packed, TOP } from '../../test/support/random_trees.ts';
-import { type TestEntry, tarOf } from '../../test/support/tar.ts';
+import {
+  archiveOf,
+  ATTRIBUTES,
+  consistent,
+  member,
+  packed,
+  TOP,
+} from '../../test/support/images/random_trees.ts';
+import { type TestEntry, tarOf } from '../../test/support/images/tar.ts';
 import { TarReader } from '../formats/tar/reader.ts';
 import { TreePacker } from './tree_packer.ts';
 import { TreeWriter, type WriteOptions } from './tree_writer.ts';

@@ -7,7 +7,7 @@ import {
   objects,
   service as anyService,
   task as anyTask,
-} from '../../test/support/arbitraries.ts';
+} from '../../test/support/arbitraries/objects.ts';
 import { SkeinError } from '../errors.ts';
 import type { ModelObjects, TableName } from '../model/objects.ts';
 import { TABLE_NAMES } from '../model/objects.ts';

@@ -1,17 +1,17 @@
 // Every request, answer and stream message of the protocols comes back from its bytes as it went in.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import * as model from '../../test/support/arbitraries.ts';
-import * as protocol from '../../test/support/protocol_arbitraries.ts';
-import { listedTask } from '../../test/support/sibling_arbitraries.ts';
-import * as values from '../../test/support/value_arbitraries.ts';
+import * as model from '../../test/support/arbitraries/objects.ts';
+import * as protocol from '../../test/support/arbitraries/protocols.ts';
+import { listedTask } from '../../test/support/arbitraries/siblings.ts';
+import * as values from '../../test/support/arbitraries/values.ts';
 import { caMethods } from './methods/ca.ts';
 import { controlMethods } from './methods/control.ts';
 import { dispatcherMethods } from './methods/dispatcher.ts';
 import { logMethods } from './methods/logs.ts';
 import { managerMethods } from './methods/manager.ts';
 import { raftMembershipMethods } from './methods/raft_membership.ts';
-import { rebalance } from '../../test/support/job_arbitraries.ts';
+import { rebalance } from '../../test/support/arbitraries/jobs.ts';
 
 const plain = { noNullPrototype: true } as const;
 const some = values.text.filter((value) => value !== '');

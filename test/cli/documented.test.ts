@@ -8,7 +8,7 @@ import { EXIT_USAGE } from '../../cli/errors.ts';
 import { shellWords } from '../../cli/opts/resources.ts';
 import { skein } from '../../cli/test/fake_daemon.ts';
 import { ROOT } from '../rules/sources.ts';
-import { apiBed } from '../support/api_bed.ts';
+import { apiBed } from '../support/api/api_bed.ts';
 
 const WRONG = /not implemented|not supported|already exists|conflicts with|in use by/;
 /** Writes a file into the folder of the test. */

@@ -8,7 +8,7 @@ import { type Flag, listedFlags } from '../../cli/flags/flag.ts';
 import { skein } from '../../cli/test/fake_daemon.ts';
 import { ROOT } from '../../cli/tree.ts';
 import { type Group, isGroup, type Leaf } from '../../cli/tree_entry.ts';
-import { type ApiBed, apiBed } from '../support/api_bed.ts';
+import { type ApiBed, apiBed } from '../support/api/api_bed.ts';
 
 const REFUSED = /not implemented|is not supported/;
 /** The command itself refuses such a line, so it would prove nothing. */

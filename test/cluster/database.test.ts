@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { Docker, docker29 } from '../support/docker_client.ts';
+import { Docker, docker29 } from '../support/api/docker_client.ts';
 import { RowClient } from './database/client.ts';
 import { useCluster } from './support/cluster.ts';
 import { eventually } from './support/eventually.ts';

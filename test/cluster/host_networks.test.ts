@@ -1,7 +1,7 @@
 // Networks of one host, with the docker commands that people have: containers find each other by name, join and leave while
 // they run, and keep their addresses over a killed daemon, a reboot, and a swarm that comes and goes.
 import { afterAll, describe, expect, test } from 'vitest';
-import { Docker, dockerClients } from '../support/docker_client.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
 import { init, useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { Engine } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';

@@ -1,6 +1,6 @@
 // Every node follows a replica's health and its death. This runs the bench with few samples, and does not judge its times.
 import { afterAll, expect, test } from 'vitest';
-import { quantile } from '../../bench/numbers.ts';
+import { quantile } from '../../bench/support/numbers.ts';
 import { run } from './support/command.ts';
 import { lab, labName, projectRoot, subnet } from './support/lab.ts';
 import { measured } from './support/measures.ts';

@@ -12,7 +12,7 @@ import { LOCAL_SSH, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { type Host, lab, logOf, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { service } from '../cluster/support/services.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
 
 const cluster = useCluster({ managers: 2, workers: 1 });
 

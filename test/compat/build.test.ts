@@ -18,7 +18,7 @@ import {
   socketOf,
   stateOf,
 } from '../cluster/support/lab.ts';
-import { Docker, dockerClients, dockerWithPlugins } from '../support/docker_client.ts';
+import { Docker, dockerClients, dockerWithPlugins } from '../support/api/docker_client.ts';
 import { CLASSIC_EXAMPLES } from './build/classic_examples.ts';
 import { MODERN_EXAMPLES, PAGE } from './build/modern_examples.ts';
 import {

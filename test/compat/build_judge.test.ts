@@ -1,10 +1,10 @@
 // Debian's dockerd builds the example Dockerfiles with its classic builder. It must make what build.test.ts expects of skein.
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { Dockerd } from '../../bench/dockerd.ts';
+import { Dockerd } from '../../bench/support/dockerd.ts';
 import { run } from '../cluster/support/command.ts';
 import { labName, projectRoot } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
 import { CLASSIC_EXAMPLES } from './build/classic_examples.ts';
 import { expectImage, importBase, makeProject, scratchFolder, type Tree } from './build/project.ts';
 

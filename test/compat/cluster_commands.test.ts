@@ -1,9 +1,9 @@
 // What every docker command found here does and prints about the engine, nodes, networks, secrets, configs and the swarm.
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { SELF } from '../support/api_bed.ts';
-import { docker29, dockerClients, linesOf } from '../support/docker_client.ts';
-import { table, useDockerFace } from '../support/docker_face.ts';
+import { SELF } from '../support/api/api_bed.ts';
+import { docker29, dockerClients, linesOf } from '../support/api/docker_client.ts';
+import { table, useDockerFace } from '../support/api/docker_face.ts';
 
 it('a docker command is there to test with', () => {
   expect(dockerClients().map(({ version, path }) => `${version} ${path}`)).not.toEqual([]);

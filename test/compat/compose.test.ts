@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { useDocker } from '../cluster/support/docker.ts';
 import { addressOf, lab } from '../cluster/support/lab.ts';
-import { dockerWithPlugins } from '../support/docker_client.ts';
+import { dockerWithPlugins } from '../support/api/docker_client.ts';
 
 const PROJECT = readFileSync(new URL('compose/shop.yml', import.meta.url));
 const SEPARATE = { path: '/usr/bin/docker-compose', version: 'of this machine' };

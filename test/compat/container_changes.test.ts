@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients, linesOf } from '../support/docker_client.ts';
+import { Docker, dockerClients, linesOf } from '../support/api/docker_client.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-changes.tar`;
 

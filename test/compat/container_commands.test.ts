@@ -7,9 +7,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, lab, labName, projectRoot, socketOf, stateOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
-import { table } from '../support/docker_face.ts';
-import { call, text } from '../support/socket_client.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { table } from '../support/api/docker_face.ts';
+import { call, text } from '../support/api/socket_client.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-containers.tar`;
 const BIND_SOURCE = `/tmp/${labName}-compat-bind`;

@@ -19,8 +19,8 @@ import { skein } from '../../cli/test/fake_daemon.ts';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { daemonPid, lab, labName, projectRoot, runDirectoryOf, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
-import { tarOfFiles } from '../support/tar.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { tarOfFiles } from '../support/images/tar.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-files.tar`;
 

@@ -10,7 +10,7 @@ import Dockerode from 'dockerode';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-options.tar`;
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import Dockerode from 'dockerode';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed, SELF } from '../support/api_bed.ts';
-import { tinyRootfs } from '../support/tiny_rootfs.ts';
+import { type ApiBed, apiBed, SELF } from '../support/api/api_bed.ts';
+import { tinyRootfs } from '../support/images/tiny_rootfs.ts';
 
 describe('dockerode', () => {
   let bed: ApiBed;

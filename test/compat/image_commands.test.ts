@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { dockerClients } from '../support/docker_client.ts';
-import { table, useDockerFace } from '../support/docker_face.ts';
-import { tinyRootfs } from '../support/tiny_rootfs.ts';
+import { dockerClients } from '../support/api/docker_client.ts';
+import { table, useDockerFace } from '../support/api/docker_face.ts';
+import { tinyRootfs } from '../support/images/tiny_rootfs.ts';
 
 describe.each(dockerClients())('docker $version', (client) => {
   const face = useDockerFace(client);

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, type Host, lab, labName, logOf, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients, linesOf } from '../support/docker_client.ts';
+import { Docker, dockerClients, linesOf } from '../support/api/docker_client.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-web.tar`;
 const HOSTS: readonly Host[] = ['h1', 'h2'];

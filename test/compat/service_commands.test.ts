@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { SELF } from '../support/api_bed.ts';
-import { dockerClients, linesOf } from '../support/docker_client.ts';
-import { table, useDockerFace } from '../support/docker_face.ts';
+import { SELF } from '../support/api/api_bed.ts';
+import { dockerClients, linesOf } from '../support/api/docker_client.ts';
+import { table, useDockerFace } from '../support/api/docker_face.ts';
 import { containerSpec, service, serviceSpec, task, taskSpec } from '../support/objects.ts';
 
 describe.each(dockerClients())('docker $version', (client) => {

@@ -6,7 +6,7 @@ import { useCluster } from '../cluster/support/cluster.ts';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { projectRoot, socketOf, taskNamespaceOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
 
 const STACKS = ['shop', 'tools'];
 

@@ -3,8 +3,8 @@ import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { daemonPid, lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/docker_client.ts';
-import { table } from '../support/docker_face.ts';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { table } from '../support/api/docker_face.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-system.tar`;
 

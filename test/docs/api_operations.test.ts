@@ -1,7 +1,7 @@
 // Writes down which operations of the Engine API skein serves, by asking it. After a change:
 // npx vitest run test/docs -u
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../support/api_bed.ts';
+import { type ApiBed, apiBed } from '../support/api/api_bed.ts';
 import { OPERATIONS } from './operations.ts';
 
 const HEAD = `# Operations of the Engine API

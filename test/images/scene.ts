@@ -15,7 +15,7 @@ import { createClusterImages } from '../../worker/image/cluster/cluster_images.t
 import { LocalImageStore } from '../../worker/image/local_store.ts';
 import { memoryStore } from '../support/memory_store.ts';
 import { containerSpec, node, service, serviceSpec, task, taskSpec } from '../support/objects.ts';
-import { tarOfFiles } from '../support/tar.ts';
+import { tarOfFiles } from '../support/images/tar.ts';
 import { compressZstd } from '../../worker/kernel/compressor.ts';
 
 export const { signal } = new AbortController();

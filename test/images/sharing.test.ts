@@ -6,7 +6,7 @@ import { fetchImageRequest } from '../../shared/wire/calls/images.ts';
 import { DiskKeeper, type DiskPolicy } from '../../worker/image/cluster/disk_keeper.ts';
 import { Pinner } from '../../worker/image/cluster/pinner.ts';
 import { digestOf } from '../../worker/image/store/content.ts';
-import { tarOfFiles } from '../support/tar.ts';
+import { tarOfFiles } from '../support/images/tar.ts';
 import { callOf, Scene, signal, specOf } from './scene.ts';
 
 const HOUR_MS = 3_600_000;

@@ -48,7 +48,7 @@ const PLACES: readonly Place[] = [
     path: 'shared/wire/objects/container.ts',
     handles: (text, field) => hasWord(halves(text, 'function decodeContainerSpec')[1], field),
   },
-  { name: 'sample for the wire', path: 'test/support/container_arbitraries.ts', handles: hasWord },
+  { name: 'sample for the wire', path: 'test/support/arbitraries/containers.ts', handles: hasWord },
   {
     name: 'API in',
     path: 'daemon/api/swarm/json/container.ts',
@@ -63,7 +63,7 @@ const PLACES: readonly Place[] = [
   },
   {
     name: 'sample for the API',
-    path: 'test/support/full_specs.ts',
+    path: 'test/support/api/full_specs.ts',
     handles: (text, field) => text.includes(` ${jsonName(field)}:`),
     except: HIDDEN,
   },

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { readSnapshot, writeSnapshot } from '../../manager/store/snapshot.ts';
 import { State } from '../../manager/store/tables/state.ts';
 import { storeCodec } from '../../shared/wire/objects/store.ts';
-import { node, secret, task } from '../support/arbitraries.ts';
-import { bytes as anyBytes } from '../support/value_arbitraries.ts';
+import { node, secret, task } from '../support/arbitraries/objects.ts';
+import { bytes as anyBytes } from '../support/arbitraries/values.ts';
 
 const MAX_CHUNK_BYTES = 64 * 1024;
 /** Larger than a chunk, so that records cross chunks. */

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { apiBed } from '../../test/support/api_bed.ts';
-import { tarOfFiles } from '../../test/support/tar.ts';
+import { apiBed } from '../../test/support/api/api_bed.ts';
+import { tarOfFiles } from '../../test/support/images/tar.ts';
 
 it('a long run of ENV makes few images, and keeps every variable and line of history', async () => {
   const bed = await apiBed();

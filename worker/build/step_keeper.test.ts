@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
-import { tarOfFiles } from '../../test/support/tar.ts';
+import { tarOfFiles } from '../../test/support/images/tar.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { LocalImageStore } from '../image/local_store.ts';
 import { BUILD_RESULT } from '../image/store/removal.ts';

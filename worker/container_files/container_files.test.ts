@@ -9,7 +9,7 @@ import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { systemRandom } from '../../shared/random.ts';
 import { type BuiltProgram, buildProgram } from '../../test/support/built_program.ts';
-import { tarOf, type TestEntry } from '../../test/support/tar.ts';
+import { tarOf, type TestEntry } from '../../test/support/images/tar.ts';
 import { fakeImages, fakeNetwork } from '../agent/test/fake_node.ts';
 import { unpackLayer } from '../image/layers/unpack.ts';
 import type { ContainerConfig } from '../plain_container/api.ts';

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
-import { tarOfFiles } from '../../test/support/tar.ts';
+import { tarOfFiles } from '../../test/support/images/tar.ts';
 import { LocalImageStore } from './local_store.ts';
 
 const run = promisify(execFile);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
-import { tarOf, tarOfFiles } from '../../test/support/tar.ts';
+import { tarOf, tarOfFiles } from '../../test/support/images/tar.ts';
 import { digestOf } from './store/content.ts';
 import { MEDIA } from './documents.ts';
 import { LocalImageStore } from './local_store.ts';

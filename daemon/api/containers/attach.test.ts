@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
-import { call, text } from '../../../test/support/socket_client.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { call, text } from '../../../test/support/api/socket_client.ts';
 
 describe('attach', () => {
   let bed: ApiBed;

@@ -2,8 +2,8 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Fields as JsonFields } from '../../../shared/json_fields.ts';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
-import { bodiesOf } from '../../../test/support/schema_bodies.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { bodiesOf } from '../../../test/support/api/schema_bodies.ts';
 import { readContainerConfig } from './json/container_config.ts';
 
 type Fields = Readonly<Record<string, Arbitrary<unknown>>>;

@@ -1,7 +1,7 @@
 // `docker pull` as the API answers it, from a registry on this machine that simulates Docker Hub.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
-import { type ImageRegistry, imageRegistry } from '../../../test/support/image_registry.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { type ImageRegistry, imageRegistry } from '../../../test/support/images/image_registry.ts';
 
 describe('a pull', () => {
   let registry: ImageRegistry;

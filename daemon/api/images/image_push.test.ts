@@ -1,8 +1,8 @@
 // `docker push` and `docker search` as the API answers them, with a registry on this machine.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
-import { tarOfFiles } from '../../../test/support/tar.ts';
-import { WritableRegistry } from '../../../test/support/writable_registry.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { tarOfFiles } from '../../../test/support/images/tar.ts';
+import { WritableRegistry } from '../../../test/support/images/writable_registry.ts';
 import { serve, type ScriptedServer } from '../../../worker/image/registry/test/scripted_server.ts';
 
 let registry: WritableRegistry;

@@ -1,6 +1,6 @@
 // The call behind `skein network check`: every network of this node with what differed.
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
 
 let bed: ApiBed;
 beforeEach(async () => {

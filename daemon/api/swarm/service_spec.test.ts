@@ -1,8 +1,8 @@
 // A service spec goes in as JSON and comes out as the same JSON: every field that skein serves.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
-import { deviations } from '../../../test/support/engine_schemas.ts';
-import { FULL_SERVICE_SPEC } from '../../../test/support/full_specs.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { deviations } from '../../../test/support/api/engine_schemas.ts';
+import { FULL_SERVICE_SPEC } from '../../../test/support/api/full_specs.ts';
 import { config, network, secret, service } from '../../../test/support/objects.ts';
 
 describe('service specs', () => {

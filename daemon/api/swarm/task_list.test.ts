@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { messageTooLarge } from '../../../shared/rpc/errors.ts';
 import type { Page } from '../../../shared/protocol/control.ts';
-import { apiBed } from '../../../test/support/api_bed.ts';
+import { apiBed } from '../../../test/support/api/api_bed.ts';
 import { config, node, secret, service, task } from '../../../test/support/objects.ts';
 import { allNodes } from './paged_lists.ts';
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
-import { tinyRootfs } from '../../../test/support/tiny_rootfs.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { tinyRootfs } from '../../../test/support/images/tiny_rootfs.ts';
 
 let bed: ApiBed;
 beforeEach(async () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
 
 let bed: ApiBed;
 beforeEach(async () => {

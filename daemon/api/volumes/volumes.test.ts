@@ -1,6 +1,6 @@
 // /volumes as the docker command uses it.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api_bed.ts';
+import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
 
 let bed: ApiBed;
 beforeEach(async () => {

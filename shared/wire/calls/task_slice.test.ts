@@ -1,8 +1,8 @@
 // Slices of a streamed list are read in every form, and earlier releases can read and write those without families.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { objects } from '../../../test/support/arbitraries.ts';
-import { listedTask } from '../../../test/support/sibling_arbitraries.ts';
+import { objects } from '../../../test/support/arbitraries/objects.ts';
+import { listedTask } from '../../../test/support/arbitraries/siblings.ts';
 import { listedAlone } from '../../protocol/task_stream.ts';
 import { taskList } from '../objects/task_bytes.ts';
 import { taskSlice } from './task_slice.ts';

@@ -1,8 +1,8 @@
 // Every object of every table comes back from its bytes as it went in; bytes that are no object are refused.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { objects } from '../../../test/support/arbitraries.ts';
-import { networkView } from '../../../test/support/view_arbitraries.ts';
+import { objects } from '../../../test/support/arbitraries/objects.ts';
+import { networkView } from '../../../test/support/arbitraries/views.ts';
 import { TABLE_NAMES } from '../../model/objects.ts';
 import { decodeObject, encodeObject } from './objects.ts';
 import { networkViewDigest, networkViewFromBytes, networkViewToBytes } from '../calls/view.ts';

@@ -1,9 +1,9 @@
 // A replicated batch and a snapshot's record come back as they went in, for every table and action.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { objects } from '../../../test/support/arbitraries.ts';
-import { ownPart } from '../../../test/support/sibling_arbitraries.ts';
-import { id, time } from '../../../test/support/value_arbitraries.ts';
+import { objects } from '../../../test/support/arbitraries/objects.ts';
+import { ownPart } from '../../../test/support/arbitraries/siblings.ts';
+import { id, time } from '../../../test/support/arbitraries/values.ts';
 import { TABLE_NAMES } from '../../model/objects.ts';
 import type { TableObject } from './objects.ts';
 import { messages } from '../messages.ts';

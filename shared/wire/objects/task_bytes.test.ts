@@ -1,7 +1,7 @@
 // Tasks that are joined from two parts agree with tasks that are encoded in one piece.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { objects } from '../../../test/support/arbitraries.ts';
+import { objects } from '../../../test/support/arbitraries/objects.ts';
 import { isContainerTask, type Task } from '../../model/task.ts';
 import { joinParts } from '../../model/task_parts.ts';
 import { messages } from '../messages.ts';

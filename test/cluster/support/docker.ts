@@ -1,7 +1,7 @@
 // The docker command on a host of the lab, for the tests of one file.
 import { afterAll } from 'vitest';
 import { assert } from '../../../shared/errors.ts';
-import { Docker, dockerClients } from '../../support/docker_client.ts';
+import { Docker, dockerClients } from '../../support/api/docker_client.ts';
 import { type Host, socketOf } from './lab.ts';
 
 /** Takes words with spaces between them, and the standard input. Rejects with the command's errors if it fails. */

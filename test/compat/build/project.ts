@@ -9,7 +9,7 @@ import type { TarEntry } from '../../../shared/formats/tar/entry.ts';
 import { TarReader } from '../../../shared/formats/tar/reader.ts';
 import { run } from '../../cluster/support/command.ts';
 import { projectRoot } from '../../cluster/support/lab.ts';
-import type { Docker } from '../../support/docker_client.ts';
+import type { Docker } from '../../support/api/docker_client.ts';
 
 export interface Example {
   readonly name: string;

@@ -1,6 +1,6 @@
 // The REST API with the real control API behind it. Every request must get an answer, and never status 500.
-import type { ApiBed } from '../../support/api_bed.ts';
-import { apiBed } from '../../support/api_bed.ts';
+import type { ApiBed } from '../../support/api/api_bed.ts';
+import { apiBed } from '../../support/api/api_bed.ts';
 import { check, type FuzzTarget } from '../target.ts';
 
 const CONTAINER = {

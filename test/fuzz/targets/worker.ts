@@ -38,7 +38,7 @@ import { writeLongJson } from '../../../shared/long_json.ts';
 import { encodeObject } from '../../../shared/wire/objects/objects.ts';
 import { TaskDatabase } from '../../../worker/agent/task_database.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { type TestEntry, tarOf } from '../../support/tar.ts';
+import { type TestEntry, tarOf } from '../../support/images/tar.ts';
 import { check, type FuzzTarget } from '../target.ts';
 
 const DIGEST = `sha256:${'0'.repeat(64)}`;

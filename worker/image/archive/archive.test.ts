@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { type TestEntry, tarOf, tarOfFiles } from '../../../test/support/tar.ts';
+import { type TestEntry, tarOf, tarOfFiles } from '../../../test/support/images/tar.ts';
 import { digestOf } from '../store/content.ts';
 import { LocalImageStore } from '../local_store.ts';
 import { localPlatform } from '../platform.ts';

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock as clock } from '../../../shared/clock.ts';
 import { silentLogger as log } from '../../../shared/log.ts';
 import { systemRandom as random } from '../../../shared/random.ts';
-import { imageRegistry } from '../../../test/support/image_registry.ts';
+import { imageRegistry } from '../../../test/support/images/image_registry.ts';
 import { LocalImageStore } from '../local_store.ts';
 import { TaskImages } from './task_images.ts';
 

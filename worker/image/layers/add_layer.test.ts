@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { tarOf, tarOfFiles } from '../../../test/support/tar.ts';
+import { tarOf, tarOfFiles } from '../../../test/support/images/tar.ts';
 import type { CommitOptions, LocalImage } from '../api.ts';
 import { LocalImageStore } from '../local_store.ts';
 

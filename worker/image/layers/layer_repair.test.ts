@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { type TestEntry, tarOf } from '../../../test/support/tar.ts';
+import { type TestEntry, tarOf } from '../../../test/support/images/tar.ts';
 import { MNT, mount, unmountAside } from '../../kernel/mounts/mount.ts';
 import { LocalImageStore } from '../local_store.ts';
 

@@ -13,7 +13,7 @@ import {
   member,
   packed,
   TOP,
-} from '../../../test/support/random_trees.ts';
+} from '../../../test/support/images/random_trees.ts';
 import { unpackLayer } from './unpack.ts';
 
 const { signal } = new AbortController();

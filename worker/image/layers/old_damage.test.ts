@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type TestEntry, tarOf } from '../../../test/support/tar.ts';
+import { type TestEntry, tarOf } from '../../../test/support/images/tar.ts';
 import { wasUnpackedWrongly } from './old_damage.ts';
 
 let directory: string;

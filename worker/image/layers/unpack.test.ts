@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type TestEntry, tarOf } from '../../../test/support/tar.ts';
+import { type TestEntry, tarOf } from '../../../test/support/images/tar.ts';
 import { unpackLayer } from './unpack.ts';
 
 describe('unpacking a layer', () => {

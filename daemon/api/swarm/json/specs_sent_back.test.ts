@@ -2,7 +2,11 @@
 // would replace its tasks: also where it was made by a client that says nothing in another way.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { FULL_CONFIG_SPEC, FULL_SERVICE_SPEC, FULL_SWARM_SPEC } from '../../../../test/support/full_specs.ts';
+import {
+  FULL_CONFIG_SPEC,
+  FULL_SERVICE_SPEC,
+  FULL_SWARM_SPEC,
+} from '../../../../test/support/api/full_specs.ts';
 import { cluster, config } from '../../../../test/support/objects.ts';
 import { Fields } from '../../fields.ts';
 import { readConfigSpec, writeConfig } from './secret.ts';
