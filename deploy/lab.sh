@@ -39,6 +39,14 @@ usage: deploy/lab.sh COMMAND
   heal [A B]           undo one cut, or all cuts and losses
   move HOST ADDRESS    give a host another address of the lab's subnet and restart its daemon
   logs HOST [ARGS…]    the daemon's log (ARGS as for tail)
+  shape HOST SHAPE     make a host like a rented server, until it is killed:
+    two-addresses        a second interface with 192.0.2.N
+    nat                  behind 1:1 NAT: the host has 192.168.77.N, and a router has its address of the lab
+    masquerade           the same, but the router forwards no port
+    mtu BYTES            its link has this MTU
+    narrow BYTES         the path to it drops larger packets in silence, except TCP
+    closed-udp PORT      the path to it drops this port
+    address ADDRESS      another address while its daemon runs, as by DHCP
 
 Options for every skeind of the lab go into SKEIN_LAB_FLAGS, e.g. SKEIN_LAB_FLAGS='--log-level debug'. SKEIN_LAB_PROGRAM
 starts the skeind of another build, in `up` and `start`.
@@ -48,6 +56,8 @@ TEXT
 die() { printf 'lab: %s\n' "$*" >&2; exit 1; }
 # shellcheck source=deploy/lab-common.sh
 . "$here/deploy/lab-common.sh"
+# shellcheck source=deploy/lab-shapes.sh
+. "$here/deploy/lab-shapes.sh"
 number_of() { [[ $1 =~ ^h([1-9][0-9]*)$ ]] && [ "${BASH_REMATCH[1]}" -lt 250 ] || die "no such host: $1 (hosts are h1, h2, …)"; printf '%s' "${BASH_REMATCH[1]}"; }
 # `move` writes the new address of a host into a file.
 address_of() {
@@ -187,6 +197,7 @@ pull_plug() {
   done
   rm -rf "${RUN:?}/$host"
   if has_namespace "$NAME-$host"; then ip netns delete "$NAME-$host"; fi
+  if has_namespace "$NAME-$host-router"; then ip netns delete "$NAME-$host-router"; fi
 }
 
 unmount_below() {
@@ -320,17 +331,8 @@ command_move() {
   need_root
   known "$1"
   [[ ${2:-} == "$SUBNET".* ]] || die "the new address must be one of $SUBNET.0/24"
-  local before
-  before=$(address_of "$1")
   stop_daemon "$1"
-  printf '%s' "$2" >"$STATE/$1/address"
-  # Delete the old address first, because the kernel deletes a second address of the same subnet with it.
-  ip -n "$NAME-$1" address del "$before/24" dev eth0
-  ip -n "$NAME-$1" address add "$2/24" dev eth0
-  give6 "$2" eth0 -n "$NAME-$1"
-  ip -n "$NAME-$1" address del "$(address6_of "$before")/64" dev eth0 2>/dev/null || true
-  # The kernel deleted the default route with the old address.
-  ip -n "$NAME-$1" route replace default via "$GATEWAY_IP"
+  shape_address "$1" "$2"
   start_daemon "$1"
   await_daemon "$1"
 }
@@ -366,6 +368,7 @@ main() {
     cut) command_cut "${1:?host}" "${2:?host}" "${3:-}" ;;
     loss) command_loss "${1:?host}" "${2:-}" ;;
     move) command_move "${1:?host}" "${2:-}" ;;
+    shape) command_shape "${1:?host}" "${2:?shape}" "${@:3}" ;;
     heal) command_heal "$@" ;;
     logs) known "${1:?host}"; tail "${@:2}" "$STATE/$1/skeind.log" ;;
     -h | --help | help) usage ;;

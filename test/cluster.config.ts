@@ -15,6 +15,7 @@ const LONGER = files([
   'network_chaos',
   'propagation',
   'host_loss',
+  'host_shapes',
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
   'test/install/debian.test.ts',
@@ -36,6 +37,7 @@ const PAIRED = files([
   'full_disk',
   'host_loss',
   'host_networks',
+  'host_shapes',
   'images',
   'ipv6_only',
   'local_services',

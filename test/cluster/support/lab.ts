@@ -71,6 +71,8 @@ export const lab = {
   lose: (host: Host, percent: number) => script(['loss', host, String(percent)]),
   /** Gives the host another address of the lab's subnet and restarts its daemon. */
   move: (host: Host, address: string) => script(['move', host, address]),
+  /** Makes the host like a rented server. `deploy/lab.sh help` lists the shapes. */
+  shape: (host: Host, ...shape: readonly string[]) => script(['shape', host, ...shape]),
   heal: () => script(['heal']),
 };
 
