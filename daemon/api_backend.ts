@@ -7,7 +7,9 @@ import { isContainerId } from '../shared/ids.ts';
 import type { ContainerCounts } from './api/backend.ts';
 import type { Backend } from './api/routes.ts';
 import { SKEIN_VERSION } from './api/version.ts';
+import { compareWithDocker } from './flags/docker_settings.ts';
 import type { DaemonOptions } from './flags/options.ts';
+import { settingsPath } from './flags/settings_file.ts';
 import type { Host } from './host/host.ts';
 import { readHostSummary } from './host/summary.ts';
 import type { DaemonParts } from './parts.ts';
@@ -66,7 +68,15 @@ export async function createApiBackend(
     }),
     doctor: async () => {
       const { Doctor } = await import('./doctor/doctor.ts');
-      return new Doctor({ clock, node, images, missingParts }, { root, apiCertificate: options.tls?.cert });
+      const proxies = Object.keys(process.env)
+        .filter((name) => /_proxy$/i.test(name))
+        .map((name) => name.toLowerCase().replace('_', '-'));
+      const dockerSettings = () =>
+        compareWithDocker(settingsPath('docker', process.env), [...options.given, ...proxies]);
+      return new Doctor(
+        { clock, node, images, missingParts, dockerSettings },
+        { root, apiCertificate: options.tls?.cert },
+      );
     },
     localNetworks: () => network.views(),
     containerCounts: () => countContainers(parts),

@@ -5,8 +5,9 @@ import { errorMessage } from '../shared/errors.ts';
 import { createLogger } from '../shared/log.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Daemon } from './daemon.ts';
+import { readInvocation } from './flags/invocation.ts';
 import { isMachineStopping, takeEndMark } from './host/machine_state.ts';
-import { type DaemonOptions, parseOptions, USAGE } from './flags/options.ts';
+import { type DaemonOptions, USAGE } from './flags/options.ts';
 
 /** Handing over leadership, ending the manager and closing the API take a few seconds at most. */
 const STOP_TIMEOUT_MS = 25_000;
@@ -18,6 +19,7 @@ function fail(error: unknown): never {
 
 async function run(options: DaemonOptions): Promise<void> {
   setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
+  Object.assign(process.env, options.proxyVariables);
   const log = createLogger(options.logLevel, { process: 'skeind' });
   const daemon = new Daemon({ log }, options);
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
@@ -59,22 +61,23 @@ async function run(options: DaemonOptions): Promise<void> {
   await daemon.start();
 }
 
-function main(): void {
-  try {
-    const invocation = parseOptions(process.argv.slice(2));
-    switch (invocation.kind) {
-      case 'help':
-        process.stdout.write(USAGE);
-        return;
-      case 'version':
-        process.stdout.write(`skeind version ${SKEIN_VERSION}\n`);
-        return;
-      case 'run':
-        run(invocation.options).catch(fail);
-    }
-  } catch (error) {
-    fail(error);
+async function main(): Promise<void> {
+  const invocation = await readInvocation(process.argv.slice(2), process.env);
+  switch (invocation.kind) {
+    case 'help':
+      process.stdout.write(USAGE);
+      return;
+    case 'version':
+      process.stdout.write(`skeind version ${SKEIN_VERSION}\n`);
+      return;
+    case 'validate':
+      process.stdout.write(
+        `configuration OK${invocation.hasFile ? '' : ` (there is no ${invocation.path})`}\n`,
+      );
+      return;
+    case 'run':
+      await run(invocation.options);
   }
 }
 
-main();
+main().catch(fail);

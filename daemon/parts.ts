@@ -123,22 +123,31 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
         task: (id) => task(id),
       }),
     },
-    { root, execRoot, cgroupParent: options.cgroupParent, logDriver: options.logDriver },
+    {
+      root,
+      execRoot,
+      cgroupParent: options.cgroupParent,
+      logDriver: options.logDriver,
+      ulimits: options.ulimits,
+    },
   );
   const { measures, counting } = createMeasures(clock, runtime);
   const sampler = createSampler({ clock, log, runtime }, root);
   const claims = createClaims(dependencies, root);
-  const userNetworks: UserNetworks = new UserNetworks({
-    clock,
-    random,
-    log: log.child({ part: 'network' }),
-    emit: events.emit,
-    file: new NetworkFile({ log }, { path: join(root, 'networks.json') }),
-    around: () => [...readHostNetworks(homeNamespace()), ...clusterSubnets(network)],
-    network: () => network.started(),
-    discard: (networkId) => network.discard(networkId),
-    remembered: (networkId) => containers.lastAddresses(networkId),
-  });
+  const userNetworks: UserNetworks = new UserNetworks(
+    {
+      clock,
+      random,
+      log: log.child({ part: 'network' }),
+      emit: events.emit,
+      file: new NetworkFile({ log }, { path: join(root, 'networks.json') }),
+      around: () => [...readHostNetworks(homeNamespace()), ...clusterSubnets(network)],
+      network: () => network.started(),
+      discard: (networkId) => network.discard(networkId),
+      remembered: (networkId) => containers.lastAddresses(networkId),
+    },
+    options,
+  );
   const network: NodeNetwork = new NodeNetwork(
     {
       clock,
@@ -149,7 +158,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       ownViews: (survivors, isInKernel) => userNetworks.takeUp(survivors, isInKernel),
       beforeLeave: () => containers.stopOnOverlays(),
     },
-    { execRoot, balancer },
+    { execRoot, balancer, dns: options.dns, mtu: options.mtu },
   );
   const containers: Containers = new Containers(
     {

@@ -146,6 +146,7 @@ start_daemon() {
   (
     echo "$BASHPID" >"$root/$CGROUP/$host/daemon/cgroup.procs"
     cd /
+    export SKEIN_ETC="${SKEIN_ETC:-$STATE/$host/etc}"
     exec setsid sh -c "$FIRST" sh nsenter --net="/run/netns/$NAME-$host" --uts="$RUN/uts/$host" \
       "$node_bin" "${SKEIN_LAB_PROGRAM:-$here/bin/skeind}" --root "$STATE/$host" --exec-root "$RUN/$host" \
       -H "unix://$RUN/$host/skein.sock" --cgroup-parent "$CGROUP/$host" --pidfile "$RUN/$host/skeind.pid" \

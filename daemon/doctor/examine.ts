@@ -13,7 +13,13 @@ import type { NetworkReport } from '../../worker/network/api.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
 import type { HostPart } from '../host/host_parts.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
-import { type CertificateLife, MAX_FACTS, type NodeFacts, type SilentPeer } from './facts.ts';
+import {
+  type CertificateLife,
+  MAX_FACTS,
+  type NodeFacts,
+  type SilentPeer,
+  type DockerSettings,
+} from './facts.ts';
 
 /** The kernel repeats a lost first packet after one second. */
 const CONNECT_MS = 2_000;
@@ -23,6 +29,7 @@ export interface ExamineDependencies {
   readonly node: Pick<SwarmNode, 'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel'>;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];
+  readonly dockerSettings: () => Promise<DockerSettings>;
 }
 
 export interface ExamineOptions {
@@ -32,7 +39,7 @@ export interface ExamineOptions {
 }
 
 export async function examine(
-  { clock, node, images, missingParts }: ExamineDependencies,
+  { clock, node, images, missingParts, dockerSettings }: ExamineDependencies,
   { root, apiCertificate }: ExamineOptions,
   wantedImages: readonly string[],
 ): Promise<NodeFacts> {
@@ -67,6 +74,7 @@ export async function examine(
     missingImages: wantedImages
       .slice(0, MAX_FACTS)
       .flatMap((image, index) => (images.find(image) === undefined ? [index] : [])),
+    dockerSettings: await dockerSettings(),
     endedAt: clock.now(),
   };
 }

@@ -23,6 +23,14 @@ export interface SilentPeer {
   readonly address: string;
 }
 
+/** Keys of dockerd's settings file. */
+export interface DockerSettings {
+  /** skeind has these keys, but nobody gave them to it. */
+  readonly unset: readonly string[];
+  /** skeind has no such keys. */
+  readonly unknown: readonly string[];
+}
+
 export interface NodeFacts {
   /** By the node's clock, epoch ms. */
   readonly beganAt: number;
@@ -41,6 +49,7 @@ export interface NodeFacts {
   readonly networkProblems: readonly string[];
   /** Positions in the list of images that the node was asked about. */
   readonly missingImages: readonly number[];
+  readonly dockerSettings?: DockerSettings;
 }
 
 /** @throws SkeinError `bad-field` */
@@ -50,6 +59,7 @@ export function readNodeFacts(json: unknown): NodeFacts {
   const parts = fields.strings('missingParts');
   const certificates = fields.objects('certificates');
   const text = (value: string) => beginningOf(value, MAX_FACT_LENGTH);
+  const keys = (name: string) => fields.section('dockerSettings').strings(name).slice(0, MAX_FACTS).map(text);
   return {
     beganAt: fields.unsigned('beganAt'),
     endedAt: fields.unsigned('endedAt'),
@@ -76,6 +86,9 @@ export function readNodeFacts(json: unknown): NodeFacts {
         address: text(peer.string('address')),
       })),
     networkProblems: fields.strings('networkProblems').slice(0, MAX_FACTS).map(text),
+    ...(fields.has('dockerSettings') && {
+      dockerSettings: { unset: keys('unset'), unknown: keys('unknown') },
+    }),
     missingImages: fields.numbers('missingImages').slice(0, MAX_FACTS),
   };
 }

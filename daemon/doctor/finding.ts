@@ -16,7 +16,8 @@ export type Check =
   | 'memory'
   | 'nodes'
   | 'ports'
-  | 'services';
+  | 'services'
+  | 'settings';
 
 export interface Finding {
   readonly severity: Severity;

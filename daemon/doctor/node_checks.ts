@@ -59,6 +59,7 @@ type Local = Omit<Finding, 'node'>;
 export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
   return [
     ...checkDisk(facts),
+    ...checkSettings(facts),
     ...facts.missingParts.map((part): Local => {
       const [severity, problem, command] = PARTS[part];
       return { severity, check: 'kernel', problem, command };
@@ -134,4 +135,17 @@ function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: n
             'skein swarm leave',
           );
   }
+}
+
+function checkSettings({ dockerSettings }: NodeFacts): readonly Local[] {
+  const { unset = [], unknown = [] } = dockerSettings ?? {};
+  const parts = [
+    ...(unset.length > 0
+      ? [`These settings are missing in /etc/skein/daemon.json: ${unset.join(', ')}.`]
+      : []),
+    ...(unknown.length > 0 ? [`skein has no such settings: ${unknown.join(', ')}.`] : []),
+  ];
+  const problem = `skeind does not use /etc/docker/daemon.json. ${parts.join(' ')}`;
+  const command = 'diff -N /etc/docker/daemon.json /etc/skein/daemon.json';
+  return parts.length === 0 ? [] : [{ severity: 'note', check: 'settings', problem, command }];
 }

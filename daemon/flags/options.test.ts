@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseOptions } from './options.ts';
+import { parseFlags, readOptions } from './options.ts';
+
+const parseOptions = (words: readonly string[]) => ({ options: readOptions(parseFlags(words)) });
 
 describe('the flags of registries', () => {
   it('take what people write for dockerd', () => {
@@ -31,7 +33,7 @@ describe('--node-generic-resource', () => {
       { kind: 'gpu', value: 2 },
       { kind: 'fpga', value: 'left' },
     ];
-    expect(given('gpu=2', 'fpga=left')).toMatchObject({ kind: 'run', options: { genericResources } });
+    expect(given('gpu=2', 'fpga=left')).toMatchObject({ options: { genericResources } });
   });
 
   it.each([
@@ -53,6 +55,6 @@ describe("Docker's paths", () => {
     [['--exec-root', '/run/other', '--docker-paths', 'on'], 'machine'],
     [['--docker-paths', 'off'], 'none'],
   ])('with %j are for: %s', (flags, dockerPaths) => {
-    expect(parseOptions(flags)).toMatchObject({ kind: 'run', options: { dockerPaths } });
+    expect(parseOptions(flags)).toMatchObject({ options: { dockerPaths } });
   });
 });

@@ -6,10 +6,13 @@ import { DEFAULT_LOG_DRIVER, logDriverMistake } from '../../shared/logging/log_d
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { GenericResource } from '../../shared/model/placement/resources.ts';
 import type { HostPort } from '../host/addresses.ts';
+import { DEFAULT_FLAGS, DEFAULT_USAGE, type DefaultFlags, readDefaultFlags } from './default_flags.ts';
 import { type RegistryFlags, readRegistryFlags } from './registry_flags.ts';
 import { IMAGE_FLAGS, IMAGE_USAGE, type ImageFlags, readImageFlags } from './image_flags.ts';
 
-export interface DaemonOptions extends ImageFlags, RegistryFlags {
+export interface DaemonOptions extends DefaultFlags, ImageFlags, RegistryFlags {
+  /** Names of the flags that the command line or the settings file gave. */
+  readonly given: readonly string[];
   readonly root: string;
   readonly execRoot: string;
   /** `unix:///path` and `tcp://host:port`. */
@@ -55,7 +58,10 @@ export const USAGE = `Usage: skeind [OPTIONS]
 The daemon of skein: a worker and the API on every node, and a manager where the node is one.
 
 Options:
+      --config-file FILE       Settings with dockerd's keys; flags win (default /etc/skein/daemon.json)
+      --validate               Check the settings and the flags, and end
       --root DIR               State (default ${DEFAULT_ROOT})
+      --data-root DIR          The same as --root
       --exec-root DIR          Run-time files (default ${DEFAULT_EXEC_ROOT})
   -H, --host ADDR              Listen on unix:///PATH or, with TLS, tcp://HOST:PORT; may be repeated
                                (default unix://<exec-root>/skein.sock)
@@ -80,6 +86,10 @@ Options:
       --default-registry HOST  Registry that takes the place of Docker Hub
       --insecure-registry ADDR HOST[:PORT] or a range such as 10.0.0.0/8: any certificate will do there, or
                                none; may be repeated
+      --http-proxy URL         Takes the place of HTTP_PROXY
+      --https-proxy URL        Takes the place of HTTPS_PROXY
+      --no-proxy HOSTS         Takes the place of NO_PROXY
+${DEFAULT_USAGE}
 ${IMAGE_USAGE}
       --tlscacert, --tlscert, --tlskey FILE
                                Certificates of tcp:// hosts; clients must present one of this CA
@@ -90,60 +100,53 @@ ${IMAGE_USAGE}
 Environment:
   HTTP_PROXY, HTTPS_PROXY, NO_PROXY
                                How registries are reached, as for dockerd
+  SKEIN_ETC                    Folder with skein/daemon.json and docker/daemon.json (default /etc)
 
 Examples:
   skeind
   skeind --root /data/skein --label zone=east --log-level debug
 `;
 
-export type Invocation =
-  | { readonly kind: 'run'; readonly options: DaemonOptions }
-  | { readonly kind: 'help' }
-  | { readonly kind: 'version' };
+export type FlagValues = ReturnType<typeof parse>;
 
 function invalid(message: string): SkeinError {
   return new SkeinError('invalid', 'bad-flag', `${message} (see skeind --help)`);
 }
 
 /** @throws SkeinError `bad-flag` naming the flag and what it takes */
-export function parseOptions(argv: readonly string[]): Invocation {
-  const values = parse(argv);
-  if (values.help === true) {
-    return { kind: 'help' };
-  }
-  if (values.version === true) {
-    return { kind: 'version' };
-  }
+export function readOptions(values: FlagValues): DaemonOptions {
   const execRoot = absolute('--exec-root', values['exec-root'] ?? DEFAULT_EXEC_ROOT);
   return {
-    kind: 'run',
-    options: {
-      root: absolute('--root', values.root ?? DEFAULT_ROOT),
-      execRoot,
-      hosts: (values.host ?? [`unix://${execRoot}/skein.sock`]).map(checkHost),
-      group: values.group ?? '',
-      dockerPaths: dockerPaths(values['docker-paths'] ?? 'auto', execRoot),
-      logLevel: oneOf('--log-level', values['log-level'] ?? 'info', LOG_LEVELS),
-      logDriver: readLogDriver(values['log-driver'] || DEFAULT_LOG_DRIVER, values['log-opt'] ?? []),
-      pidfile: absolute('--pidfile', values.pidfile ?? `${execRoot}/skeind.pid`),
-      cgroupParent: checkCgroup(values['cgroup-parent'] ?? 'skein'),
-      labels: Object.fromEntries((values.label ?? []).map(splitLabel)),
-      genericResources: readResources(values['node-generic-resource'] ?? []),
-      runtime: oneOf('--runtime', values.runtime ?? 'auto', ['auto', 'crun', 'runc']),
-      usernsRemap: values['userns-remap'] ?? '',
-      balancer: oneOf('--balancer', values.balancer ?? 'auto', ['auto', 'ipvs', 'nft']),
-      dataPathPort: checkPort(values['data-path-port'] ?? String(DEFAULT_DATA_PATH_PORT)),
-      ...readImageFlags(values, invalid),
-      ...readRegistryFlags(values, invalid),
-      metricsAddress: metricsAddress(values['metrics-addr'] ?? ''),
-      tls: tlsFiles(values),
-    },
+    given: Object.keys(values),
+    root: absolute('--root', values.root ?? DEFAULT_ROOT),
+    execRoot,
+    hosts: (values.host ?? [`unix://${execRoot}/skein.sock`]).map(checkHost),
+    group: values.group ?? '',
+    dockerPaths: dockerPaths(values['docker-paths'] ?? 'auto', execRoot),
+    logLevel: oneOf('--log-level', values['log-level'] ?? 'info', LOG_LEVELS),
+    logDriver: readLogDriver(values['log-driver'] || DEFAULT_LOG_DRIVER, values['log-opt'] ?? []),
+    pidfile: absolute('--pidfile', values.pidfile ?? `${execRoot}/skeind.pid`),
+    cgroupParent: checkCgroup(values['cgroup-parent'] ?? 'skein'),
+    labels: Object.fromEntries((values.label ?? []).map(splitLabel)),
+    genericResources: readResources(values['node-generic-resource'] ?? []),
+    runtime: oneOf('--runtime', values.runtime ?? 'auto', ['auto', 'crun', 'runc']),
+    usernsRemap: values['userns-remap'] ?? '',
+    balancer: oneOf('--balancer', values.balancer ?? 'auto', ['auto', 'ipvs', 'nft']),
+    dataPathPort: checkPort(values['data-path-port'] ?? String(DEFAULT_DATA_PATH_PORT)),
+    ...readDefaultFlags(values, invalid),
+    ...readImageFlags(values, invalid),
+    ...readRegistryFlags(values, invalid),
+    metricsAddress: metricsAddress(values['metrics-addr'] ?? ''),
+    tls: tlsFiles(values),
   };
 }
 
 /** Every flag. A test holds docs/reference.md to this table. */
 export const FLAGS = {
+  'config-file': { type: 'string' },
+  validate: { type: 'boolean' },
   root: { type: 'string' },
+  'data-root': { type: 'string' },
   'exec-root': { type: 'string' },
   host: { type: 'string', short: 'H', multiple: true },
   group: { type: 'string', short: 'G' },
@@ -163,6 +166,10 @@ export const FLAGS = {
   'insecure-registry': { type: 'string', multiple: true },
   'default-registry': { type: 'string' },
   'registry-mirror': { type: 'string', multiple: true },
+  'http-proxy': { type: 'string' },
+  'https-proxy': { type: 'string' },
+  'no-proxy': { type: 'string' },
+  ...DEFAULT_FLAGS,
   ...IMAGE_FLAGS,
   tlsverify: { type: 'boolean' },
   tlscacert: { type: 'string' },
@@ -171,6 +178,15 @@ export const FLAGS = {
   version: { type: 'boolean', short: 'v' },
   help: { type: 'boolean' },
 } as const;
+
+/** @throws SkeinError `bad-flag` */
+export function parseFlags(argv: readonly string[]): FlagValues {
+  const { 'data-root': root, ...values } = parse(argv);
+  if (root !== undefined && values.root !== undefined) {
+    throw invalid('--data-root is the same as --root: give one of them');
+  }
+  return root === undefined ? values : { ...values, root };
+}
 
 function parse(argv: readonly string[]) {
   try {
@@ -292,7 +308,7 @@ function readResource(text: string): GenericResource {
   return { kind, value: count === undefined ? name : Number(count) };
 }
 
-function tlsFiles(values: ReturnType<typeof parse>): DaemonOptions['tls'] {
+function tlsFiles(values: FlagValues): DaemonOptions['tls'] {
   const { tlscacert: caCert, tlscert: cert, tlskey: key } = values;
   const needed = (values.host ?? []).some((host) => host.startsWith('tcp://'));
   if (caCert !== undefined && cert !== undefined && key !== undefined) {

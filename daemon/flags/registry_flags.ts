@@ -1,5 +1,6 @@
 // Reads the flags of skeind that name registries. The flags have dockerd's names. Pure.
 import { parseCidr } from '../../shared/model/networks/cidr.ts';
+import { parseProxy } from '../../worker/image/registry/proxy.ts';
 
 const HOST = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9._-]*[a-zA-Z0-9])?|\[[a-fA-F0-9:]+\])(?::\d{1,5})?$/;
 
@@ -9,6 +10,8 @@ export interface RegistryFlags {
   readonly defaultRegistry: string;
   /** URLs that skeind asks first for images of Docker Hub. */
   readonly registryMirrors: readonly string[];
+  /** Variables that replace those of skeind's environment. */
+  readonly proxyVariables: Readonly<Record<string, string>>;
 }
 
 /** @param fail makes an error with this message */
@@ -17,6 +20,9 @@ export function readRegistryFlags(
     readonly 'insecure-registry'?: readonly string[];
     readonly 'default-registry'?: string;
     readonly 'registry-mirror'?: readonly string[];
+    readonly 'http-proxy'?: string;
+    readonly 'https-proxy'?: string;
+    readonly 'no-proxy'?: string;
   },
   fail: (message: string) => Error,
 ): RegistryFlags {
@@ -29,7 +35,18 @@ export function readRegistryFlags(
     insecureRegistries: (values['insecure-registry'] ?? []).map(readInsecure),
     defaultRegistry: defaultRegistry === '' ? '' : readHost('--default-registry', defaultRegistry),
     registryMirrors,
+    proxyVariables: { ...readProxy('http-proxy'), ...readProxy('https-proxy'), ...readProxy('no-proxy') },
   };
+
+  /** In both cases, because the programs that skeind starts differ in which they read. */
+  function readProxy(flag: 'http-proxy' | 'https-proxy' | 'no-proxy'): Record<string, string> {
+    const value = values[flag];
+    if (value && flag !== 'no-proxy') {
+      parseProxy(`--${flag}`, value);
+    }
+    const name = flag.replace('-', '_');
+    return value === undefined ? {} : { [name]: value, [name.toUpperCase()]: value };
+  }
 
   function readHost(flag: string, text: string): string {
     // People copy the address from a browser.

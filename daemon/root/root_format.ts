@@ -1,5 +1,6 @@
 // The format version of all files below a daemon's root. The file `format` holds it, so that an older skeind refuses
 // a root that it cannot read. Raft's files and sealed keys also have versions of their own.
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeDurably } from '../../shared/durable_file.ts';
@@ -8,10 +9,12 @@ import { SkeinError } from '../../shared/errors.ts';
 /** Raise it when an older skeind can no longer read the root. Version 2: images have full names. */
 export const ROOT_FORMAT_VERSION = 2;
 const NAME = 'format';
+/** Only dockerd makes these. */
+const DOCKER_FOLDERS = ['overlay2', 'buildkit', 'network/files'];
 
 /**
  * Marks an older root with today's version. Each part converts its own files when it reads them.
- * @throws SkeinError `root-newer`, `root-format-unreadable`
+ * @throws SkeinError `root-newer`, `root-of-docker`, `root-format-unreadable`
  */
 export async function checkRootFormat(root: string): Promise<void> {
   const path = join(root, NAME);
@@ -20,6 +23,7 @@ export async function checkRootFormat(root: string): Promise<void> {
     text = await readFile(path, 'utf8');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
+      refuseDockerRoot(root);
       await writeDurably(path, `${ROOT_FORMAT_VERSION}\n`);
       return;
     }
@@ -43,5 +47,16 @@ export async function checkRootFormat(root: string): Promise<void> {
   }
   if (version < ROOT_FORMAT_VERSION) {
     await writeDurably(path, `${ROOT_FORMAT_VERSION}\n`);
+  }
+}
+
+/** People copy `data-root` from Docker's settings. skeind would take Docker's containers for its own remains, and delete them. */
+function refuseDockerRoot(root: string): void {
+  if (DOCKER_FOLDERS.some((name) => existsSync(join(root, name)))) {
+    throw new SkeinError(
+      'conflict',
+      'root-of-docker',
+      `${root} holds the data of dockerd: give skeind a folder of its own as data-root or --root`,
+    );
   }
 }

@@ -13,7 +13,7 @@ import { isContainerId } from '../../shared/ids.ts';
 import type { NamespaceRef } from '../../worker/kernel/namespace.ts';
 import type { AttachRequest, NamespaceMaker } from '../../worker/network/api.ts';
 import { namespaceName } from '../../worker/network/namespace/strays.ts';
-import { LinuxNetworkPlane } from '../../worker/network/plane.ts';
+import { LinuxNetworkPlane, type LinuxNetworkPlaneOptions } from '../../worker/network/plane.ts';
 
 export interface NodeNetworkDependencies {
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export interface NodeNetworkDependencies {
   readonly beforeLeave: () => Promise<void>;
 }
 
-export interface NodeNetworkOptions {
+export interface NodeNetworkOptions extends Pick<LinuxNetworkPlaneOptions, 'dns' | 'mtu'> {
   readonly execRoot: string;
   readonly balancer: 'auto' | 'nft' | 'ipvs';
   /** Absent: the daemon's own. */

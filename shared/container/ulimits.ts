@@ -1,5 +1,5 @@
 // Resource limits of a process (`ulimit`) as people name them. Pure.
-import type { Ulimit } from '../model/container.ts';
+import type { ContainerSpec, Ulimit } from '../model/container.ts';
 
 const NAMES: ReadonlySet<string> = new Set(
   'as core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime sigpending stack'.split(
@@ -27,4 +27,10 @@ export function ulimitProblem({ name, soft, hard }: Ulimit): string | undefined 
   return hard !== UNLIMITED && (soft === UNLIMITED || soft > hard)
     ? `ulimit soft limit must be less than or equal to hard limit: ${soft} > ${hard}`
     : undefined;
+}
+
+/** A container's own limits win. */
+export function withUlimits(spec: ContainerSpec, defaults: readonly Ulimit[] = []): ContainerSpec {
+  const byName = new Map([...defaults, ...spec.ulimits].map((ulimit) => [ulimitName(ulimit.name), ulimit]));
+  return defaults.length === 0 ? spec : { ...spec, ulimits: [...byName.values()] };
 }

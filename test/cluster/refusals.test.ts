@@ -21,7 +21,10 @@ const cluster = useCluster({ managers: 1, workers: 1, spare: 1 });
 /** Starts a daemon that should refuse, as an argument of that command; answers how it ended. */
 function refused(args: readonly string[], command: readonly string[] = []): Promise<CommandResult> {
   const [file = process.execPath, ...before] = [...command, process.execPath];
-  return run(file, [...before, SKEIND, ...args], { mayFail: true, timeoutMs: REFUSAL_TIMEOUT_MS });
+  return run(file, [...before, SKEIND, '--config-file=/dev/null', ...args], {
+    mayFail: true,
+    timeoutMs: REFUSAL_TIMEOUT_MS,
+  });
 }
 
 const ELSEWHERE = ['--root', `/tmp/${labName}-refused/root`, '--exec-root', `/tmp/${labName}-refused/run`];

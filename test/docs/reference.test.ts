@@ -12,7 +12,7 @@ test writes this page from the source.
 
 ## Flags of skeind
 
-With systemd, write them into \`/etc/skein/skeind.env\` and restart the daemon. Containers run on:
+Most are also keys of the [settings file](settings.md). With systemd, write flags into \`/etc/skein/skeind.env\` and restart the daemon. Containers run on:
 
 \`\`\`
 mkdir -p /etc/skein

@@ -27,6 +27,8 @@ export interface NodeNetworksDependencies {
 export interface NodeNetworksOptions {
   /** Namespaces are pinned in `netns/` below it, small records kept in `network/`. */
   readonly execRoot: string;
+  /** Of the network `bridge`. */
+  readonly mtu?: number | undefined;
 }
 
 export type AppliedListener = (networkId: Id, version: number) => void;
@@ -66,7 +68,7 @@ export class NodeNetworks {
   useLocal(): void {
     const network = this.use(LOCAL_NETWORK_ID);
     if (network.view === undefined) {
-      network.setView(localView(this.dependencies.host.hasIpv6));
+      network.setView(localView(this.dependencies.host.hasIpv6, this.options.mtu));
     }
   }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { begunInFreeTurn, ownTurn } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Logger } from '../../shared/log.ts';
+import type { DnsConfig } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NodeEncryption } from '../../shared/model/networks/network_keys.ts';
 import type { NetworkView } from '../../shared/model/networks/view.ts';
@@ -61,6 +62,10 @@ export interface LinuxNetworkPlaneOptions {
   readonly ipv6?: boolean;
   /** File that lists the host's name servers. */
   readonly resolvConfPath?: string;
+  /** Replaces parts of that file. */
+  readonly dns?: DnsConfig;
+  /** Of the network `bridge`. */
+  readonly mtu?: number | undefined;
 }
 
 export class LinuxNetworkPlane implements NetworkPlane {
@@ -101,7 +106,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
       { hostNamespace, recordDirectory, ...(ipv6 !== undefined && { ipv6 }) },
     );
     this.host = host;
-    this.hostResolvConf = new HostResolvConf({ clock }, options.resolvConfPath);
+    this.hostResolvConf = new HostResolvConf({ clock }, options.resolvConfPath, options.dns);
     this.encryption = new Encryption(
       { clock, log, random: systemRandom, open: () => openXfrm(host.namespaceFd) },
       { recordPath: join(recordDirectory, 'encryption.json') },
@@ -110,7 +115,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
     this.balancer = balancer.program;
     this.networks = new NodeNetworks(
       { clock, log, host, encryption: this.encryption, balancer },
-      { execRoot },
+      { execRoot, mtu: options.mtu },
     );
     this.sandboxes = new SandboxKeeper(
       {

@@ -2,6 +2,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
+import type { Ulimit } from '../../shared/model/container.ts';
 import type { Random } from '../../shared/random.ts';
 import type { EmitContainerEvent } from '../events/api.ts';
 import type { AppArmorSource } from './bundle/container_bundles.ts';
@@ -35,4 +36,6 @@ export interface RuntimeOptions {
   readonly concurrency?: number;
   /** For tasks that name none. Default `json-file`. */
   readonly logDriver?: LogDriver;
+  /** For containers without a limit of that name. */
+  readonly ulimits?: readonly Ulimit[];
 }

@@ -3,6 +3,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Timer } from '../../shared/clock.ts';
+import { withUlimits } from '../../shared/container/ulimits.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { shownContainerId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -59,6 +60,7 @@ export class ContainerRuntime implements Startable {
   readonly living: LivingContainers;
   readonly outlets: Outlets;
   readonly defaultLogDriver: RuntimeOptions['logDriver'];
+  private readonly ulimits: RuntimeOptions['ulimits'];
   private readonly slots: Semaphore;
   private readonly states: ContainerStates;
   private readonly logs: LogRotation;
@@ -98,6 +100,7 @@ export class ContainerRuntime implements Startable {
     const filesOf = (state: ContainerState): LogFiles => this.logs.files(state);
     this.outlets = new Outlets({ ...dependencies, filesOf, containers: () => this.states.all() }, options);
     this.defaultLogDriver = options.logDriver;
+    this.ulimits = options.ulimits;
     this.slots = new Semaphore(options.concurrency ?? DEFAULT_CONCURRENCY);
     this.exits = new ExitWatcher(
       {
@@ -181,7 +184,10 @@ export class ContainerRuntime implements Startable {
       if (before !== undefined) {
         await this.logs.begin(state);
       }
-      const located = await this.bundles.locate(desired);
+      const located = await this.bundles.locate({
+        ...desired,
+        spec: withUlimits(desired.spec, this.ulimits),
+      });
       const root = await this.bundles.layOut(located, state);
       const made = await this.slots.run(() => this.bundles.create(located, state, root));
       const { states, logs, outlets } = this;

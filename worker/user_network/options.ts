@@ -5,8 +5,8 @@ import { badNetwork } from './errors.ts';
 
 const MTU = 'com.docker.network.driver.mtu';
 /** The smallest packets of IPv4 (RFC 791), and the largest. */
-const MTU_MIN = 68;
-const MTU_MAX = 65_535;
+export const MTU_MIN = 68;
+export const MTU_MAX = 65_535;
 /** Linux's interface names. */
 const PARENT = /^[^\s/]{1,15}$/;
 

@@ -18,15 +18,30 @@ import type { IpamConfig, NetworkSpec, Subnet } from '../../shared/model/network
 import { badNetwork, noFreeSubnet, subnetOverlaps } from './errors.ts';
 
 /** Docker's default pools, with the prefix length of each network. Docker keeps 172.17.0.0/16 for its own bridge. */
-const POOLS: readonly (readonly [first: string, count: number, length: number])[] = [
-  ['172.18.0.0/16', 14, 16],
-  ['192.168.0.0/20', 16, 20],
-];
+const POOLS: readonly AddressPool[] = Object.entries({
+  '172.18.0.0/15': 16,
+  '172.20.0.0/14': 16,
+  '172.24.0.0/13': 16,
+  '192.168.0.0/16': 20,
+}).flatMap(([range, size]) => {
+  const base = parseCidr(range);
+  return base === undefined ? [] : [{ base, size }];
+});
 /** Network, gateway, one container and broadcast. */
 const LONGEST_PREFIX = 30;
 const LONGEST_PREFIX6 = 126;
 /** A unique local prefix (RFC 4193): `fd`, 40 random bits, and a subnet number of 16 bits. */
 const RANDOM_BYTES6 = 5;
+
+export interface AddressPool {
+  readonly base: Cidr;
+  /** Prefix length of each network. */
+  readonly size: number;
+}
+
+export function longestPrefix(family: Family): number {
+  return family === 4 ? LONGEST_PREFIX : LONGEST_PREFIX6;
+}
 
 export interface Taken {
   /** Subnets of the other networks of this node. */
@@ -38,12 +53,14 @@ export interface Taken {
 /**
  * The subnets of a new network, IPv4 first.
  * @param random makes random bytes, for an automatic IPv6 subnet
+ * @param pools replace the default of their family
  * @throws SkeinError `bad-network`, `subnet-overlaps`, `no-free-subnet`
  */
 export function chooseSubnets(
   { ipam, ipv6 }: NetworkSpec,
   taken: Taken,
   random: (length: number) => Uint8Array,
+  pools: readonly AddressPool[] = [],
 ): readonly Subnet[] {
   const asked = ipam.configs.flatMap((config) => {
     const cidr = cidrOf(config);
@@ -61,11 +78,18 @@ export function chooseSubnets(
   const wanted = asked.map(({ config, cidr }) => subnetOf(config, cidr));
   const has = (family: Family): boolean =>
     wanted.some(({ subnet }) => subnet.includes(':') === (family === 6));
+  const automatic = (family: Family): Cidr => {
+    const own = pools.filter(({ base }) => base.family === family);
+    if (own.length > 0) {
+      return freeSubnet(taken, own);
+    }
+    return family === 4 ? freeSubnet(taken, POOLS) : randomSubnet6(random(RANDOM_BYTES6));
+  };
   return [
-    ...(has(4) ? [] : [subnetOf({ auxAddresses: {} }, freeSubnet(taken))]),
+    ...(has(4) ? [] : [subnetOf({ auxAddresses: {} }, automatic(4))]),
     ...wanted.filter(({ subnet }) => !subnet.includes(':')),
     ...wanted.filter(({ subnet }) => subnet.includes(':')),
-    ...(ipv6 && !has(6) ? [subnetOf({ auxAddresses: {} }, randomSubnet6(random(RANDOM_BYTES6)))] : []),
+    ...(ipv6 && !has(6) ? [subnetOf({ auxAddresses: {} }, automatic(6))] : []),
   ];
 }
 
@@ -83,7 +107,7 @@ function cidrOf({ subnet, range, gateway }: IpamConfig): Cidr | undefined {
   if (hasHostBits(subnet)) {
     throw badNetwork(`invalid subnet ${subnet}: it should be ${formatCidr(cidr)}`);
   }
-  if (cidr.length > (cidr.family === 4 ? LONGEST_PREFIX : LONGEST_PREFIX6)) {
+  if (cidr.length > longestPrefix(cidr.family)) {
     throw badNetwork(`invalid subnet ${subnet}: it has no room for a gateway and a container`);
   }
   return cidr;
@@ -117,17 +141,19 @@ function subnetOf({ range, gateway, auxAddresses }: IpamConfig, cidr: Cidr): Sub
   return { subnet, gateway: hostOf(router), ...(part !== undefined && { range: formatCidr(part) }) };
 }
 
-function freeSubnet({ networks, around }: Taken): Cidr {
+function freeSubnet({ networks, around }: Taken, pools: readonly AddressPool[]): Cidr {
   const used = [...networks.flatMap(({ subnets }) => subnets.map(({ subnet }) => subnet)), ...around].flatMap(
     (text) => parseCidr(text) ?? [],
   );
-  for (const [first, count, length] of POOLS) {
-    const start = parseCidr(first);
-    for (let number = 0; start !== undefined && number < count; number += 1) {
-      const cidr = cidrAt(4, start.base + BigInt(number) * cidrSize(start), length);
-      if (!used.some((one) => cidrsOverlap(one, cidr))) {
+  for (const { base, size } of pools) {
+    for (let start = base.base; start < base.base + cidrSize(base); ) {
+      const cidr = cidrAt(base.family, start, size);
+      const other = used.find((one) => cidrsOverlap(one, cidr));
+      if (other === undefined) {
         return cidr;
       }
+      const wider = other.length < size ? other : cidr;
+      start = wider.base + cidrSize(wider);
     }
   }
   throw noFreeSubnet();

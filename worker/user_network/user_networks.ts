@@ -29,7 +29,7 @@ import { type AddressUse, type AddressWish, chooseAddresses } from './member_add
 import type { NetworkFile } from './network_file.ts';
 import { viewOf } from './network_view.ts';
 import { directLinkOf } from './options.ts';
-import { chooseSubnets } from './subnets.ts';
+import { chooseSubnets, type AddressPool } from './subnets.ts';
 
 const ID_BYTES = 32;
 /** Each has a namespace while containers are on it. The default pools hold fewer. */
@@ -66,9 +66,14 @@ export class UserNetworks implements Startable {
   /** Containers that run or are about to, by network and container. */
   private readonly members = new Map<Id, Map<Id, NetworkMember>>();
   private readonly changes: WorkQueue;
+  private readonly pools: readonly AddressPool[];
   private version = 0;
 
-  constructor(dependencies: UserNetworksDependencies) {
+  constructor(
+    dependencies: UserNetworksDependencies,
+    options?: { readonly addressPools: readonly AddressPool[] },
+  ) {
+    this.pools = options?.addressPools ?? [];
     this.dependencies = dependencies;
     this.changes = new WorkQueue((error) =>
       dependencies.log.warn({ error: errorMessage(error) }, 'a change of a network failed'),
@@ -247,7 +252,10 @@ export class UserNetworks implements Startable {
       id,
       createdAt: clock.now(),
       spec,
-      subnets: use.configOnly === true ? [] : chooseSubnets(spec, taken, (length) => random.bytes(length)),
+      subnets:
+        use.configOnly === true
+          ? []
+          : chooseSubnets(spec, taken, (length) => random.bytes(length), this.pools),
       ...use,
     };
     await this.dependencies.file.save([...this.all(), network]);

@@ -143,7 +143,7 @@ function addressOf(host: string): IpAddress | undefined {
 }
 
 /** `proxy.example:3128` means `http://proxy.example:3128`. Errors do not repeat the value, which may have a password. */
-function parseProxy(name: string, value: string): URL {
+export function parseProxy(name: string, value: string): URL {
   const text = /^[a-z][a-z0-9+.-]*:\/\//i.test(value) ? value : `http://${value}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || url.hostname === '') {

@@ -4,6 +4,7 @@ import type { Subnet } from '../../../shared/model/networks/network.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { rangeExhausted } from '../errors.ts';
 import { ipv4Number, ipv4Range, ipv4Text } from './addressing.ts';
+import { MTU_OPTION } from './underlay.ts';
 
 export const LOCAL_NETWORK_ID = 'local';
 /** The other half of RFC 2544's range (the first half holds the transfer addresses). */
@@ -20,7 +21,7 @@ export const LOCAL_NETWORK: readonly Subnet[] = [
 ];
 
 /** @param hasIpv6 whether the host has a way out by IPv6 */
-export function localView(hasIpv6: boolean): NetworkView {
+export function localView(hasIpv6: boolean, mtu?: number): NetworkView {
   return {
     networkId: LOCAL_NETWORK_ID,
     version: 1,
@@ -29,7 +30,7 @@ export function localView(hasIpv6: boolean): NetworkView {
     subnets: hasIpv6 ? LOCAL_NETWORK : LOCAL_NETWORK.slice(0, 1),
     internal: false,
     ingress: false,
-    driverOptions: {},
+    driverOptions: mtu === undefined ? {} : { [MTU_OPTION]: String(mtu) },
     nodes: [],
     services: [],
   };

@@ -12,7 +12,7 @@ export const IPV6_MTU_MIN = 1280;
 /** RFC 791. */
 const IPV4_MTU_MIN = 68;
 /** Docker's driver option to ask for a smaller MTU. */
-const MTU_OPTION = 'com.docker.network.driver.mtu';
+export const MTU_OPTION = 'com.docker.network.driver.mtu';
 
 export function overlayMtu(view: NetworkView, vtepAddress: string, underlayMtu: number): number {
   const most = view.vni === 0 ? underlayMtu : largestInside(view, familyOf(vtepAddress), underlayMtu);

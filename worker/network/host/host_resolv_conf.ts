@@ -1,8 +1,9 @@
 // The host's own resolv.conf. Names that the cluster does not know are forwarded to its servers. It changes while
-// containers run.
+// containers run. skeind's own DNS settings replace their lines of it.
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Clock } from '../../../shared/clock.ts';
+import type { DnsConfig } from '../../../shared/model/container.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 
 /** Longest time between two reads: containers may ask for thousands of names a second. */
@@ -11,9 +12,11 @@ const RECENT_MS = 1_000;
 export class HostResolvConf {
   private readonly clock: Clock;
   private readonly path: string;
+  private readonly dns: DnsConfig | undefined;
   private latest: { readonly at: number; readonly text: Promise<string> } | undefined;
 
-  constructor({ clock }: { readonly clock: Clock }, path = '/etc/resolv.conf') {
+  constructor({ clock }: { readonly clock: Clock }, path = '/etc/resolv.conf', dns?: DnsConfig) {
+    this.dns = dns;
     this.clock = clock;
     this.path = path;
   }
@@ -21,9 +24,9 @@ export class HostResolvConf {
   /** Its text; empty if there is no such file. */
   read(): string {
     try {
-      return readFileSync(this.path, 'utf8');
+      return this.withSettings(readFileSync(this.path, 'utf8'));
     } catch (error) {
-      return emptyWhenMissing(error);
+      return this.withSettings(emptyWhenMissing(error));
     }
   }
 
@@ -31,9 +34,27 @@ export class HostResolvConf {
   recent(): Promise<string> {
     const now = this.clock.monotonic();
     if (this.latest === undefined || now - this.latest.at > RECENT_MS) {
-      this.latest = { at: now, text: readFile(this.path, 'utf8').catch(emptyWhenMissing) };
+      this.latest = {
+        at: now,
+        text: readFile(this.path, 'utf8')
+          .catch(emptyWhenMissing)
+          .then((text) => this.withSettings(text)),
+      };
     }
     return this.latest.text;
+  }
+
+  private withSettings(text: string): string {
+    const { nameservers = [], search = [], options = [] } = this.dns ?? {};
+    const own = [
+      ...nameservers.map((address) => `nameserver ${address}`),
+      ...(search.length > 0 ? [`search ${search.join(' ')}`] : []),
+      ...(options.length > 0 ? [`options ${options.join(' ')}`] : []),
+    ];
+    // `domain` is the older form of `search`.
+    const keyword = (line: string) => line.replace(/\s.*/, '').replace('domain', 'search');
+    const replaced = new Set(own.map(keyword));
+    return [...own, ...text.split('\n').filter((line) => !replaced.has(keyword(line)))].join('\n');
   }
 }
 

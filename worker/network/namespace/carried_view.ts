@@ -2,9 +2,10 @@
 // underlay's packets are too small. Measures the underlay; computes no desired state.
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { OverlayIdentity } from '../api.ts';
+import { LOCAL_NETWORK_ID } from '../desired/local_network.ts';
 import type { HostSide } from '../host/host_side.ts';
 import { subnets6Of, withoutIpv6 } from '../desired/network_state.ts';
-import { IPV6_MTU_MIN, overlayMtu, underlayProblems } from '../desired/underlay.ts';
+import { IPV6_MTU_MIN, overlayMtu, underlayProblems, MTU_OPTION } from '../desired/underlay.ts';
 
 /** An uplink is an ordinary Ethernet segment inside the machine. */
 const UPLINK_MTU = 1500;
@@ -71,6 +72,10 @@ export class CarriedView {
     const vtep = this.identity?.vtepAddress;
     const wasNarrow = this.isNarrow;
     this.uplink = vtep === undefined ? UPLINK_MTU : this.host.underlayMtu(vtep);
+    if (this.told.networkId === LOCAL_NETWORK_ID) {
+      // skeind's `--mtu` may be larger, because the way out need not be the link of the tunnels.
+      this.uplink = Math.max(this.uplink, Number(this.told.driverOptions[MTU_OPTION] ?? 0));
+    }
     this.overlay = overlayMtu(this.told, vtep ?? '', this.uplink);
     if (wasNarrow !== this.isNarrow) {
       this.choose();
