@@ -10,6 +10,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
+import { dataUses } from '../../shared/task_data.ts';
 import { destinationOf, stillHolds } from '../homes/destination.ts';
 import { adoptFound, type HomeWriter, planHomes, weightWithHomes } from '../homes/settle.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
@@ -175,6 +176,9 @@ export class Scheduler implements Startable {
   /** If planning a group throws, its tasks say so and are tried again later. Other groups are not affected. */
   private plan(tasks: readonly Task[], now: number): ExplainedPlan {
     const { store, volumes } = this.dependencies;
+    if (tasks[0] !== undefined && isAbandoned(store.view, tasks[0])) {
+      return { assignments: [], unplaced: [] };
+    }
     const held = this.order.hold(tasks, store.view);
     if (held !== undefined) {
       const unplaced = tasks.map((task) => ({ task, explanation: held, blockedBy: undefined }));
@@ -283,7 +287,13 @@ function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id
       node?.status.state === 'ready' &&
       node.spec.availability === 'active' &&
       placementAllows(taskSpecOf(task).placement, node);
-    if (stored === undefined || !isWaiting(stored) || stored.nodeId !== task.nodeId || !usable) {
+    if (
+      stored === undefined ||
+      !isWaiting(stored) ||
+      stored.nodeId !== task.nodeId ||
+      !usable ||
+      isAbandoned(tx, stored)
+    ) {
       continue;
     }
     if (destination && !stillHolds(destinationOf({ view: tx, places }, stored), destination, nodeId)) {
@@ -301,6 +311,11 @@ function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id
     placed.add(task.id);
   }
   return placed;
+}
+
+/** A removed service's task claims no home any more. Until the orchestrator ends it, it must not start elsewhere. */
+function isAbandoned(view: ReadView, task: Task): boolean {
+  return view.get('service', task.serviceId) === undefined && dataUses(task).length > 0;
 }
 
 function explainAll(on: HomeWriter, batch: readonly Explained[]): void {

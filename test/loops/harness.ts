@@ -102,6 +102,11 @@ export class Loops {
     await this.keeper.stop();
   }
 
+  /** Shows what the scheduler does when it is first to see a change. */
+  stopOrchestrator(): Promise<void> {
+    return this.orchestrator.stop();
+  }
+
   /** Another manager leads, without the memory of these loops. */
   async changeLeader(): Promise<void> {
     await this.stop();

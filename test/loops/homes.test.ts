@@ -212,6 +212,20 @@ it('a manager that died before it described itself keeps no home from being stor
   expect(copies()).toEqual({ [home]: 'home' });
 });
 
+it('a waiting task gets no other node when its service is removed', async () => {
+  const home = await database();
+  await loops.setNode(home, { availability: 'drain' });
+  const { id } = loops.service('db');
+  await loops.stopOrchestrator();
+  await loops.remove('db');
+  expect(
+    loops.store.view
+      .tasksByService(id)
+      .map(({ nodeId }) => nodeId)
+      .sort(),
+  ).toEqual(['', home]);
+});
+
 describe('an update', () => {
   const startFirst = { update: policy({ order: 'start-first' }) };
 
