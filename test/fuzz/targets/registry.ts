@@ -109,7 +109,7 @@ function registriesAt(port: number): Registries {
 async function pull(registries: Registries, image: string, signal: AbortSignal): Promise<void> {
   const registry = await registries.client(parseReference(image), AUTH);
   await registry.manifest('1', signal);
-  for await (const chunk of registry.blob({ digest: DIGEST, size: 100 }, signal)) {
+  for await (const chunk of registry.blob({ digest: DIGEST, size: OK.body.length }, signal)) {
     if (chunk.length === 0) {
       break;
     }
