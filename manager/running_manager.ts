@@ -54,6 +54,7 @@ import type { MemberFile } from './raft/member_file.ts';
 import { Overview } from './overview/overview.ts';
 import { ImageCatalog } from './images/catalog.ts';
 import { ImageRelay } from './images/relay.ts';
+import { SourceChannels } from './images/source_channels.ts';
 import { Spools } from './images/spools.ts';
 import { managerParts } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
@@ -143,10 +144,26 @@ export class RunningManager {
         toLeader(table, service, () => this.route(table)),
         { raft, clock },
       );
+    const switchboard = new Switchboard({
+      clock,
+      random,
+      announcer: atLeader(channelAnnouncerMethods, dispatcher),
+      self: () => ({ nodeId: this.identity.get().nodeId, address: config.advertiseAddress }),
+      isDown: (nodeId) => store.view.get('node', nodeId)?.status.state === 'down',
+    });
+    const sources = new SourceChannels({
+      clock,
+      random,
+      log,
+      identity: this.identity,
+      channels: switchboard,
+    });
+    const { handOver = (_ticket, socket) => socket.destroy() } = dependencies;
     this.listener = new TlsListener(
       {
         ...dependencies,
         identity: this.identity,
+        handOver: (ticket, socket) => sources.take(ticket, socket) || handOver(ticket, socket),
         isRevoked: (nodeId) => isRevoked(clusterOf(store.view), nodeId),
       },
       hostAndPort(config.listenAddress),
@@ -169,13 +186,6 @@ export class RunningManager {
       // Agents find the leader themselves: a manager that does not lead tells them its address.
       server.serve(logMethods, server === this.local ? atLeaderLogs : agentsAnsweredHere(atLeaderLogs, logs));
     }
-    const switchboard = new Switchboard({
-      clock,
-      random,
-      announcer: atLeader(channelAnnouncerMethods, dispatcher),
-      self: () => ({ nodeId: this.identity.get().nodeId, address: config.advertiseAddress }),
-      isDown: (nodeId) => store.view.get('node', nodeId)?.status.state === 'down',
-    });
     for (const server of [this.cluster, this.local]) {
       server.serve(channelMethods, switchboard);
       server.serve(channelAnnouncerMethods, atLeader(channelAnnouncerMethods, dispatcher));
@@ -194,7 +204,7 @@ export class RunningManager {
     this.cluster.serve(imageCatalogMethods, catalog);
     this.cluster.serve(
       imageRelayMethods,
-      new ImageRelay({ catalog, channels: switchboard, spools: new Spools({ clock }, config) }),
+      new ImageRelay({ catalog, sources, spools: new Spools({ clock }, config) }),
     );
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
     this.local.serve(

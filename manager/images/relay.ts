@@ -1,7 +1,7 @@
 // Relays a part of an image from the node that keeps it to a node whose task needs it. The manager writes the request into the
 // channel itself. So no byte of the caller reaches the API of the other node.
 import type { Id } from '../../shared/model/meta.ts';
-import type { ChannelMessage, ChannelService } from '../../shared/protocol/channels.ts';
+import type { ChannelMessage } from '../../shared/protocol/channels.ts';
 import {
   CONTENTS,
   type FetchImageRequest,
@@ -9,9 +9,9 @@ import {
   type ImageRelayService,
 } from '../../shared/protocol/images.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
-import { ChannelStream } from '../../shared/rpc/channels/channel_stream.ts';
 import { callerOf } from './catalog.ts';
 import { sourceBusy, sourceFailed } from './errors.ts';
+import type { SourceChannels } from './source_channels.ts';
 import type { Spools } from './spools.ts';
 
 /** Parts on their way through this manager. Most of its channels stay free for `exec` and `cp`. */
@@ -27,7 +27,7 @@ const HEAD_END = '\r\n\r\n';
 export interface ImageRelayDependencies {
   /** The leader's, which knows the tasks of the caller. */
   readonly catalog: Pick<ImageCatalogService, 'locate'>;
-  readonly channels: Pick<ChannelService, 'open'>;
+  readonly sources: Pick<SourceChannels, 'ask'>;
   readonly spools: Pick<Spools, 'read'>;
 }
 
@@ -43,7 +43,7 @@ export class ImageRelay implements ImageRelayService {
     { wanted, nodeId, part }: FetchImageRequest,
     context: CallContext,
   ): AsyncGenerator<ChannelMessage> {
-    const { catalog, spools } = this.dependencies;
+    const { catalog, sources, spools } = this.dependencies;
     const transfer = { from: nodeId, to: callerOf(context) };
     const sharing = (end: 'from' | 'to') =>
       [...this.transfers].filter((one) => one[end] === transfer[end]).length;
@@ -61,7 +61,10 @@ export class ImageRelay implements ImageRelayService {
         throw sourceFailed('no manager has an image of this name');
       }
       const path = `/skein/images/${id}/parts/${part}`;
-      const get = (signal: AbortSignal) => this.get(nodeId, path, signal);
+      // In HTTP/1.0 the body has no frames, so its bytes are forwarded as they are.
+      const text = `GET ${path} HTTP/1.0${HEAD_END}`;
+      const isLayer = part !== CONTENTS && part !== id;
+      const get = (signal: AbortSignal) => bodyOf(sources.ask({ nodeId, text, mayBeLarge: isLayer }, signal));
       // The list of blobs changes when a push compresses them.
       for await (const data of part === CONTENTS
         ? get(context.signal)
@@ -72,39 +75,15 @@ export class ImageRelay implements ImageRelayService {
       this.transfers.delete(transfer);
     }
   }
-
-  private async *get(nodeId: Id, path: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const request = new ChannelStream();
-    // The channel's messages tell of a failure. This stream would repeat it for a request that was never sent.
-    request.on('error', () => undefined);
-    // In HTTP/1.0 the body has no frames, so its bytes are forwarded as they are.
-    request.write(`GET ${path} HTTP/1.0${HEAD_END}`);
-    try {
-      yield* bodyOf(
-        this.dependencies.channels.open(request.outgoing({ kind: 'open', nodeId }), {
-          peer: { kind: 'local' },
-          signal,
-        }),
-      );
-    } finally {
-      request.destroy();
-    }
-  }
 }
 
-async function* bodyOf(answer: AsyncIterable<ChannelMessage>): AsyncGenerator<Uint8Array> {
+async function* bodyOf(answer: AsyncIterable<Buffer>): AsyncGenerator<Uint8Array> {
   let head: Buffer | undefined = Buffer.alloc(0);
-  for await (const message of answer) {
-    if (message.kind === 'end') {
-      return;
-    }
-    if (message.kind !== 'data') {
-      continue;
-    }
+  for await (const bytes of answer) {
     if (head === undefined) {
-      yield message.data;
+      yield bytes;
     } else {
-      head = Buffer.concat([head, message.data]);
+      head = Buffer.concat([head, bytes]);
       const data = afterHead(head);
       if (data !== undefined) {
         head = undefined;

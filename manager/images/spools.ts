@@ -12,8 +12,8 @@ const SPOOLS_MAX = 256;
 /** The raft log is on the same disk, and must never lack room because of an image. */
 const FREE_MIN_BYTES = 2 * 1024 ** 3;
 const CHECK_STEP_BYTES = 8 * 1024 ** 2;
-/** Each reader has one. Smaller ones would take more trips through the thread pool. */
-const PIECE_BYTES = 1024 ** 2;
+/** Each reader has one. It is also one message, and the receiving grpc-js reads 16 of those ahead. */
+const PIECE_BYTES = 256 * 1024;
 /** A complete layer waits this long for nodes that come a little later. */
 const LINGER_MS = 10_000;
 /** After the disk has failed or run short, it is left alone this long. */

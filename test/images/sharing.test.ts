@@ -27,7 +27,7 @@ describe('a node that fetches', () => {
     const relay = new ImageRelay({
       catalog: scene.catalog,
       spools: { read: () => expect.unreachable() },
-      channels: { open: () => expect.unreachable() },
+      sources: { ask: () => expect.unreachable() },
     });
     for (const [caller, pinnedId] of [
       ['w2', image.id],

@@ -3,6 +3,7 @@
 //
 // The daemon sends a line with a ticket over an ordinary channel. The node connects to the manager's port and sends the
 // same line. The manager process hands that connection to its daemon, which then begins TLS.
+// For the layers of an image, the manager process plays the daemon's part itself.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -72,6 +73,10 @@ export class DirectChannels {
     } finally {
       this.awaited.delete(ticket);
     }
+  }
+
+  awaits(ticket: Id): boolean {
+    return this.awaited.has(ticket);
   }
 
   /** Takes a connection from the manager process. Anybody may have made it. */
