@@ -1,26 +1,30 @@
-// A cluster of the first release is upgraded node by node. Old and new managers work together, whichever leads, and no
+// A cluster of each earlier release is upgraded node by node. Old and new managers work together, whichever leads, and no
 // container is restarted.
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { POLICY_PREFIX } from '../../shared/container/host_access.ts';
-import { Cluster, WEB_IMAGE } from './support/cluster.ts';
+import { Cluster, type Layout, WEB_IMAGE } from './support/cluster.ts';
 import { NPM_ENV, run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, logOf, projectRoot } from './support/lab.ts';
+import { type Host, lab, logOf, projectRoot, socketOf } from './support/lab.ts';
 import { service } from './support/services.ts';
 
 const FIRST_RELEASE = '7555174';
+const RELEASE_1_0_0 = '53db2ae9';
 /** Its packages are installed and its sources built, on a machine at work. */
 const BUILD_LIMIT_MS = 400_000;
 const MANY_TASKS = 1_100;
+/** For a layer of this size, 1.0.0 first tries a protocol of its own, and must fall back to gRPC. */
+const LAYER_BYTES = 5_000_000;
 
 /** False in a source tree without its history. */
-function hasFirstRelease(): boolean {
+function hasCommit(commit: string): boolean {
   try {
-    execFileSync('git', ['cat-file', '-e', `${FIRST_RELEASE}^{commit}`], {
+    execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], {
       cwd: projectRoot,
       stdio: 'ignore',
     });
@@ -73,13 +77,14 @@ function newParts(nodeName: string): Requests {
   };
 }
 
-describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
-  const cluster = new Cluster({ managers: 3 });
+/** Raises a cluster of that commit around the tests of a suite. */
+function useRelease(commit: string, layout: Layout) {
+  const cluster = new Cluster(layout);
   let old: string;
 
   beforeAll(async () => {
-    old = mkdtempSync(join(tmpdir(), 'skt-first-release-'));
-    execFileSync('sh', ['-c', `git archive ${FIRST_RELEASE} | tar -x -C "${old}"`], { cwd: projectRoot });
+    old = mkdtempSync(join(tmpdir(), 'skt-release-'));
+    execFileSync('sh', ['-c', `git archive ${commit} | tar -x -C "${old}"`], { cwd: projectRoot });
     // With the packages of its time.
     await run('env', [`--chdir=${old}`, 'deploy/prepare.sh'], { env: NPM_ENV, timeoutMs: BUILD_LIMIT_MS });
     process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
@@ -93,9 +98,12 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
   });
 
   const isBack = (host: Host) =>
-    eventually(`${host} is a manager again`, 20_000, async () => {
-      const node = await cluster.node(host, host);
-      return node?.Status.State === 'ready' && node.ManagerStatus?.Reachability === 'reachable';
+    eventually(`${host} is back`, 20_000, async () => {
+      const isManager = cluster.managers.includes(host);
+      const node = await cluster.node(host, isManager ? host : 'h1');
+      return (
+        node?.Status.State === 'ready' && (!isManager || node.ManagerStatus?.Reachability === 'reachable')
+      );
     });
   const upgrade = async (host: Host): Promise<void> => {
     await lab.stop(host);
@@ -104,6 +112,27 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
   };
   const containersOf = async (service: string) =>
     (await cluster.running(service)).map((task) => task.ID).sort();
+
+  /** The old leader comes back as a follower. */
+  const loseLeadership = async (
+    leader: Host,
+    witness: Host,
+    meanwhile?: () => Promise<void>,
+  ): Promise<void> => {
+    await lab.stop(leader);
+    await eventually('another leader', 20_000, async () => (await cluster.leader(witness)) !== leader);
+    await meanwhile?.();
+    process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
+    await lab.start(leader);
+    delete process.env['SKEIN_LAB_PROGRAM'];
+    await isBack(leader);
+  };
+
+  return { cluster, upgrade, containersOf, loseLeadership };
+}
+
+describe.skipIf(!hasCommit(FIRST_RELEASE))(`an upgrade from ${FIRST_RELEASE}`, () => {
+  const { cluster, upgrade, containersOf, loseLeadership } = useRelease(FIRST_RELEASE, { managers: 3 });
 
   const expectRefusals = async (host: Host, requests: Requests): Promise<void> => {
     for (const [what, [method, path, body]] of Object.entries(requests)) {
@@ -120,16 +149,6 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     );
   const isLogCompact = async () =>
     (await Promise.all(cluster.hosts.map((host) => logOf(host)))).join().includes('the log is compact');
-
-  /** The old leader comes back as a follower. */
-  const loseLeadership = async (leader: Host, witness: Host): Promise<void> => {
-    await lab.stop(leader);
-    await eventually('another leader', 20_000, async () => (await cluster.leader(witness)) !== leader);
-    process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
-    await lab.start(leader);
-    delete process.env['SKEIN_LAB_PROGRAM'];
-    await isBack(leader);
-  };
 
   it('mixed managers serve and refuse new parts, and containers run on', async () => {
     await cluster.on('h1').createNetwork('shop', {});
@@ -190,6 +209,83 @@ describe.skipIf(!hasFirstRelease())(`an upgrade from ${FIRST_RELEASE}`, () => {
     })) {
       const { status, text } = await cluster.on(leader).ask(method, path, body);
       expect.soft(status, `${what}: ${text}`).toBeLessThan(300);
+    }
+  });
+});
+
+describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, () => {
+  const { cluster, upgrade, containersOf, loseLeadership } = useRelease(RELEASE_1_0_0, {
+    managers: 3,
+    workers: 1,
+  });
+  const worker = 'h4';
+  const skein = (host: Host, line: string) =>
+    run(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf(host)}`, ...line.split(' ')]);
+  const linesWith = async (host: Host, text: string) =>
+    (await logOf(host)).filter((line) => line.includes(text));
+
+  /** One manager builds an image, which every node must fetch. Then it reaches the containers of the other release. */
+  const exchange = async (manager: Host, others: readonly Host[], name: string): Promise<void> => {
+    const folder = mkdtempSync(join(tmpdir(), 'skt-upgrade-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const data = randomBytes(LAYER_BYTES);
+    writeFileSync(join(folder, 'data'), data);
+    writeFileSync(join(folder, 'Dockerfile'), `FROM ${WEB_IMAGE}\nCOPY data /data\n`);
+    await skein(manager, `build -t ${name}:1 ${folder}`);
+    await skein(manager, `service create -d --no-resolve-image --mode global --name ${name} ${name}:1`);
+    await cluster.whole(name, cluster.hosts.length, 30_000, manager);
+    for (const host of others) {
+      const node = await cluster.node(host);
+      const task = (await cluster.running(name)).find(({ NodeID }) => NodeID === node?.ID)?.ID;
+      await skein(manager, `cp ${folder}/data ${task}:/sent`);
+      await skein(manager, `exec ${task} cmp /data /sent`);
+      await skein(manager, `cp ${task}:/sent ${folder}/${host}`);
+      expect(data.equals(readFileSync(join(folder, host)))).toBe(true);
+    }
+  };
+
+  const writesSnapshot = (host: Host) =>
+    eventually(
+      `${host} writes a snapshot`,
+      20_000,
+      async () => (await linesWith(host, 'snapshot written')).length > 0,
+    );
+
+  /** Writes so much that a manager which is away needs a snapshot. */
+  const outrunLog = async (host: Host): Promise<void> => {
+    const { Version, Spec } = (await cluster.on(host).call('GET', '/swarm')) as Stored;
+    const Raft = { SnapshotInterval: 10, LogEntriesForSlowFollowers: 1 };
+    await cluster.on(host).call('POST', `/swarm/update?version=${Version.Index}`, { ...Spec, Raft });
+    for (let count = 0; count < 3 * Raft.SnapshotInterval; count += 1) {
+      await cluster.on(host).call('POST', '/configs/create', { Name: `filler-${count}`, Data: 'YQ==' });
+    }
+    await writesSnapshot(await cluster.leader(host));
+  };
+
+  it('old and new nodes exchange raft, sessions, layers, exec and cp, whichever leads', async () => {
+    onTestFailed(() => cluster.showLogs());
+    await cluster.on('h1').createService(service('kept', { replicas: 4 }));
+    await cluster.whole('kept', 4);
+    const before = await containersOf('kept');
+    const old = await cluster.leader();
+    const [first = old, second = old] = cluster.managers.filter((host) => host !== old);
+
+    await upgrade(first);
+    await exchange(old, [first], 'from-old');
+    expect(await cluster.leader()).toBe(old);
+
+    await upgrade(second);
+    await loseLeadership(old, first, () => outrunLog(first));
+    await exchange(first, [old, worker], 'from-new');
+    expect(await cluster.leader()).not.toBe(old);
+    // It applies entries again, so it has taken the leader's snapshot.
+    await writesSnapshot(old);
+
+    await upgrade(old);
+    await upgrade(worker);
+    expect(await containersOf('kept')).toEqual(before);
+    for (const host of cluster.managers) {
+      expect(await linesWith(host, 'no direct channel')).toEqual([]);
     }
   });
 });
