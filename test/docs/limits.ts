@@ -160,6 +160,20 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'Further calls are refused until one ends.',
     ],
     [
+      'Unfinished messages of one worker at a manager',
+      'shared/rpc',
+      'MAX_UNREAD_BYTES_PER_WORKER',
+      'bytes',
+      'The call fails.',
+    ],
+    [
+      'A message without a certificate to a manager',
+      'shared/rpc',
+      'MAX_STRANGER_MESSAGE_BYTES',
+      'bytes',
+      'The call fails.',
+    ],
+    [
       'Characters of a backup passphrase, at least',
       'manager/backup',
       'MIN_PASSPHRASE_CHARACTERS',
