@@ -1,5 +1,6 @@
 // The server side of RPC, on grpc-js. The listener hands over each accepted socket, and the gate decides who may call.
 // This file runs the function for each call and sends the result.
+import type { Duplex } from 'node:stream';
 import {
   type Metadata,
   Server,
@@ -71,6 +72,7 @@ export class RpcServer implements Startable {
   /** Calls on their way from the interceptor to their handler. */
   private readonly allowed = new WeakMap<Metadata, AllowedCall>();
   private readonly scopes = new Set<CallScope>();
+  private readonly sockets = new Set<Duplex>();
   private idle: (() => void) | undefined;
   private isStopping = false;
 
@@ -120,6 +122,7 @@ export class RpcServer implements Startable {
       if (this.isStopping) {
         socket.destroy();
       } else {
+        this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
         (isStranger ? strangers : members).injectConnection(socket);
       }
     });
@@ -146,8 +149,12 @@ export class RpcServer implements Startable {
         this.idle = resolve;
       });
     }
-    const servers = [this.members, this.strangers];
-    await Promise.all(servers.map((server) => new Promise((resolve) => server.tryShutdown(resolve))));
+    // On Node.js 26, the callback comes before the last answers have left. So this waits for the sockets.
+    this.members.tryShutdown(() => undefined);
+    this.strangers.tryShutdown(() => undefined);
+    await Promise.all(
+      Array.from(this.sockets, (socket) => new Promise((resolve) => socket.once('close', resolve))),
+    );
   }
 
   private newServer(options: ServerOptions): Server {
