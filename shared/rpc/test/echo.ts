@@ -29,7 +29,7 @@ export const echoMethods: MethodTable<Echo> = {
   whoAmI: { ...unary('WhoAmI', EVERYBODY), noRequest: true },
   say: unary('Say', EVERYBODY, 500),
   forStrangers: unary('ForStrangers', ['stranger']),
-  forWorkers: unary('ForWorkers', ['worker', 'manager', 'local']),
+  forWorkers: unary('ForWorkers', ['worker', 'manager', 'local'], 15_000),
   forManagers: unary('ForManagers', ['manager']),
   count: {
     kind: 'server-stream',
