@@ -27,7 +27,9 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
       ? 3
       : Number(isWanted(task) || hasFailed(task)) * (healthOf(task).tone === 'bad' ? 2 : 1);
   const rows = inOrder(cluster.looks, tasks).toSorted((a, b) => rank(b) - rank(a));
-  const openId = pickedId ?? rows.find((task) => task.State === 'pending' && task.Error !== undefined)?.ID;
+  const openId =
+    pickedId ??
+    rows.find((task) => task.WaitsForData || (task.State === 'pending' && task.Error !== undefined))?.ID;
   const measured = ({ ID }: TaskSummary) => [figures.tasks.get(ID) ?? []].flat();
   const name = (task: TaskSummary) => taskName(cluster.looks, task);
   const actions = (task: TaskSummary) => (
