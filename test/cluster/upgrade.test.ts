@@ -262,17 +262,25 @@ describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, (
     await writesSnapshot(await cluster.leader(host));
   };
 
-  it('old and new nodes exchange raft, sessions, layers, exec and cp, whichever leads', async () => {
+  it('old and new nodes exchange raft, sessions, layers, exec and cp, whichever leads, and data gets its home', async () => {
     onTestFailed(() => cluster.showLogs());
     await cluster.on('h1').createService(service('kept', { replicas: 4 }));
     await cluster.whole('kept', 4);
     const before = await containersOf('kept');
+    await skein(
+      'h1',
+      `service create -d --no-resolve-image --name db --mount src=rows,dst=/rows ${WEB_IMAGE}`,
+    );
+    const [db = expect.fail('no task')] = await cluster.whole('db', 1);
+    const home = await cluster.hostOf(db);
+    const volumes = async (host: Host) => (await skein(host, 'volume ls --cluster')).stdout;
     const old = await cluster.leader();
     const [first = old, second = old] = cluster.managers.filter((host) => host !== old);
 
     await upgrade(first);
     await exchange(old, [first], 'from-old');
     expect(await cluster.leader()).toBe(old);
+    await expect(volumes(first)).rejects.toThrow(/upgrade/);
 
     await upgrade(second);
     await loseLeadership(old, first, () => outrunLog(first));
@@ -280,9 +288,12 @@ describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, (
     expect(await cluster.leader()).not.toBe(old);
     // It applies entries again, so it has taken the leader's snapshot.
     await writesSnapshot(old);
+    expect(await volumes(first)).toMatch(new RegExp(`^rows +${home} +copy`, 'm'));
 
     await upgrade(old);
     await upgrade(worker);
+    await expect.poll(() => volumes(first)).toMatch(new RegExp(`^rows +${home} +home`, 'm'));
+    expect(await containersOf('db')).toEqual([db.ID]);
     expect(await containersOf('kept')).toEqual(before);
     for (const host of cluster.managers) {
       expect(await linesWith(host, 'no direct channel')).toEqual([]);
