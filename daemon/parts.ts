@@ -199,6 +199,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   };
   const { node, directChannels, tasks, task, unsentStates } = createNode(agentParts, events, log, options);
   const taskContainers: TaskContainers = new TaskContainers({
+    clock,
     runtime,
     images,
     tasks,

@@ -22,6 +22,7 @@ export interface UsedContainer {
   readonly Status: string;
   readonly Mounts?: readonly { readonly Type?: string }[];
   readonly SizeRw?: number;
+  readonly SizeLog?: number;
 }
 
 export interface UsedVolume {

@@ -7,6 +7,9 @@ import { printList, type RowFields } from '../format/list.ts';
 import { totalSize } from '../../shared/formats/units.ts';
 import { printDetails } from './df_details.ts';
 
+/** Smaller logs fill no disk, and are not worth a note. */
+const NOTED_LOG_BYTES = 10_000_000;
+
 const HEADERS = {
   Type: 'TYPE',
   TotalCount: 'TOTAL',
@@ -27,7 +30,7 @@ export const command = defineCommand({
     verbose: toggle('Show detailed information on space usage', 'v'),
   },
   args: { min: 0, max: 0 },
-  async run({ api, stdout, now }, { flags }) {
+  async run({ api, stdout, stderr, now }, { flags }) {
     if (flags.verbose && flags.format !== undefined) {
       throw new UsageError('the verbose and the format options conflict');
     }
@@ -37,6 +40,11 @@ export const command = defineCommand({
     } else {
       const columns = { headers: HEADERS, table: Object.keys(HEADERS), quiet: 'Type' };
       printList(stdout, columns, { format: flags.format, quiet: false }, summaryRows(usage));
+      // The table keeps Docker's four rows, because programs read them.
+      const logBytes = sum((usage.Containers ?? []).map(({ SizeLog = 0 }) => SizeLog));
+      if (flags.format === undefined && logBytes >= NOTED_LOG_BYTES) {
+        stderr.write(`Logs of containers take ${totalSize(logBytes)} more: --verbose lists them.\n`);
+      }
     }
     return 0;
   },

@@ -1,4 +1,5 @@
 // `skein system df --verbose`: a table of images, one of containers and one of volumes, as docker prints them.
+// A table of logs follows, the largest first.
 import type { DiskUsage, UsedContainer, UsedImage, UsedVolume } from '../client/disk_usage.ts';
 import type { Output } from '../context.ts';
 import { alignColumns } from '../format/table.ts';
@@ -31,6 +32,15 @@ export function printDetails(out: Output, usage: DiskUsage, now: number): void {
   );
   const cacheBytes = (usage.BuildCache ?? []).reduce((bytes, { Size }) => bytes + Size, 0);
   out.write(`Build cache usage: ${totalSize(cacheBytes)}\n`);
+  const logs = (usage.Containers ?? [])
+    .map((container) => ({ container, bytes: container.SizeLog ?? 0 }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes)
+    .map(({ container, bytes }) => [shortId(container.Id), humanSize(bytes), namesOf(container)]);
+  if (logs.length > 0) {
+    out.write('\n');
+    table('Logs space usage', ['CONTAINER ID', 'SIZE', 'NAMES'], logs);
+  }
 }
 
 function imageCells(image: UsedImage, now: number): readonly string[] {
@@ -58,8 +68,12 @@ function containerCells(container: UsedContainer, now: number): readonly string[
     humanSize(container.SizeRw ?? 0),
     ago(container.Created * 1000, now),
     container.Status,
-    container.Names.map((name) => name.replace(/^\//, '')).join(','),
+    namesOf(container),
   ];
+}
+
+function namesOf({ Names }: UsedContainer): string {
+  return Names.map((name) => name.replace(/^\//, '')).join(',');
 }
 
 function volumeCells({ Name: name, UsageData: usage }: UsedVolume): readonly string[] {

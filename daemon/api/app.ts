@@ -10,7 +10,7 @@ import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type Random, systemRandom } from '../../shared/random.ts';
 import { logChanges } from './audit.ts';
-import { httpStatus } from './errors.ts';
+import { httpStatus, nameFullDisk } from './errors.ts';
 import { Forwarder } from './remote/forwarder.ts';
 import { type Backend, ROUTE_GROUPS } from './routes.ts';
 import { drain } from './streams/upload.ts';
@@ -79,7 +79,7 @@ export async function buildApi(
     }
   });
   app.setErrorHandler((error: FastifyError | SkeinError, request, reply) =>
-    sendError(error, request, reply, log),
+    sendError(nameFullDisk(error), request, reply, log),
   );
   app.setNotFoundHandler((request, reply) => notFound(request, reply));
   const forwarder = forwards ? new Forwarder({ backend, log }, app) : undefined;

@@ -84,7 +84,7 @@ function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts
             severity: free < critical ? 'critical' : 'warning',
             check: 'disk',
             problem: `The disk with skein's state has ${text} free.`,
-            command: 'skein system prune',
+            command: 'skein system df --verbose; skein system prune',
           },
         ]
       : [];

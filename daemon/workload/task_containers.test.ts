@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { systemClock } from '../../shared/clock.ts';
 import { status } from '../../test/support/dispatcher_agent.ts';
 import { containerSpec, task, taskSpec } from '../../test/support/objects.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
@@ -49,6 +50,7 @@ const spec = taskSpec({
 const networks = [{ networkId: 'net1abcdef', addresses: ['10.0.1.3/24'], aliases: [] }];
 
 const containers = new TaskContainers({
+  clock: systemClock,
   runtime: runtime as ContainerRuntime,
   images: { heldBy: () => undefined },
   tasks: () =>

@@ -1,6 +1,7 @@
 // Containers of this node's tasks, in the same form as plain ones: for `docker ps`, inspect, logs and attach. Clients
-// cannot change them, because the managers keep them as their service says.
+// can end them, but cannot start or change them, because the managers keep them as their service says.
 import { join } from 'node:path';
+import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -20,8 +21,10 @@ import { ContainerConsole, resizeConsole } from '../../worker/runtime/conmon/con
 import type { LogLine } from '../../worker/runtime/logs/cri_log.ts';
 import type { LogReadOptions } from '../../worker/runtime/logs/log_reader.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
+import { type TaskEnding, taskEnding } from './task_ending.ts';
 
 export interface TaskContainersDependencies {
+  readonly clock: Clock;
   /** CIDRs of this node's containers on a network, by task. */
   readonly addressesOn: (networkId: Id) => ReadonlyMap<Id, readonly string[]>;
   readonly runtime: ContainerRuntime;
@@ -34,8 +37,8 @@ export interface TaskContainersDependencies {
   readonly describe: () => Pick<NodeDescription, 'hostname' | 'platform'>;
 }
 
-/** A container that clients may look at and attach to. */
-export interface TaskContainer {
+/** A container that clients may look at, attach to and end. */
+export interface TaskContainer extends TaskEnding {
   readonly record: ContainerView['record'];
   /** What `logs --details` says of each line. */
   readonly logDetails: string;
@@ -100,6 +103,15 @@ export class TaskContainers {
     return treeSize(join(this.dependencies.runtime.bundleDirectory(taskId), 'upper'));
   }
 
+  logBytes(taskId: Id): Promise<number> {
+    return this.dependencies.runtime.logBytes(taskId);
+  }
+
+  /** Removes the container of an ended task, with its log. */
+  remove(taskId: Id, record: ContainerView['record']): Promise<void> {
+    return taskEnding(this.dependencies, taskId, record).remove({ force: false });
+  }
+
   isRunning(taskId: Id): boolean {
     return this.dependencies.runtime.get(taskId)?.phase === 'running';
   }
@@ -135,6 +147,7 @@ export class TaskContainers {
     }
     const { record, taskId } = view;
     return {
+      ...taskEnding(this.dependencies, taskId, record),
       record,
       logDetails: runtime.get(taskId)?.logDetails ?? '',
       view: () => view,
@@ -187,12 +200,12 @@ function newestNamed(views: readonly ContainerView[], reference: string): Contai
     .sort((one, other) => rank(other) - rank(one))[0];
 }
 
-/** `task-container`: only the managers start, stop and remove it. */
+/** `task-container`: only the managers start and change it. */
 export function belongsToTask(name: string): SkeinError {
   return new SkeinError(
     'conflict',
     'task-container',
-    `container ${name} belongs to a task of a service, and the managers would replace it: scale, update or remove the service instead`,
+    `container ${name} belongs to a task of a service, and only the managers start or change it: scale, update or remove the service instead`,
   );
 }
 

@@ -312,8 +312,8 @@ describe.each(dockerClients())('docker $version', (client) => {
     expect(await docker.ok(['inspect', name, '--format', '{{.State.Status}} {{.Config.Image}}'])).toBe(
       'running box:1',
     );
-    expect(await docker.fails(['rm', '-f', name])).toContain('belongs to a task of a service');
-    expect(await docker.fails(['stop', name])).toContain('belongs to a task of a service');
+    expect(await docker.fails(['rm', name])).toContain('running');
+    expect(await docker.fails(['restart', name])).toContain('belongs to a task of a service');
     const path = `/containers/${id}/attach?stream=1&stdout=1&logs=1`;
     const attached = await call(socketOf('h1'), { method: 'POST', path });
     await docker.ok(['service', 'rm', 'tasks']);

@@ -3,7 +3,7 @@
 import { type StatsFs, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { SkeinError } from '../../shared/errors.ts';
-import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { isDiskFull } from '../kernel/files/full_disk.ts';
 
 const RESERVE_BYTES = 256 * 1024 * 1024;
 /** Checks the disk once in this many bytes, because each check is a system call. */
@@ -50,10 +50,6 @@ function refuseWhenFull(path: string, { bavail, bsize }: Pick<StatsFs, 'bavail' 
       `the image does not fit: ${Math.floor(free / 1e6)} MB are free on the disk of ${path}, and ${Math.floor(RESERVE_BYTES / 1e6)} MB are kept for other data. ${ADVICE}`,
     );
   }
-}
-
-export function isDiskFull(error: unknown): boolean {
-  return hasErrno(error, 'ENOSPC', 'EDQUOT');
 }
 
 /** Turns the kernel's error for a full disk into `disk-full`. Other errors stay as they are. */

@@ -233,6 +233,10 @@ export class Containers implements Startable {
     return treeSize(join(this.records.writable(id), 'upper'));
   }
 
+  logBytes({ id }: Pick<PlainContainer, 'id'>): Promise<number> {
+    return this.dependencies.runtime.logBytes(id);
+  }
+
   isFree(name: string): boolean {
     return this.named(name) === undefined;
   }

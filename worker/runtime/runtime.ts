@@ -13,6 +13,7 @@ import { PendingWork } from '../../shared/async/pending_work.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { EmitContainerEvent } from '../events/api.ts';
+import { ignoreFullDisk } from '../kernel/files/full_disk.ts';
 import { removeTree } from '../kernel/files/remove_tree.ts';
 import type { ContainerExit, ContainerInfo, DesiredContainer, ExecResult, ProbeCommand } from './api.ts';
 import { removeCgroup, wasOomKilled } from './host/cgroups.ts';
@@ -25,6 +26,7 @@ import { ExitWatcher } from './conmon/exit_watcher.ts';
 import type { HealthReport } from './health/health_check.ts';
 import { type HostFacts, type RuntimePrograms, entriesOf, runtimeFor } from './host/host_facts.ts';
 import { type LogFiles, LogRotation } from './logs/log_rotation.ts';
+import { closeAll } from './logs/log_segments.ts';
 import { Outlets } from './outlets.ts';
 import { ExecSessions } from './exec/exec_sessions.ts';
 import { LivingContainers } from './living_containers.ts';
@@ -247,13 +249,17 @@ export class ContainerRuntime implements Startable {
     }
     this.logs.unwatch(id);
     await this.bundles.clean(id, state.cgroupsPath);
-    await this.states.update({ ...(this.states.get(id) ?? state), phase: 'exited', cleaned: true });
+    // If this is not saved, the next daemon cleans again.
+    await this.states
+      .update({ ...(this.states.get(id) ?? state), phase: 'exited', cleaned: true })
+      .catch(ignoreFullDisk);
   }
 
   /** Like `clean`, but removes the log too and forgets the container. */
   async remove(id: string): Promise<void> {
     await this.clean(id);
     await this.outlets.remove(id);
+    await this.states.written(id);
     this.states.forget(id);
     this.logs.forget(id);
     await removeTree(this.bundles.bundle(id));
@@ -263,6 +269,13 @@ export class ContainerRuntime implements Startable {
   logFiles(id: string): LogFiles | undefined {
     const state = this.states.get(id);
     return state === undefined ? undefined : this.logs.files(state);
+  }
+
+  /** What its log takes on the disk. */
+  async logBytes(id: string): Promise<number> {
+    const files = (await this.logFiles(id)?.open()) ?? [];
+    await closeAll(files);
+    return files.reduce((bytes, { to }) => bytes + to, 0);
   }
 
   /** The container's directory for run-time files, on a tmpfs. */

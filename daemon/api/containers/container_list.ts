@@ -72,6 +72,14 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
         bytes += written;
       }
     }
+    for (const view of backend.taskContainers.list()) {
+      if (view.taskId !== undefined && view.status === 'exited' && passes(view)) {
+        // The log is all that an ended task keeps.
+        bytes += await backend.taskContainers.logBytes(view.taskId);
+        await backend.taskContainers.remove(view.taskId, view.record);
+        removed.push(view.record.id);
+      }
+    }
     backend.events.emit(pruneEvent('container', bytes));
     return { ContainersDeleted: removed, SpaceReclaimed: bytes };
   });

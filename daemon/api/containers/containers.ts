@@ -92,7 +92,7 @@ export function containerRoutes(
   });
 
   app.post('/containers/:id/stop', async (request, reply) => {
-    const stopped = await found(request).stop(stopWish(new Query(request)));
+    const stopped = await shown(request).stop(stopWish(new Query(request)));
     return reply.code(stopped ? 204 : 304).send();
   });
 
@@ -102,7 +102,7 @@ export function containerRoutes(
   });
 
   app.post('/containers/:id/kill', async (request, reply) => {
-    const container = found(request);
+    const container = shown(request);
     try {
       await container.kill(new Query(request).string('signal') || 'KILL');
     } catch (error) {
@@ -146,7 +146,7 @@ export function containerRoutes(
 
   app.delete('/containers/:id', async (request, reply) => {
     const query = new Query(request);
-    const container = found(request);
+    const container = shown(request);
     if (query.boolean('link')) {
       // Docker's answer for a name that is no link.
       const message = 'Conflict, cannot remove the default link name of the container';

@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { pruneEvent } from '../../../worker/events/prune_event.ts';
+import { ignoreFullDisk } from '../../../worker/kernel/files/full_disk.ts';
 import { networkPruneTest } from './network_filter.ts';
 import { callContext, Query } from '../request.ts';
 import type { EventBackend } from '../system/events.ts';
@@ -48,6 +49,8 @@ async function isRemoved(remove: () => Promise<unknown>): Promise<boolean> {
     ) {
       return false;
     }
-    throw error;
+    // A network takes no room, and `system prune` must go on to the images.
+    ignoreFullDisk(error);
+    return false;
   }
 }

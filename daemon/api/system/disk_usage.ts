@@ -56,6 +56,10 @@ export function diskUsageRoutes(app: FastifyInstance, backend: DiskUsageBackend)
         ...writeContainerSummary(view, image?.config, systemClock.now()),
         Image: shownImage(view.record.config.spec.image, image),
         ...(await containerSize(backend, view, usage)),
+        // skein's own field. Docker counts logs nowhere.
+        SizeLog: await (view.taskId === undefined
+          ? containers.logBytes(view.record)
+          : taskContainers.logBytes(view.taskId)),
       });
     }
     return written;

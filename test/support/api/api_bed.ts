@@ -344,6 +344,7 @@ function backendOf(
       { root, execRoot: root },
     ),
     taskContainers: new TaskContainers({
+      clock: systemClock,
       runtime,
       images,
       tasks: () => [],

@@ -30,6 +30,8 @@ const DOCKER_DIFFERS: readonly RegExp[] = [
   /GET \/services.*: .*"PreviousSpec"$/,
   // A field of our own: Docker's clients take every entry of VirtualIPs for a target.
   /\/Endpoint: .*"VirtualIPs6"$/,
+  // A field of our own: Docker counts logs nowhere.
+  /GET \/system\/df.*: .*"SizeLog"$/,
   // Clients of 1.43 and before need it, later ones pass over it.
   /GET \/(?:images\/|system\/df).*: .*"VirtualSize"$/,
   // Commands of 20.10 warn when these are missing; the newest description dropped them.

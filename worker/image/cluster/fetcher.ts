@@ -15,8 +15,8 @@ import type {
 import type { Random } from '../../../shared/random.ts';
 import { decompress } from '../../kernel/decompressor.ts';
 import type { LocalImage } from '../api.ts';
+import { isDiskFull } from '../../kernel/files/full_disk.ts';
 import { SHARED_CHUNK_BYTES } from '../store/content.ts';
-import { isDiskFull } from '../disk_space.ts';
 import type { Copier, CopyOptions } from './copier.ts';
 import { isEarlierLeader, type LeaderLink, ownCall } from './leader_link.ts';
 

@@ -2,6 +2,7 @@
 // counted once, and its size is kept on disk.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreFullDisk } from '../../kernel/files/full_disk.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import { writeDurably } from '../../../shared/durable_file.ts';
 import { treeSize } from '../../kernel/files/tree_size.ts';
@@ -32,7 +33,7 @@ export class LayerSizes {
         known.set(diffId, await treeSize(this.layers.path(diffId)));
       }
       if (missing.length > 0) {
-        await writeDurably(this.path, JSON.stringify(Object.fromEntries(known)));
+        await writeDurably(this.path, JSON.stringify(Object.fromEntries(known))).catch(ignoreFullDisk);
       }
       return new Map(wanted.map((diffId) => [diffId, known.get(diffId) ?? 0]));
     });

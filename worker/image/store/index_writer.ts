@@ -1,12 +1,14 @@
 // Writes the index of images, also on a full disk. Removing an image begins with a new index, so a spare file keeps room for
 // one. Callers must take turns.
 import { rm, writeFile } from 'node:fs/promises';
+import { isDiskFull } from '../../kernel/files/full_disk.ts';
 import { writeDurably } from '../../../shared/durable_file.ts';
-import { isDiskFull } from '../disk_space.ts';
 import type { ImageIndex } from './index_file.ts';
 
 /** The spare file grows in steps, so that most changes do not write it. */
 const SPARE_STEP_BYTES = 64 * 1024;
+/** It is written block by block, because ext4 may refuse a large write whole if its last block does not fit. */
+const BLOCK_BYTES = 4096;
 
 export class IndexWriter {
   readonly path: string;
@@ -32,8 +34,9 @@ export class IndexWriter {
     }
     const wanted = (Math.ceil(text.length / SPARE_STEP_BYTES) + 1) * SPARE_STEP_BYTES;
     if (this.spareBytes < wanted) {
+      const blocks = Array<Buffer>(wanted / BLOCK_BYTES).fill(Buffer.alloc(BLOCK_BYTES, 1));
       // Without room for it now, the next change tries again.
-      this.spareBytes = await writeFile(spare, Buffer.alloc(wanted, 1), { mode: 0o600 }).then(
+      this.spareBytes = await writeFile(spare, blocks, { mode: 0o600 }).then(
         () => wanted,
         () => 0,
       );

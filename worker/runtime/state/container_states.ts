@@ -67,6 +67,11 @@ export class ContainerStates {
     }
   }
 
+  /** Resolves when the writes of its file that have begun are over. */
+  written(id: string): Promise<void> {
+    return this.writes.run(id, () => Promise.resolve());
+  }
+
   forget(id: string): void {
     this.states.delete(id);
     this.health.delete(id);
