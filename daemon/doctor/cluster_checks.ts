@@ -14,6 +14,7 @@ import { checkData, removalCost } from './data_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding } from './finding.ts';
 import { checkServices } from './service_checks.ts';
+import { checkTraefik } from './traefik_check.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
 const ABSENT_NOTICE_MS = 14 * DAY_MS;
@@ -38,6 +39,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkData(cluster.copies ?? []),
     ...checkMemory(cluster),
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now),
+    ...cluster.services.flatMap(checkTraefik),
   ];
 }
 
