@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeEntries } from '../../kernel/files/remove_tree.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import { syncDirectory } from '../../../shared/durable_file.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
@@ -42,7 +43,8 @@ export class LayerStore {
 
   async open(): Promise<void> {
     await mkdir(this.directory, { recursive: true, mode: 0o710 });
-    await rm(this.incoming, { recursive: true, force: true });
+    // The folder itself stays, because a full disk would refuse a new one.
+    await removeEntries(this.incoming, () => true);
     await mkdir(this.incoming, { recursive: true, mode: 0o700 });
     await this.dropReplaced();
   }

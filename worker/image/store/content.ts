@@ -5,6 +5,7 @@ import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { removeEntries } from '../../kernel/files/remove_tree.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { DiskSpace } from '../disk_space.ts';
 import { damaged } from '../errors.ts';
@@ -33,7 +34,8 @@ export class ContentStore {
   /** Creates the directories, and deletes the rest of interrupted writes. */
   async open(): Promise<void> {
     await mkdir(this.blobs, { recursive: true, mode: 0o700 });
-    await rm(this.incoming, { recursive: true, force: true });
+    // The folder itself stays, because a full disk would refuse a new one.
+    await removeEntries(this.incoming, () => true);
     await mkdir(this.incoming, { recursive: true, mode: 0o700 });
   }
 
