@@ -1,4 +1,5 @@
 // skein swarm join: this host becomes a node of a swarm; the token says in which role.
+import { NETWORK_WARNING } from '../../shared/api/faults.ts';
 import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
@@ -23,7 +24,7 @@ export const command = defineCommand({
     token: text('Token for entry into the swarm'),
   },
   args: { min: 1, max: 1 },
-  async run({ api, stdout }, { flags, args }) {
+  async run({ api, stdout, stderr }, { flags, args }) {
     await api.post('/swarm/join', {
       body: {
         JoinToken: flags.token ?? '',
@@ -34,9 +35,12 @@ export const command = defineCommand({
         Availability: flags.availability?.toLowerCase() ?? '',
       },
     });
-    const info = await api.get<Info>('/info');
+    const info = await api.get<Info & { readonly Warnings?: readonly string[] | null }>('/info');
     const role = info.Swarm?.ControlAvailable === true ? 'manager' : 'worker';
     stdout.write(`This node joined a swarm as a ${role}.\n`);
+    for (const warning of info.Warnings?.filter((line) => line.startsWith(NETWORK_WARNING)) ?? []) {
+      stderr.write(`${warning}\n`);
+    }
     return 0;
   },
 });

@@ -207,6 +207,7 @@ function faultOf({ Status, Spec, ManagerStatus }: SwarmNode, use: NodeUse | unde
       : [state, Message].filter(Boolean).join(': ');
   }
   return [
+    use?.NetworkProblem,
     use && use.DiskBytes > use.TotalDiskBytes * NEARLY_FULL && 'the disk is nearly full',
     use && use.MemoryBytes > use.TotalMemoryBytes * NEARLY_FULL && 'the memory is nearly full',
   ]

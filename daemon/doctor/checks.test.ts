@@ -17,6 +17,8 @@ const WELL: NodeFacts = {
   missingParts: [],
   certificates: [],
   silentPeers: [],
+  networkNotes: [],
+  isCutOff: false,
   networkProblems: [],
   missingImages: [],
 };

@@ -50,9 +50,12 @@ export async function examine(
     statfs(root),
     Promise.all(others.map((manager) => ifSilent(clock, manager))),
     identity &&
-      node
-        .checkNetworks()
-        .then(networkFacts, (error: unknown) => ({ silent: [], problems: [errorMessage(error)] })),
+      node.checkNetworks().then(networkFacts, (error: unknown) => ({
+        silent: [],
+        problems: [errorMessage(error)],
+        notes: [],
+        isCutOff: false,
+      })),
     apiLife(apiCertificate),
   ]);
   const own =
@@ -71,6 +74,8 @@ export async function examine(
     certificates: [...own, ...api],
     silentPeers: [...managers.flat(), ...(networks?.silent ?? [])].slice(0, MAX_FACTS),
     networkProblems: networks?.problems.slice(0, MAX_FACTS) ?? [],
+    networkNotes: networks?.notes ?? [],
+    isCutOff: networks?.isCutOff ?? false,
     missingImages: wantedImages
       .slice(0, MAX_FACTS)
       .flatMap((image, index) => (images.find(image) === undefined ? [index] : [])),
@@ -124,5 +129,10 @@ function networkFacts(reports: readonly NetworkReport[]) {
       }
     }
   }
-  return { silent: [...silent.values()], problems };
+  return {
+    silent: [...silent.values()],
+    problems,
+    notes: reports.flatMap(({ name, notes = [] }) => notes.map((note) => `${name}: ${note}`)),
+    isCutOff: reports.some(({ isCutOff }) => isCutOff),
+  };
 }

@@ -47,6 +47,10 @@ export interface NodeFacts {
   readonly silentPeers: readonly SilentPeer[];
   /** Other problems, in the words of `network check`. */
   readonly networkProblems: readonly string[];
+  /** Limits of its networks that are no fault. */
+  readonly networkNotes: readonly string[];
+  /** One of `networkProblems` explains why no tunnel reaches the node. */
+  readonly isCutOff: boolean;
   /** Positions in the list of images that the node was asked about. */
   readonly missingImages: readonly number[];
   readonly dockerSettings?: DockerSettings;
@@ -86,6 +90,8 @@ export function readNodeFacts(json: unknown): NodeFacts {
         address: text(peer.string('address')),
       })),
     networkProblems: fields.strings('networkProblems').slice(0, MAX_FACTS).map(text),
+    networkNotes: fields.strings('networkNotes').slice(0, MAX_FACTS).map(text),
+    isCutOff: fields.boolean('isCutOff'),
     ...(fields.has('dockerSettings') && {
       dockerSettings: { unset: keys('unset'), unknown: keys('unknown') },
     }),

@@ -53,10 +53,12 @@ export function checkPorts(
   nameOf: (peer: SilentPeer) => string | undefined,
 ): readonly Finding[] {
   const silences = new Map<string, Silence>();
+  // These have a finding with the true cause.
+  const cutOff = new Set(nodes.filter(({ facts }) => facts.isCutOff).map(({ name }) => name));
   for (const { name, facts } of nodes) {
     for (const peer of facts.silentPeers) {
       const target = nameOf(peer);
-      if (target !== undefined) {
+      if (target !== undefined && (peer.protocol === 'tcp' || !cutOff.has(target))) {
         const key = `${peer.protocol} ${target}`;
         const silence = silences.get(key) ?? { target, peer, callers: new Set() };
         silence.callers.add(name);

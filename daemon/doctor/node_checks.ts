@@ -73,6 +73,14 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
         command: 'skein network check',
       }),
     ),
+    ...facts.networkNotes.slice(0, MAX_NETWORK_FINDINGS).map(
+      (text): Local => ({
+        severity: 'note',
+        check: 'ports',
+        problem: `The node reports of network ${text}`,
+        command: 'ip link',
+      }),
+    ),
   ].map((finding) => ({ ...finding, node }));
 }
 

@@ -21,7 +21,7 @@ export type HostSummary = Omit<ApiHostFacts, 'description' | 'root' | 'balancer'
 export interface HostSummaryDependencies {
   readonly clock: Clock;
   readonly host: Host;
-  readonly network: Pick<NodeNetwork, 'hindrance'>;
+  readonly network: Pick<NodeNetwork, 'hindrance' | 'warnings'>;
 }
 
 export async function readHostSummary(
@@ -69,7 +69,12 @@ export async function readHostSummary(
       vxlan ||= hasVxlan(probePath);
       // Once the node has networks, they know better than the probe at the start.
       const nftProblem = network.hindrance ?? support.nftProblem;
-      return [...hostWarnings, ...networkWarnings({ ...support, vxlan, nftProblem }), ...encryption];
+      return [
+        ...hostWarnings,
+        ...networkWarnings({ ...support, vxlan, nftProblem }),
+        ...encryption,
+        ...network.warnings,
+      ];
     },
   };
 }

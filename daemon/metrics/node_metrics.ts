@@ -106,12 +106,16 @@ function daemonMetrics({ node, images, network, events, unsentStates }: DaemonPa
   const info = labelText({ node_id: node.status().nodeId, node_name: hostname(), version: SKEIN_VERSION });
   const files = process.getActiveResourcesInfo().filter((kind) => kind.startsWith('FSReq')).length;
   const queues = seriesBy('queue', { task_states: unsentStates(), events: events.backlog, files });
-  const { repairs, problems } = network.plane.drift.counts;
+  const { repairs } = network.plane.drift.counts;
   return [
     metric('skein_node_info', 'Names this node. Always 1.', [[info, 1]]),
     metric('skein_daemon_queue_length', 'Items that wait in the daemon.', queues),
     tallyMetrics('skein_image_pull', 'Pulls from registries', images.pullTally),
     metric('skein_network_repairs_total', 'Differences in the kernel that skeind repaired.', repairs),
-    metric('skein_network_problems', 'Problems that the last check could not repair.', problems),
+    metric(
+      'skein_network_problems',
+      'Silent tunnels, and other problems that skeind cannot repair.',
+      network.plane.problems.length,
+    ),
   ].join('');
 }

@@ -13,6 +13,7 @@ import { MetricProber } from '../../worker/measures/metric_prober.ts';
 import { Sampler } from '../../worker/measures/sampler.ts';
 import { openUseFiles } from '../../worker/measures/use_files.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
+import type { NodeNetwork } from './node_network.ts';
 
 interface Parts {
   readonly clock: Clock;
@@ -34,7 +35,7 @@ export function createSampler({ clock, log, runtime }: Parts, root: string): Sam
 }
 
 export function taskMeasurer(
-  parts: Parts & { readonly sampler: Sampler },
+  parts: Parts & { readonly sampler: Sampler; readonly network: NodeNetwork },
   tasks: Pick<TaskManager, 'list'>,
   nodeId: Id,
 ): FigureReporterDependencies['measure'] {
@@ -45,9 +46,11 @@ export function taskMeasurer(
       sampler.latest(),
       prober.probe(probes, signal),
     ]);
+    const [networkProblem] = parts.network.plane.problems;
     return {
       nodeId,
       machine,
+      ...(networkProblem !== undefined && { networkProblem }),
       tasks: tasks.list().flatMap(({ id, serviceId }) => {
         const use = containers.get(id);
         return use === undefined

@@ -2,6 +2,7 @@
 // the node leaves its cluster, only the networks of plain containers stay.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { NETWORK_WARNING } from '../../shared/api/faults.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -67,6 +68,12 @@ export class NodeNetwork implements Startable {
   /** Why networks do not work here; empty when they do, undefined while nobody has needed them. */
   get hindrance(): string | undefined {
     return this.made?.hindrance;
+  }
+
+  /** For `info`: the first problem, or else a doubt about the node's address. */
+  get warnings(): readonly string[] {
+    const problem = this.made?.problems[0] ?? this.made?.tunnels.doubt;
+    return problem === undefined || this.hindrance ? [] : [`${NETWORK_WARNING}${problem}`];
   }
 
   /** The name of a network in which this node takes part. */

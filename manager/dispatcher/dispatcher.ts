@@ -170,7 +170,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     const iterator = messages[Symbol.asyncIterator]();
     const { ready, volumes, abilities } = checkRegister(await firstOf(iterator, this.clock), peer);
     const leaderState = this.requireLeaderState();
-    const session = this.open(peer.nodeId, abilities);
+    const session = this.open(peer.nodeId, abilities, peer.address);
     session.peerAddress = peer.address;
     const onAbort = () => {
       this.spare(session);
@@ -230,7 +230,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     return this.leaderState;
   }
 
-  private open(nodeId: Id, abilities: AgentAbilities): Session {
+  private open(nodeId: Id, abilities: AgentAbilities, seenAddress: string): Session {
     this.sessions.get(nodeId)?.queue.fail(sessionReplaced());
     const session = new Session(
       { clock: this.clock },
@@ -244,6 +244,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       sessionId: session.id,
       heartbeatPeriodMs: session.periodMs,
       takesVolumes: true,
+      seenAddress,
     });
     return session;
   }

@@ -11,6 +11,8 @@ import type { ReadView } from '../store/api.ts';
 
 /** A node's reason for a missing reading is shown to users, on one line. */
 const PROBLEM_MAX_LENGTH = 160;
+/** A problem of the network comes with advice. */
+const NETWORK_PROBLEM_MAX_LENGTH = 400;
 
 export function checkedReport(
   view: ReadView,
@@ -37,12 +39,22 @@ export function checkedReport(
       });
     }
   }
-  return { nodeId, machine: report.machine, tasks: [...tasks.values()] };
+  const networkProblem = plainLine(report.networkProblem ?? '', NETWORK_PROBLEM_MAX_LENGTH);
+  return {
+    nodeId,
+    machine: report.machine,
+    tasks: [...tasks.values()],
+    ...(networkProblem !== '' && { networkProblem }),
+  };
 }
 
 function checkedResult(queries: readonly string[], { readings, problem }: ProbeResult): ProbeResult {
   return {
     readings: queries.flatMap((asked) => readings.find(({ query }) => query === asked) ?? []),
-    problem: problem.slice(0, PROBLEM_MAX_LENGTH).replace(/[^ -~]/g, '?'),
+    problem: plainLine(problem, PROBLEM_MAX_LENGTH),
   };
+}
+
+function plainLine(text: string, length: number): string {
+  return text.slice(0, length).replace(/[^ -~]/g, '?');
 }

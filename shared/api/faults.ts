@@ -2,6 +2,8 @@
 // the plain shapes here. Pure, and it runs in browsers too.
 import { counted } from '../formats/amount_text.ts';
 
+/** Begins the warning of `info` about a node's network. */
+export const NETWORK_WARNING = 'WARNING: network: ';
 /** A replica in a crash loop runs in between. It counts as sound when its last end is this old, ms. */
 export const RECENT_MS = 60_000;
 /** Two ends of a replica within this time are a loop, ms. */

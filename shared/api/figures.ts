@@ -19,6 +19,8 @@ export interface MachineUse {
 
 export interface NodeUse extends MachineUse {
   readonly ID: string;
+  /** The first problem of the node's networks, such as a silent tunnel. */
+  readonly NetworkProblem?: string;
 }
 
 export interface TaskUse {

@@ -49,4 +49,6 @@ export interface NodeFigures {
   readonly nodeId: Id;
   readonly machine: MachineFigures;
   readonly tasks: readonly TaskFigures[];
+  /** The first problem of the node's networks. */
+  readonly networkProblem?: string;
 }

@@ -111,6 +111,8 @@ export type DispatcherMessage =
       readonly heartbeatPeriodMs: number;
       /** False: a manager that would not understand `volumes`. */
       readonly takesVolumes: boolean;
+      /** Source address of the session. Absent from leaders before 1.1.0. */
+      readonly seenAddress?: string;
     }
   /** Answers a heartbeat with the period to use from now on. The next `unanswered` heartbeats get no answer. */
   | { readonly kind: 'heartbeat'; readonly heartbeatPeriodMs: number; readonly unanswered?: number }

@@ -20,7 +20,7 @@ const MAX_LISTED_FAULTS = 5;
 const COLUMNS_PER_FRAME = 25;
 
 export function MapPage() {
-  const { cluster } = useWorld();
+  const { cluster, figures } = useWorld();
   const now = useFaultTime();
   const { controls, ...filter } = useFilter('Filter by service or node');
   const faults = [
@@ -31,6 +31,15 @@ export function MapPage() {
         {isLost(node) && <LostSince time={node.LostSince ?? 0} />}
       </li>
     )),
+    ...[...figures.nodes.values()]
+      .filter(({ ID, NetworkProblem }) => NetworkProblem && !isLost(cluster.nodes.get(ID)))
+      .map(({ ID, NetworkProblem }) => (
+        <li key={`network ${ID}`}>
+          <NodeLink id={ID} />
+          <Status health={{ tone: 'bad', word: 'network' }} />
+          <span>{NetworkProblem}</span>
+        </li>
+      )),
     ...byName(cluster.services.values()).flatMap((service) => {
       const health = serviceHealth(cluster, service, now);
       return health.tone === 'bad' ? (

@@ -24,6 +24,7 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
   const { ID, Name, Role, Availability, Address, Platform, Version } = node;
   const tasks = present(cluster.tasksByNode.get(ID));
   const ref = reference(node, cluster.nodes.values());
+  const networkProblem = figures.nodes.get(ID)?.NetworkProblem;
   const Labels = Object.entries(node.Labels)
     .map((pair) => pair.join('='))
     .join('\n');
@@ -62,6 +63,7 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
           </ActionButton>
         )}
       </Heading>
+      {networkProblem && <p class="notice bad">Network: {networkProblem}</p>}
       {node.LostSince === undefined ? (
         <Use node={node} tasks={tasks} />
       ) : (

@@ -16,6 +16,8 @@ export interface OverlayIdentity {
   readonly dataPathPort: number;
   /** TCP port where the others reach this node's manager; absent on workers. */
   readonly managerPort?: number;
+  /** Source of this node's session as the leader sees it. Absent under leaders before 1.1.0. */
+  readonly seenAddress?: string;
 }
 
 /** Containers get an interface beside one of the host's, in place of a routed way. */
@@ -120,6 +122,10 @@ export interface NetworkReport {
   readonly differences: readonly string[];
   /** Problems that skein cannot repair, e.g. `no route to …`. */
   readonly problems: readonly string[];
+  /** Limits that are no fault, e.g. a narrow path. Absent: none. */
+  readonly notes?: readonly string[];
+  /** `problems` names a cause on this host for all its silent tunnels. */
+  readonly isCutOff?: boolean;
   /** The nodes that `problems` names as silent. Absent: none. */
   readonly silentTunnels?: readonly SilentTunnel[];
   /** Only for encrypted networks. */

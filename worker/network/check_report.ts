@@ -20,6 +20,8 @@ export interface Finding {
   /** What keeps the network from working, one line each. */
   readonly problems: readonly string[];
   readonly silentTunnels?: readonly SilentTunnel[];
+  readonly notes?: readonly string[];
+  readonly isCutOff?: boolean;
 }
 
 /**
@@ -57,13 +59,16 @@ export function reportOf(
   peers: ReadonlyMap<Id, readonly PeerReport[]>,
   around: readonly string[],
 ): readonly NetworkReport[] {
-  const found = (networkId: Id): Pick<NetworkReport, 'differences' | 'problems' | 'silentTunnels'> => {
+  const found = (networkId: Id): Omit<Finding, 'networkId'> => {
     const own = findings.filter((finding) => finding.networkId === networkId);
     const silentTunnels = own.flatMap((finding) => finding.silentTunnels ?? []);
+    const notes = own.flatMap((finding) => finding.notes ?? []);
     return {
       differences: own.flatMap(({ differences }) => differences),
       problems: own.flatMap(({ problems }) => problems),
       ...(silentTunnels.length > 0 && { silentTunnels }),
+      ...(notes.length > 0 && { notes }),
+      ...(own.some(({ isCutOff }) => isCutOff) && { isCutOff: true }),
     };
   };
   return [

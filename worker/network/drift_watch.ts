@@ -18,8 +18,10 @@ export interface DriftWatchDependencies {
 }
 
 export class DriftWatch {
-  /** For the metrics: all differences that were repaired, and the problems of the last comparison. */
-  readonly counts = { repairs: 0, problems: 0 };
+  /** For the metrics: all differences that were repaired. */
+  readonly counts = { repairs: 0 };
+  /** What the last comparison could not repair. */
+  problems: readonly string[] = [];
   private readonly dependencies: DriftWatchDependencies;
   private timer: Timer | undefined;
   private readonly backOff = new BackOff({ firstMs: RETRY_FIRST_MS, lastMs: CHECK_INTERVAL_MS });
@@ -61,7 +63,7 @@ export class DriftWatch {
       }
     }
     this.isFirst = false;
-    this.counts.problems = findings.reduce((sum, { problems }) => sum + problems.length, 0);
+    this.problems = findings.flatMap(({ problems }) => problems);
     this.ofHost = findings.flatMap(({ networkId, problems }) => (networkId === HOST_PART ? problems : []));
     return findings;
   }

@@ -138,7 +138,7 @@ export function tunnelRefused(error: unknown, vni: number, port: number): unknow
   if (hasErrno(error, 'EEXIST')) {
     return told(
       'vxlan-taken',
-      `this host has a VXLAN device with identifier ${vni} on port ${port} already: is another program's overlay, or another skeind, in this network namespace?`,
+      `this host has a VXLAN device with identifier ${vni} on port ${port} already: is another program's overlay, or another skeind, in this network namespace? Beside Docker's Swarm, make this swarm with another --data-path-port`,
     );
   }
   return hasErrno(error, 'ENOTSUP')

@@ -22,6 +22,8 @@ export interface NodeNetworksDependencies {
   readonly host: HostSide;
   readonly encryption: Encryption;
   readonly balancer: Balancer;
+  /** Of the narrowest path to another node. */
+  readonly paths: { readonly mtu: number };
 }
 
 export interface NodeNetworksOptions {
@@ -76,6 +78,13 @@ export class NodeNetworks {
     this.identity = identity;
     for (const network of this.networks.values()) {
       network.setIdentity(identity);
+    }
+  }
+
+  /** The MTU of the paths has changed. */
+  resize(): void {
+    for (const network of this.networks.values()) {
+      network.update();
     }
   }
 

@@ -40,7 +40,8 @@ import { waitForNetworks } from './network_wait.ts';
 import { type AppliedListener, NodeNetworks } from './node_networks.ts';
 import { networkIdsOf, networksByTask, nodeLocal } from './sandbox/node_local.ts';
 import { SandboxKeeper } from './sandbox/sandbox_keeper.ts';
-import { checkTunnels } from './tunnel_check.ts';
+import { NarrowPaths } from './tunnel/narrow_paths.ts';
+import { Tunnels } from './tunnel/tunnels.ts';
 
 export interface LinuxNetworkPlaneDependencies {
   readonly clock: Clock;
@@ -85,6 +86,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   private readonly directs = new Map<Id, DirectNetwork>();
   private readonly sandboxes: SandboxKeeper;
   readonly drift: DriftWatch;
+  readonly tunnels: Tunnels;
   private identity: OverlayIdentity | undefined;
   private stopped = false;
   private isRecovered = false;
@@ -113,10 +115,22 @@ export class LinuxNetworkPlane implements NetworkPlane {
     );
     const balancer = chooseBalancer(options.balancer ?? 'auto', host.namespaceFd);
     this.balancer = balancer.program;
+    const paths = new NarrowPaths(
+      { clock, log, onChange: () => this.networks.resize() },
+      { recordPath: join(recordDirectory, 'paths.json') },
+    );
     this.networks = new NodeNetworks(
-      { clock, log, host, encryption: this.encryption, balancer },
+      { clock, log, host, encryption: this.encryption, balancer, paths },
       { execRoot, mtu: options.mtu },
     );
+    this.tunnels = new Tunnels({
+      clock,
+      log,
+      host,
+      paths,
+      networks: this.networks,
+      identity: () => this.identity,
+    });
     this.sandboxes = new SandboxKeeper(
       {
         clock,
@@ -137,6 +151,12 @@ export class LinuxNetworkPlane implements NetworkPlane {
   /** Why networks do not work on this node; empty if they do. */
   get hindrance(): string {
     return this.drift.hindrance;
+  }
+
+  /** What is broken as of the last comparison and the last tests of the tunnels, one line each. */
+  get problems(): readonly string[] {
+    const ofTasks = this.networks.all().flatMap(({ refused }) => refused.problems());
+    return [...new Set([...this.drift.problems, ...this.host.problems, ...this.tunnels.faults, ...ofTasks])];
   }
 
   /** Does not fail if the kernel refuses something: that is logged and tried again. Tasks that do not need it can be attached. */
@@ -190,6 +210,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   private halt(): void {
     this.stopped = true;
     this.drift.stop();
+    this.tunnels.stop();
     this.changes.wake();
   }
 
@@ -376,11 +397,11 @@ export class LinuxNetworkPlane implements NetworkPlane {
   /** Compares, and tests the ways to other nodes. Reports every network, also those without a difference. */
   async report(): Promise<readonly NetworkReport[]> {
     const findings = await this.compare();
-    const { clock, encryption, host, identity } = this;
+    const { clock, encryption, host } = this;
     const networks = this.networks.all();
     const [peers, silent] = await Promise.all([
       testNetworks({ clock, encryption }, networks),
-      identity === undefined ? [] : checkTunnels({ clock, host }, identity, networks),
+      this.tunnels.report(),
     ]);
     const ofHost = { networkId: HOST_PART, differences: [], problems: host.problems };
     return reportOf([...findings, ofHost, ...silent], networks, peers, host.networksAround());

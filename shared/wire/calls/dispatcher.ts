@@ -209,8 +209,11 @@ function encodeDispatcherMessage(message: DispatcherMessage): Encoded<Dispatcher
   switch (message.kind) {
     case 'registered': {
       const heartbeatPeriodNs = encodeDuration(message.heartbeatPeriodMs);
-      const { sessionId, takesVolumes } = message;
-      return { ...NOTHING_OF_DISPATCHER, registered: { sessionId, heartbeatPeriodNs, takesVolumes } };
+      const { sessionId, takesVolumes, seenAddress = '' } = message;
+      return {
+        ...NOTHING_OF_DISPATCHER,
+        registered: { sessionId, heartbeatPeriodNs, takesVolumes, seenAddress },
+      };
     }
     case 'heartbeat': {
       const heartbeatPeriodNs = encodeDuration(message.heartbeatPeriodMs);
@@ -243,7 +246,7 @@ function decodeDispatcherMessage(wire: DispatcherMessage__Output): DispatcherMes
   }
   switch (variant) {
     case 'registered': {
-      const { sessionId, heartbeatPeriodNs, takesVolumes } = required(
+      const { sessionId, heartbeatPeriodNs, takesVolumes, seenAddress } = required(
         wire.registered,
         'DispatcherMessage.registered',
       );
@@ -252,6 +255,7 @@ function decodeDispatcherMessage(wire: DispatcherMessage__Output): DispatcherMes
         sessionId: nonEmpty(sessionId, 'Registered.session_id'),
         heartbeatPeriodMs: decodeDuration(heartbeatPeriodNs),
         takesVolumes,
+        ...(seenAddress !== '' && { seenAddress }),
       };
     }
     case 'heartbeat': {

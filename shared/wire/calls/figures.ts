@@ -38,15 +38,17 @@ function decodeTask(wire: TaskFigures__Output): TaskFigures {
 
 export const nodeFigures = bytesCodec(
   messages.message('NodeFigures'),
-  ({ nodeId, machine, tasks }: NodeFigures) => ({
+  ({ nodeId, machine, tasks, networkProblem = '' }: NodeFigures) => ({
     nodeId,
     machine: { ...machine, atUs: encodeTime(machine.at) },
     tasks,
+    networkProblem,
   }),
   (wire): NodeFigures => ({
     nodeId: wire.nodeId,
     machine: decodeMachine(required(wire.machine, 'NodeFigures.machine')),
     tasks: wire.tasks.map(decodeTask),
+    ...(wire.networkProblem !== '' && { networkProblem: wire.networkProblem }),
   }),
 );
 

@@ -22,6 +22,7 @@ import {
   NDA,
   NUD_PERMANENT,
   RTA,
+  RTAX_MTU,
   RTM,
   RTN,
   RTPROT_KERNEL,
@@ -56,6 +57,8 @@ export type RuleState = RuleSpec;
 
 /** The kernel's default metric of IPv6 routes (IP6_RT_PRIO_USER). */
 const METRIC6 = 1024;
+/** Marks what the kernel has learned of a destination, such as its path's MTU. That is no route. */
+const RTM_F_CLONED = 0x200;
 
 function dump(type: number, fixedBytes: number, family: number, label: string): Request {
   const fixed = Buffer.alloc(fixedBytes);
@@ -153,7 +156,8 @@ export function readRoutes(
   also: { readonly kernels: boolean } = { kernels: false },
 ): Iterable<RouteState> {
   return parsed(socket.query(dump(RTM.GETROUTE, 12, family, 'routes')), ({ payload }) => {
-    if (payload.readUInt8(5) === RTPROT_KERNEL && !also.kernels) {
+    const isLearned = (payload.readUInt32LE(8) & RTM_F_CLONED) !== 0;
+    if (isLearned || (payload.readUInt8(5) === RTPROT_KERNEL && !also.kernels)) {
       return [];
     }
     const attributes = decodeAttributes(payload, 12);
@@ -166,6 +170,8 @@ export function readRoutes(
     const metric = attributes.get(RTA.PRIORITY);
     // Every IPv6 route has a metric. The default one is left out, as for IPv4.
     const hasMetric = metric !== undefined && !(family === AF.INET6 && metric.readUInt32LE() === METRIC6);
+    const metrics = attributes.get(RTA.METRICS);
+    const mtu = metrics && decodeAttributes(metrics, 0).get(RTAX_MTU)?.readUInt32LE();
     const unicast = payload.readUInt8(7) === RTN.UNICAST;
     return [
       {
@@ -175,6 +181,7 @@ export function readRoutes(
         ...(via === undefined ? {} : { via: addressText(via) }),
         ...(index === undefined || !unicast ? {} : { index: index.readUInt32LE() }),
         ...(source === undefined ? {} : { source: addressText(source) }),
+        ...(mtu === undefined ? {} : { mtu }),
         ...(hasMetric ? { metric: metric.readUInt32LE() } : {}),
       },
     ];

@@ -12,6 +12,7 @@ import {
   parseCidr,
   PUT,
   RTA,
+  RTAX_MTU,
   RTM,
   RTN,
   RTPROT_SKEIN,
@@ -32,6 +33,7 @@ export interface RouteSpec {
   readonly via?: string;
   readonly index?: number;
   readonly source?: string;
+  readonly mtu?: number;
   /** Only routes of other programs have one. */
   readonly metric?: number;
 }
@@ -69,6 +71,7 @@ function routeRequest(type: number, flags: number, route: RouteSpec): Request {
       ...(route.via === undefined ? [] : [attribute(RTA.GATEWAY, addressBytes(route.via))]),
       ...(route.index === undefined ? [] : [attribute(RTA.OIF, u32(route.index))]),
       ...(route.source === undefined ? [] : [attribute(RTA.PREFSRC, addressBytes(route.source))]),
+      ...(route.mtu === undefined ? [] : [attribute(RTA.METRICS, [attribute(RTAX_MTU, u32(route.mtu))])]),
     ],
     label: `route ${route.destination} table ${route.table}`,
   };

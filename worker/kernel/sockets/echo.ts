@@ -22,27 +22,31 @@ const ECHO_REPLY = 0;
 /** Marks our requests, because others may ping in the same namespace. */
 const IDENTIFIER = 0x5300;
 const HEADER_BYTES = 8;
-const PAYLOAD_BYTES = 32;
+const IP_HEADER_BYTES = 20;
+export const SMALL_ECHO_BYTES = 60;
 const RECEIVE_BYTES = 2048;
-/** Offset of the source address in an IPv4 header. */
+/** Offsets in an IPv4 header. */
+const LENGTH_AT = 2;
 const SOURCE_AT = 12;
 
 /**
  * Returns the round-trip time of each target in ms. Silent targets are missing.
  * @param source the address in the namespace that the requests come from
+ * @param bytes size of each request and answer, with its IP header
  */
 export async function roundTrips(
   clock: Clock,
   namespace: NamespaceRef,
   source: string,
   targets: readonly string[],
+  bytes = SMALL_ECHO_BYTES,
 ): Promise<ReadonlyMap<string, number>> {
   const trips = new Map<string, number>();
   if (targets.length === 0) {
     return trips;
   }
   const sent = new Map<string, number>();
-  const echo = new Echo(namespace, source);
+  const echo = new Echo(namespace, source, bytes);
   const look = async (): Promise<void> => {
     for (const address of echo.takeAnswers()) {
       const start = sent.get(address);
@@ -77,9 +81,11 @@ export async function roundTrips(
 
 class Echo {
   private readonly fd: number;
+  private readonly bytes: number;
   private readonly buffer = Buffer.alloc(RECEIVE_BYTES);
 
-  constructor(namespace: NamespaceRef, source: string) {
+  constructor(namespace: NamespaceRef, source: string, bytes: number) {
+    this.bytes = bytes;
     this.fd = inNamespace(namespace, () =>
       check(raw.socket(AF_INET, SOCK_RAW_FLAGS, IP_PROTOCOL.icmp), 'socket', 'icmp'),
     );
@@ -94,11 +100,12 @@ class Echo {
 
   /** Ignores errors. The kernel may refuse the packet, e.g. if the network is encrypted and has no key. */
   send(target: string, sequence: number): void {
-    const packet = Buffer.alloc(HEADER_BYTES + PAYLOAD_BYTES);
+    const packet = Buffer.alloc(this.bytes - IP_HEADER_BYTES);
     packet.writeUInt8(ECHO_REQUEST, 0);
     packet.writeUInt16BE(IDENTIFIER, 4);
     packet.writeUInt16BE(sequence, 6);
-    packet.writeUInt16BE(checksum(packet), 2);
+    // The payload is zeros, which add nothing to the sum.
+    packet.writeUInt16BE(checksum(packet.subarray(0, HEADER_BYTES)), 2);
     const address = encodeSocketAddress(target, 0);
     raw.sendto(this.fd, packet, packet.length, 0, address, address.length);
   }
@@ -115,6 +122,7 @@ class Echo {
       const isWhole = length >= at + HEADER_BYTES;
       if (
         isWhole &&
+        this.buffer.readUInt16BE(LENGTH_AT) === this.bytes &&
         this.buffer.readUInt8(at) === ECHO_REPLY &&
         this.buffer.readUInt16BE(at + 4) === IDENTIFIER
       ) {

@@ -2,7 +2,7 @@
 // changes. Pure and printable: links have names, not numbers.
 import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import { VXLAN_LINK } from './addressing.ts';
-import { IPV6_MTU_MIN } from './underlay.ts';
+import { fitsIpv6 } from './underlay.ts';
 
 /** Among 5,000 rules, the kernel needs up to half a millisecond to change one. */
 const PORTION_MAX = 64;
@@ -32,6 +32,8 @@ export interface RouteObject {
   readonly kind: 'unicast' | 'unreachable';
   readonly via?: string;
   readonly link?: string;
+  /** Absent: that of the link. */
+  readonly mtu?: number;
   /** Only on routes that somebody else made. */
   readonly metric?: number;
 }
@@ -219,8 +221,7 @@ const REPLACEABLE: ReadonlySet<KernelObject['type']> = new Set(['route', 'neighb
  * and in the task. The link then counts as another one.
  */
 function sameButSize(one: KernelObject, other: KernelObject): boolean {
-  const isResized =
-    one.type === 'link' && other.type === 'link' && Math.min(one.mtu, other.mtu) >= IPV6_MTU_MIN;
+  const isResized = one.type === 'link' && other.type === 'link' && fitsIpv6(one.mtu) === fitsIpv6(other.mtu);
   return sameObject(isResized ? { ...one, mtu: other.mtu } : one, other);
 }
 
@@ -246,7 +247,7 @@ export function describeObject(object: KernelObject): string {
     case 'link': {
       const tunnel = object.vxlan;
       const extra =
-        tunnel === undefined ? '' : ` vni ${tunnel.vni} local ${tunnel.local} port ${tunnel.port}`;
+        tunnel === undefined ? '' : ` vni ${tunnel.vni} local ${tunnel.local || 'any'} port ${tunnel.port}`;
       return `link ${object.name} ${object.kind} mac ${object.mac} mtu ${object.mtu}${extra}`;
     }
     case 'address':

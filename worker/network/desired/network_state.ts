@@ -31,6 +31,7 @@ import { hairpinCallers } from './hairpin.ts';
 import type { KernelObject, KernelState } from './kernel_state.ts';
 import { ANYWHERE, ANYWHERE6, MAIN_TABLE, plain, routeVia } from './peer_state.ts';
 import { HOST_MAC, TRANSFER_LENGTH, TRANSFER_LENGTH6, type Transfer } from './transfer.ts';
+import { fitsIpv6 } from './underlay.ts';
 
 /** Docker's driver option for whether containers of a bridge network reach each other. */
 const BETWEEN_OPTION = 'com.docker.network.bridge.enable_icc';
@@ -55,6 +56,13 @@ export interface LocalAttachment {
   readonly isShut?: boolean;
 }
 
+export interface TunnelDevice {
+  /** What the host's link allows. It stays so over a narrower path, so that tests notice when that widens again. */
+  readonly mtu: number;
+  /** The kernel chooses the source address, because the host does not have the advertised one. */
+  readonly isUnbound: boolean;
+}
+
 export interface NetworkInput {
   readonly view: NetworkView;
   /** Absent for the node-local network, which has no peers. */
@@ -65,6 +73,8 @@ export interface NetworkInput {
   /** MTU of the overlay: what fits one packet of the underlay after encapsulation. */
   readonly mtu: number;
   readonly uplinkMtu: number;
+  /** Absent: it has the overlay's MTU and the advertised address. */
+  readonly tunnel?: TunnelDevice;
   /** Most connections that the kernel tracks for one task; undefined: not counted. */
   readonly connectionsPerTask: number | undefined;
 }
@@ -105,6 +115,8 @@ export interface Surroundings {
   readonly isInside: (address: string) => boolean;
   /** Whether ports of the mesh are balanced here. */
   readonly hasPorts: boolean;
+  /** Set if the tunnel's device takes larger packets than the path does. */
+  readonly routeMtu: number | undefined;
 }
 
 export function surroundingsOf(input: NetworkInput, peers: Surroundings['peers']): Surroundings {
@@ -112,6 +124,7 @@ export function surroundingsOf(input: NetworkInput, peers: Surroundings['peers']
   return {
     peers,
     isInside: subnetTest(subnets.map(({ subnet }) => subnet)),
+    routeMtu: input.mtu < (input.tunnel?.mtu ?? 0) ? input.mtu : undefined,
     hasPorts: input.view.ingress && input.transfer !== undefined,
   };
 }
@@ -173,7 +186,7 @@ export function withoutIpv6(view: NetworkView): NetworkView {
   };
 }
 
-function ownObjects({ view, identity, mtu }: NetworkInput): KernelObject[] {
+function ownObjects({ view, identity, mtu, tunnel }: NetworkInput): KernelObject[] {
   const subnets = [...subnetsOf(view), ...subnets6Of(view)];
   return [
     ...subnets.map(({ gateway }) => ({
@@ -196,8 +209,12 @@ function ownObjects({ view, identity, mtu }: NetworkInput): KernelObject[] {
             name: VXLAN_LINK,
             kind: 'vxlan' as const,
             mac: vtepMac(identity.overlayIndex),
-            mtu,
-            vxlan: { vni: view.vni, local: plain(identity.vtepAddress), port: portOf(view, identity) },
+            mtu: tunnel?.mtu ?? mtu,
+            vxlan: {
+              vni: view.vni,
+              local: tunnel?.isUnbound ? '' : plain(identity.vtepAddress),
+              port: portOf(view, identity),
+            },
           },
           // Target of the other nodes' tunnel tests. Not on the tunnel itself, or ICMP errors would leave it with this
           // source address.
@@ -240,7 +257,7 @@ export function taskObjects(local: LocalAttachment, mtu: number): KernelObject[]
   const link = taskLinkName(local.taskId);
   return [
     { type: 'link', name: link, kind: 'task', mac: GATEWAY_MAC, mtu },
-    ...localAddresses(local).flatMap((address): KernelObject[] => [
+    ...(fitsIpv6(mtu) ? localAddresses(local) : [local.address]).flatMap((address): KernelObject[] => [
       { type: 'neighbour', link, address, mac: local.macAddress ?? taskMac(local.address) },
       { type: 'route', destination: hostCidr(address), table: MAIN_TABLE, kind: 'unicast', link },
     ]),
@@ -251,7 +268,7 @@ function localAddresses({ address, address6 }: LocalAttachment): string[] {
   return address6 === undefined ? [address] : [address, address6];
 }
 
-function remoteRoutes(endpoint: ViewEndpoint, { peers, isInside }: Surroundings): KernelObject[] {
+function remoteRoutes(endpoint: ViewEndpoint, { peers, isInside, routeMtu }: Surroundings): KernelObject[] {
   const node = peers.get(endpoint.nodeId);
   return node === undefined
     ? []
@@ -259,7 +276,8 @@ function remoteRoutes(endpoint: ViewEndpoint, { peers, isInside }: Surroundings)
         .filter(isInside)
         .map((address) => {
           const via = isIPv4(address) ? innerAddress(node.overlayIndex) : innerAddress6(node.overlayIndex);
-          return routeVia(hostCidr(address), MAIN_TABLE, via, VXLAN_LINK);
+          const route = routeVia(hostCidr(address), MAIN_TABLE, via, VXLAN_LINK);
+          return routeMtu === undefined ? route : { ...route, mtu: routeMtu };
         });
 }
 

@@ -165,9 +165,9 @@ function objectsOf({ objects }: DesiredPiece): Objects {
 }
 
 /** Everything that all pieces depend on. If it changes, all are computed again. */
-function frameOf({ view, identity, transfer, mtu, uplinkMtu }: NetworkInput): string {
+function frameOf({ view, identity, transfer, mtu, uplinkMtu, tunnel }: NetworkInput): string {
   const { vni, subnets, ingress } = view;
-  return JSON.stringify([vni, subnets, ingress, identity, transfer, mtu, uplinkMtu]);
+  return JSON.stringify([vni, subnets, ingress, identity, transfer, mtu, uplinkMtu, tunnel]);
 }
 
 /** The pieces of `these` that `others` lacks. */

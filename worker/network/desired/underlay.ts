@@ -14,6 +14,10 @@ const IPV4_MTU_MIN = 68;
 /** Docker's driver option to ask for a smaller MTU. */
 export const MTU_OPTION = 'com.docker.network.driver.mtu';
 
+export function fitsIpv6(mtu: number): boolean {
+  return mtu >= IPV6_MTU_MIN;
+}
+
 export function overlayMtu(view: NetworkView, vtepAddress: string, underlayMtu: number): number {
   const most = view.vni === 0 ? underlayMtu : largestInside(view, familyOf(vtepAddress), underlayMtu);
   const asked = Number(view.driverOptions[MTU_OPTION] ?? Number.NaN);
@@ -43,21 +47,11 @@ export interface UnderlayFacts {
 /** What keeps the network from working on this node, one line each. skein cannot repair any of it. */
 export function underlayProblems(view: NetworkView, facts: UnderlayFacts): string[] {
   const { identity, mtu, hasRoute, around } = facts;
-  const isOfFamily = sameFamilyAs(identity.vtepAddress);
   const others = view.nodes.filter(({ nodeId }) => nodeId !== identity.nodeId);
   return [
-    ...(mtu < IPV6_MTU_MIN && view.subnets.some(({ subnet }) => subnet.includes(':'))
-      ? [`no IPv6 here: packets of ${mtu} bytes fit the overlay, IPv6 needs ${IPV6_MTU_MIN}`]
-      : []),
-    ...others.flatMap(({ nodeId, vtepAddress }) =>
-      isOfFamily(vtepAddress)
-        ? hasRoute(vtepAddress)
-          ? []
-          : [`no route to ${vtepAddress}, the data path address of node ${nodeId}`]
-        : [
-            `node ${nodeId} has the data path address ${vtepAddress}, this one ${identity.vtepAddress}: give both one family (--data-path-addr)`,
-          ],
-    ),
+    // The ingress network has IPv6 although nobody asked for it.
+    ...(view.ingress ? [] : lostIpv6(view, mtu)),
+    ...others.flatMap((node) => unreachableReason(node, identity, hasRoute) ?? []),
     ...view.subnets.flatMap(({ subnet }) =>
       around
         .filter((cidr) => overlap(subnet, cidr))
@@ -67,6 +61,26 @@ export function underlayProblems(view: NetworkView, facts: UnderlayFacts): strin
         ),
     ),
   ];
+}
+
+export function lostIpv6({ subnets }: NetworkView, mtu: number): string[] {
+  return !fitsIpv6(mtu) && subnets.some(({ subnet }) => subnet.includes(':'))
+    ? [`no IPv6 here: packets of ${mtu} bytes fit the overlay, IPv6 needs ${IPV6_MTU_MIN}`]
+    : [];
+}
+
+/** Why this host cannot even send to the node; undefined if it can. */
+export function unreachableReason(
+  { nodeId, vtepAddress }: ViewNode,
+  identity: OverlayIdentity,
+  hasRoute: UnderlayFacts['hasRoute'],
+): string | undefined {
+  if (familyOf(vtepAddress) !== familyOf(identity.vtepAddress)) {
+    return `node ${nodeId} has the data path address ${vtepAddress}, this one ${identity.vtepAddress}: give both one family (--data-path-addr)`;
+  }
+  return hasRoute(vtepAddress)
+    ? undefined
+    : `no route to ${vtepAddress}, the data path address of node ${nodeId}`;
 }
 
 function overlap(one: string, other: string): boolean {

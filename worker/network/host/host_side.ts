@@ -88,7 +88,7 @@ export class HostSide {
   private legs: HostLegs | undefined;
   private readonly ownsDescriptor: boolean;
   private closed = false;
-  private readonly underlay: UnderlayLink;
+  readonly underlay: UnderlayLink;
   private readonly uplinks: Uplinks;
   private readonly relays: LoopbackRelays;
   private readonly keeper: TableKeeper;
@@ -226,11 +226,6 @@ export class HostSide {
     this.published.delete(networkId);
     this.writeRecords();
     return this.follow();
-  }
-
-  /** MTU of the link with the address. */
-  underlayMtu(vtepAddress: string): number {
-    return this.underlay.mtuOf(vtepAddress);
   }
 
   /** Whether the host has a route to the address. */

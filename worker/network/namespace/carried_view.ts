@@ -1,16 +1,17 @@
 // The part of a network's view that this node can carry out. It leaves IPv6 out if the kernel has none, or if the
 // underlay's packets are too small. Measures the underlay; computes no desired state.
+import { isEncrypted } from '../../../shared/model/networks/network.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { OverlayIdentity } from '../api.ts';
 import { LOCAL_NETWORK_ID } from '../desired/local_network.ts';
 import type { HostSide } from '../host/host_side.ts';
-import { subnets6Of, withoutIpv6 } from '../desired/network_state.ts';
-import { IPV6_MTU_MIN, overlayMtu, underlayProblems, MTU_OPTION } from '../desired/underlay.ts';
+import { subnets6Of, type TunnelDevice, withoutIpv6 } from '../desired/network_state.ts';
+import { IPV6_MTU_MIN, lostIpv6, MTU_OPTION, overlayMtu, underlayProblems } from '../desired/underlay.ts';
 
 /** An uplink is an ordinary Ethernet segment inside the machine. */
 const UPLINK_MTU = 1500;
 
-type Underlay = Pick<HostSide, 'kernelHasIpv6' | 'underlayMtu' | 'hasRoute'>;
+type Underlay = Pick<HostSide, 'kernelHasIpv6' | 'underlay' | 'hasRoute'>;
 
 export class CarriedView {
   private readonly host: Underlay;
@@ -20,6 +21,7 @@ export class CarriedView {
   private ownIdentity: OverlayIdentity | undefined;
   private overlay = 0;
   private uplink = UPLINK_MTU;
+  private device: TunnelDevice = { mtu: 0, isUnbound: false };
 
   constructor(host: Underlay) {
     this.host = host;
@@ -50,6 +52,15 @@ export class CarriedView {
     return this.uplink;
   }
 
+  get tunnel(): TunnelDevice {
+    return this.device;
+  }
+
+  /** Limits that are no fault, one line each. */
+  get notes(): string[] {
+    return this.told?.ingress && this.isNarrow ? lostIpv6(this.told, this.overlay) : [];
+  }
+
   /** True if the view is known and, for overlays, this node's place in it. */
   get isComplete(): boolean {
     return this.told !== undefined && (this.told.vni === 0 || this.ownIdentity !== undefined);
@@ -65,18 +76,26 @@ export class CarriedView {
   }
 
   /** Measures the underlay again. Its MTU may have changed, and with it whether IPv6 fits. */
-  measure(): void {
+  measure(pathMtu: number): void {
     if (this.told === undefined || !this.isComplete) {
       return;
     }
     const vtep = this.identity?.vtepAddress;
     const wasNarrow = this.isNarrow;
-    this.uplink = vtep === undefined ? UPLINK_MTU : this.host.underlayMtu(vtep);
+    const { underlay } = this.host;
+    const link = vtep === undefined ? undefined : underlay.find(vtep);
+    this.uplink = link?.mtu ?? Math.max(IPV6_MTU_MIN, Math.min(UPLINK_MTU, underlay.outwardMtu()));
     if (this.told.networkId === LOCAL_NETWORK_ID) {
       // skeind's `--mtu` may be larger, because the way out need not be the link of the tunnels.
       this.uplink = Math.max(this.uplink, Number(this.told.driverOptions[MTU_OPTION] ?? 0));
     }
-    this.overlay = overlayMtu(this.told, vtep ?? '', this.uplink);
+    this.device = {
+      mtu: overlayMtu(this.told, vtep ?? '', this.uplink),
+      // IPsec's policies name the advertised address. From another one, packets would leave in clear text.
+      isUnbound: link?.place === 'foreign' && !vtep?.includes(':') && !isEncrypted(this.told.driverOptions),
+    };
+    this.overlay =
+      vtep === undefined ? this.device.mtu : overlayMtu(this.told, vtep, Math.min(this.uplink, pathMtu));
     if (wasNarrow !== this.isNarrow) {
       this.choose();
     }

@@ -138,7 +138,7 @@ export class NamespaceKernel {
       }
     }
     for (const family of [AF.INET, AF.INET6]) {
-      yield* visited(readRoutes(socket, family), ({ type, index, destination, table, via, metric }) =>
+      yield* visited(readRoutes(socket, family), ({ type, index, destination, table, via, metric, mtu }) =>
         put({
           type: 'route',
           destination,
@@ -147,6 +147,7 @@ export class NamespaceKernel {
           ...(via === undefined ? {} : { via }),
           ...(index === undefined ? {} : { link: nameOf(index) }),
           ...(metric === undefined ? {} : { metric }),
+          ...(mtu === undefined ? {} : { mtu }),
         }),
       );
       yield* visited(readNeighbours(socket, family), ({ index, address, mac }) =>
@@ -294,6 +295,7 @@ export class NamespaceKernel {
       destination: route.destination,
       table: route.table,
       type: route.kind,
+      ...(route.mtu === undefined ? {} : { mtu: route.mtu }),
       ...(route.via === undefined ? {} : { via: route.via }),
       ...(route.link === undefined ? {} : { index: this.indexOf(route.link) }),
     };

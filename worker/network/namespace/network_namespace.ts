@@ -52,6 +52,7 @@ export interface NetworkNamespaceDependencies {
   readonly host: HostSide;
   readonly encryption: Pick<Encryption, 'require' | 'unavailable'>;
   readonly balancer: Balancer;
+  readonly paths: { readonly mtu: number };
   /** Called when the kernel matches a version of the view. */
   readonly onApplied: (networkId: string, version: number) => void;
 }
@@ -73,8 +74,8 @@ export class NetworkNamespace implements TaskNetwork {
   /** A run and a comparison exclude each other. */
   private readonly kernelTurn = new Semaphore(1);
   private readonly ports = new Map<string, TaskPort>();
-  private readonly carried: CarriedView;
-  private readonly refused: RefusedLinks;
+  readonly carried: CarriedView;
+  readonly refused: RefusedLinks;
   private readonly applied: AppliedState;
   private readonly cache = new NetworkStateCache();
   private readonly publication: HostPublication;
@@ -285,7 +286,7 @@ export class NetworkNamespace implements TaskNetwork {
     this.dependencies.balancer.forget(this.options.path);
   }
 
-  private update(): void {
+  update(): void {
     // Every run puts the limits of all tasks into the table.
     this.limits?.cancel();
     this.limits = undefined;
@@ -311,7 +312,7 @@ export class NetworkNamespace implements TaskNetwork {
   private async reconcile(): Promise<void> {
     await this.options.previous;
     await ownTurn(this.dependencies.clock);
-    this.carried.measure();
+    this.carried.measure(this.dependencies.paths.mtu);
     const { view } = this;
     if (view === undefined || !this.canApply || this.closed) {
       return;
@@ -342,6 +343,7 @@ export class NetworkNamespace implements TaskNetwork {
       transfer: this.transferOf(view),
       mtu: this.mtu,
       uplinkMtu: this.carried.uplinkMtu,
+      tunnel: this.carried.tunnel,
       connectionsPerTask: this.crowding.isCrowded ? dependencies.host.connectionsPerTask : undefined,
     });
     this.gone.note(step);

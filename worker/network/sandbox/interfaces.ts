@@ -146,12 +146,11 @@ export function withoutIpv6(
   sysctls: Readonly<Record<string, string>>,
 ): readonly SandboxNetwork[] {
   const isOff = ['all', 'default'].some((place) => sysctls[`net.ipv6.conf.${place}.disable_ipv6`] === '1');
-  return isOff
-    ? networks.map(({ six: _, moreSubnets = [], ...network }) => ({
-        ...network,
-        moreSubnets: moreSubnets.filter((subnet) => !isIpv6(subnet)),
-      }))
-    : networks;
+  return isOff ? networks.map(ipv4Only) : networks;
+}
+
+export function ipv4Only<Network extends SandboxNetwork>({ six: _, moreSubnets = [], ...network }: Network) {
+  return { ...network, moreSubnets: moreSubnets.filter((subnet) => !isIpv6(subnet)) };
 }
 
 /** Subnets that the task reaches by this interface, whatever its default route. */

@@ -14,6 +14,7 @@ import type { AttachRequest, HostNetworkView, SandboxAttachment } from '../api.t
 import { cidrContains, ipv4Of, ipv6Of } from '../desired/addressing.ts';
 import { LOCAL_NETWORK_ID, freeLocalAddress, localAddress6 } from '../desired/local_network.ts';
 import { subnets6Of, subnetsOf } from '../desired/network_state.ts';
+import { fitsIpv6 } from '../desired/underlay.ts';
 import { addressMissing, addressOutside } from '../errors.ts';
 import type { HostSide } from '../host/host_side.ts';
 import type { TaskNetwork, TaskPort } from '../namespace/task_network.ts';
@@ -21,6 +22,7 @@ import {
   type SandboxInterface,
   type SandboxNetwork,
   chooseInterfaces,
+  ipv4Only,
   oneMoreInterface,
   sandboxRequests,
   subnetsBehind,
@@ -156,9 +158,13 @@ export class TaskInterfaces {
 
   /** Sets up the loopback of a task's namespace, and the addresses and routes of these interfaces. */
   configure(taskId: Id, interfaces: readonly SandboxInterface[]): void {
+    // The MTU may have fallen since the task got its addresses.
+    const fitting = interfaces.map((item) =>
+      fitsIpv6(this.dependencies.network(item.networkId)?.mtu || item.mtu) ? item : ipv4Only(item),
+    );
     const socket = new NetlinkSocket(this.options.pathOf(taskId), NETLINK_ROUTE);
     try {
-      socket.execute(sandboxRequests(interfaces), ['EEXIST']);
+      socket.execute(sandboxRequests(fitting), ['EEXIST']);
     } finally {
       socket.close();
     }

@@ -20,7 +20,11 @@ export function writeMachine(machine: MachineFigures) {
 
 export function writeFigures(nodes: readonly NodeFigures[]) {
   return {
-    Nodes: nodes.map(({ nodeId, machine }) => ({ ID: nodeId, ...writeMachine(machine) })),
+    Nodes: nodes.map(({ nodeId, machine, networkProblem }) => ({
+      ID: nodeId,
+      ...writeMachine(machine),
+      ...(networkProblem !== undefined && { NetworkProblem: networkProblem }),
+    })),
     Tasks: nodes.flatMap(({ nodeId, tasks }) =>
       tasks.map((task) => ({
         ID: task.taskId,

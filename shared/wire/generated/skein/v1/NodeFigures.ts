@@ -7,10 +7,12 @@ export interface NodeFigures {
   'nodeId'?: (string);
   'machine'?: (_skein_v1_MachineFigures | null);
   'tasks'?: (_skein_v1_TaskFigures)[];
+  'networkProblem'?: (string);
 }
 
 export interface NodeFigures__Output {
   'nodeId': (string);
   'machine': (_skein_v1_MachineFigures__Output | null);
   'tasks': (_skein_v1_TaskFigures__Output)[];
+  'networkProblem': (string);
 }

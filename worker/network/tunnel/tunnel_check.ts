@@ -1,14 +1,15 @@
 // Checks whether the other nodes of overlays answer through their tunnels. A route says nothing of the firewalls on the
 // way. Encrypted networks have a test of their own (encryption/self_test.ts), which tells more.
-import type { Clock } from '../../shared/clock.ts';
-import type { Id } from '../../shared/model/meta.ts';
-import type { NetworkView, ViewNode } from '../../shared/model/networks/view.ts';
-import { roundTrips } from '../kernel/sockets/echo.ts';
-import type { OverlayIdentity } from './api.ts';
-import type { Finding } from './check_report.ts';
-import type { HostSide } from './host/host_side.ts';
-import { innerAddress } from './desired/addressing.ts';
-import { reachablePeers } from './desired/underlay.ts';
+import type { Clock } from '../../../shared/clock.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import type { NetworkView, ViewNode } from '../../../shared/model/networks/view.ts';
+import { roundTrips } from '../../kernel/sockets/echo.ts';
+import type { OverlayIdentity } from '../api.ts';
+import type { Finding } from '../check_report.ts';
+import type { HostSide } from '../host/host_side.ts';
+import { innerAddress } from '../desired/addressing.ts';
+import { reachablePeers } from '../desired/underlay.ts';
+import { silentTunnel } from './causes.ts';
 
 export interface TunnelCheckDependencies {
   readonly clock: Clock;
@@ -36,11 +37,11 @@ export function checkTunnels(
     const asked = peers.filter(({ vtepAddress }) => host.hasRoute(vtepAddress));
     const trips = await roundTrips(clock, path, addressOf(identity), asked.map(addressOf));
     const silent = asked.filter((node) => !trips.has(addressOf(node)));
-    const silentTunnels = silent.map(({ nodeId, vtepAddress }) => ({
-      nodeId,
-      address: vtepAddress,
+    const silentTunnels = silent.map((node) => ({
+      nodeId: node.nodeId,
+      address: node.vtepAddress,
       port: identity.dataPathPort,
-      problem: `no answer from node ${nodeId} through the tunnel to ${vtepAddress}: open ${identity.dataPathPort}/udp between the hosts; if it is, see "skein network check" there`,
+      problem: silentTunnel(node, identity),
     }));
     return {
       networkId,
