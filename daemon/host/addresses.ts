@@ -57,21 +57,24 @@ function resolveHost(host: string, flag: string): string {
 }
 
 /** The addresses of this machine by interface, as node:os returns them. */
-type Interfaces = Readonly<
+export type Interfaces = Readonly<
   Record<
     string,
     readonly { readonly address: string; readonly family: string; readonly internal?: boolean }[] | undefined
   >
 >;
 
+/** A host gives itself such an address when DHCP fails. */
+const LINK_LOCAL = /^(fe80:|169\.254\.)/;
 /** Interfaces of containers. No node advertises their addresses. */
 const VIRTUAL = /^(docker|veth|br-|skein|sk-)/;
 
 /**
  * The address that a node advertises by default: its only IPv4 address, or without IPv4 its only IPv6 address.
+ * @param source of the route to the manager. It decides among several
  * @throws SkeinError `bad-address` if there is none, or if there are several, which it lists
  */
-export function systemAddress(machine: Interfaces = networkInterfaces()): string {
+export function systemAddress(machine: Interfaces = networkInterfaces(), source?: string): string {
   const all = Object.entries(machine).flatMap(([name, addresses]) =>
     VIRTUAL.test(name) ? [] : (addresses ?? []).map((each) => ({ name, ...each })),
   );
@@ -79,6 +82,9 @@ export function systemAddress(machine: Interfaces = networkInterfaces()): string
   const four = usable.filter(({ family }) => family === 'IPv4');
   const found = four.length > 0 ? four : usable;
   const [first, second] = found;
+  if (found.length !== 1 && source !== undefined) {
+    return source;
+  }
   if (first === undefined) {
     throw invalid('could not find an address to advertise: name one with --advertise-addr');
   }
@@ -103,13 +109,17 @@ export interface NodeAddresses {
 /**
  * By default a node listens on all IPv4 addresses. A node that advertises an IPv6 address listens on the addresses of
  * both families, because others could not reach it otherwise.
+ * @param source see `systemAddress`
  * @throws SkeinError `bad-address` with Docker's wording
  */
-export function resolveAddresses(request: {
-  readonly listenAddr: string;
-  readonly advertiseAddr: string;
-  readonly dataPathAddr: string;
-}): NodeAddresses {
+export function resolveAddresses(
+  request: {
+    readonly listenAddr: string;
+    readonly advertiseAddr: string;
+    readonly dataPathAddr: string;
+  },
+  source?: string,
+): NodeAddresses {
   const listen = parseHostPort(
     request.listenAddr === '' ? '0.0.0.0' : request.listenAddr,
     '--listen-addr',
@@ -119,7 +129,7 @@ export function resolveAddresses(request: {
   const unspecified = bindHost === '0.0.0.0' || bindHost === '::';
   const advertise =
     request.advertiseAddr === ''
-      ? { host: unspecified ? systemAddress() : bindHost, port: listen.port }
+      ? { host: unspecified ? systemAddress(networkInterfaces(), source) : bindHost, port: listen.port }
       : parseHostPort(request.advertiseAddr, '--advertise-addr', listen.port);
   const advertiseHost = resolveHost(advertise.host, '--advertise-addr');
   if (advertiseHost === '0.0.0.0' || advertiseHost === '::') {
@@ -172,7 +182,7 @@ export function addressesNow(
       return text;
     }
     const family = isIP(host) === 6 ? 'IPv6' : 'IPv4';
-    const next = machine[on]?.find((each) => each.family === family && !each.address.startsWith('fe80:'));
+    const next = machine[on]?.find((each) => each.family === family && !LINK_LOCAL.test(each.address));
     return next === undefined ? text : text === host ? next.address : joinHostPort(next.address, port);
   };
   return {

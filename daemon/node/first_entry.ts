@@ -8,6 +8,7 @@ import type { Renewals } from './certificate_keeper.ts';
 import type { IdentityStore } from './identity_store.ts';
 import type { ManagerSupervisor } from './manager_supervisor.ts';
 import type { NodeState, StateFile } from './state_file.ts';
+import { withdraw, type WithdrawDependencies } from './withdraw.ts';
 
 type Addresses = ReturnType<typeof resolveAddresses>;
 
@@ -48,7 +49,14 @@ export async function foundCluster(
 
 /** @param remotes `host:port` of the managers to ask */
 export async function joinCluster(
-  { manager, identities, file, enrolment }: FirstEntryDependencies & { readonly enrolment: Enrolment },
+  {
+    clock,
+    log,
+    manager,
+    identities,
+    file,
+    enrolment,
+  }: FirstEntryDependencies & WithdrawDependencies & { readonly enrolment: Enrolment },
   addresses: Addresses,
   remotes: readonly string[],
   { joinToken, availability }: JoinRequest,
@@ -58,7 +66,10 @@ export async function joinCluster(
   const managers = remotes.map((address) => ({ nodeId: '', address }));
   const state = { ...addresses, interfaces: interfacesOf(addresses), managers };
   if (identity.role === 'manager') {
-    await manager.start(state, { kind: 'join', managers: remotes });
+    await manager.start(state, { kind: 'join', managers: remotes }).catch(async (error: unknown) => {
+      await withdraw({ clock, log }, identity, remotes);
+      throw error;
+    });
   }
   await file.save(state);
   return { identity, state };

@@ -3,7 +3,7 @@
 import { SkeinError } from '../../shared/errors.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { InitRequest } from '../api/backend.ts';
-import { interfacesOf, resolveAddresses } from '../host/addresses.ts';
+import { hostOf, interfacesOf, resolveAddresses } from '../host/addresses.ts';
 import { notAManager } from './errors.ts';
 import type { ManagerSupervisor } from './manager_supervisor.ts';
 import type { Membership } from './membership.ts';
@@ -29,18 +29,19 @@ export async function forceNewCluster(
     );
   }
   const { nodeId, state: before } = membership;
+  const hasOwnDataPath = before.dataPathAddress !== hostOf(before.advertiseAddress);
   const addresses = resolveAddresses({
     listenAddr: request.listenAddr || before.listenAddress,
     advertiseAddr: request.advertiseAddr || before.advertiseAddress,
-    dataPathAddr: request.dataPathAddr || before.dataPathAddress,
+    dataPathAddr: request.dataPathAddr || (hasOwnDataPath ? before.dataPathAddress : ''),
   });
   const managers = [{ nodeId, address: addresses.advertiseAddress }];
   await manager.stop();
   try {
-    await membership.setState({ ...addresses, interfaces: interfacesOf(addresses), managers });
+    await membership.move({ ...addresses, interfaces: interfacesOf(addresses), managers });
     return await manager.start(membership.state, { kind: 'force-new-cluster' });
   } catch (error) {
-    await membership.setState(before).finally(() => manager.resume(before));
+    await membership.move(before).finally(() => manager.resume(before));
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 // This node as a member of a cluster: its identity, the managers that it knows, its agent and its certificate keeper.
 // `swarm_node.ts` decides when a membership begins and ends, and whether a manager runs.
+import { networkInterfaces } from 'node:os';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -10,6 +11,8 @@ import type { NodeRole } from '../../shared/model/node.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { AgentConnection } from '../../worker/agent/agent.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
+import { AddressWatch } from './address_watch.ts';
+import { routeTo, withOwnManager } from './entry.ts';
 import { CertificateKeeper, type Renewals } from './certificate_keeper.ts';
 import type { IdentityStore } from './identity_store.ts';
 import { addressesOf, type NodeState, type StateFile } from './state_file.ts';
@@ -24,6 +27,8 @@ export interface SessionNews {
 export interface AgentHandle extends Startable {
   onSession(listener: (news: SessionNews) => void): () => void;
   connection(): AgentConnection;
+  /** Opens a new session with these addresses. The tasks run on. */
+  move(state: NodeState): void;
   /** Compares this node's networks with their plans, repairs them and reports what differed. */
   checkNetworks(): Promise<readonly NetworkReport[]>;
   /**
@@ -45,16 +50,21 @@ export interface MembershipDependencies {
   readonly file: Pick<StateFile, 'save'>;
   /** Called when this node must take up its role. @see CertificateKeeperDependencies */
   readonly onRole: (role: NodeRole) => Promise<void>;
+  /** Called when the machine has other addresses. */
+  readonly onMove: (state: NodeState) => Promise<void>;
 }
 
 /** How long init and join wait for the node's first session with the leader. */
 const FIRST_SESSION_MS = 5_000;
+/** The agent may first wait for a dead address, and then pause. */
+const REDIRECT_MS = 20_000;
 
 export class Membership implements Startable {
   readonly identity: CurrentIdentity;
   private readonly dependencies: MembershipDependencies;
   private readonly agent: AgentHandle;
   private readonly keeper: CertificateKeeper;
+  private readonly addresses: AddressWatch;
   private current: NodeState;
   private known: Promise<void> = Promise.resolve();
 
@@ -62,11 +72,18 @@ export class Membership implements Startable {
     dependencies: MembershipDependencies,
     options: { readonly identity: Identity; readonly state: NodeState },
   ) {
-    const { clock, log, renewals, createAgent, identities, onRole } = dependencies;
+    const { clock, log, renewals, createAgent, identities, onRole, onMove } = dependencies;
     this.dependencies = dependencies;
     this.identity = new CurrentIdentity(options.identity);
-    this.current = options.state;
-    this.agent = createAgent(this.identity, options.state);
+    this.current = withOwnManager(options.state, this.nodeId);
+    this.addresses = new AddressWatch({
+      clock,
+      log,
+      onMove,
+      machine: networkInterfaces,
+      state: () => this.current,
+    });
+    this.agent = createAgent(this.identity, this.current);
     this.keeper = new CertificateKeeper(
       {
         clock,
@@ -77,7 +94,7 @@ export class Membership implements Startable {
         },
         identity: this.identity,
         save: (renewed) => identities.save(renewed),
-        managers: () => addressesOf(this.current),
+        managers: () => addressesOf(this.current).map((address) => routeTo(address, this.current, this.role)),
         onRole,
       },
       { listed: this.lists(options.state.managers) },
@@ -110,21 +127,23 @@ export class Membership implements Startable {
     });
     await this.agent.start();
     this.keeper.start();
+    this.addresses.start();
   }
 
-  /** From now on the node renews no certificate and changes no role. */
+  /** From now on the node renews no certificate and changes no role or address. */
   holdRole(): void {
+    this.addresses.stop();
     this.keeper.stop();
   }
 
   async stop(): Promise<void> {
-    this.keeper.stop();
+    this.holdRole();
     await this.agent.stop();
   }
 
   /** For a machine that stops: ends the tasks. The node stays in its cluster. Call it before `stop`. */
   async shutDown(): Promise<void> {
-    this.keeper.stop();
+    this.holdRole();
     await this.agent.shutDown();
   }
 
@@ -135,7 +154,7 @@ export class Membership implements Startable {
 
   /** Instead of `stop`: tells the managers that this node leaves for good, and ends its tasks. */
   async leave(): Promise<void> {
-    this.keeper.stop();
+    this.holdRole();
     await this.agent.leave();
   }
 
@@ -152,7 +171,35 @@ export class Membership implements Startable {
   }
 
   /** @throws when the file cannot be written */
-  async setState(state: NodeState): Promise<void> {
+  async move(state: NodeState): Promise<void> {
+    const moved = withOwnManager(state, this.nodeId);
+    this.agent.move(moved);
+    await this.setState(moved);
+  }
+
+  /**
+   * A worker that has lost its managers looks for them at new addresses. Certificates keep it from any other cluster.
+   * @returns whether it found its leader
+   */
+  async redirect(remotes: readonly string[]): Promise<boolean> {
+    const fresh = remotes.filter((address) => !addressesOf(this.current).includes(address));
+    if (this.role !== 'worker' || this.agent.connection().state === 'connected' || fresh.length === 0) {
+      return false;
+    }
+    let unsubscribe = (): void => undefined;
+    const session = new Promise<void>((resolve) => {
+      unsubscribe = this.agent.onSession(() => resolve());
+    });
+    this.agent.move({ ...this.current, managers: fresh.map((address) => ({ nodeId: '', address })) });
+    const isFound = await endsWithin(this.dependencies.clock, REDIRECT_MS, session);
+    unsubscribe();
+    if (!isFound) {
+      this.agent.move(this.current);
+    }
+    return isFound;
+  }
+
+  private async setState(state: NodeState): Promise<void> {
     this.current = state;
     await this.dependencies.file.save(state);
   }

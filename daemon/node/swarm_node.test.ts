@@ -56,6 +56,7 @@ beforeEach(async () => {
     },
     connection: () => ({ state: 'disconnected', error: '' }),
     checkNetworks: async () => [],
+    move: () => undefined,
     start: async () => {
       if (problem !== undefined) {
         throw problem;

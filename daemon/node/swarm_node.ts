@@ -27,6 +27,7 @@ import type {
   RestoreRequest,
 } from '../api/backend.ts';
 import { hostOf, resolveAddresses } from '../host/addresses.ts';
+import { routeSource } from '../host/route_source.ts';
 import { alreadyInSwarm, leaveLockedNeedsForce, noSwarm, notInSwarm, notLocked } from './errors.ts';
 import { type Enrolment, type FirstEntry, foundCluster, joinCluster } from './first_entry.ts';
 import { IdentityStore } from './identity_store.ts';
@@ -117,11 +118,7 @@ export class SwarmNode implements NodeBackend, Startable {
   private async takeUp(before: NodeState): Promise<void> {
     const state = stateNow(before);
     if (state !== before) {
-      const { advertiseAddress } = state;
-      this.dependencies.log.info(
-        { before: before.advertiseAddress, advertiseAddress },
-        'the address of this machine has changed',
-      );
+      this.logMove(before, state);
       await this.file.save(state);
     }
     const identity = await this.identities.ofBefore();
@@ -282,13 +279,16 @@ export class SwarmNode implements NodeBackend, Startable {
   }
 
   private async joinCluster(request: JoinRequest): Promise<void> {
+    if (request.remoteAddrs.length > 0 && (await this.membership?.redirect(remotesOf(request)))) {
+      return;
+    }
     this.refuseInSwarm();
     const { manager, identities, file } = this;
-    const { enrolment } = this.dependencies;
+    const { clock, log, enrolment } = this.dependencies;
     const remotes = remotesOf(request);
-    const addresses = resolveAddresses(request);
+    const addresses = resolveAddresses(request, await routeSource(remotes));
     await this.enterFirst(() =>
-      joinCluster({ manager, identities, file, enrolment }, addresses, remotes, request),
+      joinCluster({ clock, log, manager, identities, file, enrolment }, addresses, remotes, request),
     );
   }
 
@@ -316,12 +316,34 @@ export class SwarmNode implements NodeBackend, Startable {
     const { clock, log, enrolment, createAgent } = this.dependencies;
     const { identities, file } = this;
     const onRole = (role: NodeRole): Promise<void> => this.changes.run(() => this.changeRole(role));
+    const onMove = (moved: NodeState): Promise<void> =>
+      this.changes.run(() => this.move(identity.nodeId, moved));
     this.membership = new Membership(
-      { clock, log, renewals: enrolment, createAgent, identities, file, onRole },
+      { clock, log, renewals: enrolment, createAgent, identities, file, onRole, onMove },
       { identity, state },
     );
     await this.membership.start();
     this.localState = 'active';
+  }
+
+  private async move(nodeId: Id, state: NodeState): Promise<void> {
+    const { membership } = this;
+    if (membership?.nodeId !== nodeId) {
+      return;
+    }
+    this.logMove(membership.state, state);
+    await membership.move(state).catch((error: unknown) => {
+      // The next start finds the new address again.
+      this.dependencies.log.warn({ error: errorMessage(error) }, 'cannot save the new address');
+    });
+    if (membership.role === 'manager') {
+      await this.manager.stop();
+      await this.manager.resume(membership.state);
+    }
+  }
+
+  private logMove({ advertiseAddress: before }: NodeState, { advertiseAddress }: NodeState): void {
+    this.dependencies.log.info({ before, advertiseAddress }, 'the address of this machine has changed');
   }
 
   private onLock(lockKey: Uint8Array): void {

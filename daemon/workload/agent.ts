@@ -29,7 +29,8 @@ import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
 import type { LocalVolumes } from '../../worker/volume/local_volumes.ts';
 import { NodeData } from '../../worker/volume/node_data.ts';
-import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
+import { hostOf } from '../host/addresses.ts';
+import { routeTo } from '../node/entry.ts';
 import { taskMeasurer } from './figures.ts';
 import { ManagerConnections } from './manager_connections.ts';
 import type { NodeNetwork } from './node_network.ts';
@@ -76,11 +77,16 @@ export interface AgentPlace extends NodePlace {
  */
 export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle & AgentView {
   const { clock, random, log, runtime } = parts;
-  const { identity, state, root } = place;
+  const { identity, root } = place;
+  let { state } = place;
   const { nodeId, rootPem } = identity.get();
   const description = parts.describe(rootPem);
   const { network, tasks } = localParts(parts, { root }, { nodeId, description });
-  const connections = new ManagerConnections({ clock, identity });
+  const connections = new ManagerConnections({
+    clock,
+    identity,
+    route: (address) => routeTo(address, state, identity.get().role),
+  });
   const agent = new Agent(
     {
       clock,
@@ -111,13 +117,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       }),
       logs: new LogPublisher({ clock, log, tasks, runtime }, { nodeId }),
     },
-    {
-      nodeId,
-      managers: state.managers,
-      description,
-      address: parseHostPort(state.advertiseAddress, 'address', DEFAULT_CLUSTER_PORT).host,
-      vtepAddress: state.dataPathAddress,
-    },
+    { nodeId, description, ...addressesIn(state) },
   );
   const stopSharing = shareImages(parts.images, agent, connections);
   const unsubscribe = identity.onChange((renewed) => {
@@ -132,6 +132,12 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   return {
     onSession: (listener) => agent.onSession(listener),
     connection: () => agent.connection(),
+    move: (next) => {
+      state = next;
+      agent.move(addressesIn(next));
+      // Connections from a lost address would only time out.
+      connections.close();
+    },
     checkNetworks: () => network.report(),
     tasks: () => tasks.list(),
     task: (id) => tasks.get(id),
@@ -140,6 +146,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await parts.network.started();
       await tasks.start();
       await agent.start();
+      network.tunnels.start(() => agent.connection().state === 'connected');
     },
     stop: async () => {
       unsubscribe();
@@ -164,6 +171,10 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await rm(join(root, 'agent'), { recursive: true, force: true });
     },
   };
+}
+
+function addressesIn({ managers, advertiseAddress, dataPathAddress }: NodeState) {
+  return { managers, address: hostOf(advertiseAddress), vtepAddress: dataPathAddress };
 }
 
 /** Lets the node's images follow the agent to each leader. @returns a function that ends this */

@@ -22,11 +22,18 @@ import { watchPeerHost } from '../../worker/kernel/sockets/peer_watch.ts';
 /** Three for each of seven managers, and for the addresses of some that moved. */
 const MAX_CONNECTIONS = 32;
 
+export interface ManagerConnectionsDependencies {
+  readonly clock: Clock;
+  readonly identity: CurrentIdentity;
+  /** Where this node reaches the manager that advertises an address. Absent: there. */
+  readonly route?: (address: string) => string;
+}
+
 export class ManagerConnections implements ManagerDialer {
-  private readonly dependencies: { readonly clock: Clock; readonly identity: CurrentIdentity };
+  private readonly dependencies: ManagerConnectionsDependencies;
   private readonly connections = new Map<string, RpcConnection>();
 
-  constructor(dependencies: { readonly clock: Clock; readonly identity: CurrentIdentity }) {
+  constructor(dependencies: ManagerConnectionsDependencies) {
     this.dependencies = dependencies;
   }
 
@@ -66,7 +73,8 @@ export class ManagerConnections implements ManagerDialer {
     this.connections.clear();
   }
 
-  private get(address: string, purpose = ''): RpcConnection {
+  private get(advertised: string, purpose = ''): RpcConnection {
+    const address = this.dependencies.route?.(advertised) ?? advertised;
     const key = `${address} ${purpose}`;
     const known = this.connections.get(key);
     if (known !== undefined) {

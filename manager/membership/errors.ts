@@ -7,7 +7,7 @@ export function unreachableMember(address: string, cause: unknown): SkeinError {
   return new SkeinError(
     'unavailable',
     'member-unreachable',
-    `could not connect to the new manager at its advertised address ${address}: check --advertise-addr and that port is open between managers`,
+    `could not connect to the new manager at its advertised address ${address}: check --advertise-addr and that port is open between managers. Behind NAT, advertise the outer address and forward the port`,
     { data: { address }, cause, retryable: false },
   );
 }

@@ -10,7 +10,7 @@ export function listenError(address: string, error: Error): SkeinError {
       return new SkeinError(
         'conflict',
         'address-in-use',
-        `${address} is already in use: stop the process that holds it, or choose another address`,
+        `${address} is already in use: stop the process that holds it, or choose another ${address.startsWith('/') ? 'address' : 'port with --listen-addr'}`,
         options,
       );
     case 'EADDRNOTAVAIL':

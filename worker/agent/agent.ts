@@ -96,7 +96,8 @@ export type AgentConnection =
 
 export class Agent implements Startable {
   private readonly dependencies: AgentDependencies;
-  private readonly options: AgentOptions;
+  private options: AgentOptions;
+  private seenAddress: string | undefined;
   readonly statuses = new StatusQueue();
   private readonly applied = new Map<Id, number>();
   private encryption: NodeEncryption | undefined;
@@ -223,6 +224,13 @@ export class Agent implements Startable {
     );
   }
 
+  /** This node or its managers have other addresses. The next session uses them. */
+  move(place: Pick<AgentOptions, 'managers' | 'address' | 'vtepAddress'>): void {
+    this.options = { ...this.options, ...place };
+    this.book.tell(place.managers);
+    this.current?.abandon(addressChanged());
+  }
+
   private async run(signal: AbortSignal): Promise<void> {
     const pause = new RetryPause(this.dependencies);
     while (!signal.aborted && !this.leaving) {
@@ -252,9 +260,10 @@ export class Agent implements Startable {
 
   private async runSession(address: string, signal: AbortSignal): Promise<void> {
     const over = new ChildAbort(signal);
-    const { description } = this;
+    const { description, options } = this;
     const session = new DispatcherSession(this.dependencies, {
-      onRegistered: ({ sessionId, takesVolumes }) => {
+      onRegistered: ({ sessionId, takesVolumes, seenAddress }) => {
+        this.seenAddress = seenAddress;
         this.state = { state: 'connected', managerAddress: address, sessionId };
         this.dependencies.log.info({ manager: address, session: sessionId }, 'session with the leader');
         this.current = session;
@@ -280,6 +289,10 @@ export class Agent implements Startable {
         this.serveLogs(address, over.signal);
         void this.dependencies.figures?.serve(address, over.signal);
         void this.dependencies.elections?.guard({ session, address, book: this.book }, over.signal);
+        if (this.options !== options) {
+          // The registration may have named the old address.
+          session.abandon(addressChanged());
+        }
       },
       onSession: (message) => this.noteSession(message),
       onAssignments: (message) => this.applyMessage(message),
@@ -321,6 +334,7 @@ export class Agent implements Startable {
       overlayIndex: message.overlayIndex,
       vtepAddress: this.options.vtepAddress,
       dataPathPort: message.dataPathPort,
+      ...(this.seenAddress !== undefined && { seenAddress: this.seenAddress }),
       ...(own !== undefined && { managerPort: Number(own.slice(own.lastIndexOf(':') + 1)) }),
     });
     for (const listener of this.sessionListeners) {
@@ -394,4 +408,8 @@ export class Agent implements Startable {
       }
     });
   }
+}
+
+function addressChanged(): SkeinError {
+  return new SkeinError('unavailable', 'address-changed', 'an address has changed');
 }
