@@ -1,6 +1,7 @@
 // The main job on hosts that are shaped like rented servers, and the doctor's answer where it cannot work.
 import { afterAll, expect, test } from 'vitest';
 import { ADDRESS_SHAPES } from './shapes/addresses.ts';
+import { PATH_SHAPES } from './shapes/paths.ts';
 import {
   doctor,
   expectMainJob,
@@ -14,7 +15,7 @@ import { Cluster } from './support/cluster.ts';
 import { addressOf, type Host, lab } from './support/lab.ts';
 import { service } from './support/services.ts';
 
-const SHAPES: readonly Shape[] = [...ADDRESS_SHAPES];
+const SHAPES: readonly Shape[] = [...ADDRESS_SHAPES, ...PATH_SHAPES];
 const ECHO_SERVER = `cat >/www/cgi-bin/echo <<'CGI'
 #!/bin/sh
 body=$(head -c ${LARGE_BYTES})

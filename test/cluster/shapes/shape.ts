@@ -1,7 +1,7 @@
 // A row of host_shapes.test.ts, and the steps that rows share. Each row gets a new lab: the manager h1, and h2, which joins.
 import { expect } from 'vitest';
 import { eventually } from '../support/eventually.ts';
-import { addressOf, type Host, lab } from '../support/lab.ts';
+import { addressOf, type Host, lab, socketOf } from '../support/lab.ts';
 
 export const PORT = 8080;
 /** Many packets of every MTU. */
@@ -30,6 +30,11 @@ export async function skein(host: Host, line: string): Promise<string> {
 /** The doctor's report on one line. */
 export async function doctor(host: Host = 'h1'): Promise<string> {
   return (await lab.exec(host, ['skein', 'doctor'], { mayFail: true })).stdout.replace(/\s+/g, ' ');
+}
+
+export async function ask(host: Host, path: string): Promise<string> {
+  return (await lab.exec(host, ['curl', '-fsS', '--unix-socket', socketOf(host), `http://host${path}`]))
+    .stdout;
 }
 
 /** The disk and the kernel are those of the machine that runs the test. */
