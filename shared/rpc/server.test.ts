@@ -4,8 +4,9 @@ import { SkeinError } from '../errors.ts';
 import { CurrentIdentity, type Identity } from '../identity/identity.ts';
 import { type TestCluster, testCluster } from '../identity/test/test_cluster.ts';
 import { silentLogger } from '../log.ts';
+import { client } from './client.ts';
 import { MAX_ANSWER_BYTES } from './limits.ts';
-import { callContext, echoService } from './test/echo.ts';
+import { callContext, type Echo, echoMethods, echoService } from './test/echo.ts';
 import { Harness } from './test/harness.ts';
 
 const HOUR_MS = 60 * 60_000;
@@ -274,7 +275,12 @@ describe('errors cross the wire', () => {
         }),
     });
     const { address } = await harness.server(manager, service);
-    const answer = harness.member(address, worker).say({ text: '' }, callContext());
+    const trust = { kind: 'member', identity: new CurrentIdentity(worker) } as const;
+    const impatient = { ...echoMethods, say: { ...echoMethods.say, timeoutMs: 500 } };
+    const echo = client<Echo>(impatient, harness.connect({ kind: 'tcp', address, trust }));
+    // The handshake must not use up the time.
+    await echo.whoAmI(callContext());
+    const answer = echo.say({ text: '' }, callContext());
     await expect(answer).rejects.toMatchObject({ kind: 'timeout', code: 'deadline-exceeded' });
     await expect.poll(() => told).toBe(true);
   });

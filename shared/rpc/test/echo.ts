@@ -22,14 +22,14 @@ const json = {
   decodeResponse: (bytes: Buffer) => JSON.parse(bytes.toString()),
 };
 
-const unary = (name: string, allow: readonly Caller[], timeoutMs = 2_000) =>
-  ({ kind: 'unary', path: `/test.Echo/${name}`, allow, timeoutMs, ...json }) as const;
+const unary = (name: string, allow: readonly Caller[]) =>
+  ({ kind: 'unary', path: `/test.Echo/${name}`, allow, timeoutMs: 15_000, ...json }) as const;
 
 export const echoMethods: MethodTable<Echo> = {
   whoAmI: { ...unary('WhoAmI', EVERYBODY), noRequest: true },
-  say: unary('Say', EVERYBODY, 500),
+  say: unary('Say', EVERYBODY),
   forStrangers: unary('ForStrangers', ['stranger']),
-  forWorkers: unary('ForWorkers', ['worker', 'manager', 'local'], 15_000),
+  forWorkers: unary('ForWorkers', ['worker', 'manager', 'local']),
   forManagers: unary('ForManagers', ['manager']),
   count: {
     kind: 'server-stream',
