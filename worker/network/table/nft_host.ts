@@ -3,6 +3,7 @@
 import type { PortProtocol } from '../../../shared/model/networks/endpoint.ts';
 import { type Called, type HairpinCaller, hairpinCallers } from '../desired/hairpin.ts';
 import { TRANSFER_RANGE, TRANSFER_RANGE6 } from '../desired/transfer.ts';
+import { hopChains } from './nft_hops.ts';
 import { TABLE_NAME, hairpinSet } from './nft_network.ts';
 import type { NftChain, NftSet, NftTable } from './nft_table.ts';
 
@@ -103,6 +104,7 @@ export function hostTable(
         : [['legs', { kind: 'set', type: 'ifname . ifname', elements: pairs }] as const]),
     ]),
     chains: new Map<string, NftChain>([
+      ...hopChains(HOST_LINKS, hasIpv6),
       [
         'publish',
         {
