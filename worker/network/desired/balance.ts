@@ -49,6 +49,8 @@ export interface DesiredBalance {
   readonly outbound: { readonly source: string; readonly subnets: readonly string[] } | undefined;
   /** The same for IPv6. */
   readonly outbound6: { readonly source: string; readonly subnets: readonly string[] } | undefined;
+  /** Only on bridge networks with a way out: connections to a gateway lead to this address of the host. */
+  readonly gateways?: readonly { readonly gateway: string; readonly host: string }[];
   /** Links of this node's tasks, and how many connections each task may have at a time; undefined: not counted. */
   readonly limited: {
     /** Set if tasks of the network must not reach each other directly. */

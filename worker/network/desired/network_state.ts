@@ -316,6 +316,7 @@ export function desiredBalance(
       six === undefined
         ? undefined
         : { source: six.inside, subnets: subnets6Of(view).map(({ subnet }) => subnet) },
+    ...(view.vni === 0 && { gateways: hostGateways(input) }),
     limited: {
       ...(FALSE_VALUES.has(view.driverOptions[BETWEEN_OPTION] ?? '') && { isApart: true }),
       links: input.locals.map(({ taskId }) => taskLinkName(taskId)).sort(),
@@ -324,6 +325,16 @@ export function desiredBalance(
     },
     peers,
   };
+}
+
+/** In Docker the gateway of a bridge is an address of the host, and programs call the host by it. */
+function hostGateways(input: NetworkInput): NonNullable<DesiredBalance['gateways']> {
+  const lead = (subnets: readonly GatewaySubnet[], host: string | undefined) =>
+    host === undefined ? [] : subnets.map(({ gateway }) => ({ gateway, host }));
+  return [
+    ...lead(subnetsOf(input.view), input.transfer?.host),
+    ...lead(subnets6Of(input.view), transfer6Of(input)?.host),
+  ];
 }
 
 function hostPorts(local: LocalAttachment): BalancedPort[] {

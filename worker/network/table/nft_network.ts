@@ -108,6 +108,10 @@ function admitChains(balance: DesiredBalance): (readonly [string, NftChain])[] {
   const rules = [
     ...(marksOrigins(balance) ? [`iifname "${VXLAN_LINK}" ct mark set ether saddr map @peers`] : []),
     'iifname vmap @tasks',
+    ...(balance.gateways ?? []).map(({ gateway, host }) => {
+      const ip = gateway.includes(':') ? 'ip6' : 'ip';
+      return `iifname "${TASK_LINKS}" ${ip} daddr ${gateway} meta l4proto { tcp, udp, sctp } dnat ${ip} to ${host}`;
+    }),
   ];
   const limit = { hook: '', rules: [`ct count over ${connections} drop`] };
   return [...countedLinks(balance).map((link) => [link, limit] as const), ['admit', { hook, rules }]];
