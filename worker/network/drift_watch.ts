@@ -58,14 +58,20 @@ export class DriftWatch {
       if (this.isFirst) {
         log.info({ networkId, differences }, 'the network was set up');
       } else {
-        this.counts.repairs += differences.length;
-        log.warn({ networkId, differences }, 'the network differed from its plan: mended');
+        this.noteRepairs(networkId, differences);
       }
     }
     this.isFirst = false;
     this.problems = findings.flatMap(({ problems }) => problems);
     this.ofHost = findings.flatMap(({ networkId, problems }) => (networkId === HOST_PART ? problems : []));
     return findings;
+  }
+
+  noteRepairs(networkId: Id, differences: readonly string[]): void {
+    if (differences.length > 0) {
+      this.counts.repairs += differences.length;
+      this.dependencies.log.warn({ networkId, differences }, 'the network differed from its plan: mended');
+    }
   }
 
   /** Why the last comparison could not set up the host's own side; empty if it could. */

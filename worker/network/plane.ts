@@ -31,6 +31,7 @@ import { DriftWatch } from './drift_watch.ts';
 import { Encryption } from './encryption/encryption.ts';
 import { testNetworks } from './encryption/self_test.ts';
 import { openXfrm } from './encryption/xfrm_kernel.ts';
+import { FirewallWatch } from './firewall/firewall_watch.ts';
 import { HostResolvConf } from './host/host_resolv_conf.ts';
 import { HostSide } from './host/host_side.ts';
 import { emitMembership } from './network_events.ts';
@@ -79,6 +80,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   /** Wakes at a new view, at a new identity, and when the plane stops. */
   private readonly changes: ChangeSignal;
   private readonly host: HostSide;
+  private readonly firewall: FirewallWatch;
   private readonly hostResolvConf: HostResolvConf;
   private readonly encryption: Encryption;
   private readonly networks: NodeNetworks;
@@ -109,6 +111,13 @@ export class LinuxNetworkPlane implements NetworkPlane {
     );
     this.host = host;
     this.hostResolvConf = new HostResolvConf({ clock }, options.resolvConfPath, options.dns);
+    this.firewall = new FirewallWatch({
+      clock,
+      log,
+      stamp: () => host.firewallStamp(),
+      repair: async () => this.drift.noteRepairs(HOST_PART, await host.checkFirewall()),
+      poll: () => host.poll(),
+    });
     this.encryption = new Encryption(
       { clock, log, random: systemRandom, open: () => openXfrm(host.namespaceFd) },
       { recordPath: join(recordDirectory, 'encryption.json') },
@@ -165,13 +174,14 @@ export class LinuxNetworkPlane implements NetworkPlane {
     this.encryption.start();
     this.recover();
     await this.drift.start();
+    this.firewall.start();
   }
 
   /** Leaves namespaces, links and tables as they are, because containers outlive the daemon. */
   async stop(): Promise<void> {
     this.halt();
     this.sandboxes.close();
-    await this.networks.close();
+    await Promise.all([this.firewall.stop(), this.networks.close()]);
     this.encryption.close();
     await this.host.close();
   }
@@ -202,7 +212,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
 
   private async destroyNetworks(kept: ReadonlySet<Id>): Promise<void> {
     this.halt();
-    await this.networks.destroy(kept);
+    await Promise.all([this.firewall.stop(), this.networks.destroy(kept)]);
     this.encryption.destroy();
     this.encryption.close();
   }

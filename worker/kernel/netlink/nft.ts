@@ -35,20 +35,25 @@ const NFGENMSG_BYTES = 4;
 export function nftGeneration(namespace: NamespaceRef): number {
   const socket = new NetlinkSocket(namespace, NETLINK_NETFILTER);
   try {
-    const [answer] = socket.query({
-      type: GET_GENERATION,
-      flags: 0,
-      fixed: new Uint8Array(NFGENMSG_BYTES),
-      attributes: [],
-      label: 'generation of the nft tables',
-    });
-    const id = decodeAttributes(answer?.payload ?? Buffer.alloc(NFGENMSG_BYTES), NFGENMSG_BYTES).get(
-      NFTA_GEN_ID,
-    );
-    return id?.readUInt32BE() ?? 0;
+    return generationBy(socket);
   } finally {
     socket.close();
   }
+}
+
+/** The same by a socket that stays open. Closing one waits for any transaction that is under way. */
+export function generationBy(socket: NetlinkSocket): number {
+  const [answer] = socket.query({
+    type: GET_GENERATION,
+    flags: 0,
+    fixed: new Uint8Array(NFGENMSG_BYTES),
+    attributes: [],
+    label: 'generation of the nft tables',
+  });
+  const id = decodeAttributes(answer?.payload ?? Buffer.alloc(NFGENMSG_BYTES), NFGENMSG_BYTES).get(
+    NFTA_GEN_ID,
+  );
+  return id?.readUInt32BE() ?? 0;
 }
 
 /**

@@ -14,7 +14,7 @@ const ERROR_TEXT_MAX = 2000;
 
 export interface PacketTool {
   /** Begins the codes of its errors. */
-  readonly name: 'nft' | 'iptables';
+  readonly name: 'nft' | 'iptables' | 'firewalld';
   readonly file: string;
   /** The Debian package that has it. */
   readonly package: string;

@@ -1,7 +1,7 @@
 // The host's side in a namespace of its own: forwarding between its links, and published ports that lead into networks.
 // Root only.
 import { createSocket } from 'node:dgram';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,6 +21,7 @@ describe.runIf(process.getuid?.() === 0)("the host's side", { timeout: 30_000 },
   let path = '';
   let host: HostSide;
   const neighbours: string[] = [];
+  const sockets: number[] = [];
 
   /** Adds a machine behind a new link of the host, with the host as its router. Its address ends with .2. */
   function addNeighbour(link: string, network: string): string {
@@ -59,6 +60,9 @@ describe.runIf(process.getuid?.() === 0)("the host's side", { timeout: 30_000 },
 
   afterEach(async () => {
     await host.close();
+    for (const fd of sockets.splice(0)) {
+      closeSync(fd);
+    }
     for (const namespace of [path, ...neighbours.splice(0)]) {
       removeNamespace(namespace);
     }
@@ -130,6 +134,26 @@ describe.runIf(process.getuid?.() === 0)("the host's side", { timeout: 30_000 },
     host = open();
     await host.retain(new Set([NET]));
     expect(published()).toEqual(['tcp . 4789']);
+  });
+
+  it('leaves a port to the first of a process and a service, also after a restart', async () => {
+    const { inside } = host.transferOf(NET);
+    const ports = [22, 80].map(
+      (number) => ({ protocol: 'tcp', published: number, to: inside, isMesh: true }) as const,
+    );
+    sockets.push(openSocket(path, 'tcp', '0.0.0.0', 22));
+    await host.setPorts(NET, ports, []);
+    expect(published()).toEqual(['tcp . 80']);
+    sockets.push(openSocket(path, 'tcp', '0.0.0.0', 80));
+    await host.close();
+    host = open();
+    await host.check();
+    await host.setPorts(NET, ports, []);
+    expect(published()).toEqual(['tcp . 80']);
+    expect(host.problems).toEqual([
+      expect.stringContaining('port 22/tcp belongs to a process of this host'),
+      expect.stringContaining('port 80/tcp leads to a service'),
+    ]);
   });
 
   it.each(['127.0.0.53', '127.0.0.1'])(

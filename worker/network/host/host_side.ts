@@ -9,8 +9,8 @@ import { cidrsOverlap, parseCidr } from '../../../shared/model/networks/cidr.ts'
 import { same } from '../../../shared/model/same.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { openNamespace } from '../../kernel/namespace.ts';
-import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
-import { applyNft } from '../../kernel/netlink/nft.ts';
+import { NETLINK_NETFILTER, NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
+import { applyNft, generationBy } from '../../kernel/netlink/nft.ts';
 import {
   type AddressState,
   hasRoute,
@@ -35,11 +35,13 @@ import { type HostLegs, type HostPort, hostTable } from '../table/nft_host.ts';
 import { TABLE_NAME } from '../table/nft_network.ts';
 import { renderTable } from '../table/nft_table.ts';
 import { TableKeeper } from '../table/table_keeper.ts';
-import { HostForwarding } from './host_forwarding.ts';
+import { HostForwarding } from '../firewall/host_forwarding.ts';
 import { areApart, decideLegs, readLegs } from './host_legs.ts';
 import { readHostNetworks } from './host_networks.ts';
 import { type HostRecord, type Published, readHostRecords, writeHostRecords } from './host_records.ts';
+import { readListeners } from './listeners.ts';
 import { LoopbackRelays } from './loopback_relays.ts';
+import { MeshClaims } from './mesh_claims.ts';
 import { decidePorts, portName } from './port_decision.ts';
 import { UnderlayLink } from './underlay_link.ts';
 import { Uplinks } from './uplinks.ts';
@@ -87,6 +89,7 @@ export class HostSide {
   private readonly legsPath: string;
   private legs: HostLegs | undefined;
   private readonly ownsDescriptor: boolean;
+  private netfilter: NetlinkSocket | undefined;
   private closed = false;
   readonly underlay: UnderlayLink;
   private readonly uplinks: Uplinks;
@@ -94,6 +97,7 @@ export class HostSide {
   private readonly keeper: TableKeeper;
   private readonly runner: Coalescer;
   private readonly forwarding: HostForwarding;
+  private readonly claims: MeshClaims;
 
   constructor({ clock, log }: HostSideDependencies, options: HostSideOptions) {
     const { hostNamespace, recordDirectory } = options;
@@ -127,6 +131,10 @@ export class HostSide {
       this.transfers.set(networkId, transfer);
       this.published.set(networkId, published);
     }
+    this.claims = new MeshClaims(
+      { clock, log, listeners: () => readListeners(this.namespaceFd) },
+      this.ports,
+    );
   }
 
   /** Removes what other networks than these have here. */
@@ -240,7 +248,11 @@ export class HostSide {
 
   /** Problems of the host that concern all networks, one line each, as of the last `check`. */
   get problems(): readonly string[] {
-    return [...this.forwarding.problems, ...decidePorts(this.ports, this.reserved).problems];
+    return [
+      ...this.forwarding.problems,
+      ...this.claims.problems,
+      ...decidePorts(this.ports, this.reserved).problems,
+    ];
   }
 
   /** Ports that services publish on every node, as in the host's table; by `portName`. */
@@ -251,9 +263,6 @@ export class HostSide {
   /** Repairs links, table, sysctls and forwarding policy. Returns what differed, one line each. */
   async check(): Promise<string[]> {
     const differences: string[] = [];
-    if (!(await this.keeper.verify())) {
-      differences.push('change table inet skein');
-    }
     const strays = this.uplinks.retain(this.transfers.keys());
     differences.push(...strays.map((name) => `remove link ${name}`));
     this.underlay.forget();
@@ -266,9 +275,32 @@ export class HostSide {
     }
     const sysctls = differingSysctls(this.namespaceFd, this.hostSysctls());
     differences.push(...Object.keys(sysctls).map((key) => `set sysctl ${key}`));
+    this.claims.refresh();
+    return [...(await this.checkFirewall()), ...differences];
+  }
+
+  /** The part of `check` that repairs a reload of the host's firewall. */
+  async checkFirewall(): Promise<string[]> {
+    const isIntact = await this.keeper.verify();
     await this.runner.request();
+    // Without a reference listing, each further change of the firewall would make the keeper replace the table.
+    await this.keeper.record();
     await this.forwarding.open();
-    return differences;
+    return isIntact ? [] : ['change table inet skein'];
+  }
+
+  /** Changes when others write to the host's nftables. Undefined while skein writes. */
+  firewallStamp(): number | undefined {
+    this.netfilter ??= new NetlinkSocket(this.namespaceFd, NETLINK_NETFILTER);
+    return this.runner.isIdle ? generationBy(this.netfilter) - this.keeper.transactions : undefined;
+  }
+
+  /** Follows what changes without a sign: legacy iptables, and processes that have a port of the mesh. */
+  async poll(): Promise<void> {
+    await this.forwarding.openLegacy();
+    if (this.claims.isWaiting) {
+      await this.runner.request();
+    }
   }
 
   /** Waits for changes under way, and leaves the kernel as it is. */
@@ -279,6 +311,7 @@ export class HostSide {
       this.relays.follow([]);
       await this.keeper.close();
       this.socket.close();
+      this.netfilter?.close();
       if (this.ownsDescriptor) {
         closeSync(this.namespaceFd);
       }
@@ -343,8 +376,11 @@ export class HostSide {
     this.legs ??= decideLegs({ path: this.legsPath, log: this.log }, this.namespaceFd, () =>
       readLinks(this.socket),
     );
-    const { leading } = decidePorts(this.ports, this.reserved);
-    this.relays.follow(this.closed ? [] : leading);
+    const wanted = decidePorts(this.ports, this.reserved).leading;
+    this.relays.follow(this.closed ? [] : wanted);
+    await this.claims.follow(wanted);
+    this.writeRecords();
+    const leading = wanted.filter((port) => this.claims.allows(port));
     const networks = Array.from(this.transfers, ([networkId, transfer]) => {
       const { inside, six } = this.completed(transfer);
       return {
@@ -362,7 +398,7 @@ export class HostSide {
   private writeRecords(): void {
     const records = Array.from(this.transfers, ([networkId, transfer]) => {
       const { ports = [], ...more } = this.published.get(networkId) ?? {};
-      const open = ports.filter((port) => !this.reserved.has(portName(port)));
+      const open = ports.filter((port) => !this.reserved.has(portName(port)) && this.claims.allows(port));
       return { networkId, transfer, ...more, ports: open };
     });
     if (!same(records, this.written)) {

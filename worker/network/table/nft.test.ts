@@ -8,7 +8,7 @@ import { silentLogger } from '../../../shared/log.ts';
 import { createNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { applyNft, listNft, runNft } from '../../kernel/netlink/nft.ts';
 import { ipvsRules } from '../balance/ipvs_table.ts';
-import { HostForwarding, forwardingRules } from '../host/host_forwarding.ts';
+import { HostForwarding } from '../firewall/host_forwarding.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
 import { hostTable } from './nft_host.ts';
 import { nftBalanceRules } from './nft_balance.ts';
@@ -188,16 +188,6 @@ describe('the table of a network', () => {
 
   it('is replaced when its skeleton differs', () => {
     expect(renderDelta({ ...table(), sets: new Map() }, table())).toBe(GOLDEN);
-  });
-});
-
-describe('the FORWARD chain of the host', () => {
-  it.each([
-    ['accepts', 'chain FORWARD { type filter hook forward priority filter; policy accept; }', 0],
-    ['drops', 'chain FORWARD { type filter hook forward priority filter; policy drop; }', 2],
-    ['drops but knows us', 'policy drop; iifname "sk-*" accept oifname "sk-*" accept', 0],
-  ])('%s', (_, listing, count) => {
-    expect(forwardingRules(listing).split('\n').filter(Boolean)).toHaveLength(count);
   });
 });
 

@@ -42,12 +42,18 @@ export class TableKeeper {
    * Generation of the kernel's tables after our last change or look. Another number means that somebody changed them.
    */
   private generation: number | undefined;
+  private ownTransactions = 0;
   private timer: Timer | undefined;
 
   constructor({ clock, log }: TableKeeperDependencies, options: TableKeeperOptions) {
     this.clock = clock;
     this.log = log;
     this.options = options;
+  }
+
+  /** How much of the kernel's generation is due to this keeper. */
+  get transactions(): number {
+    return this.ownTransactions;
   }
 
   /**
@@ -72,8 +78,11 @@ export class TableKeeper {
     this.known = undefined;
     this.listing = undefined;
     this.timer?.cancel();
+    const began = (before && this.generation) ?? this.readGeneration();
     await applyNft(this.clock, this.options.namespace, text);
-    this.generation = this.readGeneration();
+    // Any further transaction is somebody else's, and may have removed the table already.
+    this.generation = Math.min(this.readGeneration(), began + 1);
+    this.ownTransactions += this.generation - began;
     this.known = table;
     this.timer = this.clock.after(RECORD_DELAY_MS, () => {
       this.record().catch((error: unknown) => {
@@ -84,7 +93,7 @@ export class TableKeeper {
   }
 
   /** Takes the kernel's listing of the last applied table as the reference for `verify`. */
-  private async record(): Promise<void> {
+  async record(): Promise<void> {
     this.timer?.cancel();
     if (this.listing === undefined) {
       await recordings.run(() => this.recordNow());
