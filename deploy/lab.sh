@@ -47,6 +47,9 @@ usage: deploy/lab.sh COMMAND
     narrow BYTES         the path to it drops larger packets in silence, except TCP
     closed-udp PORT      the path to it drops this port
     address ADDRESS      another address while its daemon runs, as by DHCP
+    ufw, firewalld       Debian's program guards it. `exec` there finds ufw or firewall-cmd
+    forward-reject       its FORWARD chain of iptables ends in REJECT
+    nftables             a table of nftables rejects what it forwards
 
 Options for every skeind of the lab go into SKEIN_LAB_FLAGS, e.g. SKEIN_LAB_FLAGS='--log-level debug'. SKEIN_LAB_PROGRAM
 starts the skeind of another build, in `up` and `start`.
@@ -58,6 +61,8 @@ die() { printf 'lab: %s\n' "$*" >&2; exit 1; }
 . "$here/deploy/lab-common.sh"
 # shellcheck source=deploy/lab-shapes.sh
 . "$here/deploy/lab-shapes.sh"
+# shellcheck source=deploy/lab-firewalls.sh
+. "$here/deploy/lab-firewalls.sh"
 number_of() { [[ $1 =~ ^h([1-9][0-9]*)$ ]] && [ "${BASH_REMATCH[1]}" -lt 250 ] || die "no such host: $1 (hosts are h1, h2, …)"; printf '%s' "${BASH_REMATCH[1]}"; }
 # `move` writes the new address of a host into a file.
 address_of() {
@@ -147,6 +152,7 @@ start_daemon() {
     echo "$BASHPID" >"$root/$CGROUP/$host/daemon/cgroup.procs"
     cd /
     export SKEIN_ETC="${SKEIN_ETC:-$STATE/$host/etc}"
+    PATH=$STATE/$host/firewall/bin:$PATH
     exec setsid sh -c "$FIRST" sh nsenter --net="/run/netns/$NAME-$host" --uts="$RUN/uts/$host" \
       "$node_bin" "${SKEIN_LAB_PROGRAM:-$here/bin/skeind}" --root "$STATE/$host" --exec-root "$RUN/$host" \
       -H "unix://$RUN/$host/skein.sock" --cgroup-parent "$CGROUP/$host" --pidfile "$RUN/$host/skeind.pid" \
@@ -196,7 +202,7 @@ pull_plug() {
   cgroup_dirs "$host" | while read -r dir; do
     find "$dir" -depth -type d -exec rmdir {} + 2>/dev/null || true
   done
-  rm -rf "${RUN:?}/$host"
+  rm -rf "${RUN:?}/$host" "${STATE:?}/$host/firewall"
   if has_namespace "$NAME-$host"; then ip netns delete "$NAME-$host"; fi
   if has_namespace "$NAME-$host-router"; then ip netns delete "$NAME-$host-router"; fi
 }
@@ -265,7 +271,7 @@ command_exec() {
     export SKEIN_HOST="unix://$RUN/$host/skein.sock" DOCKER_HOST="unix://$RUN/$host/skein.sock"
     [ ! -e "$RUN/uts/$host" ] || uts=(--uts="$RUN/uts/$host")
   fi
-  PATH="$here/bin:$PATH" exec nsenter --net="/run/netns/$namespace" "${uts[@]}" "$@"
+  PATH="$here/bin:$STATE/$host/firewall/bin:$PATH" exec nsenter --net="/run/netns/$namespace" "${uts[@]}" "$@"
 }
 
 command_kill() {

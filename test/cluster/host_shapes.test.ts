@@ -2,6 +2,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { ADDRESS_SHAPES } from './shapes/addresses.ts';
 import { PATH_SHAPES } from './shapes/paths.ts';
+import { FIREWALL_SHAPES } from './shapes/firewalls.ts';
 import {
   doctor,
   expectMainJob,
@@ -15,7 +16,7 @@ import { Cluster } from './support/cluster.ts';
 import { addressOf, type Host, lab } from './support/lab.ts';
 import { service } from './support/services.ts';
 
-const SHAPES: readonly Shape[] = [...ADDRESS_SHAPES, ...PATH_SHAPES];
+const SHAPES: readonly Shape[] = [...ADDRESS_SHAPES, ...PATH_SHAPES, ...FIREWALL_SHAPES];
 const ECHO_SERVER = `cat >/www/cgi-bin/echo <<'CGI'
 #!/bin/sh
 body=$(head -c ${LARGE_BYTES})
