@@ -69,7 +69,10 @@ describe.runIf(process.getuid?.() === 0)('a container on a bridge', { timeout: 6
       await expect.poll(published, SOON).toBe(`container ${CLIENT}`);
       expect(await call(container, CLIENT, 9000)).toBe(`client ${host.address}`);
     }
-    sh(host.namespace, `nft 'table ip filter { chain DOCKER-USER { ip saddr ${CLIENT} reject with tcp reset; }; }'`);
+    sh(
+      host.namespace,
+      `nft 'table ip filter { chain DOCKER-USER { ip saddr ${CLIENT} reject with tcp reset; }; }'`,
+    );
     await expect.poll(published, SOON).toBe('ECONNREFUSED');
   });
 
