@@ -1,7 +1,7 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
 import { memoWith } from '../../shared/memo.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
-import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
+import { placementAllows, unmetConstraints } from '../../shared/model/placement/placement_allows.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
 import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
@@ -103,17 +103,37 @@ export function explain(
   entries: Iterable<NodeEntry>,
 ): string | undefined {
   const counts = new Map<Filter, number>();
+  const excluded: Node[] = [];
   for (const entry of entries) {
     const filter = refusal(filters, demand, entry);
     if (filter === undefined) {
       return undefined;
     }
     counts.set(filter, (counts.get(filter) ?? 0) + 1);
+    if (filter.name === 'constraints') {
+      excluded.push(entry.node);
+    }
   }
   const reasons = [...counts]
     .sort((a, b) => b[1] - a[1])
     .map(([filter, count]) => filter.explain(count, demand));
-  return reasons.length === 0 ? NO_NODE : `${NO_NODE} (${reasons.join('; ')})`;
+  return reasons.length === 0 ? NO_NODE : `${NO_NODE} (${reasons.join('; ')})${needs(demand.spec, excluded)}`;
+}
+
+const MAX_NAMED_CONSTRAINTS = 3;
+/** Characters. Every waiting task stores the text. */
+const MAX_NEEDS_LENGTH = 200;
+
+/** Names the constraints that keep the task off these nodes. It follows Swarm's text, which programs may look for. */
+function needs({ placement }: TaskSpec, nodes: readonly Node[]): string {
+  if (placement === undefined || nodes.length === 0) {
+    return '';
+  }
+  const unmet = unmetConstraints(placement, nodes);
+  const all = unmet.length > 0 ? unmet : placement.constraints;
+  const text = all.slice(0, MAX_NAMED_CONSTRAINTS).join(' and ');
+  const isCut = all.length > MAX_NAMED_CONSTRAINTS || text.length > MAX_NEEDS_LENGTH;
+  return `: needs ${text.slice(0, MAX_NEEDS_LENGTH)}${isCut ? ' …' : ''}`;
 }
 
 export function missingDrivers(spec: TaskSpec, node: Node): readonly string[] {

@@ -204,8 +204,8 @@ describe('what no node suits', () => {
       'constraint',
       nodes(1),
       [],
-      { spec: taskSpec({ placement: { ...PLACEMENT, constraints: ['node.id == n7'] } }) },
-      'no suitable node (scheduling constraints not satisfied on 1 node)',
+      { spec: taskSpec({ placement: { ...PLACEMENT, constraints: ['node.id != n8', 'node.id == n7'] } }) },
+      'no suitable node (scheduling constraints not satisfied on 1 node): needs node.id == n7',
     ],
     [
       'another volume driver',

@@ -259,6 +259,8 @@ it('assigns no task to a node that lost its label after the plan', async () => {
   });
   await scheduler.start();
   await clock.advance(100);
-  expect(state('t1')).toBe('pending no suitable node (scheduling constraints not satisfied on 1 node)');
+  expect(state('t1')).toBe(
+    'pending no suitable node (scheduling constraints not satisfied on 1 node): needs node.labels.gpu==yes',
+  );
   await scheduler.stop();
 });

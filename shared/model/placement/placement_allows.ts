@@ -27,6 +27,14 @@ export function placementAllows(placement: Placement | undefined, node: Node): b
   return testFor(placement.constraints)(node);
 }
 
+/** Each constraint that is tried alone costs a pass over the nodes. */
+const MAX_TRIED_ALONE = 16;
+
+/** Those of the first constraints that none of the nodes satisfies. */
+export function unmetConstraints({ constraints }: Placement, nodes: readonly Node[]): readonly string[] {
+  return constraints.slice(0, MAX_TRIED_ALONE).filter((one) => !nodes.some(testOf(parseConstraints([one]))));
+}
+
 function testOf(constraints: readonly Constraint[]): (node: Node) => boolean {
   const rules = new Map<string, Rule>();
   for (const constraint of constraints) {
