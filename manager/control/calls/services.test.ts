@@ -104,6 +104,12 @@ describe('create', () => {
     await expect(withConfigs).rejects.toThrow('config not found: conf');
   });
 
+  test('a secret with the id of another cluster is found by its name', async () => {
+    const secrets = [{ secretId: 'foreign', secretName: 's1', file }];
+    const { spec } = await made(await world(), { task: taskSpec({ container: containerSpec({ secrets }) }) });
+    expect(spec.task.container.secrets).toEqual([{ secretId: 's1', secretName: 's1', file }]);
+  });
+
   test.each([
     ['ingress', 'ingress', 'as an ingress port'],
     ['ingress', 'host', 'as an ingress port'],

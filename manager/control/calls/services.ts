@@ -24,6 +24,7 @@ import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from '../defaults.ts';
 import { outOfSequence } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
+import { withLocalIds } from './foreign_references.ts';
 import { afterRequest } from './jobs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
@@ -159,8 +160,9 @@ function decideCreation(
   now: number,
 ): ServiceResult {
   checkServiceName(view, request.spec.name);
-  const warnings = judgeChange(serviceChecks(view), [], request.spec);
-  const spec = withVersions(view, checkAgainstCluster(view, request.spec, id));
+  const local = withLocalIds(view, request.spec);
+  const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
+  const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   return { service: afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, now), warnings };
 }
 
