@@ -82,7 +82,9 @@ describe('errors', () => {
       expect(await run(line)).toEqual({
         code: 125,
         stdout: '',
-        stderr: `skein: stacks are deployed with the docker command: DOCKER_HOST=${daemon.host} docker stack deploy -c FILE STACK\n`,
+        stderr: expect.stringContaining(
+          `skein: stacks are deployed with the docker command: DOCKER_HOST=${daemon.host} docker stack deploy -c FILE STACK\nTo get that command: apt install docker-cli`,
+        ),
       });
     },
   );

@@ -8,6 +8,10 @@ import { type Group, isGroup, leafOf } from './tree_entry.ts';
 /** Docker's commands that neither skein nor its daemon has. A similar word would do something else. */
 const UNSERVED_WORDS = ['buildx', 'compose', 'context', 'manifest', 'plugin', 'trust'];
 
+const GET_DOCKER =
+  'To get that command: apt install docker-cli (Debian 13), or docker-ce-cli from\n' +
+  "Docker's repository (https://docs.docker.com/engine/install/). It needs no dockerd.";
+
 /**
  * @param path the names before the word: `service`
  * @param address of the daemon, for the docker command. Asked for only if the message needs it
@@ -25,7 +29,7 @@ export function unknownCommand(
   }
   if (group === ROOT && word === 'stack') {
     return usageError(
-      `skein: stacks are deployed with the docker command: DOCKER_HOST=${address()} docker stack deploy -c FILE STACK`,
+      `skein: stacks are deployed with the docker command: DOCKER_HOST=${address()} docker stack deploy -c FILE STACK\n${GET_DOCKER}`,
     );
   }
   return usageError(`skein: unknown command: ${name} ${word}${hint(suggestions(group, name, word))}${more}`);
