@@ -59,6 +59,7 @@ find "$root/usr/share/man" -type f -exec gzip -9n {} +
 "$home/node" "$home/bin/skein" completion zsh >"$root/usr/share/zsh/vendor-completions/_skein"
 install -D -m 644 deploy/grafana/skein.json "$root/usr/share/skein/grafana.json"
 install -m 644 deploy/debian/skeind.env "$root/usr/share/skein/skeind.env"
+cp -r {README,CHANGELOG,ARCHITECTURE,CONTRIBUTING}.md LICENSE docs "$root/usr/share/doc/skein"
 cp LICENSE "$root/usr/share/doc/skein/copyright"
 
 say "packages"

@@ -90,6 +90,7 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
     });
 
     it('brings manual pages and completion', async () => {
+      expect(await sh('cat /usr/share/doc/skein/docs/operating.md')).toMatch(/^# Install/);
       expect(await sh('man skein-service-create; man skeind')).toMatch(
         /skein service create[\s\S]*--advertise-addr|--exec-root/,
       );
