@@ -16,6 +16,7 @@ run() { printf '%s$ %s%s\n' "$bold" "$*" "$plain"; "$@"; }
 on() { local host=$1; shift; printf '%s%s$ %s%s\n' "$bold" "$host" "$*" "$plain"; "$lab" exec "$host" "$@"; }
 quiet_on() { "$lab" exec "$@"; }
 die() { printf 'quickstart: %s\n' "$*" >&2; exit 1; }
+[ "$(id -u)" = 0 ] || die "must run as root, because it makes namespaces, mounts and cgroups (try: sudo $0${*:+ $*})"
 
 if [ "${1:-}" = down ]; then
   "$lab" down
