@@ -21,6 +21,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
   cp: 'copies files',
   diff: 'a change a line, as docker',
   export: 'writes an archive',
+  'cluster up': 'shows progress: programs read its exit code, then node ls and doctor',
   'config create': ID,
   'config rm': ID,
   'config update': FRAMES,

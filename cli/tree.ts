@@ -17,6 +17,13 @@ const SWARM: Group = {
   },
 };
 
+const CLUSTER: Group = {
+  summary: 'Set up servers',
+  entries: {
+    up: leaf('Make, extend or upgrade a cluster of servers by ssh', () => import('./cluster/up.ts')),
+  },
+};
+
 const NODE: Group = {
   summary: 'Manage Swarm nodes',
   entries: {
@@ -261,6 +268,7 @@ export const ROOT: Group = {
   summary: 'A Swarm-style cluster orchestrator',
   entries: {
     builder: BUILDER,
+    cluster: CLUSTER,
     config: CONFIG,
     container: CONTAINER,
     image: IMAGE,

@@ -3,7 +3,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { CliError, EXIT_USAGE } from '../errors.ts';
-import type { SshTarget } from './ssh.ts';
+import type { Dial, SshTarget } from './ssh.ts';
 
 export const DEFAULT_HOST = 'unix:///run/skein/skein.sock';
 /** Docker's port for TLS, and the one for plain tcp. */
@@ -22,7 +22,7 @@ export interface HostOptions {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export type Endpoint =
-  | { readonly kind: 'ssh'; readonly address: string; readonly target: SshTarget }
+  | { readonly kind: 'ssh'; readonly address: string; readonly target: SshTarget; readonly dial?: Dial }
   | { readonly kind: 'unix'; readonly address: string; readonly path: string }
   | {
       readonly kind: 'tcp';
@@ -47,7 +47,16 @@ export function findEndpoint(options: HostOptions, env: Environment): Endpoint {
     return { kind: 'unix', address, path: address.slice('unix://'.length) };
   }
   if (address.startsWith('ssh://')) {
-    return { kind: 'ssh', address, target: readSshTarget(address) };
+    const target = parseSshTarget(address);
+    if (target === undefined) {
+      throw new CliError(
+        `cannot use ${address} as a daemon's address: write ssh://user@host or ssh://user@host:port`,
+        {
+          exitCode: EXIT_USAGE,
+        },
+      );
+    }
+    return { kind: 'ssh', address, target };
   }
   const match = /^(tcp|http|https):\/\/(\[[0-9a-fA-F:.%]+\]|[^:/[\]]+)(?::(\d{1,5}))?\/?$/.exec(address);
   if (match === null) {
@@ -68,18 +77,13 @@ export function findEndpoint(options: HostOptions, env: Environment): Endpoint {
 }
 
 /** `ssh://[user@]host[:port][/path/to/socket]` */
-function readSshTarget(address: string): SshTarget {
+export function parseSshTarget(address: string): SshTarget | undefined {
   const match =
     /^ssh:\/\/(?:([^@/\s:-][^@/\s:]*)@)?(\[[0-9a-fA-F:.%]+\]|[^-:/@\s[\]][^:/@\s[\]]*)(?::(\d{1,5}))?(\/[^\s]*)?$/.exec(
       address,
     );
   if (match === null) {
-    throw new CliError(
-      `cannot use ${address} as a daemon's address: write ssh://user@host or ssh://user@host:port`,
-      {
-        exitCode: EXIT_USAGE,
-      },
-    );
+    return undefined;
   }
   const [, user, host = '', port, path = '/'] = match;
   return {

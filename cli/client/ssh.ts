@@ -13,6 +13,9 @@ export interface SshTarget {
   readonly socket: string | undefined;
 }
 
+/** Starts the ssh process of one connection. */
+export type Dial = () => ChildProcessWithoutNullStreams;
+
 const CONNECT_TIMEOUT_SECONDS = 30;
 /** ssh's own errors; a command that is missing there. */
 const EXIT_SSH = 255;
@@ -20,8 +23,8 @@ const EXIT_NOT_FOUND = 127;
 /** Characters that are kept of what ssh says. */
 const SAID_MAX = 1_000;
 
-/** What ssh is called with. The host stands behind `--`, so it is never taken for an option. */
-export function sshArguments({ user, host, port, socket }: SshTarget): readonly string[] {
+/** The host stands behind `--`, so it is never taken for an option. */
+export function destinationArguments({ user, host, port }: SshTarget): readonly string[] {
   return [
     '-T',
     '-o',
@@ -30,6 +33,14 @@ export function sshArguments({ user, host, port, socket }: SshTarget): readonly 
     ...(port === undefined ? [] : ['-p', String(port)]),
     '--',
     host,
+  ];
+}
+
+/** What ssh is called with. */
+export function sshArguments(target: SshTarget): readonly string[] {
+  const { socket } = target;
+  return [
+    ...destinationArguments(target),
     'skein',
     ...(socket === undefined ? [] : ['--host', `unix://${socket}`]),
     'system',
@@ -43,10 +54,10 @@ export class SshConnection extends Duplex {
   private readonly child: ChildProcessWithoutNullStreams;
   private said = '';
 
-  constructor(target: SshTarget) {
+  constructor(target: SshTarget, dial: Dial = () => spawn('ssh', sshArguments(target))) {
     super();
     this.host = target.host;
-    this.child = spawn('ssh', sshArguments(target), { stdio: ['pipe', 'pipe', 'pipe'] });
+    this.child = dial();
     const { stdin, stdout, stderr } = this.child;
     stdout.on('data', (chunk: Buffer) => {
       if (!this.push(chunk)) {
@@ -109,6 +120,10 @@ export class SshConnection extends Duplex {
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.child.kill();
+    // A shared ssh connection holds these pipes too, and they would keep the command running.
+    for (const socket of this.sockets()) {
+      socket.destroy();
+    }
     done(error);
   }
 

@@ -22,7 +22,7 @@ export async function connect(endpoint: Endpoint): Promise<Transport> {
   if (endpoint.kind === 'ssh') {
     const { SshConnection } = await import('./ssh.ts');
     const agent = new http.Agent({ keepAlive: true });
-    agent.createConnection = () => new SshConnection(endpoint.target);
+    agent.createConnection = () => new SshConnection(endpoint.target, endpoint.dial);
     return { http, options: { agent } };
   }
   const agent = new http.Agent({ keepAlive: true, ...PATIENT });

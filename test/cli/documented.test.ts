@@ -13,6 +13,8 @@ import { apiBed } from '../support/api/api_bed.ts';
 const WRONG = /not implemented|not supported|already exists|conflicts with|in use by/;
 /** Writes a file into the folder of the test. */
 const WRITES = /^skein swarm backup/;
+/** Would call the page's hosts by ssh. test/install runs it on hosts of its own. */
+const CALLS_HOSTS = /^skein cluster up/;
 /** The headline of a screen. */
 const OUTPUT = /^skein \w+:/;
 
@@ -29,7 +31,7 @@ function commandsIn(page: string): readonly string[] {
       .map((line) => line.replace(/ +(?:#|<) .*$/, ''))
       // The daemon is the test's own, also where a page names another host.
       .map((line) => line.replace(/ -H \S+/, ''))
-      .filter((line) => !WRITES.test(line) && !OUTPUT.test(line))
+      .filter((line) => !WRITES.test(line) && !CALLS_HOSTS.test(line) && !OUTPUT.test(line))
   );
 }
 

@@ -18,6 +18,8 @@ const MISTYPED = /unknown flag|invalid argument|accepts no argument|requires [a-
 const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'builder build': ['-'],
   'builder prune': [],
+  // No host can have this name, so ssh is never started.
+  'cluster up': ['no host'],
   'config create': ['c2', '-'],
   'config update': ['-d', 'c1', '-'],
   'container attach': ['web'],

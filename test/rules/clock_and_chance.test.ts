@@ -10,6 +10,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'shared/random.ts': 'randomness itself',
   'cli/process.ts': 'the command imports no shared code, and this is its own clock',
   'cli/client/client.ts': 'the command has no clock argument here',
+  'cli/cluster/login.ts': 'ends an ssh process that hangs',
   'cli/completion/names.ts': 'the shell waits, so a completion has a time limit',
   'cli/man/main.ts': 'runs when the package is built',
   'cli/service/pretty.ts': 'prints ages for a person',

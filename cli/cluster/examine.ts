@@ -1,0 +1,85 @@
+// Reads the facts of a host. It changes nothing there, and judges nothing.
+import type { Client } from '../client/client.ts';
+import type { Info, SwarmNode } from '../client/types.ts';
+import type { DaemonFacts, HostFacts, NodeFacts } from './facts.ts';
+import type { Login } from './login.ts';
+
+/** Prints one fact a line: a key, and words. In /proc/net, state 0A is a listening TCP socket and 07 an unconnected UDP socket. */
+const FACTS = String.raw`
+echo "kernel $(uname -r)"
+for module in overlay vxlan nf_tables; do
+  [ -d /sys/module/$module ] || modprobe -qn $module || grep -qw $module /proc/filesystems ||
+    grep -q " $module"_ /proc/kallsyms || echo "no-module $module"
+done
+[ -d /run/systemd/system ] || echo "no-program systemd"
+command -v apt-get >/dev/null || echo "no-program apt"
+echo "architecture $(dpkg --print-architecture)"
+df -Pk /usr/lib /var/tmp /var/lib /var/lib/skein | awk 'NR > 1 { print "free", $4 }'
+cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { sub(/.*:/, "", $2); print "port tcp", $2 }'
+cat /proc/net/udp /proc/net/udp6 | awk '$4 == "07" { sub(/.*:/, "", $2); print "port udp", $2 }'
+ip -o address show scope global | awk '{ sub("/", " ", $4); print "address", $2, $4 }'
+dpkg-query -s skein | awk '$1 == "Status:" { print "status", $4 } $1 == "Version:" { print "version", $2 }'
+! command -v skein >/dev/null || echo command
+[ ! -e /var/lib/skein/swarm/node.json ] || echo cluster-state`;
+
+/** Every host has the same addresses on the bridges of containers. */
+const CONTAINER_DEVICE = /^(docker|br-[0-9a-f]{12}|sk-|skein)/;
+
+export async function examine(login: Login, now: () => number): Promise<HostFacts> {
+  const before = now();
+  const time = Number(/^time ([\d.]+)/m.exec(await login.run('date "+time %s.%N"'))?.[1]) * 1_000;
+  const doubtMs = (now() - before) / 2;
+  const lines = (await login.run(FACTS)).split('\n').map((line) => line.split(' '));
+  const rows = (key: string) => lines.filter(([first]) => first === key).map((words) => words.slice(1));
+  const word = (key: string) => rows(key)[0]?.[0] ?? '';
+  const hasCommand = rows('command').length > 0;
+  return {
+    name: login.name,
+    kernel: word('kernel'),
+    missingModules: rows('no-module').flat(),
+    missingPrograms: rows('no-program').flat(),
+    architecture: word('architecture'),
+    freeBytes: Math.min(...rows('free').flat().map(Number)) * 1_024,
+    clock: { aheadMs: time - before - doubtMs, doubtMs },
+    takenPorts: rows('port').map(([protocol, hex = '']) => `${Number.parseInt(hex, 16)}/${protocol}`),
+    sshAddress: login.sshAddress,
+    addresses: rows('address')
+      .map(([device = '', ip = '', bits = ip.includes(':') ? '128' : '32']) => ({
+        device,
+        ip,
+        bits: Number(bits),
+      }))
+      .filter(({ device }) => !CONTAINER_DEVICE.test(device)),
+    installed: ['', 'not-installed', 'config-files'].includes(word('status'))
+      ? undefined
+      : { version: word('version'), isWhole: word('status') === 'installed' },
+    hasCommand,
+    hasClusterState: rows('cluster-state').length > 0,
+    daemon: hasCommand ? await askDaemon(login.api).catch(() => undefined) : undefined,
+  };
+}
+
+export async function askDaemon(api: Client): Promise<DaemonFacts> {
+  const { Swarm = {}, ServerVersion } = await api.get<Info>('/info');
+  return {
+    state: Swarm.LocalNodeState ?? '',
+    version: String(ServerVersion),
+    error: Swarm.Error ?? '',
+    nodeId: Swarm.NodeID ?? '',
+    address: Swarm.NodeAddr ?? '',
+    cluster: Swarm.Cluster && { dataPathPort: Swarm.Cluster.DataPathPort, nodes: await askNodes(api) },
+  };
+}
+
+export async function askNodes(api: Client): Promise<readonly NodeFacts[]> {
+  return (await api.get<readonly SwarmNode[]>('/nodes')).map(
+    ({ ID, Description, Status, ManagerStatus }) => ({
+      id: ID,
+      hostname: Description?.Hostname || ID,
+      version: Description?.Engine?.EngineVersion ?? '',
+      isWell: Status.State === 'ready' && (ManagerStatus?.Reachability ?? 'reachable') === 'reachable',
+      isLeader: ManagerStatus?.Leader === true,
+      managerAddress: ManagerStatus?.Addr,
+    }),
+  );
+}

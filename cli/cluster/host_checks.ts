@@ -1,0 +1,55 @@
+// The reasons for which `cluster up` leaves a host alone, each with what to do. Pure.
+import { type HostFacts, isInCluster, isOlder, type PackageFile } from './facts.ts';
+
+const OLDEST_KERNEL = '5.6';
+/** The package, unpacked, and the 512 MiB below which the doctor calls a disk critical. */
+const NEEDED_BYTES = 2 ** 30;
+/** The doctor's limits for clocks. */
+export const CLOCK_WARNING_MS = 2_000;
+export const CLOCK_LIMIT_MS = 30 * 60_000;
+
+/** How far two clocks are apart at least. */
+export function clockGapMs({ clock }: HostFacts, { clock: other }: HostFacts): number {
+  return Math.abs(clock.aheadMs - other.aheadMs) - clock.doubtMs - other.doubtMs;
+}
+
+export function needsPackage({ installed }: HostFacts, file: PackageFile): boolean {
+  return installed === undefined || !installed.isWhole || isOlder(installed.version, file.version);
+}
+
+export function* systemProblems(host: HostFacts, file: PackageFile | undefined): Generator<string> {
+  if (host.missingPrograms.length > 0) {
+    yield `it has no ${host.missingPrograms.join(' and no ')}: install skein from the tar archive, and use skein swarm join`;
+    return;
+  }
+  if (!isInCluster(host) && isOlder(host.kernel, OLDEST_KERNEL)) {
+    yield `Linux ${host.kernel} is too old: install ${OLDEST_KERNEL} or later`;
+  }
+  if (!isInCluster(host) && host.missingModules.length > 0) {
+    yield `its kernel lacks ${host.missingModules.join(', ')}: install the modules, or boot the distribution's kernel`;
+  }
+  if (file === undefined) {
+    yield `there is no package for ${host.architecture}: name one with --package`;
+  } else if (host.installed !== undefined && isOlder(file.version, host.installed.version)) {
+    yield `it has skein ${host.installed.version}, and the package is older: name a newer one with --package`;
+  } else if (needsPackage(host, file) && host.freeBytes < NEEDED_BYTES) {
+    yield `only ${Math.floor(host.freeBytes / 2 ** 20)} MiB are free in /usr or /var: make room for 1 GiB`;
+  }
+}
+
+export function* daemonProblems({
+  daemon,
+  installed,
+  hasCommand,
+  hasClusterState,
+}: HostFacts): Generator<string> {
+  if (hasCommand && installed === undefined) {
+    yield 'its skein is not from the package: install that by hand once, and move your flags to /etc/skein/skeind.env';
+  } else if (daemon === undefined && installed?.isWhole === true) {
+    yield 'skeind does not answer: run systemctl start skeind there, and see journalctl -u skeind';
+  } else if (daemon === undefined && hasClusterState) {
+    yield '/var/lib/skein holds the state of a cluster, and no skeind says of which: install the package there by hand';
+  } else if (daemon?.state === 'locked') {
+    yield 'it is locked: run skein swarm unlock there';
+  }
+}
