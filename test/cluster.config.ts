@@ -19,6 +19,8 @@ const LONGER = files([
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
   'test/install/debian.test.ts',
+  'test/install/cluster_up.test.ts',
+  'test/install/move_from_swarm.test.ts',
   'test/install/npm.test.ts',
   'test/compat/compose.test.ts',
   'test/compat/build_judge.test.ts',

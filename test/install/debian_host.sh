@@ -5,12 +5,17 @@
 #   debian_host.sh exec COMMAND…        runs a command in it
 #   debian_host.sh put FILE…            copies files to its /root
 #   debian_host.sh down                 ends it and leaves nothing behind but the root
+# With SKEIN_DEBIAN_HOST=N, these commands mean the host hN at 10.0.0.N. Such hosts share a switch, and run sshd.
+# The switch is 10.0.0.254 in the network namespace LAB-debian-switch, and goes with the last of them.
 set -euo pipefail
-NAME=${SKEIN_LAB:-skein}-debian
+NUMBER=${SKEIN_DEBIAN_HOST:-}
+NAME=${SKEIN_LAB:-skein}-debian$NUMBER
+SWITCH=${SKEIN_LAB:-skein}-debian-switch
 STATE=/var/lib/$NAME
 CACHE=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}/roots
-ADDRESS=10.0.0.1
+ADDRESS=10.0.0.${NUMBER:-1}
 BOOT_SECONDS=120
+INSTALLED=systemd,systemd-sysv,bash-completion,man-db,ca-certificates,curl${NUMBER:+,openssh-server,sudo,iproute2,iptables,jq}
 # What the package depends on and recommends. apt finds them on the host as if it had fetched them.
 FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor)
 
@@ -34,17 +39,17 @@ parent_groups() {
   fi
 }
 
-make_root() { # SUITE
-  local suite=$1
-  [ ! -e "$CACHE/$suite.tar" ] || return 0
+make_root() { # SUITE FILE
+  local suite=$1 file=$2
+  [ ! -e "$file" ] || return 0
   command -v mmdebstrap >/dev/null || die "mmdebstrap is missing: run deploy/prepare.sh --test"
   mkdir -p "$CACHE"
   echo "making the root of $suite" >&2
-  mmdebstrap --quiet --variant=minbase --include=systemd,systemd-sysv,bash-completion,man-db,ca-certificates,curl \
+  mmdebstrap --quiet --variant=minbase --include="$INSTALLED" \
     --dpkgopt='path-include=/usr/share/man/*' --skip=cleanup/apt,cleanup/reproducible \
     --customize-hook="chroot \"\$1\" apt-get install -qq -y --download-only --no-install-recommends ${FETCHED[*]} >/dev/null" \
-    "$suite" "$CACHE/$suite.new.tar" "deb http://deb.debian.org/debian $suite main" >&2
-  mv "$CACHE/$suite.new.tar" "$CACHE/$suite.tar"
+    "$suite" "$file.new.tar" "deb http://deb.debian.org/debian $suite main" >&2
+  mv "$file.new.tar" "$file"
 }
 
 # Runs in the host's new namespaces: mounts what a container manager gives a systemd, and becomes it.
@@ -92,12 +97,13 @@ boot() { # ROOT
 }
 
 command_up() { # SUITE
-  local end group pid
+  local end group pid file=$CACHE/${1:-}${NUMBER:+-server}.tar
   [[ ${1:-} =~ ^(bookworm|trixie)$ ]] || die "up needs bookworm or trixie"
-  make_root "$1"
+  make_root "$1" "$file"
   command_down
   mkdir -p "$STATE/root"
-  tar -C "$STATE/root" -xf "$CACHE/$1.tar"
+  tar -C "$STATE/root" -xf "$file"
+  [ -z "$NUMBER" ] || echo "h$NUMBER" >"$STATE/root/etc/hostname"
   # Modules belong to the kernel of this machine.
   ln -s /dev/null "$STATE/root/etc/systemd/system/systemd-modules-load.service"
   (
@@ -122,6 +128,23 @@ command_up() { # SUITE
     fi
     sleep 0.2
   done
+  [ -z "$NUMBER" ] || plug_in
+}
+
+plug_in() {
+  if [ ! -e "/run/netns/$SWITCH" ]; then
+    ip netns add "$SWITCH"
+    ip -n "$SWITCH" link add switch up type bridge
+    ip -n "$SWITCH" address add 10.0.0.254/24 dev switch
+  fi
+  nsenter --target "$(first_process)" --net ip link set cable netns "$SWITCH"
+  ip -n "$SWITCH" link set cable name "cable$NUMBER" master switch up
+}
+
+unplug() {
+  [ -e "/run/netns/$SWITCH" ] || return 0
+  ip -n "$SWITCH" link delete "cable$NUMBER" 2>/dev/null || true
+  [ -n "$(ip -n "$SWITCH" link show type veth)" ] || ip netns delete "$SWITCH"
 }
 
 command_exec() {
@@ -133,6 +156,7 @@ command_exec() {
 
 command_down() {
   local pid group
+  [ -z "$NUMBER" ] || unplug
   # With its first process the kernel ends all others, and their mounts go with them.
   if pid=$(first_process); then
     kill -KILL "$pid"

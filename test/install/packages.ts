@@ -1,5 +1,6 @@
 // Makes the packages for tests, and reads the commands with which the manual installs them.
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
 import { nodeMirror } from './node_mirror.ts';
@@ -26,4 +27,17 @@ export function documentedTarCommands(archive: string): string {
     throw new Error('docs/operating.md has no commands for the tar archive');
   }
   return commands.replace(/skein-\S+\.tar\.gz/, archive);
+}
+
+/** Puts the Debian package into the folder, under its usual name. SKEIN_PACKAGE names one that is already built. */
+export async function namedPackage(folder: string): Promise<string> {
+  const built = process.env['SKEIN_PACKAGE'];
+  if (built === undefined) {
+    await makePackages(folder, readFileSync(process.execPath));
+  }
+  const from = built ?? join(folder, 'skein.deb');
+  const field = async (name: string) => (await run('dpkg-deb', ['-f', from, name])).stdout.trim();
+  const to = join(folder, `skein_${await field('Version')}_${await field('Architecture')}.deb`);
+  await run('cp', [from, to]);
+  return to;
 }
