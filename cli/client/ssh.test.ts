@@ -1,10 +1,11 @@
+import { spawn } from 'node:child_process';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeDaemon, skein } from '../test/fake_daemon.ts';
 import { findEndpoint } from './host.ts';
-import { sshArguments } from './ssh.ts';
+import { SshConnection, sshArguments } from './ssh.ts';
 
 const OPTIONS = { tls: false, tlsVerify: false, tlsCaCert: undefined, tlsCert: undefined, tlsKey: undefined };
 
@@ -29,6 +30,12 @@ describe('a daemon by ssh', () => {
       expect(() => argumentsFor(host)).toThrow('write ssh://user@host');
     },
   );
+});
+
+it('a connection that the daemon has ended is closed, so that no request waits on it', async () => {
+  const target = { user: undefined, host: 'h1', port: undefined, socket: undefined };
+  const connection = new SshConnection(target, () => spawn('true')).resume();
+  await expect.poll(() => connection.destroyed).toBe(true);
 });
 
 /** In the place of ssh: runs on this machine what ssh would run on the other one. */

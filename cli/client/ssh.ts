@@ -136,6 +136,8 @@ export class SshConnection extends Duplex {
   private ended(code: number | null): void {
     const said = this.said.trim() || `ssh ended with ${code}`;
     if (code === 0) {
+      // Otherwise the HTTP client would keep an idle connection, and wait for ever for its next answer.
+      this.once('end', () => this.destroy());
       this.push(null);
     } else if (code === EXIT_NOT_FOUND) {
       this.destroy(
