@@ -89,11 +89,19 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'worker/network/desired',
     'worker/network/table',
   ],
+  'worker/network/firewall': [
+    'shared',
+    'worker/kernel',
+    ...NETWORK_WORDS,
+    'worker/network/desired',
+    'worker/network/table',
+  ],
   'worker/network/host': [
     'shared',
     'worker/kernel',
     ...NETWORK_WORDS,
     'worker/network/desired',
+    'worker/network/firewall',
     'worker/network/table',
   ],
   'worker/network/namespace': [
