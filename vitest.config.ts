@@ -23,6 +23,7 @@ const ALONE = [
   'manager/free_memory.test.ts',
   'manager/store/tables/freeze.test.ts',
   'shared/identity/unwatched.test.ts',
+  'test/hostile/bad_frames.test.ts',
   'test/loops/*census.test.ts',
 ];
 
