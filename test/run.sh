@@ -83,7 +83,7 @@ suite unit 1800 --config vitest.config.ts
 if [ "${1:-}" = quick ]; then
   await_simulator
 else
-  start_simulator 500
+  start_simulator 200
   lab_used=1
   suite cluster 3600 --config test/cluster.config.ts
   on_newest_node
