@@ -5,7 +5,7 @@ import type { DaemonFacts, HostFacts, NodeFacts } from './facts.ts';
 import type { Login } from './login.ts';
 
 /** Prints one fact a line: a key, and words. In /proc/net, state 0A is a listening TCP socket and 07 an unconnected UDP socket. */
-const FACTS = String.raw`
+const FACTS = `
 echo "kernel $(uname -r)"
 for module in overlay vxlan nf_tables; do
   [ -d /sys/module/$module ] || modprobe -qn $module || grep -qw $module /proc/filesystems ||
