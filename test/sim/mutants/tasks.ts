@@ -112,11 +112,7 @@ export const TASK_MUTANTS: readonly Mutant[] = [
     seed: 1,
     breakIt: () =>
       patch(Views.prototype, 'recognise', () => {
-        return function* recognise(
-          this: Views,
-          { networkId }: HeldView,
-        ): Generator<void, NetworkView | undefined> {
-          yield;
+        return function recognise(this: Views, { networkId }: HeldView): NetworkView | undefined {
           const [nodeId = ''] = this.recipients(networkId);
           return this.viewFor(nodeId, networkId);
         } as Method;
