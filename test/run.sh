@@ -84,15 +84,15 @@ if [ "${1:-}" = quick ]; then
   await_simulator
 else
   start_simulator 200
-  lab_used=1
-  suite cluster 3600 --config test/cluster.config.ts
-  on_newest_node
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
     suite lab 1500 --config test/lab.config.ts
   else
     skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'
   fi
+  lab_used=1
+  suite cluster 3600 --config test/cluster.config.ts
+  on_newest_node
   await_simulator
   if [ "${1:-}" = long ]; then
     SKEIN_LONG_TESTS=1 suite force 9000 --config test/cluster.config.ts
