@@ -1,23 +1,21 @@
 // A node with many networks, as when each stack brings its own. No work on all of them is done in one turn. Root only.
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SliceQueue } from '../../../shared/async/slice_queue.ts';
 import { Fabric, applyView, checkNetworks } from './fabric.ts';
 import { viewOf } from './views.ts';
 
 const NETWORKS = 30;
 
-/** In how many different turns of the event loop the pieces of work end. */
-async function turnsOf(pieces: readonly Promise<unknown>[]): Promise<number> {
-  let turn = 0;
-  const count = (): void => {
-    turn += 1;
-    next = setImmediate(count);
-  };
-  let next = setImmediate(count);
-  const ends = Promise.all(pieces.map((piece) => piece.then(() => turn)));
-  return new Set(await ends.finally(() => clearImmediate(next))).size;
+/** How many turns of the event loop the work claims. Its ends say nothing, because networks share one write of the host's table. */
+async function turnsOf(work: () => Promise<unknown>): Promise<number> {
+  const take = vi.spyOn(SliceQueue.prototype, 'take');
+  onTestFinished(() => take.mockRestore());
+  take.mockClear();
+  await work();
+  return take.mock.calls.length;
 }
 
-it.runIf(process.getuid?.() === 0)('networks are set up and removed over several turns', async () => {
+it.runIf(process.getuid?.() === 0)('networks are set up, compared and removed one at a time', async () => {
   const fabric = new Fabric(1);
   onTestFinished(() => fabric.destroy());
   await fabric.start();
@@ -25,7 +23,10 @@ it.runIf(process.getuid?.() === 0)('networks are set up and removed over several
   const views = Array.from({ length: NETWORKS }, (_, at) =>
     viewOf(fabric.hosts, `net${at}`, `10.100.${at}.0/24`, [], { vni: 5_000 + at }),
   );
-  expect(await turnsOf(views.map((view) => applyView(host, view)))).toBeGreaterThan(1);
-  expect(await checkNetworks(host.plane)).toEqual({});
-  expect(await turnsOf(views.map(({ networkId }) => host.plane.discard(networkId)))).toBeGreaterThan(1);
+  const turns = [
+    await turnsOf(() => Promise.all(views.map((view) => applyView(host, view)))),
+    await turnsOf(async () => expect(await checkNetworks(host.plane)).toEqual({})),
+    await turnsOf(() => Promise.all(views.map(({ networkId }) => host.plane.discard(networkId)))),
+  ];
+  expect(Math.min(...turns), `${turns}`).toBeGreaterThanOrEqual(NETWORKS);
 });
