@@ -1,0 +1,20 @@
+// The labels by which a deploy tells the managers what a compose file means. All are labels of the service.
+
+export const COMPOSE_LABEL = 'skein.compose';
+/** One more name of the service's container, for `exec`, `logs` and the like. */
+export const CONTAINER_NAME_LABEL = 'skein.container-name';
+/** Addresses with commas. Each becomes the virtual IP on the network whose subnet has it. */
+export const VIRTUAL_IPS_LABEL = 'skein.virtual-ips';
+/** Names of the services that share data with this one, with commas. */
+export const DATA_GROUP_LABEL = 'skein.data-group';
+
+type Labelled = { readonly labels: Readonly<Record<string, string>> };
+
+/** True if the service was deployed in the order of its dependencies, and restarts by Compose's rules. */
+export function followsCompose({ labels }: Labelled): boolean {
+  return labels[COMPOSE_LABEL] === 'true';
+}
+
+export function listInLabel({ labels }: Labelled, key: string): readonly string[] {
+  return (labels[key] ?? '').split(',').flatMap((entry) => entry.trim() || []);
+}
