@@ -135,6 +135,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     for (const node of nodes) {
       if (node.status.state === 'down') {
         leaderState.orphans.watch(node.id, node.meta.updatedAt);
+        leaderState.awaited.follow(node);
       } else if (node.description !== undefined && node.status.state !== 'disconnected') {
         leaderState.awaited.expect(node, graceMs);
       }

@@ -14,6 +14,10 @@ import type { CallContext } from './peer.ts';
 
 /** A heartbeat period below this share of the last one is a new setting, and not the leader's jitter. */
 export const SHORTENED_SHARE = 0.75;
+/** The leader answers `register` after one commit. A manager that takes longer does not lead. */
+export const REGISTER_TIMEOUT_MS = 5_000;
+/** An agent without a session waits at most so long before it asks the next manager. */
+export const LONGEST_RETRY_PAUSE_MS = 8_000;
 
 export interface StatusUpdate {
   readonly taskId: Id;

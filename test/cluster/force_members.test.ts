@@ -18,13 +18,15 @@ import { inside } from './support/traffic.ts';
 
 const SEED = Number(process.env['SKEIN_FORCE_SEED'] ?? Date.now() % 100_000);
 const BREATH_MS = 2_000;
+/** A node may ask each lost manager before it finds the new cluster. */
+const SEARCH_MS = 90_000;
 const FIVE: readonly Host[] = ['h1', 'h2', 'h3', 'h5', 'h6'];
 
 const cluster = useCluster({ managers: 3, workers: 1, spare: 2 });
 const force = new Force(cluster);
 
 async function reachable(host: Host, from: Host): Promise<NodeJson> {
-  return await eventually(`${host} is a reachable manager`, 30_000, async () => {
+  return await eventually(`${host} is a reachable manager`, SEARCH_MS, async () => {
     const node = await cluster.node(host, from);
     return node?.ManagerStatus?.Reachability === 'reachable' ? node : undefined;
   });
@@ -224,7 +226,7 @@ describe('the majority is lost for good', () => {
     expect(forced.stdout).toMatch(/^Swarm initialized: current node \(\w+\) is now a manager\.$/m);
     await eventually(
       'the worker is ready',
-      30_000,
+      SEARCH_MS,
       async () => (await cluster.node('h4'))?.Status.State === 'ready',
     );
     measured('new cluster forced, worker back', performance.now() - start);

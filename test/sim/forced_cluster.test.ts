@@ -53,3 +53,32 @@ it('a new cluster that is forced after the loss of the majority continues the ol
     expect(violation, `seed ${seed}`).toBeUndefined();
   }
 });
+
+it('a worker that searches among lost managers is not given up', async () => {
+  const simulation = new Simulation({ seed: 1, life: false, faults: [], size: { managers: 5, workers: 6 } });
+  const { fleet, world, raftChecks } = simulation;
+  const states = new Set<string | undefined>();
+  const violation = await simulation.run(async () => {
+    const [survivor, ...lost] = fleet.hosts.filter(({ role }) => role === 'manager');
+    const isCurrent = () => (survivor?.manager?.core?.status().stable ?? 0) >= raftChecks.commits;
+    await world.run(world.now + PATIENCE_MS, isCurrent);
+    for (const host of lost) {
+      host.powerLoss();
+    }
+    await world.run(world.now + 10_000);
+    survivor?.forceNewCluster();
+    await world.run(world.now + 3 * PATIENCE_MS, () => {
+      const nodes = fleet.leader()?.manager?.parts.store.view.all('node') ?? [];
+      const workers = [...nodes].filter(({ role }) => role === 'worker');
+      for (const { status } of workers) {
+        states.add(status.state);
+      }
+      return states.has('unknown') && workers.every(({ status }) => status.state === 'ready');
+    });
+    for (const host of lost) {
+      simulation.operator.setUpAnew(host, false);
+    }
+  });
+  expect(states).toEqual(new Set(['unknown', 'ready']));
+  expect(violation).toBeUndefined();
+});

@@ -1,10 +1,10 @@
 // Decides how long the agent waits before it asks a manager for a session again.
 import { BackOff } from '../../shared/async/back_off.ts';
+import { LONGEST_RETRY_PAUSE_MS } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
 
 /** An election takes about as long as a handful of these. */
 const FIRST_MS = 100;
-const LAST_MS = 8_000;
 /** So many tries follow the first pause, so that a new leader is found within a second of its election. */
 const QUICK_TRIES = 20;
 
@@ -13,7 +13,11 @@ export class RetryPause {
   private failedTries = 0;
 
   constructor(dependencies: { readonly random: Random }) {
-    this.backOff = new BackOff({ firstMs: FIRST_MS, lastMs: LAST_MS, random: dependencies.random });
+    this.backOff = new BackOff({
+      firstMs: FIRST_MS,
+      lastMs: LONGEST_RETRY_PAUSE_MS,
+      random: dependencies.random,
+    });
   }
 
   /** Tries that failed since the last session. */

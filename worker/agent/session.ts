@@ -6,19 +6,18 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { ClaimRefusal } from '../../shared/model/networks/address_claim.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
-import type {
-  AgentMessage,
-  DispatcherMessage,
-  DispatcherService,
-  HeldView,
+import {
+  type AgentMessage,
+  type DispatcherMessage,
+  type DispatcherService,
+  type HeldView,
+  REGISTER_TIMEOUT_MS,
 } from '../../shared/protocol/dispatcher.ts';
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import type { Random } from '../../shared/random.ts';
 import type { AssignmentsMessage } from './assignment_set.ts';
 import { Beat } from './beat.ts';
 
-/** The leader answers `register` after one commit. A manager that takes longer does not lead. */
-const REGISTER_TIMEOUT_MS = 5_000;
 /** The session ends after this many heartbeat periods without a message from the manager. */
 const MISSED_BEATS = 3;
 /** A limit for the heartbeats that a manager announces to leave unanswered. */

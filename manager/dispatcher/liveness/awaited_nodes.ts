@@ -4,8 +4,12 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { LONGEST_RETRY_PAUSE_MS, REGISTER_TIMEOUT_MS } from '../../../shared/protocol/dispatcher.ts';
 import type { Liveness } from './liveness.ts';
 import { ProbePace } from './probe_pace.ts';
+
+/** An agent asks the managers in turn. Each one that cannot name the leader may cost it this time. */
+const DETOUR_MS = REGISTER_TIMEOUT_MS + LONGEST_RETRY_PAUSE_MS;
 
 export interface AwaitedNodesDependencies {
   readonly clock: Clock;
@@ -22,6 +26,8 @@ export class AwaitedNodes {
   private readonly nodes = new Map<Id, boolean>();
   /** Nodes that have missed heartbeats, while their hosts are being probed. */
   private readonly late = new Set<Id>();
+  /** Managers that raft does not reach, or that a forced cluster has left out. */
+  private readonly lostManagers = new Set<Id>();
   private readonly pace: ProbePace;
 
   constructor(dependencies: AwaitedNodesDependencies) {
@@ -41,6 +47,11 @@ export class AwaitedNodes {
    * not answer is gone. For workers this proves less, because nothing listens there and a firewall may drop the probe.
    */
   follow(node: Node): void {
+    if (node.role === 'manager' && node.managerStatus?.reachability !== 'reachable') {
+      this.lostManagers.add(node.id);
+    } else {
+      this.lostManagers.delete(node.id);
+    }
     if (node.managerStatus?.reachability === 'unreachable') {
       this.ask(node.id);
     }
@@ -71,6 +82,7 @@ export class AwaitedNodes {
   clear(): void {
     this.nodes.clear();
     this.late.clear();
+    this.lostManagers.clear();
     this.pace.clear();
   }
 
@@ -86,7 +98,8 @@ export class AwaitedNodes {
     const { liveness, hostLives, restartGraceMs } = this.dependencies;
     const lives = this.nodes.has(nodeId) && (await hostLives(nodeId));
     if (this.nodes.delete(nodeId)) {
-      liveness.expect(nodeId, lives ? restartGraceMs() : 0);
+      const detours = this.lostManagers.size - (this.lostManagers.has(nodeId) ? 1 : 0);
+      liveness.expect(nodeId, lives ? restartGraceMs() + detours * DETOUR_MS : 0);
     }
   }
 }
