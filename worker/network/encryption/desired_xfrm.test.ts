@@ -9,6 +9,7 @@ import {
   type EncryptionInput,
   type DesiredXfrm,
   type Node,
+  NOTHING_ENCRYPTED,
   XfrmPlanner,
   REQID,
   stateKey,
@@ -166,6 +167,14 @@ describe('a change', () => {
       () => false,
     );
     expect([changes.replaced.length, changes.addedStates.length]).toEqual([1, 1]);
+  });
+
+  it('keeps clear text from a former address blocked, until nothing is encrypted', () => {
+    const moved = desiredXfrm(input({ self: { ...node(1), address: '10.0.9.1' } }));
+    const unblock = 'remove ipsec policy out 10.0.0.1/32 0.0.0.0/0 4790';
+    expect(lines(inKernel(before), moved)).toContain('put ipsec policy out 10.0.9.1/32 0.0.0.0/0 4790');
+    expect(lines(inKernel(before), moved)).not.toContain(unblock);
+    expect(lines(inKernel(before), NOTHING_ENCRYPTED)).toContain(unblock);
   });
 
   it('is empty if a locked-down kernel reports zeros instead of keys', () => {

@@ -206,11 +206,18 @@ export function diffEncryption(
     putPolicies: [...desired.policies].flatMap(([key, policy]) =>
       samePolicy(policies.get(key), policy) ? [] : [policy],
     ),
-    removedPolicies: [...policies].flatMap(([key, policy]) => (desired.policies.has(key) ? [] : [policy])),
+    removedPolicies: [...policies].flatMap(([key, policy]) =>
+      desired.policies.has(key) || stillGuards(policy, desired) ? [] : [policy],
+    ),
     removedStates: [...states].flatMap(([key, state]) =>
       isOurState(state) && !desired.states.has(key) && !isKept(state) ? [state] : [],
     ),
   };
+}
+
+/** The block of a former address stays, because a tunnel sends from there until its device is made anew. */
+function stillGuards({ priority }: XfrmPolicy, desired: DesiredXfrm): boolean {
+  return priority === BLOCK_PRIORITY && desired.policies.size > 0;
 }
 
 function sameState(actual: XfrmState, wanted: XfrmState): boolean {
