@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, EXIT_FAILURE, messageOf } from '../errors.ts';
+import { objectPrinter } from '../format/object.ts';
 import { alignColumns } from '../format/table.ts';
 import { command as doctor } from '../system/doctor.ts';
 import { readTyped } from '../typed_line.ts';
@@ -31,7 +32,10 @@ export const command = defineCommand({
   ],
   flags: UP_FLAGS,
   args: { min: 1, max: MAX_HOSTS },
-  async run(context, { flags, args }) {
+  async run(given, { flags, args }) {
+    const print = flags.format === undefined ? undefined : objectPrinter(given.stdout, flags.format);
+    // A program gets only the plan on standard output.
+    const context = print === undefined ? given : { ...given, stdout: given.stderr };
     const targets = args.map((name) => ({ name, target: readHost(name) }));
     const wishes = await readWishes(flags, args);
     const folder = await mkdtemp(join(tmpdir(), 'skein-'));
@@ -42,6 +46,7 @@ export const command = defineCommand({
     try {
       const run = await prepare(context, logins, wishes).catch(failWith(UNCHANGED));
       context.stdout.write(planText(run.plan));
+      print?.(planJson(run.plan));
       if (flags['dry-run']) {
         return 0;
       }
@@ -98,6 +103,20 @@ function planText({ hosts, notes }: Plan): string {
     ...notes.map((note) => `Note: ${note}\n`),
   ];
   return `\n${alignColumns(['HOST\tADDRESS\tROLE\tPLAN', ...rows])}\n${remarks.join('')}`;
+}
+
+function planJson({ hosts, notes }: Plan) {
+  return {
+    Hosts: hosts.map((host) => ({
+      Host: host.name,
+      Address: host.address,
+      Role: host.role,
+      Entry: host.entry,
+      InstalledVersion: host.installedVersion ?? '',
+      NewVersion: host.install?.version ?? '',
+    })),
+    Notes: notes,
+  };
 }
 
 function stepsOf({ install, installedVersion, entry }: HostPlan): string {

@@ -4,6 +4,7 @@ import { parseSshTarget } from '../client/host.ts';
 import type { SshTarget } from '../client/ssh.ts';
 import { UsageError } from '../errors.ts';
 import { list, text, toggle, unsigned, type Values } from '../flags/flag.ts';
+import { OBJECT_FORMAT } from '../format/object.ts';
 import type { Wishes } from './facts.ts';
 import { findPackages } from './package_file.ts';
 
@@ -11,6 +12,7 @@ export const UP_FLAGS = {
   'advertise-addr': list('How nodes reach new hosts (format: "<interface>" or "HOST=<ip|interface>")'),
   'data-path-port': unsigned('UDP port for the tunnels of a new cluster (default 4789)'),
   'dry-run': toggle('Check the hosts and show the plan, but change nothing'),
+  format: OBJECT_FORMAT,
   'listen-port': unsigned("TCP port of new managers (default: the cluster's, or 2377)"),
   managers: unsigned('New hosts become managers until there are so many (default 3)'),
   package: list('Debian package, one for each kind of processor (default: ./skein_VERSION_ARCH.deb)'),

@@ -83,6 +83,13 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('cluster up', { timeout:
     expect(await succeeds('--dry-run', ...THREE)).toMatch(
       /^admin@h2 +10.0.0.2 +manager +install \S+, join$/m,
     );
+    const { Hosts } = JSON.parse(await succeeds('--dry-run', '--format=json', ...THREE));
+    expect(Hosts[1]).toMatchObject({
+      Host: 'admin@h2',
+      Role: 'manager',
+      Entry: 'join',
+      InstalledVersion: '',
+    });
     expect(await onAll('command -v skein || true')).toEqual(['', '', '', '']);
   });
 
