@@ -80,6 +80,7 @@ count() {
 sum_up() {
   say "$SECONDS s in all"
   printf '%s\n' "${durations[@]}"
+  node "$tally" failures "$reports"/*.[12].json
   [ "${#repeated[@]}" -eq 0 ] || printf '\nrun twice, look why: %s\n' "${repeated[*]}"
   printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
   [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

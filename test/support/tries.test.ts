@@ -53,6 +53,7 @@ it('tests of safety have one try, and other cluster tests two, which the output 
   expect(ONE_TRY.filter((file) => tries(file) !== 1)).toEqual([]);
   expect([UNSTEADY, BROKEN].map(tries)).toEqual([2, 2]);
   expect(/^run twice, look why: (.*)/m.exec(stdout)?.[1]?.split(' ').sort()).toEqual([UNSTEADY, BROKEN]);
+  expect(stdout).toMatch(/s in all.*^FAILED: \S+\n {2}fails at first: AssertionError/ms);
   expect(stdout).toMatch(/^all tests took \d+ s$/m);
   expect(stdout.split('\n').at(-2)).toBe(
     `1 passed, ${ONE_TRY.length + 1} failed, ${ONE_TRY.length + 2} skipped`,
