@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Every check of the project, on a fresh machine or a used one: installs what is missing, then format,
 # lint, types, generated code, unit and property tests, the simulator, tests on a cluster of real daemons, the
-# compatibility tests with the docker command, and tests on virtual machines (kernels with IPVS and cgroup v2).
+# compatibility tests with the docker command, and the tests of networks on a virtual machine with IPVS.
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
 #   test/run.sh quick         without those on real daemons and virtual machines, and without the simulator's mutants
-#   test/run.sh long          with the long form of the tests of force and load too (about 80 minutes more)
+#   test/run.sh long          also a swarm of virtual machines, and the long form of other tests (about 90 minutes more)
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -35,15 +35,15 @@ trap 'exit 130' INT TERM
 # start_simulator N [ARGS…] runs its tests, with ARGS for vitest, and N histories of the whole control plane.
 # A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
-  set -m
-  chrt --idle 0 timeout --kill-after=30 6000 sh -c '
+  setsid chrt --idle 0 timeout --kill-after=30 6000 sh -c '
+    # The kernel shares time between sessions first, whatever the class of their processes.
+    echo 19 2>/dev/null >/proc/self/autogroup
     reports=$1 seeds=$2
     shift 2
     npx vitest run --config test/sim.config.ts "$@" --reporter=dot --reporter=json --outputFile.json="$reports/sim.1.json"
     echo $? >"$reports/sim.status"
     npm run --silent sim -- --seeds "$seeds"' sh "$reports" "$@" >"$reports/sim.log" 2>&1 </dev/null &
   simulator=$!
-  set +m
 }
 
 await_simulator() {
@@ -86,7 +86,8 @@ else
   start_simulator 200
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
-    suite lab 1500 --config test/lab.config.ts
+    suite lab 1500 --config test/lab.config.ts kernel_units
+    [ "${1:-}" != long ] || suite machines 1500 --config test/lab.config.ts machines.test
   else
     skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'
   fi

@@ -8,6 +8,6 @@ export default defineConfig({
     pool: 'forks',
     maxWorkers: '100%',
     // In test/run.sh they get only the processor time that other tests leave.
-    testTimeout: 1_200_000,
+    testTimeout: 3_600_000,
   },
 });
