@@ -199,6 +199,7 @@ const ANSWERS: Answers = {
 /** Arguments of commands that need some. */
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   'swarm join-token': ['worker'],
+  'stack config': ['-c', 'test/fixtures/compose/stack.yaml'],
   'container ls': [],
   'builder prune': ['--force'],
   'container prune': ['--force'],

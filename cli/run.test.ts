@@ -76,19 +76,6 @@ describe('errors', () => {
     expect(ran.stderr).toContain(message);
   });
 
-  it.each(['stack', 'stack deploy -c shop.yml shop', 'help stack'])(
-    '%s names the docker command that does it, with the socket',
-    async (line) => {
-      expect(await run(line)).toEqual({
-        code: 125,
-        stdout: '',
-        stderr: expect.stringContaining(
-          `skein: stacks are deployed with the docker command: DOCKER_HOST=${daemon.host} docker stack deploy -c FILE STACK\nTo get that command: apt install docker-cli`,
-        ),
-      });
-    },
-  );
-
   it('rm removes what it can and fails for the rest', async () => {
     daemon.answers = { 'DELETE /services/a': {}, 'DELETE /services/c': {} };
     const ran = await run('service rm a b c');

@@ -44,8 +44,7 @@ export async function run(words: readonly string[], environment: RunEnvironment)
       environment.stdout.write(`skein version ${SKEIN_VERSION}\n`);
       return 0;
     }
-    const endpoint = () => findEndpoint(hostOptions(line.flags), environment.env);
-    found = find(line.args, () => endpoint().address);
+    found = find(line.args);
     if (found.command === undefined) {
       return await showGroup(found, environment.stdout);
     }
@@ -53,7 +52,8 @@ export async function run(words: readonly string[], environment: RunEnvironment)
     if (asksForHelp(command, found.rest)) {
       throw new HelpRequested();
     }
-    return await command.execute(environment.context(endpoint()), found.rest);
+    const endpoint = findEndpoint(hostOptions(line.flags), environment.env);
+    return await command.execute(environment.context(endpoint), found.rest);
   } catch (error) {
     return report(error, found, environment);
   }
@@ -81,7 +81,7 @@ interface Found {
   readonly rest: readonly string[];
 }
 
-function find(words: readonly string[], address: () => string): Found {
+function find(words: readonly string[]): Found {
   let group: Group = ROOT;
   const path: string[] = [];
   for (const [index, word] of words.entries()) {
@@ -90,7 +90,7 @@ function find(words: readonly string[], address: () => string): Found {
     }
     const entry: Entry | undefined = entryOf(group, word);
     if (entry === undefined) {
-      throw unknownCommand(group, path, word, address);
+      throw unknownCommand(group, path, word);
     }
     path.push(word);
     if (!isGroup(entry)) {

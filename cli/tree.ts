@@ -65,6 +65,13 @@ const SERVICE: Group = {
   },
 };
 
+const STACK: Group = {
+  summary: 'Manage applications from compose files',
+  entries: {
+    config: leaf('Print compose files after merging and interpolation', () => import('./stack/config.ts')),
+  },
+};
+
 const TASK: Group = {
   summary: 'Manage Swarm tasks',
   entries: {
@@ -276,6 +283,7 @@ export const ROOT: Group = {
     node: NODE,
     secret: SECRET,
     service: SERVICE,
+    stack: STACK,
     swarm: SWARM,
     system: SYSTEM,
     task: TASK,

@@ -8,29 +8,12 @@ import { type Group, isGroup, leafOf } from './tree_entry.ts';
 /** Docker's commands that neither skein nor its daemon has. A similar word would do something else. */
 const UNSERVED_WORDS = ['buildx', 'compose', 'context', 'manifest', 'plugin', 'trust'];
 
-const GET_DOCKER =
-  'To get that command: apt install docker-cli (Debian 13), or docker-ce-cli from\n' +
-  "Docker's repository (https://docs.docker.com/engine/install/). It needs no dockerd.";
-
-/**
- * @param path the names before the word: `service`
- * @param address of the daemon, for the docker command. Asked for only if the message needs it
- */
-export function unknownCommand(
-  group: Group,
-  path: readonly string[],
-  word: string,
-  address: () => string,
-): CliError {
+/** @param path the names before the word: `service` */
+export function unknownCommand(group: Group, path: readonly string[], word: string): CliError {
   const name = ['skein', ...path].join(' ');
   const more = `\n\nRun '${name} --help' for more information`;
   if (word.startsWith('-')) {
     return usageError(`unknown flag: ${word.replace(/=.*$/s, '')}${more}`);
-  }
-  if (group === ROOT && word === 'stack') {
-    return usageError(
-      `skein: stacks are deployed with the docker command: DOCKER_HOST=${address()} docker stack deploy -c FILE STACK\n${GET_DOCKER}`,
-    );
   }
   return usageError(`skein: unknown command: ${name} ${word}${hint(suggestions(group, name, word))}${more}`);
 }

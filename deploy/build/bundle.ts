@@ -56,7 +56,8 @@ async function buildScript(folder: string, options: BuildOptions = {}): Promise<
   await writeFile(outfile, (await readFile(outfile, 'utf8')).replace(/[\u0080-\uffff]/g, escaped));
 }
 
-await buildScript('cli', { minifyWhitespace: true, lineLimit: 200 });
+// Only commands that read compose files load ajv.
+await buildScript('cli', { external: [...UNBUNDLED, 'ajv'], minifyWhitespace: true, lineLimit: 200 });
 await buildScript('daemon');
 await buildScript('manager');
 // skeind starts this file, and so does a skeind of an earlier release that still runs.

@@ -1,7 +1,12 @@
 // Finds the programs of conda-forge that `deploy/prepare.sh --test` installs if the machine has micromamba.
 import { existsSync } from 'node:fs';
 
-const PROGRAMS = { 'docker-29': 'docker', 'traefik-3': 'traefik', 'node-18': 'node' };
+const PROGRAMS = {
+  'docker-29': 'docker',
+  'compose-5': 'docker-compose',
+  'traefik-3': 'traefik',
+  'node-18': 'node',
+};
 
 /** The program's path, or undefined if it is not installed. Its tests then count as skipped: use `runIf`. */
 export function condaTool(name: keyof typeof PROGRAMS): string | undefined {

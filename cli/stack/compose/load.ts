@@ -1,0 +1,100 @@
+// Loads compose files into a project, as the Compose Specification says. It knows nothing of clusters: what a key means there
+// is decided later.
+import { resolve } from 'node:path';
+import { chooseFiles, chooseName, listIn, type Wishes } from './choose.ts';
+import { combine } from './combine.ts';
+import { completeProject, withoutUnused } from './complete.ts';
+import { ComposeError, type Place } from './errors.ts';
+import { type Disk, Files, LOCAL_DISK, STANDARD_INPUT } from './files.ts';
+import type { Project } from './project.ts';
+import { Tally } from './tally.ts';
+import { entriesOf, find, type KeyPath, type Literal, nearest, plain, type Scope } from './tree.ts';
+
+export interface LoadOptions extends Wishes {
+  /** Wins over COMPOSE_PROJECT_NAME, `name:` and the folder's name. It is taken as it is. */
+  readonly name?: string | undefined;
+  /** Without any: COMPOSE_PROFILES. */
+  readonly profiles?: readonly string[];
+  /** Called only if a file is `-`. */
+  readonly stdin?: () => AsyncIterable<string | Buffer>;
+  readonly cwd?: string;
+  readonly disk?: Disk;
+}
+
+/** Paths are those of the project: `['services', 'web', 'ports', 0, 'mode']`. */
+export interface LoadedProject {
+  /** The services of the active profiles, and what they use. An optional dependency may name an inactive service. */
+  readonly project: Project;
+  /** The same with the networks, volumes, secrets and configs that no service uses. */
+  readonly declared: Project;
+  readonly inactiveServices: readonly string[];
+  readonly directory: string;
+  /** Each begins with its file and line. */
+  readonly warnings: readonly string[];
+  /** Where the value was written. For a default, the nearest value that contains it. */
+  locate(path: KeyPath): Place;
+  /** False for a default, such as the mode of a port or the name of a volume. */
+  isWritten(path: KeyPath): boolean;
+  /** True if the file had a relative path here, such as the `source` of a bind. `~` is not relative. */
+  isRelative(path: KeyPath): boolean;
+  /** A variable of the shell or of `.env`, as the file that has the path sees it: for the `environment` of a secret. */
+  variable(name: string, path: KeyPath): string | undefined;
+}
+
+/** @throws CliError */
+export async function loadProject(options: LoadOptions): Promise<LoadedProject> {
+  const { tree, files, scope, name } = await mergeFiles(options, { keepsVariables: false });
+  const profiles = options.profiles?.length ? options.profiles : listIn(scope.variables('COMPOSE_PROFILES'));
+  const declared = completeProject(tree, files, name, profiles);
+  const services = entriesOf(find(tree, 'services')).map(([key]) => key);
+  return {
+    project: withoutUnused(declared),
+    declared,
+    inactiveServices: services.filter((key) => !Object.hasOwn(declared.services, key)),
+    directory: scope.directory,
+    warnings: scope.tally.warnings,
+    locate(path) {
+      const { file, line, key } = nearest(tree, path).origin;
+      return { file, line, key };
+    },
+    isWritten: (path) => find(tree, ...path) !== undefined,
+    isRelative: (path) => find(tree, ...path)?.wasRelative === true,
+    variable: (variable, path) => nearest(tree, path).origin.scope.variables(variable),
+  };
+}
+
+/** The merged files with their variables, and so without defaults, profiles and the content of env files. */
+export async function loadUninterpolated(
+  options: LoadOptions,
+): Promise<{ readonly project: Literal; readonly warnings: readonly string[] }> {
+  const { tree, scope } = await mergeFiles(options, { keepsVariables: true });
+  return { project: plain(tree), warnings: scope.tally.warnings };
+}
+
+async function mergeFiles(options: LoadOptions, { keepsVariables }: Pick<Scope, 'keepsVariables'>) {
+  const cwd = resolve(options.cwd ?? '.');
+  const tally = new Tally();
+  const files = new Files(options.disk ?? LOCAL_DISK, cwd, tally);
+  const { paths, directory, variables } = chooseFiles(options, cwd, files, tally);
+  if (paths.includes(STANDARD_INPUT) && options.stdin !== undefined) {
+    await files.takeStandardInput(options.stdin());
+  }
+  const nameless = { directory, projectDirectory: directory, variables, keepsVariables, tally };
+  const name = options.name ?? chooseName(paths, files, nameless);
+  const scope: Scope = {
+    ...nameless,
+    variables: (key) => (key === 'COMPOSE_PROJECT_NAME' ? name : variables(key)),
+  };
+  const tree = combine(
+    files,
+    paths.map((path) => ({ path })),
+    scope,
+  );
+  if (tree === undefined || entriesOf(tree).length === 0) {
+    throw new ComposeError(
+      undefined,
+      `${files.nameOf(paths[0] ?? '')} is empty. A compose file needs "services:"`,
+    );
+  }
+  return { tree, files, scope, name };
+}

@@ -1,0 +1,47 @@
+// What a service names of the rest of its project.
+import type { Service } from './project.ts';
+import type { KeyPath } from './tree.ts';
+
+export const RESOURCE_SECTIONS = ['networks', 'volumes', 'secrets', 'configs', 'models'] as const;
+
+export interface Reference {
+  readonly section: 'services' | (typeof RESOURCE_SECTIONS)[number];
+  readonly name: string;
+  /** Within the service. */
+  readonly path: KeyPath;
+}
+
+export function referencesOf(service: Service): readonly Reference[] {
+  const references: Reference[] = [];
+  const add = (section: Reference['section'], name: string | undefined, ...path: KeyPath) => {
+    if (name !== undefined) {
+      references.push({ section, name, path });
+    }
+  };
+  for (const [index, link] of service.links?.entries() ?? []) {
+    add('services', link.split(':')[0], 'links', index);
+  }
+  for (const key of ['network_mode', 'ipc', 'pid', 'uts'] as const) {
+    add('services', /^service:(.*)/.exec(service[key] ?? '')?.[1], key);
+  }
+  for (const [index, owner] of service.volumes_from?.entries() ?? []) {
+    add('services', owner.startsWith('container:') ? undefined : owner.split(':')[0], 'volumes_from', index);
+  }
+  for (const key of ['depends_on', 'networks', 'models'] as const) {
+    for (const name of Object.keys(service[key] ?? {})) {
+      add(key === 'depends_on' ? 'services' : key, name, key, name);
+    }
+  }
+  for (const [index, { type, source }] of service.volumes?.entries() ?? []) {
+    add('volumes', type === 'volume' ? source : undefined, 'volumes', index, 'source');
+  }
+  for (const key of ['secrets', 'configs'] as const) {
+    for (const [index, { source }] of service[key]?.entries() ?? []) {
+      add(key, source, key, index, 'source');
+    }
+  }
+  for (const [index, { source }] of service.build?.secrets?.entries() ?? []) {
+    add('secrets', source, 'build', 'secrets', index, 'source');
+  }
+  return references;
+}
