@@ -116,6 +116,8 @@ class Wait {
     const last = this.before.JobStatus?.Runs?.[0]?.Iteration ?? 0;
     const runs = job?.Runs;
     this.iteration ??= runs?.findLast((one) => one.Iteration > last && one.Cause === 'request')?.Iteration;
+    // An update that changes nothing lets the run of a stack's job go on.
+    this.iteration ??= schedule === undefined ? runs?.[0]?.Iteration : undefined;
     const run = runs?.find((one) => one.Iteration === this.iteration);
     if (runs !== undefined && run === undefined) {
       this.display.say(`next run: ${schedule === undefined ? 'none' : localTime(schedule.NextAt)}`);

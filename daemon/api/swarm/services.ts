@@ -14,6 +14,7 @@ import { registryAuthHeader } from '../images/registry_auth.ts';
 import type { RouteTools } from '../route_group.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import { sendStream } from '../streams/streaming.ts';
+import { isFromStackFile, withManagedReplicas } from './managed_replicas.ts';
 import { taskSlices } from './task_list.ts';
 import type { ImageBackend } from '../images/images.ts';
 import { specOfVersion } from '../../../shared/model/rollout.ts';
@@ -100,7 +101,8 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
   }
   const control = backend.node.control();
   const version = query.version();
-  const given = readServiceSpec(body(request, 'ServiceSpec'));
+  const json = body(request, 'ServiceSpec');
+  const given = readServiceSpec(json);
   const stored = await control.getService({ ref, insertDefaults: false }, context);
   const sent = isNumber ? specOfVersion(stored, Number(rollback)) : given;
   const spec =
@@ -114,7 +116,7 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
   const update = {
     ref,
     version,
-    spec: pinned.spec,
+    spec: isFromStackFile(json) ? withManagedReplicas(pinned.spec, stored.spec) : pinned.spec,
     rollback: rollback === 'previous' ? 'previous' : 'none',
   } as const;
   return { update, warnings: pinned.warnings };

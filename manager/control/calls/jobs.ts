@@ -1,4 +1,5 @@
 // What the calls on services do for jobs: which specs are refused, and which requests start a run.
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import { isJob, MAX_OPEN_RUNS, openRuns, withNewRun } from '../../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
@@ -36,7 +37,7 @@ export function jobChecks(view: ReadView): readonly PartCheck<ServiceSpec>[] {
 
 /**
  * As in Swarm, a job runs when it is created and after every update, even one that changes nothing. A job with a schedule
- * waits for its time, unless the update is forced.
+ * waits for its time, unless the update is forced. An unchanged deploy of a stack lets a run go on.
  * @param before undefined for a new service
  */
 export function afterRequest(before: Service | undefined, requested: Service, now: number): Service {
@@ -53,7 +54,9 @@ export function afterRequest(before: Service | undefined, requested: Service, no
     before !== undefined &&
     rollback === undefined &&
     job.spec.task.forceUpdate > before.spec.task.forceUpdate;
-  if ((schedule ?? earlier) !== undefined && !isForced) {
+  const isRepeated =
+    STACK_LABEL in job.spec.labels && job.specVersion === before?.specVersion && openRuns(job) > 0;
+  if (isRepeated || ((schedule ?? earlier) !== undefined && !isForced)) {
     return job;
   }
   const keeps = schedule?.overlap === 'allow' && openRuns(job) < MAX_OPEN_RUNS;

@@ -33,7 +33,13 @@ import {
   timestamp,
 } from '../../fields.ts';
 import { writeAutoscale } from '../../system/json/figures.ts';
-import { readMode, writeJobStatus, writeMode, writeScheduleStatus } from './service_mode.ts';
+import {
+  readMode,
+  scheduledJobUpdate,
+  writeJobStatus,
+  writeMode,
+  writeScheduleStatus,
+} from './service_mode.ts';
 import { writeRebalance } from './rebalance.ts';
 
 const DEFAULT_MONITOR_MS = 5_000;
@@ -280,7 +286,7 @@ export function writePort(port: PortConfig): Record<string, unknown> {
 }
 
 export function writeService(service: Service, status?: ListedService['status']): Record<string, unknown> {
-  const { endpoint, updateStatus } = service;
+  const { endpoint, updateStatus = scheduledJobUpdate(service) } = service;
   return compact({
     ID: service.id,
     Version: { Index: service.meta.version },

@@ -1,7 +1,7 @@
 // The mode of a service in the Engine API's JSON, with the status that the modes of jobs have.
 import { SkeinError } from '../../../../shared/errors.ts';
 import { isJob } from '../../../../shared/model/job.ts';
-import type { Service, ServiceMode } from '../../../../shared/model/service.ts';
+import type { Service, ServiceMode, UpdateStatus } from '../../../../shared/model/service.ts';
 import type { ScheduleStatus } from '../../../../shared/model/service_progress.ts';
 import { compact, type Fields, textOrNothing, timestamp } from '../../fields.ts';
 
@@ -63,6 +63,21 @@ export function writeJobStatus({ spec, runs = [] }: Service): object | undefined
       }),
     ),
   });
+}
+
+/** The docker command waits for a job's next run, unless its update has completed. A requested run is worth the wait. */
+export function scheduledJobUpdate({ spec, meta, schedule, runs }: Service): UpdateStatus | undefined {
+  const run = runs?.[0];
+  const isAwaited =
+    run?.cause === 'request' && run.state !== 'complete' && (run.endedAt ?? meta.updatedAt) >= meta.updatedAt;
+  return isJob(spec.mode) && schedule !== undefined && !isAwaited
+    ? {
+        state: 'completed',
+        startedAt: meta.updatedAt,
+        completedAt: meta.updatedAt,
+        message: 'the job follows its schedule',
+      }
+    : undefined;
 }
 
 /** Not in Docker. */
