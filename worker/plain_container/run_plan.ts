@@ -29,14 +29,12 @@ export function planOfRun(
   const appArmorProfile = config.appArmorProfile ?? (host?.privileged === true ? UNCONFINED : undefined);
   const { hostname: joinedName, sandbox: _network, ...namespaces } = joined;
   const hostname = joinedName ?? hostnameOf(id, spec.hostname, config);
-  const { hostGateway = '127.0.0.1' } = parts.sandbox;
-  const hosts = spec.hosts.map((line) => line.replace(/^host-gateway /, `${hostGateway} `));
   const plan = desiredContainer({
     ...parts,
     id,
     shown: { id, name, labels: spec.labels, imageId, createdAt },
     hostname,
-    spec: { ...spec, hosts },
+    spec,
     secrets: [],
     configs: [],
     resources,

@@ -46,10 +46,12 @@ export function desiredContainer({ sandbox, shown, ...parts }: ContainerParts): 
   const sysctls = Object.fromEntries(
     Object.entries(parts.spec.sysctls).filter(([name]) => !name.startsWith('net.')),
   );
+  const { hostGateway = '127.0.0.1' } = sandbox;
+  const hosts = parts.spec.hosts.map((line) => line.replace(/^host-gateway /, `${hostGateway} `));
   const subject = logSubject(parts, shown);
   return {
     ...parts,
-    spec: { ...parts.spec, sysctls },
+    spec: { ...parts.spec, sysctls, hosts },
     netnsPath: sandbox.netnsPath,
     resolvConf: sandbox.resolvConf,
     hostsLines: sandbox.hostsLines,
