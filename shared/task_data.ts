@@ -10,6 +10,8 @@ import { cleanTarget } from './mount_target.ts';
 import { expandText } from './task_template.ts';
 
 const ANY_NODE = { id: '', hostname: '', os: '', architecture: '' };
+/** Levels of a path that are compared with other paths. */
+const MAX_NESTING = 16;
 const NO_USES: readonly DataUse[] = [];
 
 export interface DataSource {
@@ -94,6 +96,12 @@ export function nameFor(task: Task, source: string): string | undefined {
     }
     throw error;
   }
+}
+
+/** The folders that contain this one, without the root. None for a volume. */
+export function foldersAbove(name: string): readonly string[] {
+  const parts = name.startsWith('/') ? name.split('/', MAX_NESTING) : [];
+  return parts.slice(2).map((_part, index) => parts.slice(0, index + 2).join('/'));
 }
 
 function folder(path: string): DataSource | undefined {

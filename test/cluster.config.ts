@@ -32,6 +32,7 @@ const PAIRED = files([
   'backup',
   'backup_locked',
   'client_address',
+  'compose_patterns',
   'container',
   'container_chaos',
   'diagnosis',

@@ -36,7 +36,7 @@ describe('publish', () => {
     ['x', /^invalid port 'x': it takes a number/],
     ['0:80', /takes a number from 1/],
     ['70000:80', /takes a number/],
-    ['127.0.0.1:80:80', /hostip is not supported/],
+    ['localhost:80:80', /invalid IP address/],
     ['1-2:80', /invalid ranges/],
     ['5-4', /invalid port range/],
     ['80/icmp', /invalid protocol/],

@@ -1,4 +1,6 @@
-// --publish: the short form (`8080:80/tcp`, ranges, no host address) and the long form (`published=…,target=…`).
+// --publish: the short form (`127.0.0.1:8080:80/tcp`, ranges) and the long form (`published=…,target=…`).
+import { isIP } from 'node:net';
+import { addressesOf, withAddresses } from '../../shared/api/port_address.ts';
 import type { Port } from '../client/types.ts';
 import { UsageError } from '../errors.ts';
 import { csvFields, keyValue } from './csv.ts';
@@ -37,21 +39,22 @@ function portField(key: string, value: string): Port {
       return { TargetPort: portNumber(value, 'target') };
     case 'published':
       return { PublishedPort: portNumber(value, 'published') };
+    case 'host_ip':
+      return onAddress(value);
     default:
       throw new UsageError(`invalid field key: ${key}`);
   }
 }
 
 function shortForm(value: string): Port[] {
-  const match = /^(?:(?<published>[^:/]*):)?(?<target>[^:/]+)(?:\/(?<protocol>\w+))?$/.exec(value);
-  if (match === null) {
-    throw new UsageError(
-      value.split(':').length > 2
-        ? 'hostip is not supported: a service is published on every address (write published:target)'
-        : `invalid port format '${value}' (write published:target/protocol)`,
+  const match =
+    /^(?:(?:(?<address>\[.*\]|[^:/]+):)?(?<published>[^:/]*):)?(?<target>[^:/]+)(?:\/(?<protocol>\w+))?$/.exec(
+      value,
     );
+  if (match === null) {
+    throw new UsageError(`invalid port format '${value}' (write [address:]published:target/protocol)`);
   }
-  const { published = '', target = '', protocol = 'tcp' } = match.groups ?? {};
+  const { address, published = '', target = '', protocol = 'tcp' } = match.groups ?? {};
   const inside = range(target);
   const outside = published === '' ? undefined : range(published);
   if (outside !== undefined && outside.length !== inside.length) {
@@ -60,12 +63,36 @@ function shortForm(value: string): Port[] {
   return inside.map((port, index) => {
     const to = outside?.[index];
     return {
+      ...(address !== undefined && onAddress(address)),
       Protocol: oneOf(protocol.toLowerCase(), PROTOCOLS, 'protocol'),
       TargetPort: port,
       ...(to !== undefined && { PublishedPort: to }),
       PublishMode: 'ingress',
     };
   });
+}
+
+function onAddress(text: string): Port {
+  const address = text.replace(/^\[(.*)\]$/, '$1');
+  if (isIP(address) === 0) {
+    throw new UsageError(`invalid IP address '${text}' (write for example 127.0.0.1 or [::1])`);
+  }
+  return { Name: withAddresses('', [address]) };
+}
+
+/** Makes one port of those that differ only in their address. */
+export function mergeAddresses(ports: readonly Port[]): Port[] {
+  const merged = new Map<string | Port, Port>();
+  for (const port of ports) {
+    const own = addressesOf(port.Name);
+    const key =
+      own === undefined
+        ? port
+        : [port.PublishedPort, port.TargetPort, port.Protocol, port.PublishMode].join();
+    const before = addressesOf(merged.get(key)?.Name);
+    merged.set(key, before && own ? { ...port, Name: withAddresses('', [...before, ...own]) } : port);
+  }
+  return [...merged.values()];
 }
 
 function range(text: string): number[] {

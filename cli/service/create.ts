@@ -6,6 +6,7 @@ import { waitForService } from '../progress/wait.ts';
 import { CREATE_FLAGS } from './spec/create_flags.ts';
 import { buildSpec } from './spec/create_spec.ts';
 import { dryRun } from './spec/dry_run_flag.ts';
+import { checkPortAddresses } from './spec/port_addresses.ts';
 import { pinImage, resolveFiles, resolveNetworks } from './spec/resolve.ts';
 
 export const command = defineCommand({
@@ -35,6 +36,7 @@ export const command = defineCommand({
       resolveNetworks(api, flags.network),
       resolveFiles(api, 'secret', flags.secret),
       resolveFiles(api, 'config', flags.config),
+      checkPortAddresses(api, flags.publish),
     ]);
     const built =
       flags.build === undefined

@@ -1,4 +1,5 @@
 // A service described for people, as docker's --pretty.
+import { addressesOf } from '../../shared/api/port_address.ts';
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { ago, binarySize, localTime } from '../../shared/formats/units.ts';
@@ -161,6 +162,7 @@ function ports({ Endpoint: endpoint }: Service): string[] {
         'Ports:',
         ...list.flatMap((port) => [
           ` PublishedPort = ${port.PublishedPort ?? 0}`,
+          ...(addressesOf(port.Name) ?? []).map((address) => `  Address = ${address}`),
           `  Protocol = ${port.Protocol ?? 'tcp'}`,
           `  TargetPort = ${port.TargetPort ?? 0}`,
           `  PublishMode = ${port.PublishMode ?? 'ingress'} `,

@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { waitForService } from '../progress/wait.ts';
 import { dryRun } from './spec/dry_run_flag.ts';
+import { checkPortAddresses } from './spec/port_addresses.ts';
 import { pinImage, resolveFiles, resolveNetworks } from './spec/resolve.ts';
 import { UPDATE_FLAGS } from './spec/update_flags.ts';
 import { updateSpec } from './spec/update_spec.ts';
@@ -89,6 +90,7 @@ export const command = defineCommand({
         ),
         resolveFiles(api, 'secret', flags['secret-add']),
         resolveFiles(api, 'config', flags['config-add']),
+        checkPortAddresses(api, flags['publish-add']),
       ]);
       const pinned =
         newImage === undefined

@@ -7,7 +7,7 @@ import { taskContainerId } from '../../shared/ids.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
-import type { ContainerTask } from '../../shared/model/task.ts';
+import { type ContainerTask, isReplicaName } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { hostOptionsOf, taskLabels } from '../../worker/agent/task_container.ts';
 import type { ContainerView, WaitCondition } from '../../worker/plain_container/api.ts';
@@ -118,7 +118,7 @@ export class TaskContainers {
 
   /** True for a name such as `web.1` if this node has only earlier tasks of that replica. */
   hasOnlyEarlierTasks(reference: string): boolean {
-    const named = this.dependencies.tasks().filter(({ id, name }) => name === `${reference}.${id}`);
+    const named = this.dependencies.tasks().filter((task) => isReplicaName(task, reference));
     return (
       named.length > 0 &&
       !named.some(({ id, desiredState }) => desiredState === 'running' && this.isRunning(id))
@@ -139,7 +139,10 @@ export class TaskContainers {
     };
     const view =
       exact ??
-      newestNamed(views, reference) ??
+      newestOf(
+        views,
+        this.dependencies.tasks().filter((task) => isReplicaName(task, reference)),
+      ) ??
       begins(({ record }) => record.id) ??
       begins(({ taskId }) => taskId);
     if (view?.taskId === undefined) {
@@ -192,11 +195,14 @@ export class TaskContainers {
 }
 
 /** `web.1` is the name of all tasks of a replica, one after the other: the one that runs is meant, else the last. */
-function newestNamed(views: readonly ContainerView[], reference: string): ContainerView | undefined {
+function newestOf(
+  views: readonly ContainerView[],
+  tasks: readonly ContainerTask[],
+): ContainerView | undefined {
   const rank = ({ status, record }: ContainerView): number =>
     (status === 'running' ? 1e15 : 0) + record.createdAt;
   return views
-    .filter(({ record, taskId }) => record.name === `${reference}.${taskId}`)
+    .filter(({ taskId }) => tasks.some(({ id }) => id === taskId))
     .sort((one, other) => rank(other) - rank(one))[0];
 }
 

@@ -22,14 +22,16 @@ export class AddressPool {
   /** The `ip-range`, or the whole subnet. */
   private readonly range: Cidr;
   private readonly size: number;
-  /** Offsets that nobody may hold: network, broadcast, gateway and auxiliary addresses. */
+  /** Offsets that `take` skips: network, broadcast, gateway and auxiliary addresses. */
   private readonly reserved = new Set<number>();
   /** The same addresses as values, and those outside the range too. */
   private readonly reservedValues = new Set<bigint>();
+  /** Those of them that a service may ask for as its virtual IP. */
+  private readonly auxiliary = new Set<bigint>();
   private readonly holders = new Map<number, Id>();
   /** Other owners of a held offset. Only a defect makes them, but then the address is free only when all have released it. */
   private readonly rivals = new Map<number, Id[]>();
-  /** Held addresses that the pool gives only on request, because they are outside the range. */
+  /** Held addresses that the pool gives only on request, because they are auxiliary or outside the range. */
   private readonly beyond = new Map<bigint, Id>();
   private next = 0;
 
@@ -51,9 +53,12 @@ export class AddressPool {
     if (prefix.family === 4) {
       this.reserve(prefix.base + cidrSize(prefix) - 1n);
     }
-    for (const text of [subnet.gateway, ...auxiliary]) {
+    for (const [index, text] of [subnet.gateway, ...auxiliary].entries()) {
       const address = parseIp(hostOf(text));
       if (address !== undefined && address.family === prefix.family) {
+        if (index > 0 && !this.isReserved(address.value)) {
+          this.auxiliary.add(address.value);
+        }
         this.reserve(address.value);
       }
     }
@@ -98,6 +103,15 @@ export class AddressPool {
       !this.claim(cidr, owner)
       ? 'taken'
       : cidr;
+  }
+
+  /** Like `takeThis` for an address of this subnet, which may be an auxiliary one. Undefined when it is not free. */
+  takeVirtual(address: IpAddress, owner: Id): string | undefined {
+    const cidr = `${formatIp(address)}/${this.prefix.length}`;
+    const isOwn = this.auxiliary.has(address.value)
+      ? this.claim(cidr, owner)
+      : this.takeThis(address, owner) === cidr;
+    return isOwn ? cidr : undefined;
   }
 
   /** True when the address lies in this pool's subnet. */
@@ -170,7 +184,9 @@ export class AddressPool {
 
   private valueBeyond(cidr: string): bigint | undefined {
     const address = parseIp(hostOf(cidr));
-    return address !== undefined && cidrHasIp(this.prefix, address) && !this.isReserved(address.value)
+    return address !== undefined &&
+      cidrHasIp(this.prefix, address) &&
+      (!this.isReserved(address.value) || this.auxiliary.has(address.value))
       ? address.value
       : undefined;
   }

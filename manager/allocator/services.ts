@@ -1,5 +1,7 @@
 // Gives a service its published ports and a virtual address on each of its overlay networks. After a change of its spec,
 // the service keeps those that still fit.
+import { listInLabel, VIRTUAL_IPS_LABEL } from '../../shared/api/stack_labels.ts';
+import { formatIp, hostOf, parseIp } from '../../shared/model/networks/cidr.ts';
 import type { EndpointSpec, PortConfig } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Endpoint, Service, VirtualIp } from '../../shared/model/service.ts';
@@ -23,7 +25,8 @@ export function allocateService(service: Service, view: ReadView, used: UsedAddr
   if ('wait' in networks) {
     return { kind: 'wait', wait: networks.wait };
   }
-  if (service.endpoint !== undefined && isSettled(service.endpoint, spec, networks.ids)) {
+  const hasFixedIps = networks.ids.every((id) => missingIps(service, id, used).length === 0);
+  if (service.endpoint !== undefined && hasFixedIps && isSettled(service.endpoint, spec, networks.ids)) {
     return { kind: 'settled' };
   }
   const undo: (() => void)[] = [];
@@ -51,20 +54,48 @@ function build(
   const { ports } = published;
   const virtualIps: VirtualIp[] = [];
   for (const networkId of networkIds) {
-    const kept = (service.endpoint?.virtualIps ?? []).filter((held) => held.networkId === networkId);
-    if (kept.length > 0) {
-      virtualIps.push(...kept);
-      continue;
+    const fixed: string[] = [];
+    undo.push(() => used.releaseAll(networkId, fixed, service.id));
+    for (const { address, pool } of missingIps(service, networkId, used)) {
+      const cidr = pool.takeVirtual(address, service.id);
+      if (cidr === undefined) {
+        const reason = `virtual IP ${formatIp(address)} is in use: choose another, or reserve it with the network's --aux-address`;
+        return { kind: 'wait', wait: { reason, keys: [`address:${networkId}`] } };
+      }
+      fixed.push(cidr);
     }
-    const addresses = used.takeAddresses(networkId, service.id);
+    const kept = heldIps(service, networkId).map(
+      (held) => fixed.find((cidr) => cidr.includes(':') === held.includes(':')) ?? held,
+    );
+    const addresses = kept.length > 0 ? kept : used.takeAddresses(networkId, service.id, fixed);
     if (addresses === undefined) {
       return { kind: 'wait', wait: noRoom(networkId, view, used) };
     }
-    undo.push(() => used.releaseAll(networkId, addresses, service.id));
+    if (kept.length === 0) {
+      undo.push(() => used.releaseAll(networkId, addresses, service.id));
+    }
     virtualIps.push(...addresses.map((address) => ({ networkId, address })));
   }
   const endpoint: Endpoint = { spec, ports, virtualIps };
   return { kind: 'done', service: { ...service, endpoint } };
+}
+
+function heldIps({ endpoint }: Service, networkId: Id): readonly string[] {
+  return (endpoint?.virtualIps ?? [])
+    .filter((held) => held.networkId === networkId)
+    .map(({ address }) => address);
+}
+
+/** The fixed addresses on this network that the service does not have yet, at most one of each family. */
+function missingIps(service: Service, networkId: Id, used: UsedAddresses) {
+  const wished = listInLabel(service.spec, VIRTUAL_IPS_LABEL).flatMap((text) => {
+    const address = parseIp(text);
+    const pool = used.poolsOf(networkId).find((one) => one.covers(text));
+    return address && pool ? [[address.family, { address, pool }] as const] : [];
+  });
+  return [...new Map(wished).values()].filter(
+    ({ address }) => !heldIps(service, networkId).map(hostOf).includes(formatIp(address)),
+  );
 }
 
 type NetworksOutcome = { readonly ids: readonly Id[] } | { readonly wait: Wait };

@@ -36,6 +36,7 @@ import { Liveness } from './liveness/liveness.ts';
 import { NodeFacts } from './sessions/node_facts.ts';
 import { writeDown, writeLeaving, writeReady, writeUnknown } from './node_writer.ts';
 import { Orphans } from './liveness/orphans.ts';
+import { askForPath, checkedFinding } from './sessions/path_questions.ts';
 import {
   checkDescription,
   checkEncryption,
@@ -97,6 +98,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     }
     const { clock, log, store, random, hostLives, volumes } = this.dependencies;
     volumes.clear();
+    volumes.paths.connect((path) => askForPath(store.view, this.sessions, path));
     const orphans = new Orphans({ store, clock, log });
     const awaited = new AwaitedNodes({
       clock,
@@ -184,6 +186,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       this.endHomes(peer.nodeId);
       await writeReady(this.store, peer.nodeId, ready);
       leaderState.distribution.welcome(session);
+      this.dependencies.volumes.paths.reset();
       void this.read(session, iterator);
       yield* session.queue;
     } finally {
@@ -348,6 +351,9 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         checkVolumes(message, this.dependencies.volumes.count(session.nodeId) ?? 0);
         this.dependencies.volumes.change(session.nodeId, message.volumes, message.removed);
         this.endHomes(session.nodeId, message.removed);
+        return;
+      case 'path':
+        this.dependencies.volumes.paths.answer(session.nodeId, checkedFinding(message.finding));
         return;
       case 'farewell':
         this.bidFarewell(session);

@@ -13,7 +13,7 @@ import { groupInstances, type Instance, isUnassigned, isWanted } from '../orches
 import { chooseSlots, MAX_NEW_SLOTS } from '../orchestrator/plan/replicated.ts';
 import { updateConfig } from '../../shared/model/update_config.ts';
 import type { DataSources } from '../scheduler/data_placement.ts';
-import { unmetDependency } from '../scheduler/start_order.ts';
+import { unmetDependency } from '../start_order/waits.ts';
 import { type Place, type Replaced, Trial } from './trial.ts';
 
 /** New tasks that are simulated, and looks at a node in the rounds of an update. Both keep the answer quick. */
@@ -63,7 +63,8 @@ export function* forecast(
   const result = trial.result();
   const hold = unmetDependency(service.spec, sources.view);
   if (hold !== undefined && result.nodes.some(({ started }) => started > 0)) {
-    notes.push(`New tasks would be pending at first, ${hold.reason}.`);
+    const what = service.hold === undefined ? 'New tasks' : 'The update';
+    notes.push(`${what} would be pending at first, ${hold.reason}.`);
   }
   return { ...result, notes };
 }

@@ -2,7 +2,8 @@
 import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
-import { sourceOf } from '../../shared/task_data.ts';
+import { isFolder } from '../../shared/model/volumes/volume.ts';
+import { foldersAbove, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import { isSingle } from './claims.ts';
 import { bindingCopies, copiesOf, isOnNode } from './records.ts';
@@ -12,6 +13,8 @@ const MAX_GROUP = 500;
 
 export interface Group {
   readonly serviceIds: readonly Id[];
+  /** The folders that the group writes. */
+  readonly folders: readonly string[];
   /** The homes of the group's data. Without any, the nodes of its tasks. */
   readonly near: readonly Id[];
 }
@@ -20,8 +23,12 @@ export interface Group {
 export function groupAround(view: ReadView, names: readonly string[]): Group {
   const linked = new Set(names);
   const services = new Map<Id, Service>();
+  const folders: string[] = [];
   const homes = new Set<Id>();
   for (const name of linked) {
+    for (const folder of foldersAbove(name)) {
+      linked.add(folder);
+    }
     const users = view.servicesByData(name).filter(({ spec }) => !isPerNode(spec.mode));
     const isLocal = copiesOf(view, name).every(({ storage }) => storage === 'local');
     if (!isLocal || !users.some(({ spec }) => isSingle(spec) && namesOf(spec, 'written').includes(name))) {
@@ -29,6 +36,10 @@ export function groupAround(view: ReadView, names: readonly string[]): Group {
     }
     for (const { nodeId } of bindingCopies(view, name)) {
       homes.add(nodeId);
+    }
+    if (isFolder(name)) {
+      folders.push(name);
+      users.push(...view.servicesByData(`${name}/`).filter(({ spec }) => !isPerNode(spec.mode)));
     }
     for (const service of users.filter(({ id }) => !services.has(id)).slice(0, MAX_GROUP - services.size)) {
       services.set(service.id, service);
@@ -40,7 +51,7 @@ export function groupAround(view: ReadView, names: readonly string[]): Group {
   const serviceIds = [...services.keys()];
   const running = () => serviceIds.flatMap((id) => view.tasksByService(id).filter(isOnNode));
   const near = homes.size > 0 ? homes : new Set(running().map(({ nodeId }) => nodeId));
-  return { serviceIds, near: [...near].sort() };
+  return { serviceIds, folders, near: [...near].sort() };
 }
 
 function namesOf({ task }: ServiceSpec, which: 'all' | 'written'): readonly string[] {

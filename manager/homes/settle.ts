@@ -51,7 +51,8 @@ export function adoptFound(on: HomeWriter, task: Task): void {
   }
   const { nodeId } = destination.site;
   for (const { name } of destination.data.filter(isSomewhere)) {
-    if (copyOn(tx, name, nodeId) === undefined && !hasHome(tx, name, task)) {
+    const isWriter = homeClaims(tx, task).some((claim) => claim.name === name && claim.role === 'writer');
+    if (isWriter && copyOn(tx, name, nodeId) === undefined && !hasHome(tx, name, task)) {
       settle(on, { ...task, nodeId }, name, 'found');
     }
   }

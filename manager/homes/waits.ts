@@ -21,6 +21,18 @@ export function homeWaitText(view: ReadView, site: Site, names: readonly string[
   return `waits for ${host} (${state}), the home of ${listed(names.map(dataText))}: ${remedy(node, host)}, or give up the data with \`${release}\``;
 }
 
+/** For folders that are no home yet, so that there is nothing to release. */
+export function foundWaitText(
+  view: ReadView,
+  { nodeId, hostname }: Site,
+  data: readonly Whereabouts[],
+  obstacle = 'not in the cluster',
+): string {
+  const node = view.get('node', nodeId);
+  const state = (node && absence(node)) ?? obstacle;
+  return `waits for ${hostname} (${state}), which has ${listed(data.map(({ name }) => dataText(name)))}: ${remedy(node, hostname)}, or name another node in a constraint`;
+}
+
 export function choiceText({ serviceName }: Task, data: readonly Whereabouts[]): string {
   const facts = data.flatMap(({ name, sites, avoided }) => {
     const [verb, where] = sites.length > 0 ? ['is', sites] : ['was left behind', avoided];

@@ -8,7 +8,7 @@ import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
-import { sourceOf } from '../../shared/task_data.ts';
+import { foldersAbove, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { type Claim, isSingle } from './claims.ts';
@@ -68,6 +68,10 @@ export function whereabouts(seeker: Seeker, claim: Claim): Whereabouts {
   const excluded = allowed.length > 0 ? own : binding;
   if (claim.role === 'follower') {
     const isApart = binding.some(({ apart }) => apart.includes(task.serviceName));
+    if (binding.length === 0) {
+      const around = homesAround(view, task, name);
+      return at(around.length === 1 ? around : []);
+    }
     return isApart ? at([]) : at(inUse(view, allowed), excluded);
   }
   const last = own.length === 0 ? lastRun(seeker, name, binding.length > 0) : undefined;
@@ -78,6 +82,15 @@ export function whereabouts(seeker: Seeker, claim: Claim): Whereabouts {
     return at(inUse(view, allowed), excluded);
   }
   return { name, excluded, isGuess: true, ...withoutHome(seeker, name, own.length > 0) };
+}
+
+/** The homes of the nearest folder that contains this one and is in use, as far as the task may run there. */
+export function homesAround(view: ReadView, task: Task, name: string): readonly Site[] {
+  const homes = foldersAbove(name)
+    .filter((folder) => view.servicesByData(folder).length > 0)
+    .map((folder) => bindingCopies(view, folder))
+    .findLast((copies) => copies.length > 0);
+  return (homes ?? []).filter((copy) => allows(view, constraintsOf(task), copy));
 }
 
 export function siteOf(view: ReadView, nodeId: Id): Site {

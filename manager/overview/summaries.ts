@@ -1,4 +1,5 @@
 // The objects of the store in short. Every field is named here, so that a new field of a spec never reaches a browser by itself.
+import { addressesOf } from '../../shared/api/port_address.ts';
 import { readPolicy } from '../../shared/autoscale/policy.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import { isEncrypted, type Network } from '../../shared/model/networks/network.ts';
@@ -128,6 +129,13 @@ export function summarizeNetwork({ id, spec, subnets }: Network): NetworkSummary
   };
 }
 
-function summarizePort({ published, target, protocol, mode }: PortConfig): PortSummary {
-  return { Published: published, Target: target, Protocol: protocol, Mode: mode };
+function summarizePort({ name, published, target, protocol, mode }: PortConfig): PortSummary {
+  const addresses = addressesOf(name);
+  return {
+    ...(addresses && { Addresses: addresses }),
+    Published: published,
+    Target: target,
+    Protocol: protocol,
+    Mode: mode,
+  };
 }

@@ -54,7 +54,7 @@ export class Advisor {
   }
 
   explain(task: Task, view: ReadView): TaskExplanation {
-    const hold = isWaiting(task) ? holdOf(task, view) : undefined;
+    const hold = isWaiting(task) ? holdOf(task, view, this.dependencies.clock.now()) : undefined;
     if (hold !== undefined) {
       return { taskId: task.id, state: 'waiting', summary: `Is ${hold.reason}.`, nodes: [], omittedNodes: 0 };
     }

@@ -1,5 +1,6 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
 import { memoWith } from '../../shared/memo.ts';
+import { hasFeature } from '../../shared/model/features.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
 import { placementAllows, unmetConstraints } from '../../shared/model/placement/placement_allows.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
@@ -16,6 +17,8 @@ export interface Filter {
     | 'constraints'
     | 'platform'
     | 'host-port'
+    | 'port-address'
+    | 'devices'
     | 'max-replicas';
   /** False when the filter can refuse no node for this demand. */
   readonly applies: (demand: Demand) => boolean;
@@ -24,7 +27,8 @@ export interface Filter {
   readonly explain: (nodes: number, demand: Demand) => string;
 }
 
-const onNodes = (text: string) => (count: number) => `${text} on ${count} ${count === 1 ? 'node' : 'nodes'}`;
+export const onNodes = (text: string) => (count: number) =>
+  `${text} on ${count} ${count === 1 ? 'node' : 'nodes'}`;
 
 export const FILTERS: readonly Filter[] = [
   {
@@ -70,6 +74,12 @@ export const FILTERS: readonly Filter[] = [
     applies: ({ hostPorts }) => hostPorts.length > 0,
     admits: ({ hostPorts }, entry) => !entry.holdsAny(hostPorts),
     explain: onNodes('host-mode port already in use'),
+  },
+  {
+    name: 'port-address',
+    applies: ({ hasBoundPort }) => hasBoundPort,
+    admits: (_demand, { node }) => hasFeature(node, 'stacks'),
+    explain: onNodes('skein is too old for a port on one address'),
   },
   {
     name: 'max-replicas',

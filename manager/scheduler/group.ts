@@ -1,5 +1,6 @@
 // Groups tasks that the scheduler can place together: same service, spec version and host ports. Nodes are then filtered
 // once for the whole group.
+import { isBound } from '../../shared/api/port_address.ts';
 import { memo } from '../../shared/memo.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
@@ -13,6 +14,8 @@ export interface Demand {
   readonly spec: TaskSpec;
   /** Host-mode ports as `8080/tcp`, without those that the node chooses itself. */
   readonly hostPorts: readonly string[];
+  /** A host-mode port names its addresses. */
+  readonly hasBoundPort: boolean;
 }
 
 export function demandOf(task: Task): Demand {
@@ -21,6 +24,7 @@ export function demandOf(task: Task): Demand {
     specVersion: task.specVersion,
     spec: taskSpecOf(task),
     hostPorts: hostPortsOf(task),
+    hasBoundPort: hostPortsIn(task).hasBoundPort,
   };
 }
 
@@ -30,7 +34,8 @@ const hostPortsAmong = memo((ports: readonly PortConfig[]) => {
   const list: readonly string[] = ports
     .filter((port) => port.mode === 'host' && port.published > 0)
     .map(portKey);
-  return { list, key: list.join(',') };
+  const hasBoundPort = ports.some((port) => port.mode === 'host' && isBound(port));
+  return { list, hasBoundPort, key: list.join(',') + (hasBoundPort ? '@' : '') };
 });
 
 function hostPortsIn({ endpoint }: Task) {

@@ -1,5 +1,7 @@
 // Places a stateful task at the home of its data, or lets it wait. For new data it chooses a node that suits the whole group.
+import { DATA_GROUP_LABEL, followsCompose, listInLabel } from '../../shared/api/stack_labels.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import {
   addResources,
@@ -10,14 +12,17 @@ import {
 } from '../../shared/model/placement/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
+import { isFolder, WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { once } from '../../shared/once.ts';
 import { isSingle } from '../homes/claims.ts';
 import { type Destination, isSomewhere } from '../homes/destination.ts';
-import { choiceText, homeWaitText } from '../homes/waits.ts';
+import { choiceText, foundWaitText, homeWaitText } from '../homes/waits.ts';
+import type { Findings } from '../store/path_survey.ts';
 import { type DataNode, type DataSources, type Terms, without } from './data_placement.ts';
 import { type Filter, refusal } from './filters.ts';
+import { foundFolders } from './found_folders.ts';
 import type { Demand } from './group.ts';
+import { awaitAnswers, LOOK_AGAIN_MS, survey } from './host_paths.ts';
 import type { NodeEntry } from './node_entry.ts';
 import { compareNodes } from './spread.ts';
 
@@ -53,10 +58,17 @@ export class HomePlacement {
     if (service === undefined || stack === undefined || storeNow === undefined || view.count('node') === 1) {
       return 0;
     }
+    const leftMs = service.meta.createdAt + STACK_WAIT_LIMIT_MS - storeNow;
+    if (followsCompose(service.spec)) {
+      const isWhole = listInLabel(service.spec, DATA_GROUP_LABEL).every(
+        (name) => view.byName('service', name).length > 0,
+      );
+      return isWhole ? 0 : Math.min(leftMs, STACK_QUIET_MS);
+    }
     const newest = [...view.all('service')]
       .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
       .reduce((latest, { meta }) => Math.max(latest, meta.createdAt), 0);
-    return Math.min(newest + STACK_QUIET_MS, service.meta.createdAt + STACK_WAIT_LIMIT_MS) - storeNow;
+    return Math.min(newest + STACK_QUIET_MS - storeNow, leftMs);
   });
 
   constructor(sources: DataSources, group: Terms) {
@@ -104,11 +116,49 @@ export class HomePlacement {
       : { kind: 'waits', explanation: `waiting until the task before it has ended on ${site.hostname}` };
   }
 
-  private firstHome(task: Task, { group, data }: Of<'first'>): DataNode {
+  /** A folder may be on a node before skein has ever used it. */
+  private firstHome(task: Task, destination: Of<'first'>): DataNode {
+    const { view, resources } = this.on;
+    const folders = [
+      ...destination.data.map(({ name }) => name).filter(isFolder),
+      ...destination.group.folders,
+    ];
+    const found = survey(this.on, view.count('node') > 1 ? folders : []);
+    if (found === undefined) {
+      return { kind: 'waits', ...awaitAnswers(task) };
+    }
+    const { data, sites } = foundFolders(view, task, destination.data, found);
+    const findings = [...found.values()].filter((one) => [...one.values()].some(({ exists }) => exists));
+    if (data.length === 0) {
+      return this.bestNode(task, destination, findings);
+    }
+    const best = this.bestNode(task, destination, findings, new Set(sites.map(({ nodeId }) => nodeId)));
+    if (best.kind !== 'anywhere') {
+      return best;
+    }
+    const [site] = sites;
+    const entry = site && resources.get(site.nodeId);
+    const obstacle = entry && this.refusal(entry)?.explain(1, this.demand);
+    const explanation =
+      site === undefined ? choiceText(task, data) : foundWaitText(view, site, data, obstacle);
+    return { kind: 'waits', explanation, code: WAITS_FOR_DATA, retryInMs: LOOK_AGAIN_MS };
+  }
+
+  /** @param among absent: all nodes */
+  private bestNode(
+    task: Task,
+    { group, data }: Of<'first'>,
+    folders: readonly Findings[],
+    among?: ReadonlySet<Id>,
+  ): DataNode {
     const { view, resources } = this.on;
     const avoided = new Set(data.flatMap((one) => one.avoided.map(({ nodeId }) => nodeId)));
     const services = group.serviceIds.flatMap((id) => view.get('service', id) ?? []);
-    if (avoided.size === 0 && services.every(({ id }) => id === task.serviceId)) {
+    if (
+      among === undefined &&
+      avoided.size + folders.length === 0 &&
+      services.every(({ id }) => id === task.serviceId)
+    ) {
       return { kind: 'anywhere' };
     }
     const near = new Set(group.near);
@@ -116,9 +166,21 @@ export class HomePlacement {
       (entry) => entry.penalty(this.demand, this.now) === 0,
       ({ node }) => services.every(({ spec }) => placementAllows(spec.task.placement, node)),
       ({ node }) => near.has(node.id),
+      ...folders.map(
+        (one) =>
+          ({ node }: NodeEntry) =>
+            Boolean(one.get(node.id)?.dataId),
+      ),
+      ...folders.map(
+        (one) =>
+          ({ node }: NodeEntry) =>
+            one.get(node.id)?.exists === true,
+      ),
       (entry) => hasRoomFor(entry, services),
     ];
-    const suitable = [...resources.nodes()].filter((entry) => this.refusal(entry) === undefined);
+    const suitable = [...resources.nodes()].filter(
+      (entry) => among?.has(entry.node.id) !== false && this.refusal(entry) === undefined,
+    );
     const [entry] = wishes
       .reduce(
         (left, wish) => (left.some(wish) ? left.filter(wish) : left),

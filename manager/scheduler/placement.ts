@@ -8,6 +8,7 @@ import { DataPlacement, type DataSources, type Terms, type Wait } from './data_p
 import { explain, type Filter, filtersFor, NO_NODE, refusal } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
 import { HomePlacement } from './home_placement.ts';
+import { awaitAnswers, deviceFilters, LOOK_AGAIN_MS } from './host_paths.ts';
 import type { NodeResources } from './node_resources.ts';
 import type { NodeEntry } from './node_entry.ts';
 import { compareNodes, Spread } from './spread.ts';
@@ -45,10 +46,18 @@ export function placeGroup(
     return { assignments: [], unplaced: [] };
   }
   const demand = demandOf(first);
-  const filters = filtersFor(demand);
-  return sources === undefined || demand.spec.container.mounts.length === 0
-    ? spreadOut(resources, group, { demand, filters, now })
-    : placeWithData({ ...sources, resources }, group, { demand, filters, now }, spec);
+  const devices = sources === undefined ? [] : deviceFilters(sources, demand);
+  if (devices === undefined) {
+    return { assignments: [], unplaced: group.map((task) => ({ task, ...awaitAnswers(task) })) };
+  }
+  const filters = [...filtersFor(demand), ...devices];
+  const plan =
+    sources === undefined || demand.spec.container.mounts.length === 0
+      ? spreadOut(resources, group, { demand, filters, now })
+      : placeWithData({ ...sources, resources }, group, { demand, filters, now }, spec);
+  return devices.length === 0
+    ? plan
+    : { ...plan, unplaced: plan.unplaced.map((one) => ({ retryInMs: LOOK_AGAIN_MS, ...one })) };
 }
 
 /** Books tasks on the nodes that have their data, and then spreads the others. */

@@ -57,7 +57,7 @@ export class Scheduler implements Startable {
   private readonly resources: NodeResources;
   private readonly waiting = new Waiting();
   private readonly order = new StartOrder();
-  /** The groups that mount data and found no node. A change of a home, a label or a volume may free them. */
+  /** The groups that found no node, and mount data or wait for a time. A change of a home, a label or a volume may free them. */
   private readonly withData = new Set<string>();
   private dataTimer: Timer | undefined;
   private stopListening: (() => void) | undefined;
@@ -133,7 +133,7 @@ export class Scheduler implements Startable {
   }
 
   private noteUnplaced({ task, retryInMs }: Unplaced): void {
-    if (taskSpecOf(task).container.mounts.length > 0) {
+    if (retryInMs !== undefined || taskSpecOf(task).container.mounts.length > 0) {
       this.withData.add(waitingKey(task));
     }
     if (retryInMs !== undefined) {
@@ -179,9 +179,12 @@ export class Scheduler implements Startable {
     if (tasks[0] !== undefined && isAbandoned(store.view, tasks[0])) {
       return { assignments: [], unplaced: [] };
     }
-    const held = this.order.hold(tasks, store.view);
+    const held = this.order.hold(tasks, store.view, store.now());
     if (held !== undefined) {
-      const unplaced = tasks.map((task) => ({ task, explanation: held, blockedBy: undefined }));
+      const unplaced = tasks.map((task) => ({ task, explanation: held.reason, blockedBy: undefined }));
+      if (held.untilMs !== undefined && unplaced[0] !== undefined) {
+        this.noteUnplaced({ ...unplaced[0], retryInMs: held.untilMs - store.now() });
+      }
       return { assignments: [], unplaced: unplaced.filter(isNews) };
     }
     const preassigned = tasks[0] !== undefined && tasks[0].nodeId !== '' ? tasks[0] : undefined;

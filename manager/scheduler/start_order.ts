@@ -1,49 +1,26 @@
 // Holds tasks back until the services that they depend on are ready, and until the cluster allows their privileges. Knows
 // which tasks to try again after a change.
 import { policyProblem } from '../../shared/container/host_access.ts';
-import { type Dependency, dependenciesOf, isMet } from '../../shared/model/dependency.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
+import { type OrderWait, taskWait } from '../start_order/waits.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
-import { isOnDownNode } from '../store/lost_task.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { waitingKey } from './waiting.ts';
 
 /** Stands for the cluster's policy among the names of services. No service has this name. */
 const POLICY = '';
 
-interface Hold extends Pick<Dependency, 'names'> {
-  readonly reason: string;
-}
-
 /** The first thing that keeps the task waiting. */
-export function holdOf(task: Task, view: ReadView): Hold | undefined {
+export function holdOf(task: Task, view: ReadView, now: number): OrderWait | undefined {
   const cluster = clusterOf(view);
   // The control API never checked an automatic rollback, or a spec that an earlier release stored.
   const denial = policyProblem(containerSpecOf(task), cluster?.spec.labels);
   if (denial !== undefined) {
     return { names: [POLICY], reason: `waiting because ${denial}` };
   }
-  const spec = view.get('service', task.serviceId)?.spec;
-  return spec && unmetDependency(spec, view);
-}
-
-export function unmetDependency(
-  spec: ServiceSpec,
-  view: Pick<ReadView, 'get' | 'byName' | 'tasksByService'>,
-): Hold | undefined {
-  for (const dependency of dependenciesOf(spec) ?? []) {
-    const [other] = dependency.names.flatMap((name) => view.byName('service', name));
-    if (other === undefined) {
-      return { ...dependency, reason: `waiting for ${dependency.names.at(-1)}: no such service` };
-    }
-    if (!isMet(dependency, other, view.tasksByService(other.id), (task) => isOnDownNode(view, task))) {
-      return { ...dependency, reason: `waiting for ${other.spec.name} to be ${dependency.condition}` };
-    }
-  }
-  return undefined;
+  return taskWait(view, task, now);
 }
 
 export class StartOrder {
@@ -51,9 +28,9 @@ export class StartOrder {
   private readonly held = new Map<string, Map<Id, Set<string>>>();
 
   /** Why these tasks of one group must wait; undefined when they need not. */
-  hold(tasks: readonly Task[], view: ReadView): string | undefined {
+  hold(tasks: readonly Task[], view: ReadView, now: number): OrderWait | undefined {
     const [first] = tasks;
-    const hold = first && holdOf(first, view);
+    const hold = first && holdOf(first, view, now);
     if (first === undefined || hold === undefined) {
       return undefined;
     }
@@ -65,7 +42,7 @@ export class StartOrder {
       );
       this.held.set(name, services);
     }
-    return hold.reason;
+    return hold;
   }
 
   /** The keys of the groups to try again after the change. */

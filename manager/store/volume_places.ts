@@ -2,11 +2,13 @@
 // memory only and not replicated.
 import type { Id } from '../../shared/model/meta.ts';
 import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
+import { PathSurvey } from './path_survey.ts';
 
 export class VolumePlaces {
   private readonly byNode = new Map<Id, Map<string, NodeVolume>>();
   private readonly byName = new Map<string, Set<Id>>();
   private readonly listeners = new Set<(nodeId: Id) => void>();
+  readonly paths = new PathSurvey((nodeId) => this.tell(nodeId));
 
   /** @param volumes all volumes of the node; undefined for an old agent that does not report them */
   replace(nodeId: Id, volumes: readonly NodeVolume[] | undefined): void {
@@ -31,8 +33,8 @@ export class VolumePlaces {
       known?.delete(name);
       this.drop(name, nodeId);
     }
-    for (const listener of volumes.length + removed.length > 0 ? this.listeners : []) {
-      listener(nodeId);
+    if (volumes.length + removed.length > 0) {
+      this.tell(nodeId);
     }
   }
 
@@ -75,6 +77,12 @@ export class VolumePlaces {
   /** The nodes that have local data of this name. */
   nodesWith(name: string): Iterable<Id> {
     return this.byName.get(name) ?? [];
+  }
+
+  private tell(nodeId: Id): void {
+    for (const listener of this.listeners) {
+      listener(nodeId);
+    }
   }
 
   private drop(name: string, nodeId: Id): void {

@@ -23,6 +23,8 @@ export interface NodeSummary {
 }
 
 export interface PortSummary {
+  /** Absent: all. */
+  readonly Addresses?: readonly string[];
   readonly Published: number;
   readonly Target: number;
   readonly Protocol: string;

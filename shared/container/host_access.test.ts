@@ -25,7 +25,7 @@ it.each([
   expect(hostAccessProblems({ [`skein.${name}`]: text }).join()).toContain(`invalid ${name}`);
 });
 
-it('the default policy objects exactly when labels give some access', () => {
+it('the default policy objects exactly when labels give more than a size of /dev/shm', () => {
   const text = fc.string({
     unit: fc.constantFrom(...'true false host 1 m /dev/a : , rw a/b=c'.split(' ')),
     maxLength: 3,
@@ -34,7 +34,7 @@ it('the default policy objects exactly when labels give some access', () => {
     fc.property(
       fc.dictionary(fc.constantFrom(...PRIVILEGES.map((name) => `skein.${name}`)), text),
       (labels) => {
-        const givesAccess = Object.keys(hostAccessOf(labels)).length > 0;
+        const givesAccess = Object.keys(hostAccessOf(labels)).some((key) => key !== 'shmBytes');
         expect(policyProblem(containerSpec({ labels })) !== undefined).toBe(givesAccess);
       },
     ),

@@ -10,6 +10,9 @@ const LABELLED = ['privileged', 'devices', 'pid', 'ipc', 'shm-size'] as const;
 export const PRIVILEGES = [...LABELLED, 'capabilities'] as const;
 export type Privilege = (typeof PRIVILEGES)[number];
 
+/** Swarm allows capabilities, and a tmpfs of any size. */
+const ALLOWED_BY_DEFAULT: readonly Privilege[] = ['capabilities', 'shm-size'];
+
 /** Begins the cluster's labels that say `allow` or `deny` for one privilege. */
 export const POLICY_PREFIX = 'skein.privileges.';
 /** The node looks each up at every start. A folder of devices counts as one. */
@@ -94,12 +97,13 @@ export function privilegesOf({ labels, capabilityAdd }: ContainerSpec): readonly
 }
 
 /**
- * Why the container may not run, and what to do. Only capabilities are allowed by default, because Swarm allows them.
+ * Why the container may not run, and what to do.
  * @param policy the cluster's labels
  */
 export function policyProblem(container: ContainerSpec, policy: Labels = {}): string | undefined {
   const denied = privilegesOf(container).filter(
-    (name) => (policy[POLICY_PREFIX + name] ?? (name === 'capabilities' ? 'allow' : 'deny')) !== 'allow',
+    (name) =>
+      (policy[POLICY_PREFIX + name] ?? (ALLOWED_BY_DEFAULT.includes(name) ? 'allow' : 'deny')) !== 'allow',
   );
   return denied.length === 0
     ? undefined

@@ -6,7 +6,7 @@ import { isServing, isTerminal, type Task } from './task.ts';
 
 export const DEPENDS_ON_LABEL = 'skein.depends-on';
 /** Each is looked up for every placement of the service's tasks. */
-export const MAX_DEPENDENCIES = 32;
+export const MAX_DEPENDENCIES = 128;
 export const STACK_LABEL = 'com.docker.stack.namespace';
 const CONDITIONS = ['started', 'healthy', 'completed'] as const;
 
@@ -28,6 +28,12 @@ export function dependenciesOf({ labels }: ServiceSpec): readonly Dependency[] |
       : [{ names: stack === undefined ? [name] : [`${stack}_${name}`, name], condition }];
   });
   return found.length === entries.length && found.length <= MAX_DEPENDENCIES ? found : undefined;
+}
+
+/** The service with the spec that new tasks get. */
+export function asReleased(service: Service): Service {
+  const { hold } = service;
+  return hold === undefined ? service : { ...service, spec: hold.spec, specVersion: hold.specVersion };
 }
 
 /** One task is enough to be started or healthy. To be completed, all must be. */

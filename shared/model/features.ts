@@ -39,6 +39,8 @@ const FEATURES = [
   'compact-log',
   // Records of where data has its home. A worker that lists it reports all its volumes and bound folders.
   'data-homes',
+  // Ports on some addresses, updates that wait for their dependencies, fixed virtual IPs, and questions about paths.
+  'stacks',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];
@@ -75,6 +77,10 @@ const ALL_FEATURES: ReadonlySet<string> = new Set(FEATURES);
 
 function featuresOf({ engine }: NodeDescription): ReadonlySet<string> {
   return featuresAmong(engine.plugins);
+}
+
+export function hasFeature({ description }: Node, feature: Feature): boolean {
+  return description !== undefined && featuresOf(description).has(feature);
 }
 
 /** Like `upgradeProblem`, for what workers need not know. */

@@ -1,5 +1,6 @@
 // A move gives a healthy replica another node. A drain asks for the moves off a node, and a rebalance lists moves one by one.
 // This file has the rules that say how a service's replicas may move.
+import { followsCompose } from '../api/stack_labels.ts';
 import { managerUpgradeProblem } from './features.ts';
 import type { Node } from './node.ts';
 import type { Service, ServiceSpec, UpdateOrder } from './service.ts';
@@ -24,11 +25,13 @@ export function moveOrder({ update, task }: ServiceSpec): UpdateOrder {
 }
 
 /** Why the service's tasks never move; undefined when they may. */
-export function immobility({ mode, task }: ServiceSpec): string | undefined {
+export function immobility({ mode, task, labels }: ServiceSpec): string | undefined {
   if (mode.kind !== 'replicated') {
     return `its mode is ${mode.kind}`;
   }
-  return task.restart?.condition === 'none' ? 'its restart condition is none' : undefined;
+  return task.restart?.condition === 'none' && !followsCompose({ labels })
+    ? 'its restart condition is none'
+    : undefined;
 }
 
 /** Only managers must know moves, so that a worker can be drained for its upgrade. */

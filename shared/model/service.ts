@@ -117,6 +117,14 @@ export interface Endpoint {
   readonly virtualIps: readonly VirtualIp[];
 }
 
+/** What a service's tasks run while its update waits for the services that it depends on. */
+export interface Hold {
+  readonly spec: ServiceSpec;
+  readonly specVersion: number;
+  /** When the update was requested. */
+  readonly since: number;
+}
+
 export interface Service {
   readonly id: Id;
   readonly meta: Meta;
@@ -129,6 +137,7 @@ export interface Service {
   readonly autoscale?: AutoscaleStatus;
   readonly endpoint?: Endpoint;
   readonly updateStatus?: UpdateStatus;
+  readonly hold?: Hold;
   /** The runs of a job, newest first. Absent before the first. */
   readonly runs?: readonly JobRun[];
   /** Present while the managers follow a schedule for the service. */

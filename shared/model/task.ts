@@ -1,4 +1,5 @@
 // One run of one slot of a service. A task is never restarted, it is replaced.
+import { CONTAINER_NAME_LABEL } from '../api/stack_labels.ts';
 import type { AddressClaim } from './networks/address_claim.ts';
 import type { LogDriver } from './cluster.ts';
 import type { Endpoint, TaskSpec } from './service.ts';
@@ -45,6 +46,9 @@ export function isTerminal(state: TaskState): boolean {
 export function isPassingStatus({ state, message, error }: TaskStatus): boolean {
   return (state === 'accepted' || state === 'preparing') && message === state && error === '';
 }
+
+/** The `errorCode` of a task whose container vanished while no daemon ran, as in a reboot. */
+export const CONTAINER_LOST = 'container-lost';
 
 /** Docker's error of a task that failed its health check. */
 export const UNHEALTHY_ERROR = 'unhealthy container';
@@ -146,4 +150,9 @@ export function isAddressClaimTask(task: Task): task is AddressClaimTask {
 /** The number of the task's slot. For a global service or job, the id of the task's node. */
 export function slotOf({ slot, nodeId }: Task): number | Id {
   return slot || nodeId;
+}
+
+/** True for a name that all tasks of a replica have: `web.1`, or the `container_name` of a compose file. */
+export function isReplicaName({ id, name, labels }: Task, reference: string): boolean {
+  return name === `${reference}.${id}` || labels[CONTAINER_NAME_LABEL] === reference;
 }

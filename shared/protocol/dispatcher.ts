@@ -4,7 +4,7 @@
 import type { AddressClaim, ClaimRefusal } from '../model/networks/address_claim.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeEncryption } from '../model/networks/network_keys.ts';
-import type { NodeVolume } from '../model/volumes/node_volumes.ts';
+import type { NodeVolume, PathFinding } from '../model/volumes/node_volumes.ts';
 import type { NodeAvailability, NodeDescription, NodeRole } from '../model/node.ts';
 import type { Config, Secret } from '../model/secret.ts';
 import type { Task, TaskStatus } from '../model/task.ts';
@@ -81,6 +81,7 @@ export type AgentMessage =
     }
   /** Volumes with data here that are new, were used or are gone; only to a manager that `takesVolumes`. */
   | { readonly kind: 'volumes'; readonly volumes: readonly NodeVolume[]; readonly removed: readonly string[] }
+  | { readonly kind: 'path'; readonly finding: PathFinding }
   /**
    * The last message: the node leaves the cluster, or its machine stops. A stream that ends without it means that
    * the daemon restarts.
@@ -151,6 +152,8 @@ export type DispatcherMessage =
   | { readonly kind: 'status-ack'; readonly sequence: number }
   /** A manager waits for this node; only to an agent that `takesChannels`. */
   | { readonly kind: 'open-channel'; readonly channelId: Id; readonly manager: ManagerPeer }
+  /** The agent answers with `path`; only to a node with the feature `stacks`. */
+  | { readonly kind: 'find-path'; readonly path: string }
   /** These claims are forgotten, whether they were held before or not. */
   | { readonly kind: 'claims-refused'; readonly refusals: readonly ClaimRefusal[] };
 

@@ -17,7 +17,7 @@ export interface RaftJoinRequest {
   readonly attempt: string;
   /** See `Cluster.hasCompactLog`. */
   readonly readsCompactLog: boolean;
-  /** See `Volume.copy`. */
+  /** Set since 1.1.0. See `excludesEarlierManagers`. */
   readonly keepsHomes: boolean;
 }
 

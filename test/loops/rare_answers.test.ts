@@ -36,6 +36,7 @@ async function connectAgent(nodes: number) {
       onDrained: ignore,
       onRefused: ignore,
       onChannel: ignore,
+      onFindPath: () => undefined,
       onStatusAck: ignore,
     },
   );

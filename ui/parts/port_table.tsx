@@ -23,6 +23,7 @@ export function PortTable({ services }: { readonly services: readonly ServiceSum
           (port) => (
             <b>
               {port.Published || 'any'}/{port.Protocol}
+              {port.Addresses && ` on ${port.Addresses.join(', ')}`}
             </b>
           ),
         ],

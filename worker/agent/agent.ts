@@ -299,6 +299,7 @@ export class Agent implements Startable {
       onDrained: (taskIds) => this.dependencies.tasks.drained(taskIds),
       onRefused: (refusals) => this.dependencies.claims.refused(refusals),
       onChannel: (message) => this.dependencies.channels.join(message),
+      onFindPath: (path) => this.volumes.find(path),
       onStatusAck: (sequence) => {
         this.statuses.acknowledge(sequence);
         this.pace.wake();

@@ -29,6 +29,7 @@ it('a shorter heartbeat period holds for the very next beat', async () => {
       onDrained: ignore,
       onRefused: ignore,
       onChannel: ignore,
+      onFindPath: () => undefined,
       onStatusAck: ignore,
     },
   );

@@ -37,6 +37,7 @@ export interface SessionHandlers {
   readonly onDrained: (taskIds: readonly string[]) => void;
   readonly onRefused: (refusals: readonly ClaimRefusal[]) => void;
   readonly onChannel: (message: Extract<DispatcherMessage, { kind: 'open-channel' }>) => void;
+  readonly onFindPath: (path: string) => void;
   readonly onStatusAck: (sequence: number) => void;
 }
 
@@ -156,6 +157,9 @@ export class DispatcherSession {
         break;
       case 'open-channel':
         this.handlers.onChannel(message);
+        break;
+      case 'find-path':
+        this.handlers.onFindPath(message.path);
         break;
       case 'status-ack':
         this.handlers.onStatusAck(message.sequence);

@@ -1,5 +1,6 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
 import { hostAccessOf } from '../../shared/container/host_access.ts';
+import { readinessOf } from '../../shared/container/readiness.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
@@ -12,6 +13,7 @@ import { resourceVariables } from '../../shared/model/placement/named_resources.
 import type { ContainerTask } from '../../shared/model/task.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { AttachRequest, Sandbox } from '../network/api.ts';
+import { hostAddressesOf } from '../network/desired/bound_port.ts';
 import type { DesiredContainer, FilePayload, HostMount } from '../runtime/api.ts';
 import { netSysctls, desiredContainer, shortId } from '../runtime/desired_container.ts';
 import type { HostOptions } from '../runtime/host_options.ts';
@@ -49,8 +51,13 @@ export function attachRequest(task: ContainerTask, spec: ContainerSpec): AttachR
       ...one,
       driverOptions: task.spec.networks.find(({ target }) => target === one.networkId)?.driverOptions ?? {},
     })),
-    hostPorts: (task.endpoint?.ports ?? []).filter((port) => port.mode === 'host'),
+    hostPorts: (task.endpoint?.ports ?? [])
+      .filter((port) => port.mode === 'host')
+      .map((port) => ({ ...port, ...hostAddressesOf(port) })),
     ...(spec.dnsConfig === undefined ? {} : { dns: spec.dnsConfig }),
+    checks: [spec.healthcheck, readinessOf(spec.labels)].flatMap(
+      (check) => check?.test.slice(1).join(' ') || [],
+    ),
     sysctls: netSysctls(spec),
   };
 }

@@ -80,7 +80,14 @@ export type TaskEvent =
   | { readonly kind: 'healthy' }
   | { readonly kind: 'unhealthy'; readonly lastLine?: string }
   | { readonly kind: 'readiness'; readonly isReady: boolean }
-  | { readonly kind: 'exited'; readonly code: number; readonly oomKilled: boolean; readonly error: string }
+  | {
+      readonly kind: 'exited';
+      /** Nobody saw the container end. */
+      readonly isLost?: boolean;
+      readonly code: number;
+      readonly oomKilled: boolean;
+      readonly error: string;
+    }
   /** The leader says that every node has confirmed the drain. It may say so at any time. */
   | { readonly kind: 'drained' }
   | { readonly kind: 'shut' | 'finished' | 'detached' | 'released' | 'release-failed' }

@@ -212,14 +212,18 @@ export class TaskManager implements Startable {
       // The last daemon was stopping it.
       at(state === 'running' ? 'running' : 'checking').dispatch({ kind: 'unhealthy' });
     } else if (info?.exit !== undefined) {
-      at('running').dispatch({ kind: 'exited', ...info.exit });
+      at('running').dispatch({
+        kind: 'exited',
+        ...info.exit,
+        isLost: info.exit.code === EXIT_UNKNOWN && info.exit.error !== '',
+      });
     } else if (info?.phase === 'running') {
       at(state === 'running' ? 'running' : 'starting').resume(state === 'running');
     } else if (info?.phase === 'created') {
       at('prepared').assign(task);
     } else if (taskStateRank(state) >= taskStateRank('starting')) {
       const error = 'the container is gone (the host restarted)';
-      at('running').dispatch({ kind: 'exited', code: EXIT_UNKNOWN, oomKilled: false, error });
+      at('running').dispatch({ kind: 'exited', code: EXIT_UNKNOWN, oomKilled: false, error, isLost: true });
     } else {
       // It may need secrets, which are never on disk. The next session assigns it again.
       at('idle');

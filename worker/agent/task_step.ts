@@ -1,10 +1,11 @@
 // The life of one task on its node as a pure machine: an event comes in, the next stage and the work to do come out. It
 // decides every step and every time limit. task_runner.ts does the work and reports the results as events.
 import {
+  CONTAINER_LOST,
   isTerminal,
   type TaskState,
-  type TaskStatus,
   taskStateRank,
+  type TaskStatus,
   UNHEALTHY_ERROR,
 } from '../../shared/model/task.ts';
 import type {
@@ -289,7 +290,7 @@ function afterExit(machine: TaskMachine, exit: Extract<TaskEvent, { kind: 'exite
       const outcome: Report =
         error === ''
           ? { state: 'complete', message: 'finished', error: '' }
-          : { state: 'failed', message: 'started', error };
+          : { state: 'failed', message: 'started', error, ...(exit.isLost && { errorCode: CONTAINER_LOST }) };
       return failed(machine, outcome);
     }
     case 'draining':

@@ -9,6 +9,7 @@ it('tells all volumes at the registration, and gathered changes during a session
   const volumes = new Map<string, number>([['a', 1]]);
   let changed = (): void => undefined;
   const source = {
+    findPath: async (path: string) => ({ path, exists: false, dataId: '' }),
     dataVolumes: async (): Promise<readonly NodeVolume[]> =>
       [...volumes].map(([name, usedAt]) => ({ name, createdAt: 0, usedAt })),
     onChange: (listener: () => void) => {

@@ -1,9 +1,14 @@
 // Tells the leader which volumes have their data on this node: all of them when a session begins, and then the
 // changes. An older leader that does not know of volumes gets no changes.
+import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
+import {
+  MAX_OPEN_PATHS,
+  type NodeVolume,
+  type PathFinding,
+} from '../../shared/model/volumes/node_volumes.ts';
 import { same } from '../../shared/model/same.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 
@@ -13,6 +18,7 @@ const GATHER_MS = 1_000;
 export interface VolumeSource {
   /** Volumes whose data a service may need again. */
   dataVolumes(): Promise<readonly NodeVolume[]>;
+  findPath(path: string): Promise<PathFinding>;
   /** Calls the listener when a volume is new, removed or used. Returns a function that removes the listener. */
   onChange(listener: () => void): () => void;
 }
@@ -24,6 +30,8 @@ export class VolumeTeller {
   /** What the leader knows, by name. */
   private told = new Map<string, NodeVolume>();
   private send: ((message: AgentMessage) => void) | undefined;
+  private readonly searches = new WorkQueue();
+  private readonly sought = new Set<string>();
   private timer: Timer | undefined;
   private stopListening: (() => void) | undefined;
 
@@ -72,6 +80,19 @@ export class VolumeTeller {
     this.send = undefined;
     this.timer?.cancel();
     this.timer = undefined;
+  }
+
+  /** Answers the leader. One path at a time, so that a path that hangs takes only one thread. */
+  find(path: string): void {
+    if (this.sought.has(path) || this.sought.size >= MAX_OPEN_PATHS) {
+      return;
+    }
+    this.sought.add(path);
+    this.searches
+      .run(() => this.volumes.findPath(path))
+      .finally(() => this.sought.delete(path))
+      .then((finding) => this.send?.({ kind: 'path', finding }))
+      .catch((error: unknown) => this.warn(error));
   }
 
   private schedule(): void {

@@ -69,6 +69,8 @@ export interface AttachRequest {
   readonly networks: readonly SandboxAttachment[];
   /** Host-mode ports; `published` 0 asks for a free one. */
   readonly hostPorts: readonly HostPortConfig[];
+  /** The commands of the task's health and readiness checks. They may call the task's own service. */
+  readonly checks?: readonly string[];
   readonly links?: readonly ContainerLink[];
   readonly dns?: DnsConfig;
   readonly sysctls: Readonly<Record<string, string>>;

@@ -1,10 +1,11 @@
 // Lists the data of this node for the leader: its named volumes, and the folders that its tasks bind. It examines paths in
 // the background, because a dead file server must not keep the node from registering.
-import { realpath, stat } from 'node:fs/promises';
+import { opendir, readFile, realpath, stat } from 'node:fs/promises';
 import {
   MAX_TOLD_VOLUMES,
   MAX_VOLUME_NAME,
   type NodeVolume,
+  type PathFinding,
 } from '../../shared/model/volumes/node_volumes.ts';
 import { type Storage, storageOf } from '../../shared/model/volumes/storage.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
@@ -50,6 +51,12 @@ export class NodeData {
       }),
       ...named.sort((a, b) => b.usedAt - a.usedAt).map((volume) => told(volume, this.storageOf(volume))),
     ].slice(0, MAX_TOLD_VOLUMES);
+  }
+
+  async findPath(path: string): Promise<PathFinding> {
+    const storage = await storageAt(path).catch(() => undefined);
+    const hasData = storage === 'local' && (await hasEntries(path));
+    return { path, exists: storage !== undefined, dataId: hasData ? await folderId(path) : '' };
   }
 
   onChange(listener: () => void): () => void {
@@ -108,6 +115,21 @@ async function storageAt(path: string): Promise<Storage> {
   }
   const real = await realpath(path);
   return (await stat(real)).isDirectory() ? storageOf(await fileSystemOf(real)) : 'none';
+}
+
+async function hasEntries(path: string): Promise<boolean> {
+  for await (const { name } of await opendir(path)) {
+    if (name !== 'lost+found') {
+      return true;
+    }
+  }
+  return false;
+}
+
+async function folderId(path: string): Promise<string> {
+  const { dev, ino } = await stat(path);
+  const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
+  return `${boot.trim()}:${dev}:${ino}`;
 }
 
 /** Leaders refuse longer names. */

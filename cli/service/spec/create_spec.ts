@@ -3,6 +3,7 @@ import type { Values } from '../../flags/flag.ts';
 import { UsageError } from '../../errors.ts';
 import { resolveEnvironment, toMap } from '../../opts/pairs.ts';
 import type { ServiceNetwork } from '../../client/types.ts';
+import { mergeAddresses } from '../../opts/publish.ts';
 import { applyAutoscale } from './autoscale.ts';
 import type { CREATE_FLAGS } from './create_flags.ts';
 import type { PinnedImage } from './resolve.ts';
@@ -39,7 +40,7 @@ export function buildSpec(flags: Flags, changed: (name: FlagName) => boolean, re
   applyAutoscale(spec, flags);
   const lists: Readonly<Record<string, unknown>> = {
     ...containerLists(flags, resolved),
-    'EndpointSpec.Ports': flags.publish,
+    'EndpointSpec.Ports': mergeAddresses(flags.publish),
     'TaskTemplate.Networks': resolved.networks,
     'TaskTemplate.LogDriver.Options': toMap(flags['log-opt']),
     'TaskTemplate.Placement.Constraints': flags.constraint,

@@ -41,7 +41,7 @@ export const CONTAINER_FLAGS = {
     undefined,
     'duration',
   ),
-  'shm-size': text('Size of /dev/shm, if the swarm allows it', undefined, 'bytes'),
+  'shm-size': text('Size of /dev/shm', undefined, 'bytes'),
 };
 
 export const CONTAINER_LABELS: Readonly<Record<keyof typeof CONTAINER_FLAGS, string>> = {

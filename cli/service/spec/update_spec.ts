@@ -10,6 +10,7 @@ import type {
 import { CliError, UsageError } from '../../errors.ts';
 import type { Values } from '../../flags/flag.ts';
 import { resolveEnvironment, toMap } from '../../opts/pairs.ts';
+import { mergeAddresses } from '../../opts/publish.ts';
 import { shellWords } from '../../opts/resources.ts';
 import { applyAutoscale } from './autoscale.ts';
 import { capability } from './create_spec.ts';
@@ -195,7 +196,9 @@ function changePorts(spec: Json, add: readonly Port[], remove: readonly Port[]):
   const whole = (port: Port) => `${port.PublishedPort ?? 0}:${target(port)}`;
   const gone = remove.map(target);
   const kept = itemsAt<Port>(spec, path).filter((port) => !gone.includes(target(port)));
-  setPath(spec, path, [...new Map([...kept, ...add].map((port) => [whole(port), port])).values()]);
+  setPath(spec, path, [
+    ...new Map([...kept, ...mergeAddresses(add)].map((port) => [whole(port), port])).values(),
+  ]);
 }
 
 /** A file is known by the object it comes from and the path it goes to. */

@@ -1,12 +1,14 @@
 // Finds the node of a task's container that runs on another node. Only managers can do it, because it asks the leader
 // for the tasks. Knows nothing of HTTP.
 import type { Duplex } from 'node:stream';
+import { CONTAINER_NAME_LABEL } from '../../../shared/api/stack_labels.ts';
+import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { BoundedMap } from '../../../shared/bounded_map.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId, taskContainerId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { type Task, taskStateRank } from '../../../shared/model/task.ts';
+import { isReplicaName, type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
 import { findContainer, type ContainerSource } from '../containers/find_container.ts';
@@ -17,6 +19,8 @@ import type { NodeBackend } from '../backend.ts';
 const COMMANDS_MAX = 10_000;
 /** A command names its container in several requests. The leader is asked once for all within this time. */
 const PLACE_KEPT_MS = 2_000;
+/** A leader that has not answered by then counts as knowing no container of a name. */
+const NAME_LIMIT_MS = 2_000;
 const PLACES_MAX = 1_000;
 /** Least digits of a shortened id. A shorter text is more likely a name. */
 const ID_PREFIX_MIN = 6;
@@ -69,7 +73,8 @@ export class RemoteContainers {
     if (known !== undefined && known.until > systemClock.monotonic()) {
       return known.nodeId;
     }
-    const tasks = await this.candidates(reference, context);
+    const candidates = await this.candidates(reference, context);
+    const tasks = candidates.length > 0 ? candidates : await this.withContainerName(reference, context);
     const found = tasks.filter((task) => isNamed(task, reference));
     // Earlier tasks of the replica have the same name, so the running one is meant.
     const [task] = found.sort((one, other) => rank(other) - rank(one));
@@ -77,7 +82,7 @@ export class RemoteContainers {
       return undefined;
     }
     // `web.1` may mean another task at any moment. A task never changes its node.
-    if (reference.endsWith(task.id) || isContainerIdPrefix(reference)) {
+    if (reference.endsWith(task.id) || taskContainerId(task.id).startsWith(reference)) {
       this.places.set(reference, { nodeId: task.nodeId, until: systemClock.monotonic() + PLACE_KEPT_MS });
     }
     return task.nodeId;
@@ -141,6 +146,25 @@ export class RemoteContainers {
     }
   }
 
+  /** Clients often ask for plain containers that do not exist. They get their answer without a leader too. */
+  private async withContainerName(name: string, context: CallContext): Promise<readonly Task[]> {
+    const control = this.backend.node.control();
+    const limit = { clock: systemClock, limitMs: NAME_LIMIT_MS, signal: context.signal };
+    const filters = { label: [`${CONTAINER_NAME_LABEL}=${name}`] };
+    const services = await withTimeLimit(limit, (signal) =>
+      control.listServices({ filters, status: false }, { ...context, signal }),
+    ).catch(() => []);
+    if (services.length > 1) {
+      const replicas = services.map(({ service }) => `${service.spec.name}.1`).join(' or ');
+      throw new SkeinError(
+        'invalid',
+        'ambiguous-container',
+        `several containers are named ${name}: use ${replicas}`,
+      );
+    }
+    return services[0] === undefined ? [] : allTasks(control, { service: [services[0].service.id] }, context);
+  }
+
   private withContainer(prefix: string, context: CallContext): Promise<readonly Task[]> {
     const control = this.backend.node.control();
     const running = { 'desired-state': ['running'] };
@@ -163,7 +187,7 @@ function isNamed(task: Task, reference: string): boolean {
   return (
     task.name === reference ||
     (TASK_ID.test(reference) && task.id.startsWith(reference)) ||
-    task.name === `${reference}.${task.id}` ||
+    isReplicaName(task, reference) ||
     (isContainerIdPrefix(reference) && taskContainerId(task.id).startsWith(reference))
   );
 }

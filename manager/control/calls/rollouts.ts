@@ -54,12 +54,14 @@ export function promote(tx: WriteTransaction, ref: string): void {
   });
 }
 
-/** While canaries run, further changes keep the spec from before them as the previous one, so that an abort returns to it. */
+/** While canaries run or an update is held, further changes keep the spec from before as the previous one, so that an abort returns to it. */
 export function keepingStable(before: Service, after: Service): Service {
   const { previousSpec, previousSpecVersion, updateStatus, spec } = before;
   const isOpen = updateStatus?.state === 'paused' || updateStatus?.state === 'updating';
   const isTrial = isOpen && (canariesOf(spec) ?? 0) > 0 && before.promotedVersion !== before.specVersion;
-  return isTrial && previousSpec !== undefined && previousSpecVersion !== undefined
+  return (isTrial || before.hold !== undefined) &&
+    previousSpec !== undefined &&
+    previousSpecVersion !== undefined
     ? {
         ...after,
         previousSpec: same(spec.mode, after.spec.mode)

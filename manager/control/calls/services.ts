@@ -16,10 +16,12 @@ import type {
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
 import { dataWarnings } from '../../homes/warnings.ts';
+import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView } from '../../store/api.ts';
 import { scanService } from '../../store/task_scans.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner, ControlDependencies } from '../call_runner.ts';
+import { withPortAddresses } from '../checks/addresses.ts';
 import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from '../defaults.ts';
 import { outOfSequence } from '../errors.ts';
@@ -160,7 +162,7 @@ function decideCreation(
   now: number,
 ): ServiceResult {
   checkServiceName(view, request.spec.name);
-  const local = withLocalIds(view, request.spec);
+  const local = withLocalIds(view, withPortAddresses(request.spec).spec);
   const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   return { service: afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, now), warnings };
@@ -171,17 +173,20 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
   if (service.meta.version !== request.version) {
     throw outOfSequence('service', service.id);
   }
+  const addressed = withPortAddresses(request.spec, service.spec);
   const changed =
     request.rollback === 'previous'
       ? rolledBack(view, service, now)
-      : respecified(view, service, request.spec);
+      : respecified(view, service, addressed.spec);
   // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
   const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
   const warnings = [
     ...judgeChange(serviceChecks(view), stored, changed.spec),
+    ...addressed.warnings,
     ...versionNotes(view, service.spec, changed.spec),
   ];
-  return { service: afterRequest(service, withHistory(service, changed, view, now), now), warnings };
+  const held = withHold(view, service, withHistory(service, changed, view, now), now);
+  return { service: afterRequest(service, held, now), warnings };
 }
 
 function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {

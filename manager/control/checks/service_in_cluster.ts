@@ -1,5 +1,6 @@
 // Checks a service spec against the cluster: its name and ports must be free, and its networks, secrets and configs must
 // exist. It replaces network names by ids, and writes nothing.
+import { isBound } from '../../../shared/api/port_address.ts';
 import { clusterPorts } from '../../../shared/model/networks/cluster_ports.ts';
 import type { NetworkAttachmentConfig } from '../../../shared/model/networks/endpoint.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
@@ -80,6 +81,11 @@ export function resolveNetworks(view: ReadView, spec: ServiceSpec): ServiceSpec 
     throw invalid(
       `the routing mesh does not reach tasks on network ${local}: publish no ports (on host, what a task listens on is open ` +
         'on its node), or choose an overlay network',
+    );
+  }
+  if (local === 'host' && spec.endpoint?.ports.some(isBound)) {
+    throw invalid(
+      'on network host, a port cannot be kept to an address: let the program listen on that address',
     );
   }
   return networks.length === 0 ? spec : { ...spec, task: { ...spec.task, networks } };

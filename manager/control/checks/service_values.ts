@@ -16,6 +16,7 @@ import { volumeProblem } from '../../../shared/model/volumes/volume_options.ts';
 import { mountTargetProblem } from '../../../shared/mount_target.ts';
 import { expandTemplates, specTemplateMistake } from '../../../shared/spec_template.ts';
 import type { ReadView } from '../../store/api.ts';
+import { addressChecks } from './addresses.ts';
 import { autoscaleChecks } from './autoscale_labels.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 import { notSupported } from '../errors.ts';
@@ -44,6 +45,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     cpuLimit(view),
     ...autoscaleChecks(view),
     mountDepth(view),
+    ...addressChecks(view),
     checkParts(
       ({ task }) =>
         task.networks.flatMap((one) =>

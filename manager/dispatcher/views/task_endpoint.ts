@@ -1,4 +1,5 @@
 // What a view says about one task. A replica gets traffic when it runs, and loses it before it stops. Pure.
+import { isBound } from '../../../shared/api/port_address.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import type { Network } from '../../../shared/model/networks/network.ts';
 import type { Node } from '../../../shared/model/node.ts';
@@ -60,8 +61,11 @@ export function endpointOf(view: ReadView, network: Network, task: Task): ViewEn
   return ports === undefined ? endpoint : { ...endpoint, ports };
 }
 
+/** In the order in which nodes decode them. */
 export function meshPorts(endpoint: Endpoint | undefined): readonly PortConfig[] {
-  return (endpoint?.ports ?? []).filter(({ mode }) => mode === 'ingress');
+  return (endpoint?.ports ?? [])
+    .filter(({ mode }) => mode === 'ingress')
+    .sort((a, b) => Number(isBound(a)) - Number(isBound(b)));
 }
 
 /** Set for tasks from before an update, because they still listen on their old ports. */

@@ -299,5 +299,8 @@ export class SlotCensus implements Census {
 }
 
 function hasSameSpec(a: Service, b: Service): boolean {
-  return a === b || (a.specVersion === b.specVersion && same(a.spec, b.spec));
+  return (
+    a === b ||
+    (a.specVersion === b.specVersion && same(a.spec, b.spec) && a.hold?.specVersion === b.hold?.specVersion)
+  );
 }

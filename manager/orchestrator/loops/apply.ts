@@ -1,5 +1,6 @@
 // Writes the steps of a plan into a transaction, as many as fit.
 import type { Cluster } from '../../../shared/model/cluster.ts';
+import { asReleased } from '../../../shared/model/dependency.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { JobRun } from '../../../shared/model/service_progress.ts';
@@ -66,7 +67,7 @@ function changeWeight(tx: WriteTransaction, service: Service | undefined, change
   if (service === undefined) {
     return 0;
   }
-  return change.kind === 'create' ? newTaskWeight(service) : serviceWeight(service);
+  return change.kind === 'create' ? newTaskWeight(asReleased(service)) : serviceWeight(service);
 }
 
 function applyChange(
@@ -79,7 +80,10 @@ function applyChange(
   switch (change.kind) {
     case 'create':
       if (service !== undefined) {
-        tx.create('task', newTask(service, cluster, { id: newId(random), now: tx.now, ...change }));
+        tx.create(
+          'task',
+          newTask(asReleased(service), cluster, { id: newId(random), now: tx.now, ...change }),
+        );
       }
       return;
     case 'desire':

@@ -1,10 +1,11 @@
 // The restart policy as pure decisions: whether an ended task is replaced, and when the replacement may run. The stored
 // tasks are the only input, so a new leader decides as the old one would have.
+import { followsCompose } from '../../../shared/api/stack_labels.ts';
 import { containerSpecOf, taskSpecOf } from '../../../shared/model/task_spec.ts';
 import { DEFAULT_STOP_GRACE_MS } from '../../../shared/model/container.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { RestartPolicy, TaskSpec } from '../../../shared/model/service.ts';
-import type { Task } from '../../../shared/model/task.ts';
+import { CONTAINER_LOST, type Task } from '../../../shared/model/task.ts';
 import { endedByItself, type Instance, isStopped, isWanted, mustLeave, type NodeLookup } from './instance.ts';
 import { holdsDataUntilMs, NEVER, type Surroundings } from './silence.ts';
 
@@ -32,6 +33,10 @@ export function restartPolicy(task: Task): RestartPolicy {
  * spec version that ended by themselves within the window. Tasks that were moved off a node are not attempts.
  */
 export function shouldRestart(task: Task, instance: Instance): boolean {
+  const isInterrupted = !endedByItself(task) || task.status.errorCode === CONTAINER_LOST;
+  if (isInterrupted && followsCompose(task) && task.jobIteration === undefined) {
+    return true;
+  }
   const policy = restartPolicy(task);
   const completed = task.status.state === 'complete';
   if (policy.condition === 'none' || (policy.condition === 'on-failure' && completed)) {

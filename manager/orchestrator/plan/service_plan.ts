@@ -1,4 +1,5 @@
 // Plans everything that one service needs, from one consistent view of the store: scale, heal, move, update.
+import { asReleased } from '../../../shared/model/dependency.ts';
 import { isJob } from '../../../shared/model/job.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isDirty } from '../../../shared/model/dirty_task.ts';
@@ -56,12 +57,13 @@ export function healContext(
   { nodes, ties, now }: Surroundings,
   rejections: Rejections,
 ): HealContext {
+  const released = asReleased(service);
   return {
     nodes,
     ties,
     now,
-    taskSpec: service.spec.task,
-    isDirty: (task) => isDirty(service, task, nodes),
+    taskSpec: released.spec.task,
+    isDirty: (task) => isDirty(released, task, nodes),
     mayCreate: true,
     rejections,
   };

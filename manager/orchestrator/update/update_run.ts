@@ -32,6 +32,9 @@ export type Progress = 'none' | 'updating' | 'rollback_started' | 'paused';
 
 /** The state of the update. A pause lasts until the spec changes or the control API clears the status. */
 export function progressOf(service: Service, run: UpdateRun | undefined): Progress {
+  if (service.hold !== undefined) {
+    return 'paused';
+  }
   const state = service.updateStatus?.state;
   switch (state) {
     case 'updating':

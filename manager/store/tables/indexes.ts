@@ -1,12 +1,13 @@
 // The index keys of each object, by table. The committed state and the overlays use the same functions, so a
 // transaction finds its own writes too.
+import type { ContainerSpec } from '../../../shared/model/container.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { same } from '../../../shared/model/same.ts';
 import { type Config, versionsKey } from '../../../shared/model/secret.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { slotOf, type Task } from '../../../shared/model/task.ts';
-import { sourceOf } from '../../../shared/task_data.ts';
+import { foldersAbove, sourceOf } from '../../../shared/task_data.ts';
 import type { TableName, Tables } from '../api.ts';
 import type { IndexName } from './index_names.ts';
 
@@ -42,11 +43,15 @@ export const INDEXES: TableIndexes = {
     foldedName,
     port: (service) => publishedBy(service).map(portKey),
     network: networksOfService,
-    data: (service) => service.spec.task.container.mounts.flatMap((mount) => sourceOf(mount)?.name ?? []),
+    data: dataOfService,
     secret: (service) =>
-      service.spec.task.container.secrets.map((reference) => reference.originalId ?? reference.secretId),
+      containersOf(service)
+        .flatMap(({ secrets }) => secrets)
+        .map((reference) => reference.originalId ?? reference.secretId),
     config: (service) =>
-      service.spec.task.container.configs.map((reference) => reference.originalId ?? reference.configId),
+      containersOf(service)
+        .flatMap(({ configs }) => configs)
+        .map((reference) => reference.originalId ?? reference.configId),
   },
   task: {
     service: serviceOfTask,
@@ -104,6 +109,16 @@ function taskKeepsKeys(index: IndexName, before: Task, after: Task): boolean {
     case 'hostname':
       return true;
   }
+}
+
+/** A folder with a slash at its end stands for all that is below it. */
+function dataOfService({ spec }: Service): readonly string[] {
+  const names = spec.task.container.mounts.flatMap((mount) => sourceOf(mount)?.name ?? []);
+  return [...names, ...new Set(names.flatMap(foldersAbove).map((folder) => `${folder}/`))];
+}
+
+function containersOf({ spec, hold }: Service): readonly ContainerSpec[] {
+  return hold === undefined ? [spec.task.container] : [spec.task.container, hold.spec.task.container];
 }
 
 function namesOfData({ spec, versionOf }: Config): readonly string[] {

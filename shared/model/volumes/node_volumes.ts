@@ -17,3 +17,14 @@ export interface NodeVolume {
   /** When a container last began or stopped using it. */
   readonly usedAt: number;
 }
+
+/** What a node has at a path that the leader asked for. */
+export interface PathFinding {
+  readonly path: string;
+  readonly exists: boolean;
+  /** Identifies a local folder that has entries; else empty. Nodes that share a machine may see the same one. */
+  readonly dataId: string;
+}
+
+/** Paths for which the leader awaits answers at one time. */
+export const MAX_OPEN_PATHS = 32;

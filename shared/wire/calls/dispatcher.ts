@@ -43,6 +43,7 @@ const NOTHING_OF_AGENT: Encoded<AgentMessage__Output> = {
   farewell: undefined,
   attachments: undefined,
   volumes: undefined,
+  path: undefined,
 };
 
 function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output> {
@@ -73,6 +74,8 @@ function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output
       return { ...NOTHING_OF_AGENT, encryption: encodeNodeEncryption(message.encryption) };
     case 'farewell':
       return { ...NOTHING_OF_AGENT, farewell: {} };
+    case 'path':
+      return { ...NOTHING_OF_AGENT, path: message.finding };
     case 'address-claims':
       return { ...NOTHING_OF_AGENT, attachments: encodeClaims(message) };
     case 'volumes':
@@ -119,6 +122,10 @@ function decodeAgentMessage(wire: AgentMessage__Output): AgentMessage {
     }
     case 'farewell':
       return { kind: 'farewell' };
+    case 'path': {
+      const { path, exists, dataId } = required(wire.path, 'AgentMessage.path');
+      return { kind: 'path', finding: { path, exists, dataId } };
+    }
     case 'attachments':
       return decodeClaims(required(wire.attachments, 'AgentMessage.attachments'));
     case 'volumes': {
@@ -203,6 +210,7 @@ const NOTHING_OF_DISPATCHER: Encoded<DispatcherMessage__Output> = {
   statusAck: undefined,
   attachmentsRefused: undefined,
   openChannel: undefined,
+  findPath: undefined,
 };
 
 function encodeDispatcherMessage(message: DispatcherMessage): Encoded<DispatcherMessage__Output> {
@@ -228,6 +236,8 @@ function encodeDispatcherMessage(message: DispatcherMessage): Encoded<Dispatcher
       return { ...NOTHING_OF_DISPATCHER, assignments: encodeAssignments(message) };
     case 'drained':
       return { ...NOTHING_OF_DISPATCHER, drained: { taskIds: message.taskIds } };
+    case 'find-path':
+      return { ...NOTHING_OF_DISPATCHER, findPath: { path: message.path } };
     case 'status-ack':
       return { ...NOTHING_OF_DISPATCHER, statusAck: { sequence: message.sequence } };
     case 'claims-refused':
@@ -269,6 +279,8 @@ function decodeDispatcherMessage(wire: DispatcherMessage__Output): DispatcherMes
       return decodeAssignments(required(wire.assignments, 'DispatcherMessage.assignments'));
     case 'drained':
       return { kind: 'drained', taskIds: required(wire.drained, 'DispatcherMessage.drained').taskIds };
+    case 'findPath':
+      return { kind: 'find-path', path: required(wire.findPath, 'DispatcherMessage.find_path').path };
     case 'statusAck': {
       const { sequence } = required(wire.statusAck, 'DispatcherMessage.status_ack');
       return { kind: 'status-ack', sequence: integer(sequence, 'StatusAck.sequence') };

@@ -1,5 +1,6 @@
 // Codec of endpoint views: what a node is told of a network it takes part in.
 import { createHash } from 'node:crypto';
+import { isBound } from '../../api/port_address.ts';
 import { memo } from '../../memo.ts';
 import type {
   EndpointState,
@@ -82,7 +83,8 @@ function encodeService(service: ViewService): Encoded<ViewService__Output> {
     mode: endpointMode.encode(service.mode),
     virtualIps: service.virtualIps,
     aliases: service.aliases,
-    ports: service.ports.map(encodePort),
+    ports: service.ports.filter((port) => !isBound(port)).map(encodePort),
+    boundPorts: service.ports.filter(isBound).map(encodePort),
     endpoints: [],
   };
 }
@@ -94,7 +96,7 @@ function decodeService(wire: ViewService__Output): ViewService {
     mode: endpointMode.decode(wire.mode, 'ViewService.mode'),
     virtualIps: wire.virtualIps,
     aliases: wire.aliases,
-    ports: wire.ports.map(decodePort),
+    ports: [...wire.ports, ...wire.boundPorts].map(decodePort),
     endpoints: wire.endpoints.map(decodeEndpoint),
   };
 }

@@ -42,12 +42,14 @@ import type { EngineDescription as _skein_v1_EngineDescription, EngineDescriptio
 import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _skein_v1_EnginePlugin__Output } from './skein/v1/EnginePlugin.ts';
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
+import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from './skein/v1/FindPath.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { HeartbeatAnswer as _skein_v1_HeartbeatAnswer, HeartbeatAnswer__Output as _skein_v1_HeartbeatAnswer__Output } from './skein/v1/HeartbeatAnswer.ts';
 import type { HeldView as _skein_v1_HeldView, HeldView__Output as _skein_v1_HeldView__Output } from './skein/v1/HeldView.ts';
+import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
@@ -76,6 +78,7 @@ import type { NodeVolume as _skein_v1_NodeVolume, NodeVolume__Output as _skein_v
 import type { NodeVolumes as _skein_v1_NodeVolumes, NodeVolumes__Output as _skein_v1_NodeVolumes__Output } from './skein/v1/NodeVolumes.ts';
 import type { OpenChannel as _skein_v1_OpenChannel, OpenChannel__Output as _skein_v1_OpenChannel__Output } from './skein/v1/OpenChannel.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
+import type { PathFinding as _skein_v1_PathFinding, PathFinding__Output as _skein_v1_PathFinding__Output } from './skein/v1/PathFinding.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
@@ -188,12 +191,14 @@ export interface ProtoGrpcType {
       EnginePlugin: MessageTypeDefinition<_skein_v1_EnginePlugin, _skein_v1_EnginePlugin__Output>
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
+      FindPath: MessageTypeDefinition<_skein_v1_FindPath, _skein_v1_FindPath__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       HeartbeatAnswer: MessageTypeDefinition<_skein_v1_HeartbeatAnswer, _skein_v1_HeartbeatAnswer__Output>
       HeldView: MessageTypeDefinition<_skein_v1_HeldView, _skein_v1_HeldView__Output>
+      Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
@@ -228,6 +233,7 @@ export interface ProtoGrpcType {
       NodeVolumes: MessageTypeDefinition<_skein_v1_NodeVolumes, _skein_v1_NodeVolumes__Output>
       OpenChannel: MessageTypeDefinition<_skein_v1_OpenChannel, _skein_v1_OpenChannel__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
+      PathFinding: MessageTypeDefinition<_skein_v1_PathFinding, _skein_v1_PathFinding__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
       Platform: MessageTypeDefinition<_skein_v1_Platform, _skein_v1_Platform__Output>

@@ -44,12 +44,14 @@ import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v
 import type { FetchImageRequest as _skein_v1_FetchImageRequest, FetchImageRequest__Output as _skein_v1_FetchImageRequest__Output } from './skein/v1/FetchImageRequest.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FindImageRequest as _skein_v1_FindImageRequest, FindImageRequest__Output as _skein_v1_FindImageRequest__Output } from './skein/v1/FindImageRequest.ts';
+import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from './skein/v1/FindPath.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { HeartbeatAnswer as _skein_v1_HeartbeatAnswer, HeartbeatAnswer__Output as _skein_v1_HeartbeatAnswer__Output } from './skein/v1/HeartbeatAnswer.ts';
 import type { HeldView as _skein_v1_HeldView, HeldView__Output as _skein_v1_HeldView__Output } from './skein/v1/HeldView.ts';
+import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { ImageCatalogClient as _skein_v1_ImageCatalogClient, ImageCatalogDefinition as _skein_v1_ImageCatalogDefinition } from './skein/v1/ImageCatalog.ts';
 import type { ImageClaim as _skein_v1_ImageClaim, ImageClaim__Output as _skein_v1_ImageClaim__Output } from './skein/v1/ImageClaim.ts';
 import type { ImageClaims as _skein_v1_ImageClaims, ImageClaims__Output as _skein_v1_ImageClaims__Output } from './skein/v1/ImageClaims.ts';
@@ -89,6 +91,7 @@ import type { NodeVolume as _skein_v1_NodeVolume, NodeVolume__Output as _skein_v
 import type { NodeVolumes as _skein_v1_NodeVolumes, NodeVolumes__Output as _skein_v1_NodeVolumes__Output } from './skein/v1/NodeVolumes.ts';
 import type { OpenChannel as _skein_v1_OpenChannel, OpenChannel__Output as _skein_v1_OpenChannel__Output } from './skein/v1/OpenChannel.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
+import type { PathFinding as _skein_v1_PathFinding, PathFinding__Output as _skein_v1_PathFinding__Output } from './skein/v1/PathFinding.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
@@ -204,12 +207,14 @@ export interface ProtoGrpcType {
       FetchImageRequest: MessageTypeDefinition<_skein_v1_FetchImageRequest, _skein_v1_FetchImageRequest__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FindImageRequest: MessageTypeDefinition<_skein_v1_FindImageRequest, _skein_v1_FindImageRequest__Output>
+      FindPath: MessageTypeDefinition<_skein_v1_FindPath, _skein_v1_FindPath__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       HeartbeatAnswer: MessageTypeDefinition<_skein_v1_HeartbeatAnswer, _skein_v1_HeartbeatAnswer__Output>
       HeldView: MessageTypeDefinition<_skein_v1_HeldView, _skein_v1_HeldView__Output>
+      Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       ImageCatalog: SubtypeConstructor<typeof grpc.Client, _skein_v1_ImageCatalogClient> & { service: _skein_v1_ImageCatalogDefinition }
       ImageClaim: MessageTypeDefinition<_skein_v1_ImageClaim, _skein_v1_ImageClaim__Output>
       ImageClaims: MessageTypeDefinition<_skein_v1_ImageClaims, _skein_v1_ImageClaims__Output>
@@ -256,6 +261,7 @@ export interface ProtoGrpcType {
       NodeVolumes: MessageTypeDefinition<_skein_v1_NodeVolumes, _skein_v1_NodeVolumes__Output>
       OpenChannel: MessageTypeDefinition<_skein_v1_OpenChannel, _skein_v1_OpenChannel__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
+      PathFinding: MessageTypeDefinition<_skein_v1_PathFinding, _skein_v1_PathFinding__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
       Platform: MessageTypeDefinition<_skein_v1_Platform, _skein_v1_Platform__Output>

@@ -28,6 +28,7 @@ import type { GenericResource as _skein_v1_GenericResource, GenericResource__Out
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
+import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
@@ -137,6 +138,7 @@ export interface ProtoGrpcType {
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
+      Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>

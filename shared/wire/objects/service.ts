@@ -203,6 +203,11 @@ export function encodeService(service: Service): Encoded<Service__Output> {
     endpoint: service.endpoint && encodeEndpoint(service.endpoint),
     updateStatus: service.updateStatus && encodeUpdateStatus(service.updateStatus),
     rebalance: service.rebalance && encodeRebalance(service.rebalance),
+    hold: service.hold && {
+      spec: encodeServiceSpec(service.hold.spec),
+      specVersion: service.hold.specVersion,
+      sinceUs: encodeTime(service.hold.since),
+    },
     promotedVersion: service.promotedVersion,
     history: (service.history ?? []).map(encodeServiceVersion),
     runs: (service.runs ?? []).map(encodeJobRun),
@@ -234,6 +239,13 @@ export function decodeService(wire: Service__Output): Service {
   }
   if (wire.runs.length > 0) {
     service.runs = wire.runs.map(decodeJobRun);
+  }
+  if (wire.hold) {
+    service.hold = {
+      spec: decodeServiceSpec(required(wire.hold.spec, 'Hold.spec')),
+      specVersion: integer(wire.hold.specVersion, 'Hold.spec_version'),
+      since: decodeTime(wire.hold.sinceUs, 'Hold.since'),
+    };
   }
   if (wire.rebalance) {
     service.rebalance = decodeRebalance(wire.rebalance);

@@ -2,7 +2,7 @@
 // runc and networks. Containers outlive the agent process, but not a power loss.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { NodeVolume } from '../../../shared/model/volumes/node_volumes.ts';
+import type { NodeVolume, PathFinding } from '../../../shared/model/volumes/node_volumes.ts';
 import { isContainerTask, isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
@@ -108,6 +108,10 @@ export class Executor {
 
   async dataVolumes(): Promise<readonly NodeVolume[]> {
     return Array.from(this.machine.volumes, (name) => ({ name, createdAt: 0, usedAt: 0 }));
+  }
+
+  async findPath(path: string): Promise<PathFinding> {
+    return { path, exists: false, dataId: '' };
   }
 
   onChange(listener: () => void): () => void {

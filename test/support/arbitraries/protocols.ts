@@ -57,6 +57,10 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
   ),
   fc.record({ kind: kind('volumes'), volumes: nodeVolumes, removed: ids }, plain),
   fc.record({ kind: kind('heartbeat') }, plain),
+  fc.record(
+    { kind: kind('path'), finding: fc.record({ path: text, exists: fc.boolean(), dataId: text }, plain) },
+    plain,
+  ),
   fc.record({ kind: kind('describe'), description: nodeDescription }, plain),
   fc.record(
     {
@@ -147,6 +151,7 @@ export const dispatcherMessage: fc.Arbitrary<DispatcherMessage> = fc.oneof(
     plain,
   ),
   fc.record({ kind: kind('drained'), taskIds: ids }, plain),
+  fc.record({ kind: kind('find-path'), path: text }, plain),
   fc.record({ kind: kind('status-ack'), sequence: count }, plain),
   fc.record(
     {

@@ -95,6 +95,7 @@ function describeMessage(message: AgentMessage): string {
     case 'leaving':
     case 'resync':
     case 'encryption':
+    case 'path':
     case 'farewell':
       return message.kind;
   }

@@ -4,6 +4,7 @@ import type { PortConfig, PortProtocol } from '../../../shared/model/networks/en
 import type { ViewEndpoint, ViewService } from '../../../shared/model/networks/view.ts';
 import { ipv4Of, ipv6Of } from './addressing.ts';
 import type { Backend, BalancedPort } from './balance.ts';
+import { hostAddressesOf } from './bound_port.ts';
 
 /**
  * Endpoints of one family, without those that are still starting.
@@ -82,6 +83,13 @@ export function balancedMeshPorts(service: ViewService): BalancedPort[] {
       backends6: backendsOf(endpoints, false, port),
     };
     lists.set(key, both);
-    return { protocol: port.protocol, published: port.published, target: port.target, ...both, isMesh: true };
+    return {
+      protocol: port.protocol,
+      published: port.published,
+      target: port.target,
+      ...hostAddressesOf(port),
+      ...both,
+      isMesh: true,
+    };
   });
 }

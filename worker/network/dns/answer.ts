@@ -3,7 +3,7 @@
 import { isIPv4 } from 'node:net';
 import { type Answer, type DecodedPacket, type Packet, decode, encode } from 'dns-packet';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
-import { lookupAddress, lookupName, reverseAddress } from './zone.ts';
+import { type Asker, lookupAddress, lookupName, reverseAddress } from './zone.ts';
 
 /** Views change within milliseconds, so clients must not cache answers for long. */
 const TTL_S = 5;
@@ -69,7 +69,12 @@ function hasQuerySize(data: Buffer): boolean {
 }
 
 /** @param turn grows with each query, so that each answer starts with another address */
-export function decide(query: DecodedPacket, views: readonly NetworkView[], turn: number): Decision {
+export function decide(
+  query: DecodedPacket,
+  views: readonly NetworkView[],
+  turn: number,
+  asker?: Asker,
+): Decision {
   const [question] = query.questions ?? [];
   if (question === undefined) {
     return { kind: 'answer', answers: [], rcode: RCODE.FORMERR };
@@ -86,7 +91,7 @@ export function decide(query: DecodedPacket, views: readonly NetworkView[], turn
           answers: names.map((data) => ({ type: 'PTR' as const, name, ttl: TTL_S, data })),
         };
   }
-  const found = lookupName(views, name);
+  const found = lookupName(views, name, asker);
   if (!found.known) {
     return { kind: 'forward' };
   }

@@ -15,6 +15,7 @@ import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { muteSocket, openSocket, unmuteSocket } from '../../kernel/sockets/socket.ts';
 import { RCODE, decide, fitDatagram, parseQuery, tcpResponse, udpResponse } from './answer.ts';
 import type { Upstream } from './upstream.ts';
+import type { Asker } from './zone.ts';
 
 /** Queries of one container that wait for upstream at a time, so that a flood leaves room for others. */
 const CONTAINER_MAX = 100;
@@ -54,6 +55,7 @@ export interface ResolverOptions {
   readonly port: () => number;
   /** Upstream servers. Read for each forwarded query, because the host's own servers change. */
   readonly servers: () => Promise<readonly string[]>;
+  readonly asker?: Asker;
   /** The process that has kept this container's udp and tcp sockets since the last daemon ended. */
   readonly kept?: { readonly pid: number; readonly descriptors: readonly number[] } | undefined;
 }
@@ -245,7 +247,7 @@ export class Resolver {
         socket.send(packet, from.port, from.address, () => undefined);
       }
     };
-    const decision = decide(query, this.dependencies.views(), this.nextTurn());
+    const decision = decide(query, this.dependencies.views(), this.nextTurn(), this.options.asker);
     if (decision.kind === 'answer') {
       reply(udpResponse(query, decision.answers, decision.rcode));
       return;
@@ -295,7 +297,7 @@ export class Resolver {
       connection.destroy();
       return;
     }
-    const decision = decide(query, this.dependencies.views(), this.nextTurn());
+    const decision = decide(query, this.dependencies.views(), this.nextTurn(), this.options.asker);
     if (decision.kind === 'answer') {
       this.count(decision.answers.length / ADDRESSES_PER_QUESTION);
       connection.write(tcpResponse(query, decision.answers, decision.rcode));

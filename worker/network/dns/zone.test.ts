@@ -70,3 +70,14 @@ it('a thousand questions read no more of a network than the first of each kind',
   }
   expect(reads).toBe(readsOfFirst);
 });
+
+it.each([
+  ['c', 'wget http://web:80/', 'web', '10.5.0.13'],
+  ['c', 'nc -z www 80', 'www.front', '10.5.0.13'],
+  ['c', 'web members', 'web', '10.5.0.2'],
+  ['c', 'ping db', 'db', '10.5.0.20'],
+  ['a', 'wget http://web/', 'web', '10.5.0.2'],
+  ['e', 'ping db', 'db', '10.5.0.21'],
+])('task %s with the check "%s" finds %s at %s', (taskId, check, name, address) => {
+  expect(lookupName(views, name, { taskId, checks: [check] })).toEqual({ known: true, addresses: [address] });
+});

@@ -4,12 +4,15 @@ import { isIPv4 } from 'node:net';
 import { taskContainerId } from '../../../shared/ids.ts';
 import { memo } from '../../../shared/memo.ts';
 import type { NetworkView, ViewEndpoint, ViewService } from '../../../shared/model/networks/view.ts';
+import type { AttachRequest } from '../api.ts';
 import { ipv6Of } from '../desired/addressing.ts';
 
 /** `addresses` may hold both families. An empty answer to a known name means "no such type", never "no such name". */
 export type ZoneAnswer =
   | { readonly known: true; readonly addresses: readonly string[] }
   | { readonly known: false };
+
+export type Asker = Pick<AttachRequest, 'taskId' | 'checks'>;
 
 const UNKNOWN: ZoneAnswer = { known: false };
 const TASKS_PREFIX = 'tasks.';
@@ -26,7 +29,7 @@ function normalName(name: string): string {
 /**
  * Asks the networks in the task's order. The first one that knows the name answers. The ingress network has no names.
  */
-export function lookupName(views: readonly NetworkView[], name: string): ZoneAnswer {
+export function lookupName(views: readonly NetworkView[], name: string, asker?: Asker): ZoneAnswer {
   const wanted = normalName(name);
   for (const view of views) {
     if (view.ingress) {
@@ -35,13 +38,42 @@ export function lookupName(views: readonly NetworkView[], name: string): ZoneAns
     const suffix = `.${view.name.toLowerCase()}`;
     const candidates = wanted.endsWith(suffix) ? [wanted, wanted.slice(0, -suffix.length)] : [wanted];
     for (const candidate of candidates) {
-      const answer = lookupIn(view, candidate);
+      const answer = ownAnswer(view, candidate, asker) ?? lookupIn(view, candidate);
       if (answer.known) {
         return answer;
       }
     }
   }
   return UNKNOWN;
+}
+
+/**
+ * A service leads to a task only after its checks have passed. Until then the task finds itself under the service's names.
+ * While others serve, that holds only for a name in a check, because a new member may look for its cluster by the name.
+ */
+function ownAnswer(view: NetworkView, name: string, asker: Asker | undefined): ZoneAnswer | undefined {
+  const services = servicesByName(view).get(name);
+  if (services === undefined || !asker?.checks?.length) {
+    return undefined;
+  }
+  const [own] = endpointsByName(view).get(asker.taskId) ?? [];
+  if (
+    own === undefined ||
+    own.state === 'serving' ||
+    !services.some(({ endpoints }) => endpoints.includes(own))
+  ) {
+    return undefined;
+  }
+  // The first word is a program, which often has the name of its service.
+  const words = asker.checks.flatMap((command) =>
+    command
+      .toLowerCase()
+      .replace(/^\s*\S+/, '')
+      .split(/[^\w.-]+/),
+  );
+  return words.includes(name) || services.flatMap(servingAddresses).length === 0
+    ? { known: true, addresses: own.addresses.map(bare) }
+    : undefined;
 }
 
 function lookupIn(view: NetworkView, name: string): ZoneAnswer {

@@ -132,7 +132,7 @@ export class HostSide {
       this.published.set(networkId, published);
     }
     this.claims = new MeshClaims(
-      { clock, log, listeners: () => readListeners(this.namespaceFd) },
+      { clock, log, listeners: async () => this.relays.othersAmong(await readListeners(this.namespaceFd)) },
       this.ports,
     );
   }
@@ -377,10 +377,12 @@ export class HostSide {
       readLinks(this.socket),
     );
     const wanted = decidePorts(this.ports, this.reserved).leading;
-    this.relays.follow(this.closed ? [] : wanted);
+    // Relays that end do so first, and new ones open last, so that none looks like a process of the host.
+    this.relays.follow(this.closed ? [] : wanted.filter((port) => this.claims.allows(port)));
     await this.claims.follow(wanted);
     this.writeRecords();
     const leading = wanted.filter((port) => this.claims.allows(port));
+    this.relays.follow(this.closed ? [] : leading);
     const networks = Array.from(this.transfers, ([networkId, transfer]) => {
       const { inside, six } = this.completed(transfer);
       return {

@@ -5,6 +5,7 @@ import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import type { HostPort } from '../table/nft_host.ts';
+import { portName } from './port_decision.ts';
 
 /** Of all ports together. Each takes two of skeind's descriptors. */
 const CONNECTIONS_MAX = 2_000;
@@ -41,6 +42,14 @@ export class LoopbackRelays {
     for (const { published } of wanted.filter((one) => !this.servers.has(one.published))) {
       this.listen(published);
     }
+  }
+
+  /** Leaves out the relays' own ports. @param listeners by `portName` */
+  othersAmong(listeners: ReadonlySet<string>): ReadonlySet<string> {
+    const own = new Set(
+      Array.from(this.servers.keys(), (published) => portName({ protocol: 'tcp', published })),
+    );
+    return new Set([...listeners].filter((name) => !own.has(name)));
   }
 
   private listen(port: number): void {

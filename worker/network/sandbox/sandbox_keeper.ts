@@ -334,7 +334,10 @@ export class SandboxKeeper {
     };
   }
 
-  private openResolver({ taskId, dns, kept, links }: AttachRequest, record: SandboxRecord): Resolver {
+  private openResolver(
+    { taskId, dns, kept, links, checks = [] }: AttachRequest,
+    record: SandboxRecord,
+  ): Resolver {
     const path = this.pathOf(taskId);
     const { clock, log, upstream, hostResolvConf } = this.dependencies;
     // Networks come and go while the task runs.
@@ -356,6 +359,7 @@ export class SandboxKeeper {
         namespace: path,
         address: RESOLVER_ADDRESS,
         servers,
+        asker: { taskId, checks },
         kept,
         port: () => listeningPort(log, path, RESOLVER_ADDRESS),
       },

@@ -28,6 +28,9 @@ export interface HostPort {
 /** The host still reaches its own name server (systemd-resolved, dnsmasq) if a service publishes port 53. */
 const OWN_NAMES = 'ip daddr 127.0.0.0/8 meta l4proto { tcp, udp } th dport 53 return';
 
+/** A neighbour can send packets for 127.0.0.1 to this host. The kernel drops them, unless they were translated first. */
+const FOREIGN_LOOPBACK = 'ip daddr 127.0.0.0/8 return';
+
 /** The host forwards nothing between these links in these families, except what its own rules translate. */
 export interface HostLegs {
   readonly families: readonly ('ipv4' | 'ipv6')[];
@@ -92,7 +95,7 @@ export function hostTable(
     .filter(({ at }) => at.size > 0)
     .map(
       ({ ip, suffix }) =>
-        `meta l4proto { tcp, udp, sctp } dnat ${ip} to ${ip} daddr . meta l4proto . th dport map @at${suffix}`,
+        `meta l4proto { tcp, udp, sctp } fib daddr type local dnat ${ip} to ${ip} daddr . meta l4proto . th dport map @at${suffix}`,
     );
   const pairs = legPairs(legs);
   return {
@@ -109,7 +112,7 @@ export function hostTable(
         'publish',
         {
           hook: 'type nat hook prerouting priority dstnat; policy accept;',
-          rules: [...publishAt, ...publish],
+          rules: [...(publishAt.length > 0 ? [FOREIGN_LOOPBACK] : []), ...publishAt, ...publish],
         },
       ],
       [

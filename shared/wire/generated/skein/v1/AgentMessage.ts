@@ -8,6 +8,7 @@ import type { ViewsApplied as _skein_v1_ViewsApplied, ViewsApplied__Output as _s
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from '../../skein/v1/NodeEncryption.ts';
 import type { Attachments as _skein_v1_Attachments, Attachments__Output as _skein_v1_Attachments__Output } from '../../skein/v1/Attachments.ts';
 import type { NodeVolumes as _skein_v1_NodeVolumes, NodeVolumes__Output as _skein_v1_NodeVolumes__Output } from '../../skein/v1/NodeVolumes.ts';
+import type { PathFinding as _skein_v1_PathFinding, PathFinding__Output as _skein_v1_PathFinding__Output } from '../../skein/v1/PathFinding.ts';
 
 export interface AgentMessage {
   'register'?: (_skein_v1_Register | null);
@@ -21,7 +22,8 @@ export interface AgentMessage {
   'farewell'?: (_skein_v1_Empty | null);
   'attachments'?: (_skein_v1_Attachments | null);
   'volumes'?: (_skein_v1_NodeVolumes | null);
-  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes";
+  'path'?: (_skein_v1_PathFinding | null);
+  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes"|"path";
 }
 
 export interface AgentMessage__Output {
@@ -36,5 +38,6 @@ export interface AgentMessage__Output {
   'farewell'?: (_skein_v1_Empty__Output | null);
   'attachments'?: (_skein_v1_Attachments__Output | null);
   'volumes'?: (_skein_v1_NodeVolumes__Output | null);
-  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes";
+  'path'?: (_skein_v1_PathFinding__Output | null);
+  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes"|"path";
 }

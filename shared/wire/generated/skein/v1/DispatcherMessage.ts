@@ -8,6 +8,7 @@ import type { Drained as _skein_v1_Drained, Drained__Output as _skein_v1_Drained
 import type { StatusAck as _skein_v1_StatusAck, StatusAck__Output as _skein_v1_StatusAck__Output } from '../../skein/v1/StatusAck.ts';
 import type { AttachmentsRefused as _skein_v1_AttachmentsRefused, AttachmentsRefused__Output as _skein_v1_AttachmentsRefused__Output } from '../../skein/v1/AttachmentsRefused.ts';
 import type { OpenChannel as _skein_v1_OpenChannel, OpenChannel__Output as _skein_v1_OpenChannel__Output } from '../../skein/v1/OpenChannel.ts';
+import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from '../../skein/v1/FindPath.ts';
 
 export interface DispatcherMessage {
   'registered'?: (_skein_v1_Registered | null);
@@ -18,7 +19,8 @@ export interface DispatcherMessage {
   'statusAck'?: (_skein_v1_StatusAck | null);
   'attachmentsRefused'?: (_skein_v1_AttachmentsRefused | null);
   'openChannel'?: (_skein_v1_OpenChannel | null);
-  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel";
+  'findPath'?: (_skein_v1_FindPath | null);
+  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel"|"findPath";
 }
 
 export interface DispatcherMessage__Output {
@@ -30,5 +32,6 @@ export interface DispatcherMessage__Output {
   'statusAck'?: (_skein_v1_StatusAck__Output | null);
   'attachmentsRefused'?: (_skein_v1_AttachmentsRefused__Output | null);
   'openChannel'?: (_skein_v1_OpenChannel__Output | null);
-  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel";
+  'findPath'?: (_skein_v1_FindPath__Output | null);
+  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel"|"findPath";
 }

@@ -9,6 +9,7 @@ import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from '../../skein/v1/AutoscaleStatus.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from '../../skein/v1/ServiceVersion.ts';
+import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from '../../skein/v1/Hold.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Service {
@@ -26,6 +27,7 @@ export interface Service {
   'rebalance'?: (_skein_v1_Rebalance | null);
   'promotedVersion'?: (number | string | Long);
   'history'?: (_skein_v1_ServiceVersion)[];
+  'hold'?: (_skein_v1_Hold | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
@@ -34,6 +36,7 @@ export interface Service {
   '_autoscale'?: "autoscale";
   '_rebalance'?: "rebalance";
   '_promotedVersion'?: "promotedVersion";
+  '_hold'?: "hold";
 }
 
 export interface Service__Output {
@@ -51,6 +54,7 @@ export interface Service__Output {
   'rebalance'?: (_skein_v1_Rebalance__Output | null);
   'promotedVersion'?: (number);
   'history': (_skein_v1_ServiceVersion__Output)[];
+  'hold'?: (_skein_v1_Hold__Output | null);
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
@@ -59,4 +63,5 @@ export interface Service__Output {
   '_autoscale'?: "autoscale";
   '_rebalance'?: "rebalance";
   '_promotedVersion'?: "promotedVersion";
+  '_hold'?: "hold";
 }

@@ -12,6 +12,7 @@ export interface ViewService {
   'aliases'?: (string)[];
   'ports'?: (_skein_v1_PortConfig)[];
   'endpoints'?: (_skein_v1_ViewEndpoint)[];
+  'boundPorts'?: (_skein_v1_PortConfig)[];
 }
 
 export interface ViewService__Output {
@@ -22,4 +23,5 @@ export interface ViewService__Output {
   'aliases': (string)[];
   'ports': (_skein_v1_PortConfig__Output)[];
   'endpoints': (_skein_v1_ViewEndpoint__Output)[];
+  'boundPorts': (_skein_v1_PortConfig__Output)[];
 }

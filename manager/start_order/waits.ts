@@ -1,0 +1,131 @@
+// Decides whether new code of a service must wait for the services that it depends on. Pure.
+import { followsCompose } from '../../shared/api/stack_labels.ts';
+import { type Dependency, dependenciesOf, isMet, STACK_LABEL } from '../../shared/model/dependency.ts';
+import { isDirty } from '../../shared/model/dirty_task.ts';
+import { isSameVersion } from '../../shared/model/rollout.ts';
+import type { Service, ServiceSpec, TaskSpec } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { hasStarted } from '../homes/records.ts';
+import type { ReadView } from '../store/api.ts';
+import { isOnDownNode } from '../store/lost_task.ts';
+
+/** `docker stack deploy` updates services in random order. It counts as over when none has changed for this long. */
+const DEPLOY_QUIET_MS = 3_000;
+/** A stack that keeps changing holds no service longer than this. */
+const DEPLOY_WAIT_LIMIT_MS = 30_000;
+/** The image as the stack file names it. */
+const IMAGE_LABEL = 'com.docker.stack.image';
+
+export interface OrderWait extends Pick<Dependency, 'names'> {
+  readonly reason: string;
+  /** The wait ends by itself at this time of the store. */
+  readonly untilMs?: number;
+  /** The wait lasts until a person acts. */
+  readonly hasFailed?: boolean;
+}
+
+/** What a task waits for before it gets a node. */
+export function taskWait(view: ReadView, task: Task, now: number): OrderWait | undefined {
+  const service = view.get('service', task.serviceId);
+  const dependencies = (service && dependenciesOf(service.spec)) ?? [];
+  if (service === undefined || dependencies.length === 0) {
+    return undefined;
+  }
+  const started = startedSpecs(view, service, task.jobIteration);
+  if (task.specVersion === service.hold?.specVersion || includesCode(started, taskSpecOf(task))) {
+    return restartWait(view, service.hold?.spec ?? service.spec);
+  }
+  const isFirst = started.length === 0 && dependencies.some(({ condition }) => condition === 'completed');
+  return (
+    unmetDependency(service.spec, view) ??
+    (isFirst ? deployWait(view, service, task.meta.createdAt, now) : undefined)
+  );
+}
+
+/** The specs with which the service's stored tasks have started. */
+export function startedSpecs(view: ReadView, { id }: Service, jobIteration?: number): readonly TaskSpec[] {
+  const tasks = view
+    .tasksByService(id)
+    .filter((task) => task.jobIteration === jobIteration && hasStarted(task));
+  return [...new Map(tasks.map((task) => [task.specVersion, taskSpecOf(task)])).values()];
+}
+
+export function includesCode(specs: readonly TaskSpec[], task: TaskSpec): boolean {
+  return specs.some((other) => isSameVersion({ task: other }, { task }));
+}
+
+/** For new code. Outdated tasks of the other service do not count, because an update is about to stop them. */
+export function unmetDependency(spec: ServiceSpec, view: ReadView): OrderWait | undefined {
+  return firstUnmet(
+    view,
+    dependenciesOf(spec) ?? [],
+    (other, task) => !isDirty(other, task, (id) => view.get('node', id)),
+  );
+}
+
+/** Code that has run has had its migration. */
+function restartWait(view: ReadView, spec: ServiceSpec): OrderWait | undefined {
+  const dependencies = followsCompose(spec) ? [] : (dependenciesOf(spec) ?? []);
+  const lasting = dependencies.filter(
+    (one) => one.condition !== 'completed' && serviceOf(view, one)?.runs === undefined,
+  );
+  return firstUnmet(view, lasting, () => true);
+}
+
+function firstUnmet(
+  view: ReadView,
+  dependencies: readonly Dependency[],
+  counts: (other: Service, task: Task) => boolean,
+): OrderWait | undefined {
+  for (const dependency of dependencies) {
+    const { names, condition } = dependency;
+    const other = serviceOf(view, dependency);
+    if (other === undefined) {
+      return { names, reason: `waiting for ${names.at(-1)}: no such service` };
+    }
+    const isLost = (task: Task) => isOnDownNode(view, task) || !counts(other, task);
+    if (!isMet(dependency, other, view.tasksByService(other.id), isLost)) {
+      const hasFailed = other.runs?.[0]?.state === 'failed' || other.updateStatus?.state === 'paused';
+      return { names, reason: `waiting for ${other.spec.name} to be ${condition}`, hasFailed };
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Waits while a dependency may still get its part of the same deploy.
+ * @param since when the service got its own part
+ */
+export function deployWait(
+  view: ReadView,
+  { spec, hold }: Service,
+  since: number,
+  now: number,
+): OrderWait | undefined {
+  const stack = followsCompose(spec) ? undefined : spec.labels[STACK_LABEL];
+  const isOfStack = (other: Service) => stack !== undefined && other.spec.labels[STACK_LABEL] === stack;
+  const awaited = (dependenciesOf(spec) ?? [])
+    .flatMap((one) => serviceOf(view, one) ?? [])
+    .filter((other) => isOfStack(other) && (other.runs?.[0]?.startedAt ?? 0) <= since);
+  const limit = since + DEPLOY_WAIT_LIMIT_MS;
+  if (awaited.length === 0 || now >= limit) {
+    return undefined;
+  }
+  // A job that still has the image which this service is leaving will most likely follow, however slow the client is.
+  const oldImage = hold?.spec.labels[IMAGE_LABEL];
+  const isBehind =
+    oldImage !== undefined &&
+    oldImage !== spec.labels[IMAGE_LABEL] &&
+    awaited.some((other) => other.runs !== undefined && other.spec.labels[IMAGE_LABEL] === oldImage);
+  const changedAt = [...view.all('service')]
+    .filter(isOfStack)
+    .reduce((latest, { meta }) => Math.max(latest, meta.updatedAt), hold?.since ?? 0);
+  const untilMs = isBehind ? limit : Math.min(limit, changedAt + DEPLOY_QUIET_MS);
+  const names = awaited.map((other) => other.spec.name);
+  return now < untilMs ? { names, reason: `waiting for the rest of stack ${stack}`, untilMs } : undefined;
+}
+
+function serviceOf(view: ReadView, { names }: Dependency): Service | undefined {
+  return names.flatMap((name) => view.byName('service', name))[0];
+}

@@ -1,0 +1,10 @@
+// Original file: proto/dispatcher.proto
+
+
+export interface FindPath {
+  'path'?: (string);
+}
+
+export interface FindPath__Output {
+  'path': (string);
+}
