@@ -13,6 +13,7 @@ export type Limit = readonly [
   beyond: string,
 ];
 
+const NOT_LOADED = 'The project is refused.';
 const REFUSED = 'The command is refused.';
 const WAITS = 'The rest waits.';
 
@@ -282,6 +283,20 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'CONTAINER_MAX',
       'count',
       'The rest waits for two seconds, and then fails.',
+    ],
+  ],
+  'Compose files': [
+    ['Size of a compose file or env file', 'cli/stack/compose', 'FILE_MAX_BYTES', 'bytes', NOT_LOADED],
+    ['Words and signs of YAML in a file', 'cli/stack/compose', 'TOKENS_MAX', 'count', NOT_LOADED],
+    ['Files, counting each `include`', 'cli/stack/compose', 'FILE_USES_MAX', 'count', NOT_LOADED],
+    ['Values, with aliases and port ranges expanded', 'cli/stack/compose', 'VALUES_MAX', 'count', NOT_LOADED],
+    ['Text, with aliases and variables expanded', 'cli/stack/compose', 'TEXT_MAX_BYTES', 'bytes', NOT_LOADED],
+    [
+      'Levels of YAML, defaults, `extends` or `include`',
+      'cli/stack/compose',
+      'DEPTH_MAX',
+      'count',
+      NOT_LOADED,
     ],
   ],
   Builds: [

@@ -1,4 +1,5 @@
 import type { FuzzTarget } from './target.ts';
+import { composeTargets } from './targets/compose.ts';
 import { diskTargets } from './targets/disk.ts';
 import { identityTargets } from './targets/identity.ts';
 import { registryTarget, uploadTarget } from './targets/registry.ts';
@@ -15,5 +16,6 @@ export async function allTargets(): Promise<readonly FuzzTarget[]> {
     uploadTarget(),
     ...workerTargets(),
     ...(await wireTargets()),
+    ...composeTargets(),
   ];
 }

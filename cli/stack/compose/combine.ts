@@ -43,7 +43,8 @@ export function combine(
         (item) => include(files, item, chain) ?? [],
       );
       const own = withEntry(document, 'include', undefined);
-      return new Inheritance(files).resolve(merge(FILE, mergeIncluded(included), own));
+      const { value } = merge(FILE, mergeIncluded(included), own);
+      return new Inheritance(files).resolve({ ...own, value });
     });
   });
   return mergeInOrder(documents);

@@ -16,7 +16,9 @@ export interface Place {
 
 /** `compose.yaml:7: services.web.ports[0]: MESSAGE` */
 export function atPlace({ file, line, key }: Place, message: string): string {
-  const shown = key.length > LONGEST_NAME ? `${key.slice(0, LONGEST_NAME)}…` : key;
+  // A misplaced `NAME=value` can become a key.
+  const start = key.slice(0, LONGEST_NAME).replace(/=.*/s, '=');
+  const shown = start === key ? key : `${start}…`;
   return `${file}:${line}: ${key === '' ? '' : `${shown}: `}${message}`;
 }
 

@@ -11,6 +11,8 @@ import { readYaml, type YamlValue } from './text/yaml_file.ts';
 
 /** The files of large applications have 50 KiB. A config in the file may have 1,000 KiB. */
 export const FILE_MAX_BYTES = 4 * 1024 * 1024;
+/** Counts each use of a file, because includes that double would take long to reach another limit. */
+const FILE_USES_MAX = 10_000;
 const CHUNK_BYTES = 64 * 1024;
 export const STANDARD_INPUT = '-';
 
@@ -58,6 +60,7 @@ export class Files {
   private readonly tally: Tally;
   private readonly texts = new Map<string, string>();
   private readonly parsed = new Map<string, readonly YamlValue[]>();
+  private uses = 0;
 
   constructor(disk: Disk, cwd: string, tally: Tally) {
     this.disk = disk;
@@ -98,6 +101,14 @@ export class Files {
   }
 
   documents(file: WantedFile): readonly YamlValue[] {
+    this.uses += 1;
+    if (this.uses > FILE_USES_MAX) {
+      const limit = FILE_USES_MAX.toLocaleString('en-US');
+      throw new ComposeError(
+        file.place,
+        `the project goes beyond the limit of ${limit} files. Include each file once`,
+      );
+    }
     const documents = this.parsed.get(file.path) ?? readYaml(this.text(file), this.tally);
     this.parsed.set(file.path, documents);
     return documents;

@@ -11,7 +11,7 @@ export const COMPOSE_FLAGS = {
 };
 
 export function loadOptions(
-  context: Context,
+  context: Pick<Context, 'env' | 'stdin'>,
   flags: Values<typeof COMPOSE_FLAGS>,
   name?: string,
 ): LoadOptions {

@@ -3,21 +3,21 @@ import { Ajv, type ErrorObject } from 'ajv';
 import { once } from '../../../shared/once.ts';
 import { suggestion } from './errors.ts';
 import { FILE } from './forms/file.ts';
-import type { JsonType, Schema } from './forms/form.ts';
+import { type JsonType, type Schema, withTypes } from './forms/form.ts';
 import { SERVICE } from './forms/service.ts';
-import { find, nearest, plain, refuse, textAt, type Tree } from './tree.ts';
+import { entriesOf, find, nearest, plain, refuse, textAt, type Tree } from './tree.ts';
 
 /** Compiling takes longer than validating, so ajv neither checks the schema nor optimizes. */
-const validator = once(() =>
-  new Ajv({
-    meta: false,
-    validateSchema: false,
-    allowUnionTypes: true,
-    allErrors: true,
-    verbose: true,
-    messages: false,
-    code: { optimize: false },
-  }).compile(FILE.schema),
+const ajv = once(
+  () =>
+    new Ajv({
+      meta: false,
+      validateSchema: false,
+      allowUnionTypes: true,
+      verbose: true,
+      messages: false,
+      code: { optimize: false },
+    }),
 );
 
 const TYPE_NAMES: Readonly<Record<JsonType, string>> = {
@@ -29,20 +29,55 @@ const TYPE_NAMES: Readonly<Record<JsonType, string>> = {
   null: 'empty',
 };
 
+/** The schema of a mapping that checks only the names of its keys. */
+function outline(schema: Schema): object {
+  return {
+    ...schema,
+    properties: Object.fromEntries(Object.keys(schema.properties ?? {}).map((key) => [key, true])),
+  };
+}
+
+const FILE_OUTLINE = outline(FILE.schema);
+const SECTIONS = {
+  ...FILE.schema.properties,
+  services: {
+    ...FILE.schema.properties?.['services'],
+    additionalProperties: outline(withTypes(SERVICE.schema, 'null')),
+  },
+};
+
+/** Checks key by key, so that ajv compiles only the small part of the schema that a file uses. */
 export function validate(document: Tree): void {
-  const check = validator();
-  const error = check(plain(document)) ? undefined : check.errors?.[0];
-  if (error !== undefined) {
-    explain(error, document);
+  check(document, FILE_OUTLINE);
+  checkValues(document, SECTIONS);
+  for (const [, service] of entriesOf(find(document, 'services'))) {
+    checkValues(service, SERVICE.schema.properties);
   }
 }
 
-function explain(error: ErrorObject, document: Tree): never {
+function checkValues(mapping: Tree, schemas: Readonly<Record<string, object>> = {}): void {
+  for (const [key, child] of entriesOf(mapping)) {
+    const schema = schemas[key];
+    if (schema !== undefined) {
+      check(child, schema);
+    }
+  }
+}
+
+function check(tree: Tree, schema: object): void {
+  const fits = ajv().compile(schema);
+  const error = fits(plain(tree)) ? undefined : fits.errors?.[0];
+  if (error !== undefined) {
+    explain(error, tree);
+  }
+}
+
+function explain(error: ErrorObject, checked: Tree): never {
   const path = error.instancePath
     .split('/')
     .slice(1)
     .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-  const tree = nearest(document, path);
+  const tree = nearest(checked, path);
   const schema = error.parentSchema as Schema;
   if (error.propertyName !== undefined) {
     refuse(nearest(tree, [error.propertyName]), 'a name may only have letters, digits, ".", "_" and "-"');

@@ -201,8 +201,16 @@ export function orList(form: Form, entryOf: (text: string, item: Tree) => readon
     read(tree) {
       // An item that is only a variable may be empty.
       const items = itemsOf(tree).filter(({ value }) => value !== '');
+      // A variable in a key is never replaced. So with --skip-interpolation such a list stays a list.
+      if (items.some((item) => hasVariables(item) && entry(item)[0].includes('$'))) {
+        return tree;
+      }
       return form.read(Array.isArray(tree.value) ? withEntries(tree, items.map(entry)) : tree);
     },
+    merge: (earlier, later) =>
+      Array.isArray(earlier.value) || Array.isArray(later.value)
+        ? refuse(later, 'cannot be merged while a name has a variable. Leave out --skip-interpolation')
+        : form.merge(earlier, later),
   };
 }
 

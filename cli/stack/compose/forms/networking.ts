@@ -17,7 +17,7 @@ const withoutBrackets = (address: string) => address.replace(/^\[(.*)\]$/, '$1')
 const PORT = record(
   {
     name: TEXT,
-    mode: TEXT,
+    mode: scalar('string', 'ingress or host', (text) => /^(?:ingress|host|)$/.exec(text.toLowerCase())?.[0]),
     host_ip: scalar('string', 'bound to an IP address, such as 127.0.0.1', (text) =>
       isIP(text) ? text : undefined,
     ),
@@ -25,7 +25,11 @@ const PORT = record(
     published: scalar('number', `a port up to ${LAST_PORT}, or a range`, (text) =>
       text === '' || rangeOf(text) ? text : undefined,
     ),
-    protocol: TEXT,
+    protocol: scalar(
+      'string',
+      'tcp, udp or sctp',
+      (text) => /^(?:tcp|udp|sctp|)$/.exec(text.toLowerCase())?.[0],
+    ),
     app_protocol: TEXT,
   },
   { required: ['target'], defaults: () => ({ mode: 'ingress', protocol: 'tcp' }) },

@@ -136,10 +136,12 @@ export const PAIRS = pairsOf(OPTION);
 export const ENVIRONMENT = refined(
   pairsOf(single(OPTION.schema.type, (tree) => (tree.value === null ? tree : asText(tree)))),
   (tree) =>
-    withEntries(
-      tree,
-      entriesOf(tree).map(([name, child]) => [name, inherited(name, child)]),
-    ),
+    Array.isArray(tree.value)
+      ? tree
+      : withEntries(
+          tree,
+          entriesOf(tree).map(([name, child]) => [name, inherited(name, child)]),
+        ),
 );
 
 function inherited(name: string, tree: Tree): Tree {

@@ -6,7 +6,7 @@ import { checkDepth, type Tally } from '../tally.ts';
 import type { MergeTag, Scalar } from '../tree.ts';
 import type { TextFile } from './env_file.ts';
 import { scalarOf } from './yaml_scalar.ts';
-import { parseSyntax, type Syntax } from './yaml_syntax.ts';
+import { NO_BREAK_SPACES, parseSyntax, type Syntax } from './yaml_syntax.ts';
 
 export interface YamlValue {
   readonly value: Scalar | YamlValue[] | Map<string, YamlValue>;
@@ -108,6 +108,9 @@ class Reader {
       }
       const name = written ?? String(value);
       const place = { file: this.file, line, key: keyBelow(parent, name) };
+      if (name.startsWith('\u00a0')) {
+        throw new ComposeError(place, NO_BREAK_SPACES);
+      }
       const child = this.read(pair.value, place.key, depth + 1);
       if (entries.has(name)) {
         throw new ComposeError(

@@ -15,9 +15,12 @@ import {
 import { ComposeError } from '../errors.ts';
 import type { TextFile } from './env_file.ts';
 
-/** Each value with too little indentation costs a further parse. This much takes a few seconds. */
-const REPARSE_MAX_CHARACTERS = 4_000_000;
+/** Each value that breaks the standard costs a further parse. This much takes a few seconds. */
+const REPARSE_MAX_CHARACTERS = 1_000_000;
+/** The parser needs a KiB for each word or sign. A large service has 300. */
+const TOKENS_MAX = 400_000;
 
+export const NO_BREAK_SPACES = 'this line has no-break spaces, as in text from a web page. Type them again';
 const INDENT_OR_COLON =
   'check the indentation here and in the next line, and put a value with ": " in quotes';
 const ADVICE: Partial<Record<ErrorCode, string>> = {
@@ -37,6 +40,40 @@ export interface Syntax {
 }
 
 export function parseSyntax(file: TextFile): Syntax {
+  checkTokens(file);
+  // The package makes an Error for each mistake. In a file that is no YAML, their stacks would take most of the time.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return parseLeniently(file);
+  } catch (error) {
+    // The package's parser overflows the stack at some thousand levels.
+    throw error instanceof RangeError
+      ? new ComposeError(undefined, `${file.name} is nested too deeply`)
+      : error;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+function checkTokens({ name, text }: TextFile): void {
+  if (text.length <= TOKENS_MAX) {
+    return;
+  }
+  let count = 0;
+  for (const token of new Lexer().lex(text)) {
+    count += Number(token !== CST.SCALAR && !/^ *$/.test(token));
+    if (count > TOKENS_MAX) {
+      const limit = TOKENS_MAX.toLocaleString('en-US');
+      throw new ComposeError(
+        undefined,
+        `${name} goes beyond the limit of ${limit} words and signs. Split it with "include:"`,
+      );
+    }
+  }
+}
+
+function parseLeniently(file: TextFile): Syntax {
   let { text } = file;
   for (let parsed = 0; ; parsed += text.length) {
     const lineCounter = new LineCounter();
@@ -55,20 +92,36 @@ export function parseSyntax(file: TextFile): Syntax {
     }
     const mayBeCut = error.code === 'BAD_INDENT' || error.code === 'MISSING_CHAR';
     const start = mayBeCut ? startOfCutValue(faulty, error.pos[0]) : undefined;
-    const mended = start === undefined || parsed > REPARSE_MAX_CHARACTERS ? text : indentValue(text, start);
-    if (mended === text) {
-      throw new ComposeError(
-        { file: file.name, line: lineOf(start ?? error.pos[0]), key: '' },
-        `invalid YAML: ${ADVICE[error.code] ?? 'check the indentation and the quotes'}`,
-      );
+    const mended = start === undefined ? withPlainApostrophe(text, error) : indentValue(text, start);
+    if (mended === text || parsed > REPARSE_MAX_CHARACTERS) {
+      const line = lineOf(start ?? error.pos[0]);
+      const advice = adviceFor(error, text.split('\n')[line - 1] ?? '');
+      throw new ComposeError({ file: file.name, line, key: '' }, `invalid YAML: ${advice}`);
     }
     text = mended;
   }
 }
 
+function adviceFor({ code }: YAMLError, line: string): string {
+  if (line.includes('\u00a0')) {
+    return NO_BREAK_SPACES;
+  }
+  if (line.startsWith('```')) {
+    return 'remove the lines with ```, which belong to Markdown';
+  }
+  return ADVICE[code] ?? 'check the indentation and the quotes';
+}
+
 /** Compose lets a comment touch a closing quote or bracket. */
 function isMistake({ message }: YAMLError): boolean {
   return !message.startsWith('Comments must be separated');
+}
+
+/** Compose takes an escaped apostrophe in double quotes. */
+function withPlainApostrophe(text: string, { code, pos: [at] }: YAMLError): string {
+  return code === 'BAD_DQ_ESCAPE' && text.startsWith("\\'", at)
+    ? text.slice(0, at) + text.slice(at + 1)
+    : text;
 }
 
 /** Where the value in quotes or brackets begins that reaches the offset. */
