@@ -47,6 +47,16 @@ it('tells of each named volume and written path whether it is data of this node'
     nfs: 'shared',
     memory: 'none',
   });
+
+  const empty = await mkdtemp(join(folder, 'empty-'));
+  const { dataId } = await data.findPath(folder);
+  expect(dataId).not.toBe('');
+  expect(await Promise.all([link, empty, file, missing].map((path) => data.findPath(path)))).toMatchObject([
+    { exists: true, dataId },
+    { exists: true, dataId: '' },
+    { exists: true, dataId: '' },
+    { exists: false },
+  ]);
 });
 
 it('reads the file system of a path from the deepest mount above it', async () => {
