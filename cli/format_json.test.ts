@@ -21,7 +21,6 @@ const WITHOUT: Readonly<Record<string, string>> = {
   cp: 'copies files',
   diff: 'a change a line, as docker',
   export: 'writes an archive',
-  'cluster up': 'shows progress: programs read its exit code, then node ls and doctor',
   'config create': ID,
   'config rm': ID,
   'config update': FRAMES,
@@ -112,6 +111,9 @@ const WITHOUT: Readonly<Record<string, string>> = {
   save: 'writes an archive',
   tag: NOTHING,
 };
+
+/** It asks no daemon but servers by ssh, so test/install/cluster_up.test.ts reads its JSON. */
+const BY_SSH = 'cluster up';
 
 const TOKEN = 'SWMTKN-1-worker';
 const UNLOCK_KEY = 'SWMKEY-1-key';
@@ -238,7 +240,9 @@ describe('--format json', () => {
   afterEach(async () => await daemon.stop());
   const run = (...words: readonly string[]) => skein(words, { host: daemon.host });
 
-  it.each(commands(ROOT))('%s has the flag, or a reason to lack it', async (name, leaf) => {
+  const local = commands(ROOT).filter(([name]) => name !== BY_SSH);
+
+  it.each(local)('%s has the flag, or a reason to lack it', async (name, leaf) => {
     const command = await leaf.load();
     if (WITHOUT[name] !== undefined) {
       expect(Object.keys(command.flags), 'has the flag: no reason is needed').not.toContain('format');
