@@ -1,5 +1,6 @@
 // The leader's memory of which node keeps which image. Nothing of it enters Raft: every node tells a new leader again. A node's
 // word is only a hint where to ask, because the node that fetches checks every byte.
+import { imagesOf } from '../../shared/container/shipped_images.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import { type ImagePin, type KeptImage, pinOf } from '../../shared/model/image.ts';
@@ -120,7 +121,7 @@ export class ImageCatalog implements ImageCatalogService {
     const spec = view
       .tasksByNode(nodeId)
       .filter(isLiving)
-      .map((task) => task.spec.container)
+      .flatMap((task) => imagesOf(task.spec.container))
       .find(({ image, imagePin }) => image === name && (imagePin?.id ?? '') === pinnedId);
     if (spec === undefined) {
       throw imageNotYours();

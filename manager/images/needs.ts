@@ -2,6 +2,7 @@
 // tasks. Each node may ask once a minute, so an answer must not read the tasks.
 import { inSlices, visited } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { imagesOf } from '../../shared/container/shipped_images.ts';
 import { fullName, isImageId, parseNameIfValid, withDefaultTag } from '../../shared/image_reference.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
@@ -93,8 +94,9 @@ export class ImageNeeds {
 
   private *needed(): Generator<readonly [image: Image, service: string]> {
     for (const { id, spec, previousSpec } of this.store.view.all('service')) {
-      yield [spec.task.container, spec.name];
-      yield [(previousSpec ?? spec).task.container, spec.name];
+      for (const image of [spec, previousSpec ?? spec].flatMap(({ task }) => imagesOf(task.container))) {
+        yield [image, spec.name];
+      }
       for (const { image } of this.uses.get(id)?.values() ?? []) {
         yield [image, spec.name];
       }

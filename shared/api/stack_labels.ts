@@ -1,4 +1,4 @@
-// The labels by which a deploy tells the managers what a compose file means. All are labels of the service.
+// The labels by which a deploy tells the managers what a compose file means. Most are labels of the service.
 
 export const COMPOSE_LABEL = 'skein.compose';
 /** One more name of the service's container, for `exec`, `logs` and the like. */
@@ -7,6 +7,10 @@ export const CONTAINER_NAME_LABEL = 'skein.container-name';
 export const VIRTUAL_IPS_LABEL = 'skein.virtual-ips';
 /** Names of the services that share data with this one, with commas. */
 export const DATA_GROUP_LABEL = 'skein.data-group';
+/** Of the container. The target of a tmpfs mount ends the key, and the value has its further options with commas. */
+export const TMPFS_LABEL_PREFIX = 'skein.tmpfs.';
+/** The options that such a label can give. */
+export const TMPFS_OPTION = /^(?:exec|suid|dev|(?:no|rel|strict|nodir)atime|(?:uid|gid)=\d{1,10}|nr_inodes=\d{1,15}[kmg]?|size=\d{1,3}%)$/;
 
 type Labelled = { readonly labels: Readonly<Record<string, string>> };
 

@@ -31,6 +31,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/autoscale': [...GROUND, 'shared/formats', 'shared/model'],
   'shared/container': [
     ...GROUND,
+    'shared/api/shipped_files.ts',
     'shared/formats',
     'shared/model',
     'shared/json_fields.ts',

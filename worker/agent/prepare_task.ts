@@ -1,5 +1,6 @@
 // Prepares a task's container: its files, image, network, mounts and bundle. task_step.ts decides when.
 import { allEnded } from '../../shared/async/all_ended.ts';
+import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
@@ -16,10 +17,12 @@ import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { EarlySandbox } from './early_sandbox.ts';
+import { shipFiles } from './ship_files.ts';
 import type { StartLine } from './start_line.ts';
 import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './task_container.ts';
 
 export interface PrepareDependencies {
+  readonly clock: Clock;
   readonly log: Logger;
   readonly runtime: ContainerRuntime;
   readonly images: AgentImages;
@@ -53,7 +56,9 @@ export async function prepareTask(
   }
   const spec = expandSpec(task, dependencies.node());
   await payloads.arrival(spec, signal);
-  const files = payloadsOf(spec, payloads, templateData(task, dependencies.node()));
+  const { secrets, configs } = payloadsOf(spec, payloads, templateData(task, dependencies.node()));
+  const receiver = { taskId: task.id, mounts: spec.mounts, configs, signal, onProgress };
+  const files = { secrets, configs: await shipFiles(dependencies, receiver) };
   const auth = spec.registryAuth === undefined ? undefined : parseRegistryAuth(spec.registryAuth);
   const request = attachRequest(task, spec);
   const early = new EarlySandbox({ network }, request);

@@ -1,4 +1,5 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
+import { listInLabel, TMPFS_LABEL_PREFIX, TMPFS_OPTION } from '../../shared/api/stack_labels.ts';
 import { hostAccessOf } from '../../shared/container/host_access.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
@@ -126,10 +127,19 @@ export function taskContainer(parts: {
 
 /** The task's privileges in the form that plain containers have. */
 export function hostOptionsOf(task: ContainerTask): HostOptions {
-  const { cdiNames: ids = [], ...options } = hostAccessOf(task.spec.container.labels);
+  const { cdiNames: ids = [], ...access } = hostAccessOf(task.spec.container.labels);
+  const options = { ...access, ...tmpfsOptionsOf(task.spec.container) };
   return ids.length === 0
     ? options
     : { ...options, deviceRequests: [{ driver: 'cdi', count: 0, ids, capabilities: [], options: {} }] };
+}
+
+function tmpfsOptionsOf(spec: ContainerSpec): Pick<HostOptions, 'tmpfsOptions'> {
+  const entries = spec.mounts.flatMap(({ target }) => {
+    const options = listInLabel(spec, TMPFS_LABEL_PREFIX + target).filter((one) => TMPFS_OPTION.test(one));
+    return options.length === 0 ? [] : [[target, options] as const];
+  });
+  return entries.length === 0 ? {} : { tmpfsOptions: Object.fromEntries(entries) };
 }
 
 function missing(kind: string, name: string): never {

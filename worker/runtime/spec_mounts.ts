@@ -153,7 +153,7 @@ export function anonymousVolumeName(containerId: Id, target: string): string {
   return createHash('sha256').update(`${containerId} ${target}`).digest('hex');
 }
 
-async function makeVolume(volumes: LocalVolumes, containerId: Id, mount: Mount): Promise<LocalVolume> {
+export async function makeVolume(volumes: LocalVolumes, containerId: Id, mount: Mount): Promise<LocalVolume> {
   const anonymous = mount.source === '';
   const volume = await volumes.create({
     name: anonymous ? anonymousVolumeName(containerId, mount.target) : mount.source,

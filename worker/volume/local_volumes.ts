@@ -18,6 +18,7 @@ import type { CreateVolume, LocalVolume, VolumeUser } from './api.ts';
 import { badVolume, driverMissing, volumeDiffers, volumeInUse, volumeNotFound } from './errors.ts';
 import { fill } from './fill.ts';
 import { Mounter } from './mounter.ts';
+import { receive, type Shipment } from './shipped/receive.ts';
 import { VolumeMounts } from './volume_mounts.ts';
 import { freeProject, limitSize } from './size_limit.ts';
 import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_records.ts';
@@ -25,6 +26,7 @@ import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_reco
 /** A replaced task releases its volumes within this time. After it, the volume counts as in use. */
 const RELEASE_WAIT_MS = 10_000;
 const RELEASE_POLL_MS = 100;
+const PATHS_IN_LOG = 20;
 
 export interface LocalVolumesDependencies {
   readonly clock: Clock;
@@ -234,6 +236,17 @@ export class LocalVolumes {
       this.log.warn(
         { volume: name },
         'a volume stays empty, because it cannot be written to: the files of its image are missing there',
+      );
+    }
+  }
+
+  /** Gives the volume the files that a stack ships. */
+  async receive({ name, mountpoint }: LocalVolume, shipment: Shipment, signal: AbortSignal): Promise<void> {
+    const kept = await this.copies.run(name, () => receive(mountpoint, shipment, new Date(this.clock.now()), signal));
+    if (kept.length > 0) {
+      this.log.warn(
+        { volume: name, count: kept.length, paths: kept.slice(0, PATHS_IN_LOG) },
+        'shipped files were not updated, because the application owns them',
       );
     }
   }

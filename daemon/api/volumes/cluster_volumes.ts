@@ -1,10 +1,11 @@
 // /skein/volumes lists the data of all nodes, and /skein/volumes/release gives up a home. /skein/volumes/sizes is how a
-// manager asks each node.
+// manager asks each node. /skein/volumes/of-stack serves `stack rm`.
 import type { FastifyInstance } from 'fastify';
 import { eachOf } from '../../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { Fields } from '../../../shared/json_fields.ts';
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../../../shared/protocol/data.ts';
 import { dataSizes, MEASURE_MS, UNKNOWN_SIZE } from '../../../worker/volume/data_sizes.ts';
@@ -42,6 +43,22 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
   app.post('/skein/volumes/sizes', async (request) => ({
     Sizes: await dataSizes(systemClock, volumes, body(request, 'SizesRequest').strings('Names')),
   }));
+
+  // With `?node=`, a manager forwards these two there.
+  app.get('/skein/volumes/of-stack', async (request) => ({ Names: await namesOfStack(new Query(request)) }));
+
+  app.delete('/skein/volumes/of-stack', async (request, reply) => {
+    const query = new Query(request);
+    if ((await namesOfStack(query)).includes(query.string('name'))) {
+      await volumes.remove(query.string('name'));
+    }
+    return reply.code(204).send();
+  });
+
+  async function namesOfStack(query: Query): Promise<readonly string[]> {
+    const all = await volumes.list();
+    return all.filter(({ labels }) => labels[STACK_LABEL] === query.string('stack')).map(({ name }) => name);
+  }
 
   /** A node that is away, late or of an earlier release leaves its sizes unknown. */
   async function sizesOf(copies: readonly DataCopy[], signal: AbortSignal) {

@@ -1,0 +1,108 @@
+// Puts a shipment of files into a volume. Beside the volume's data it records what was shipped, so that the next shipment
+// can tell the application's changes from the user's.
+import { lstat, lutimes, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { ARCHIVE_ROOT } from '../../../shared/api/shipped_files.ts';
+import { eachOf } from '../../../shared/async/each_of.ts';
+import { writeDurably } from '../../../shared/durable_file.ts';
+import { readable, textOf } from '../../../shared/file_tree/names.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import { badVolume } from '../errors.ts';
+import { below, FILES_AT_ONCE, type FileState, statesBelow } from './file_states.ts';
+import { inVolume, mergeFiles, setAccess } from './merge.ts';
+
+export interface Shipment {
+  /** Changes with the content. */
+  readonly name: string;
+  /** `copy`: the volume is new and ends with its container. `once`: only an empty volume gets the files. */
+  readonly manner: 'copy' | 'once' | 'merge';
+  /** Writes the archive's files into an empty folder. */
+  readonly unpack: (folder: string) => Promise<void>;
+}
+
+interface Receipt {
+  /** Empty until the first shipment is complete. */
+  readonly name: string;
+  readonly files: readonly (readonly [path: string, state: FileState])[];
+}
+
+/** Calls for one volume must take turns. @returns the paths that keep the application's version */
+export async function receive(
+  mountpoint: string,
+  shipment: Shipment,
+  now: Date,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { name, manner } = shipment;
+  const receiptFile = join(dirname(mountpoint), 'shipped.json');
+  const receipt = await readReceipt(receiptFile);
+  const isFirst = receipt === undefined ? (await readdir(mountpoint)).length === 0 : receipt.name === '';
+  if (receipt?.name === name || (manner !== 'merge' && !isFirst)) {
+    return [];
+  }
+  return withStaged(join(dirname(mountpoint), 'shipping'), shipment, async (staged) => {
+    const after = await statesBelow(staged, signal);
+    if (manner === 'copy') {
+      await eachOf(after.keys(), FILES_AT_ONCE, signal, (path) => lutimes(below(staged, path), now, now));
+      await rename(staged, mountpoint);
+      return [];
+    }
+    if (isFirst) {
+      await writeDurably(receiptFile, JSON.stringify({ name: '', files: [] } satisfies Receipt));
+      await setAccess(Buffer.from(mountpoint), await lstat(staged));
+    }
+    const before = new Map(receipt?.files);
+    const aside = join(dirname(mountpoint), 'replaced');
+    const kept = await withRoot(mountpoint, (root) =>
+      mergeFiles({ root, staged, aside, before, after, isFirst, now, signal }),
+    );
+    const files = [
+      ...[...after].filter(([path]) => !kept.has(path)),
+      ...[...before].filter(([path]) => kept.has(path)),
+    ];
+    await writeDurably(receiptFile, JSON.stringify({ name, files } satisfies Receipt));
+    return [...kept].map(readable);
+  });
+}
+
+/** Creates the missing folders of a path in the volume. */
+export function makeSubpath(mountpoint: string, subpath: string): Promise<void> {
+  const names = textOf(Buffer.from(subpath)).split('/');
+  return withRoot(mountpoint, async (root) => {
+    for (const depth of names.keys()) {
+      await inVolume(root, names.slice(0, depth + 1).join('/'), (place) => mkdir(place, 0o755).then(() => true));
+    }
+  });
+}
+
+async function withRoot<T>(mountpoint: string, work: (root: number) => Promise<T>): Promise<T> {
+  const root = await open(mountpoint, 'r');
+  return work(root.fd).finally(() => root.close());
+}
+
+async function withStaged<T>(folder: string, shipment: Shipment, work: (staged: string) => Promise<T>): Promise<T> {
+  const clear = () => rm(folder, { recursive: true, force: true });
+  await clear();
+  await mkdir(folder, 0o700);
+  try {
+    await shipment.unpack(folder);
+    const staged = join(folder, ARCHIVE_ROOT);
+    if (!(await lstat(staged)).isDirectory()) {
+      throw badVolume(`${shipment.name} is no archive of shipped files: deploy the stack again`);
+    }
+    return await work(staged);
+  } finally {
+    await clear();
+  }
+}
+
+async function readReceipt(path: string): Promise<Receipt | undefined> {
+  try {
+    return JSON.parse(await readFile(path, 'utf8'));
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
