@@ -10,7 +10,8 @@ export const DATA_GROUP_LABEL = 'skein.data-group';
 /** Of the container. The target of a tmpfs mount ends the key, and the value has its further options with commas. */
 export const TMPFS_LABEL_PREFIX = 'skein.tmpfs.';
 /** The options that such a label can give. */
-export const TMPFS_OPTION = /^(?:exec|suid|dev|(?:no|rel|strict|nodir)atime|(?:uid|gid)=\d{1,10}|nr_inodes=\d{1,15}[kmg]?|size=\d{1,3}%)$/;
+export const TMPFS_OPTION =
+  /^(?:exec|suid|dev|(?:no|rel|strict|nodir)atime|(?:uid|gid)=\d{1,10}|nr_inodes=\d{1,15}[kmg]?|size=\d{1,3}%)$/;
 
 type Labelled = { readonly labels: Readonly<Record<string, string>> };
 

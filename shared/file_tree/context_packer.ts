@@ -57,7 +57,7 @@ function* packEntry(path: Buffer, name: Buffer, status: Stats): Generator<Buffer
   }
 }
 
-function* dataOf(path: Buffer, size: number): Generator<Buffer> {
+export function* dataOf(path: Buffer, size: number): Generator<Buffer> {
   const file = openSync(path, 'r');
   try {
     for (let left = size; left > 0; ) {

@@ -1,5 +1,10 @@
 // Gives the volumes of a task the files that its stack ships, from a config or from an image.
-import { archiveTarget, FILES_LABEL, FILES_ONCE_LABEL, PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
+import {
+  archiveTarget,
+  FILES_LABEL,
+  FILES_ONCE_LABEL,
+  PROJECT_PATH_LABEL,
+} from '../../shared/api/shipped_files.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { shippedImageOf } from '../../shared/container/shipped_images.ts';
 import { SkeinError } from '../../shared/errors.ts';
@@ -31,7 +36,10 @@ interface Receiver {
  * Call it before the task holds its own image, because a task holds only one.
  * @returns the configs that are meant for the container
  */
-export async function shipFiles(dependencies: ShipDependencies, receiver: Receiver): Promise<readonly FilePayload[]> {
+export async function shipFiles(
+  dependencies: ShipDependencies,
+  receiver: Receiver,
+): Promise<readonly FilePayload[]> {
   const { volumes } = dependencies;
   const { taskId, mounts, configs, signal } = receiver;
   const archives = new Set<string>();

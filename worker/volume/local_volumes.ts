@@ -95,6 +95,7 @@ export class LocalVolumes {
       if (existing === undefined) {
         const created = await this.write({ name, labels, options, createdAt: this.clock.now() });
         this.emitOf(name, 'create');
+        this.changed();
         return created;
       }
       const isAsked = Object.keys(options).length === 0 || same(options, existing.options);
@@ -242,7 +243,9 @@ export class LocalVolumes {
 
   /** Gives the volume the files that a stack ships. */
   async receive({ name, mountpoint }: LocalVolume, shipment: Shipment, signal: AbortSignal): Promise<void> {
-    const kept = await this.copies.run(name, () => receive(mountpoint, shipment, new Date(this.clock.now()), signal));
+    const kept = await this.copies.run(name, () =>
+      receive(mountpoint, shipment, new Date(this.clock.now()), signal),
+    );
     if (kept.length > 0) {
       this.log.warn(
         { volume: name, count: kept.length, paths: kept.slice(0, PATHS_IN_LOG) },

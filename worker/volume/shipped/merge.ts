@@ -43,9 +43,14 @@ export async function mergeFiles(merge: Merge): Promise<ReadonlySet<string>> {
     }
   };
   const isFolder = (path: string, states = after) => states.get(path)?.content === FOLDER;
-  const gone = [...before.keys()].filter((path) => !after.has(path) || isFolder(path) !== isFolder(path, before));
+  const gone = [...before.keys()].filter(
+    (path) => !after.has(path) || isFolder(path) !== isFolder(path, before),
+  );
   const changed = [...after.keys()].filter((path) => !same(before.get(path), after.get(path)));
-  const [folders, files] = [changed.filter((path) => isFolder(path)), changed.filter((path) => !isFolder(path))];
+  const [folders, files] = [
+    changed.filter((path) => isFolder(path)),
+    changed.filter((path) => !isFolder(path)),
+  ];
   await eachOf(gone.sort().reverse(), 1, signal, step(remove));
   await eachOf(folders, 1, signal, step(put));
   await eachOf(files, FILES_AT_ONCE, signal, step(put));
@@ -55,7 +60,8 @@ export async function mergeFiles(merge: Merge): Promise<ReadonlySet<string>> {
 /** The files of a database belong together. One from another copy would corrupt it. */
 function databaseTest(paths: readonly string[]): (path: string) => boolean {
   const folders = new Set(paths.filter((path) => marksDatabase(posix.basename(path))).map(posix.dirname));
-  const isInside = (path: string): boolean => folders.has(path) || (path !== '.' && isInside(posix.dirname(path)));
+  const isInside = (path: string): boolean =>
+    folders.has(path) || (path !== '.' && isInside(posix.dirname(path)));
   return (path) => isDatabaseFile(path) || isInside(path);
 }
 
@@ -123,7 +129,10 @@ async function put(merge: Merge, path: string, place: Buffer): Promise<boolean> 
   return true;
 }
 
-export async function setAccess(folder: Buffer, { uid, gid, mode }: Omit<FileState, 'content'>): Promise<void> {
+export async function setAccess(
+  folder: Buffer,
+  { uid, gid, mode }: Omit<FileState, 'content'>,
+): Promise<void> {
   const opened = await open(folder, constants.O_DIRECTORY | constants.O_NOFOLLOW);
   try {
     await opened.chown(uid, gid);

@@ -70,7 +70,9 @@ export function makeSubpath(mountpoint: string, subpath: string): Promise<void> 
   const names = textOf(Buffer.from(subpath)).split('/');
   return withRoot(mountpoint, async (root) => {
     for (const depth of names.keys()) {
-      await inVolume(root, names.slice(0, depth + 1).join('/'), (place) => mkdir(place, 0o755).then(() => true));
+      await inVolume(root, names.slice(0, depth + 1).join('/'), (place) =>
+        mkdir(place, 0o755).then(() => true),
+      );
     }
   });
 }
@@ -80,7 +82,11 @@ async function withRoot<T>(mountpoint: string, work: (root: number) => Promise<T
   return work(root.fd).finally(() => root.close());
 }
 
-async function withStaged<T>(folder: string, shipment: Shipment, work: (staged: string) => Promise<T>): Promise<T> {
+async function withStaged<T>(
+  folder: string,
+  shipment: Shipment,
+  work: (staged: string) => Promise<T>,
+): Promise<T> {
   const clear = () => rm(folder, { recursive: true, force: true });
   await clear();
   await mkdir(folder, 0o700);

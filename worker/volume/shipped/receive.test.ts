@@ -1,0 +1,83 @@
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { receive, type Shipment } from './receive.ts';
+
+type Files = Readonly<Record<string, string>>;
+let top: string;
+let data: string;
+
+beforeEach(() => {
+  top = mkdtempSync(join(tmpdir(), 'skt-shipped-'));
+  data = join(top, '_data');
+  mkdirSync(data);
+  return () => rmSync(top, { recursive: true });
+});
+
+function write(folder: string, files: Files): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+}
+
+function read(folder = data): Files {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    statSync(join(folder, name)).isFile(),
+  );
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+}
+
+function ship(files: Files, manner: Shipment['manner'] = 'merge') {
+  const unpack = async (folder: string) => write(join(folder, 'files'), files);
+  return receive(
+    data,
+    { name: JSON.stringify(files), manner, unpack },
+    new Date(0),
+    new AbortController().signal,
+  );
+}
+
+it("follows the user's changes, keeps the application's, and sets aside what it replaces", async () => {
+  await ship({ ä: '1', both: '1', 'old/gone': '1', 'old/edited': '1', 'kind/x': '1' });
+  write(data, { both: 'app', 'old/edited': 'app', taken: 'app' });
+  const kept = await ship({ ä: '2', both: '2', taken: '2', kind: '2' });
+  expect(read()).toEqual({ ä: '2', both: 'app', taken: 'app', kind: '2', 'old/edited': 'app' });
+  expect(kept.toSorted()).toEqual(['both', 'old', 'old/edited', 'taken']);
+  expect(read(join(top, 'replaced'))).toEqual({ ä: '1', 'old%2Fgone': '1', 'kind%2Fx': '1' });
+});
+
+it('never mixes two copies of a database', async () => {
+  const first = { 'pg/PG_VERSION': '1', 'pg/base/1': '1', 'a.db': '1' };
+  await ship(first);
+  await ship({ 'pg/base/1': '2', 'pg/base/2': '2', 'a.db': '2', 'a.db-wal': '2', code: '2' });
+  expect(read()).toEqual({ ...first, code: '2' });
+});
+
+it('fills only an empty volume with data', async () => {
+  write(data, { row: 'app' });
+  await ship({ seed: '1' }, 'once');
+  rmSync(join(data, 'row'));
+  await ship({ seed: '2' }, 'once');
+  await ship({ seed: '3', more: '3' }, 'once');
+  expect(read()).toEqual({ seed: '2' });
+});
+
+it('follows no link out of the volume', async () => {
+  await ship({ 'a/x': '1' });
+  write(top, { 'outside/x': '1' });
+  rmSync(join(data, 'a'), { recursive: true });
+  symlinkSync(join(top, 'outside'), join(data, 'a'));
+  await ship({ 'a/x': '2', 'a/y': '2' });
+  expect(read(join(top, 'outside'))).toEqual({ x: '1' });
+});
