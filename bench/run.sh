@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Builds if need be and runs one bench: ./bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]
+# Builds if need be and runs one bench: ./bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|stack|store [OPTIONS]
 # The machine should be idle; figures of a busy one say little, ratios of the same run a little more.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-name=${1:?usage: bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|store [OPTIONS]}
+name=${1:?usage: bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|stack|store [OPTIONS]}
 shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh --dev >&2
-case $name in build | containers | converge | net | pull) ./deploy/dockerd.sh ;; esac
+case $name in build | containers | converge | net | pull | stack) ./deploy/dockerd.sh ;; esac
 tools=
 case $name in
   build | cluster_up) tools=mmdebstrap ;;
