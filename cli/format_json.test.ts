@@ -91,6 +91,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'service run': FRAMES,
   'service scale': FRAMES,
   'service update': FRAMES,
+  'stack logs': 'the bytes of the tasks, which have a format of their own',
+  'stack rm': 'shows progress',
   'swarm backup': 'writes a file',
   'swarm init': 'says in words how others join: join-token and unlock-key have the data',
   'swarm join': NOTHING,
@@ -114,6 +116,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
 
 /** It asks no daemon but servers by ssh, so test/install/cluster_up.test.ts reads its JSON. */
 const BY_SSH = 'cluster up';
+/** They need a cluster. test/cluster/stack.test.ts reads their JSON. */
+const PLANS = ['stack deploy', 'stack rollback'];
 
 const TOKEN = 'SWMTKN-1-worker';
 const UNLOCK_KEY = 'SWMKEY-1-key';
@@ -123,7 +127,7 @@ const data = {
   ID: 'd1',
   CreatedAt: web.CreatedAt,
   UpdatedAt: web.UpdatedAt,
-  Spec: { Name: 'd', Labels: {} },
+  Spec: { Name: 'd', Labels: { 'skein.stack.release': '1' } },
 };
 const network = { Id: 'n1', Name: 'net', Driver: 'overlay', Scope: 'swarm', Labels: {}, Options: {} };
 const volume = { Name: 'data', Driver: 'local', Scope: 'local', Mountpoint: '/v', Labels: {}, Options: {} };
@@ -202,6 +206,8 @@ const ANSWERS: Answers = {
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   'swarm join-token': ['worker'],
   'stack config': ['-c', 'test/fixtures/compose/stack.yaml'],
+  'stack history': ['x'],
+  'stack services': ['x'],
   'container ls': [],
   'builder prune': ['--force'],
   'container prune': ['--force'],
@@ -246,6 +252,10 @@ describe('--format json', () => {
     const command = await leaf.load();
     if (WITHOUT[name] !== undefined) {
       expect(Object.keys(command.flags), 'has the flag: no reason is needed').not.toContain('format');
+      return;
+    }
+    if (PLANS.includes(name)) {
+      expect(Object.keys(command.flags)).toContain('format');
       return;
     }
     const words = WORDS[name] ?? (/inspect$|ps$/.test(name) ? ['x'] : []);

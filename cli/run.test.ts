@@ -57,7 +57,7 @@ describe('errors', () => {
   it.each([
     ['srvice ls', 'skein: unknown command: skein srvice\n\nDid you mean this?\n  skein service\n'],
     ['service lss', 'Did you mean this?\n  skein service ls\n'],
-    ['rollback web', 'Did you mean this?\n  skein service rollback\n'],
+    ['rebalance web', 'Did you mean this?\n  skein service rebalance\n'],
     [
       'prune',
       'Did you mean one of these?\n  skein builder prune\n  skein container prune\n  skein image prune\n  skein network prune\n  skein system prune\n  skein volume prune\n',

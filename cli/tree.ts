@@ -69,6 +69,14 @@ const STACK: Group = {
   summary: 'Manage applications from compose files',
   entries: {
     config: leaf('Print compose files after merging and interpolation', () => import('./stack/config.ts')),
+    deploy: leaf('Deploy a new stack or update an existing stack', () => import('./stack/deploy.ts'), 'up'),
+    history: leaf('List the releases of a stack', () => import('./stack/history.ts')),
+    logs: leaf('Fetch the logs of a stack', () => import('./stack/logs.ts')),
+    ls: leaf('List stacks', () => import('./stack/ls.ts'), 'list'),
+    ps: leaf('List the tasks in the stack', () => import('./stack/ps.ts')),
+    rm: leaf('Remove one or more stacks', () => import('./stack/rm.ts'), 'remove', 'down'),
+    rollback: leaf('Bring back an earlier release of a stack', () => import('./stack/rollback.ts')),
+    services: leaf('List the services in the stack', () => import('./stack/services.ts')),
   },
 };
 

@@ -2,13 +2,14 @@
 import { createInterface } from 'node:readline/promises';
 import type { Context } from './context.ts';
 
-/** Trimmed. Empty at the end of the input. */
+/** Trimmed. Empty at the end of the input, and when the signal fires. */
 export async function readTyped(
   { stdin, stderr }: Pick<Context, 'stdin' | 'stderr'>,
   question: string,
+  signal?: AbortSignal,
 ): Promise<string> {
   stderr.write(question);
-  const lines = createInterface({ input: stdin });
+  const lines = createInterface({ input: stdin, ...(signal && { signal }) });
   try {
     for await (const line of lines) {
       return line.trim();

@@ -16,6 +16,7 @@ const LONGER = files([
   'propagation',
   'host_loss',
   'host_shapes',
+  'stack',
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
   'test/install/debian.test.ts',
@@ -55,6 +56,7 @@ const PAIRED = files([
   'refusals',
   'root_rotation',
   'secrets',
+  'stack',
   'traefik',
   'ui',
   'ui_large',

@@ -12,6 +12,7 @@ import { NetworksPage } from './pages/networks.tsx';
 import { NodePage } from './pages/node.tsx';
 import { ServicePage } from './pages/service.tsx';
 import { ServicesPage, StacksPage } from './pages/services.tsx';
+import { StackHistoryPage } from './pages/stack_history.tsx';
 import { TimelinePage } from './pages/timeline.tsx';
 import { Empty, Heading } from './parts/layout.tsx';
 import { Status } from './parts/marks.tsx';
@@ -21,7 +22,7 @@ import { ThemeButton } from './parts/theme.tsx';
 const TABS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   Map: ['', 'node'],
   Services: ['services', 'service', 'service-logs'],
-  Stacks: ['stacks', 'stack-logs'],
+  Stacks: ['stacks', 'stack-logs', 'stack-history'],
   Networks: ['networks'],
   Timeline: ['timeline'],
 };
@@ -123,6 +124,10 @@ function pageOf([page = '', name = '', taskId = '']: readonly string[], { nodes,
       return service && <ServicePage service={service} taskId={taskId} />;
     case 'service-logs':
       return service && <LogsPage of="service" name={name} services={[service]} taskId={taskId} />;
+    case 'stack-history':
+      return [...services.values()].some(({ Stack }) => Stack === name) ? (
+        <StackHistoryPage name={name} />
+      ) : undefined;
     case 'stack-logs': {
       const members = byName(services.values()).filter(({ Stack }) => Stack === name);
       return members[0] && <LogsPage of="stack" name={name} services={members} taskId={taskId} />;

@@ -76,6 +76,12 @@ export interface Mount {
   readonly Target?: string;
   readonly ReadOnly?: boolean;
   readonly Consistency?: string;
+  readonly VolumeOptions?: {
+    readonly NoCopy?: boolean;
+    readonly Subpath?: string;
+    readonly Labels?: Readonly<Record<string, string>>;
+    readonly DriverConfig?: { readonly Name?: string; readonly Options?: Readonly<Record<string, string>> };
+  };
   readonly [options: string]: unknown;
 }
 
@@ -164,6 +170,7 @@ export interface TaskSpec {
   readonly Networks?: readonly ServiceNetwork[];
   readonly LogDriver?: { readonly Name?: string; readonly Options?: Readonly<Record<string, string>> };
   readonly ForceUpdate?: number;
+  readonly Runtime?: string;
 }
 
 export interface ServiceSpec {

@@ -12,6 +12,7 @@ export interface Candidate {
 
 /** Objects of the cluster or node whose names complete an argument. */
 export const NAME_KINDS = [
+  'stack',
   'service',
   'node',
   'network',

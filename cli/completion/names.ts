@@ -1,6 +1,7 @@
 // Asks the daemon for names that complete an argument. Without a quick answer there are none, because the user waits at the
 // prompt.
 import type { Client } from '../client/client.ts';
+import { STACK_LABEL } from '../stack/model.ts';
 import type { NameKind } from './complete.ts';
 
 /** After this time most people type the name themselves. */
@@ -10,11 +11,12 @@ interface Listed {
   readonly Name?: string;
   readonly Names?: readonly string[];
   readonly RepoTags?: readonly string[] | null;
-  readonly Spec?: { readonly Name?: string };
+  readonly Spec?: { readonly Name?: string; readonly Labels?: Readonly<Record<string, string>> };
   readonly Description?: { readonly Hostname?: string };
 }
 
 const PATHS: Readonly<Record<NameKind, string>> = {
+  stack: '/services',
   service: '/services',
   node: '/nodes',
   network: '/networks',
@@ -36,10 +38,14 @@ export async function namesOf(api: Client, kind: NameKind): Promise<readonly str
       },
     );
     const objects = 'Volumes' in answer ? (answer.Volumes ?? []) : Array.isArray(answer) ? answer : [];
-    return objects.flatMap(namesIn).sort();
+    return [...new Set(objects.flatMap(kind === 'stack' ? stackOf : namesIn))].sort();
   } catch {
     return [];
   }
+}
+
+function stackOf({ Spec }: Listed): readonly string[] {
+  return [Spec?.Labels?.[STACK_LABEL] ?? []].flat();
 }
 
 function namesIn(object: Listed): readonly string[] {

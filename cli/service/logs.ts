@@ -2,14 +2,28 @@
 import { ApiError, type Client } from '../client/client.ts';
 import type { Service, Task } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
-import type { Output } from '../context.ts';
+import type { Context, Output } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
-import { text, toggle } from '../flags/flag.ts';
+import { text, toggle, type Values } from '../flags/flag.ts';
 import { oneLine } from '../format/controls.ts';
 import { parseTime } from '../opts/time.ts';
 import { writePaced } from '../paced_write.ts';
 import { demultiplex } from './frames.ts';
 import { LogPrefix, splitDetails } from './log_prefix.ts';
+
+export const LOG_FLAGS = {
+  details: toggle('Show extra details provided to logs'),
+  follow: toggle('Follow log output', 'f'),
+  'no-resolve': toggle('Do not map IDs to Names in output'),
+  'no-task-ids': toggle('Do not include task IDs in output'),
+  'no-trunc': toggle('Do not truncate output'),
+  raw: toggle('Do not neatly format logs'),
+  since: text(
+    'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
+  ),
+  tail: text('Number of lines to show from the end of the logs (default "all")', 'n'),
+  timestamps: toggle('Show timestamps', 't'),
+};
 
 export const command = defineCommand({
   usage: 'service logs [OPTIONS] SERVICE|TASK',
@@ -18,71 +32,78 @@ export const command = defineCommand({
     ['service logs --tail 20 -f web', 'follow, beginning with the last twenty lines of each task'],
     ['service logs --since 10m --raw web', 'the lines alone, of the last ten minutes'],
   ],
-  flags: {
-    details: toggle('Show extra details provided to logs'),
-    follow: toggle('Follow log output', 'f'),
-    'no-resolve': toggle('Do not map IDs to Names in output'),
-    'no-task-ids': toggle('Do not include task IDs in output'),
-    'no-trunc': toggle('Do not truncate output'),
-    raw: toggle('Do not neatly format logs'),
-    since: text(
-      'Show logs since timestamp (e.g. "2013-01-02T13:23:37Z") or relative (e.g. "42m" for 42 minutes)',
-    ),
-    tail: text('Number of lines to show from the end of the logs (default "all")', 'n'),
-    timestamps: toggle('Show timestamps', 't'),
-  },
+  flags: LOG_FLAGS,
   args: { min: 1, max: 1 },
-  async run({ api, stdout, stderr, now, interrupt }, { flags, args: [ref = ''] }) {
-    const target = await findTarget(api, ref);
+  async run(context, { flags, args: [ref = ''] }) {
+    const target = await findTarget(context.api, ref);
     if (target.tty && !flags.raw) {
       throw new UsageError('tty service logs only supported with --raw');
     }
-    const tail = flags.tail ?? 'all';
-    if (tail !== 'all' && !/^\d+$/.test(tail)) {
-      throw new UsageError(`invalid --tail ${tail}: it takes a number of lines, or all`);
-    }
-    const signal = interrupt.signal();
-    try {
-      const body = await api.stream('GET', `${target.path}/logs`, {
-        query: {
-          stdout: true,
-          stderr: true,
-          follow: flags.follow,
-          timestamps: flags.timestamps,
-          details: !flags.raw || flags.details,
-          tail,
-          since: flags.since === undefined ? undefined : parseTime(flags.since, now()),
-        },
-        signal,
-        endless: true,
-      });
-      if (target.tty) {
-        for await (const chunk of body) {
-          await writePaced(stdout, chunk, signal);
-        }
-        return 0;
-      }
-      const options = {
-        noResolve: flags['no-resolve'],
-        noTaskIds: flags['no-task-ids'],
-        noTrunc: flags['no-trunc'],
-      };
-      const prefix = new LogPrefix(api, options, target.service);
-      for await (const { stream, data } of demultiplex(body)) {
-        const out: Output = stream === 'stderr' ? stderr : stdout;
-        await writePaced(out, flags.raw ? data : await formatLine(data, prefix, flags), signal);
-      }
-      return 0;
-    } catch (error) {
-      if (signal.aborted) {
-        return EXIT_INTERRUPTED;
-      }
-      throw error instanceof CliError
-        ? error
-        : new CliError(`the stream of logs ended: ${messageOf(error)}`, { cause: error });
-    }
+    return printLogs(context, target, flags);
   },
 });
+
+/** The lines of a task with a terminal get no prefix. @returns the exit code */
+export async function printLogs(
+  { api, stdout, stderr, now, interrupt }: Context,
+  target: Target,
+  flags: Values<typeof LOG_FLAGS>,
+  onOpen?: () => void,
+): Promise<number> {
+  const tail = flags.tail ?? 'all';
+  if (tail !== 'all' && !/^\d+$/.test(tail)) {
+    throw new UsageError(`invalid --tail ${tail}: it takes a number of lines, or all`);
+  }
+  const signal = interrupt.signal();
+  try {
+    const body = await api.stream('GET', `${target.path}/logs`, {
+      query: {
+        stdout: true,
+        stderr: true,
+        follow: flags.follow,
+        timestamps: flags.timestamps,
+        details: !(flags.raw || target.tty) || flags.details,
+        tail,
+        since: flags.since === undefined ? undefined : parseTime(flags.since, now()),
+      },
+      signal,
+      endless: true,
+    });
+    onOpen?.();
+    if (target.tty) {
+      for await (const chunk of body) {
+        await writePaced(stdout, chunk, signal);
+      }
+      return 0;
+    }
+    const options = {
+      noResolve: flags['no-resolve'],
+      noTaskIds: flags['no-task-ids'],
+      noTrunc: flags['no-trunc'],
+    };
+    const prefix = new LogPrefix(api, options, target.service);
+    for await (const { stream, data } of demultiplex(body)) {
+      const out: Output = stream === 'stderr' ? stderr : stdout;
+      await writePaced(out, flags.raw ? data : await formatLine(data, prefix, flags), signal);
+    }
+    return 0;
+  } catch (error) {
+    if (signal.aborted) {
+      return EXIT_INTERRUPTED;
+    }
+    throw error instanceof CliError
+      ? error
+      : new CliError(`the stream of logs ended: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+export function serviceTarget(service: Service): Target {
+  return {
+    path: `/services/${service.ID}`,
+    tty: service.Spec.TaskTemplate.ContainerSpec.TTY === true,
+    service,
+  };
+}
 
 interface Target {
   readonly path: string;
@@ -95,8 +116,7 @@ async function findTarget(api: Client, ref: string): Promise<Target> {
   const name = encodeURIComponent(ref);
   const service = await orNothing(api.get<Service>(`/services/${name}`));
   if (service !== undefined) {
-    const tty = service.Spec.TaskTemplate.ContainerSpec.TTY === true;
-    return { path: `/services/${service.ID}`, tty, service };
+    return serviceTarget(service);
   }
   const task = await orNothing(api.get<Task>(`/tasks/${name}`));
   if (task === undefined) {

@@ -8,7 +8,7 @@ import { familiarImage } from '../image/reference.ts';
 import { naturalOrder, shortId } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 
-const COLUMNS = {
+export const SERVICE_COLUMNS = {
   headers: {
     ID: 'ID',
     Name: 'NAME',
@@ -42,7 +42,7 @@ export const command = defineCommand({
       filters: toFilters(flags.filter),
     });
     const rows = [...services].sort((a, b) => naturalOrder(a.Spec.Name, b.Spec.Name)).map(serviceRow);
-    printList(stdout, COLUMNS, flags, rows);
+    printList(stdout, SERVICE_COLUMNS, flags, rows);
     return 0;
   },
 });

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type Client, readBytes } from '../client/client.ts';
+import { readHistory } from '../stack/releases.ts';
 import { perform, readAction } from './actions.ts';
 import type { Asset } from './assets.ts';
 import { type Feed, linesFeed, sendTrouble } from './feed.ts';
@@ -180,6 +181,8 @@ export class PageServer {
         return api.get(`/skein/tasks/${checkedId(query.get('task'))}/explain`);
       case 'GET api/history':
         return api.get('/skein/figures/history', { query: { node: checkedId(query.get('node')) } });
+      case 'GET api/releases':
+        return readHistory(api, query.get('stack') ?? '');
       case 'POST api/action': {
         this.requireWritable();
         const action = readAction(await readBody(request));

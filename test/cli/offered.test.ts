@@ -75,6 +75,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'service runs': ['web'],
   'service scale': ['web=2'],
   'service update': ['--no-resolve-image', 'web'],
+  'stack services': ['shop'],
   'swarm join': ['127.0.0.1:1'],
   'swarm join-token': ['worker'],
   'swarm update': [],

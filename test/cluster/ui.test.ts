@@ -107,6 +107,17 @@ describe('the web page', () => {
     await eventually("the end of the shell's command", 15_000, async () => !(await isBusy()));
   });
 
+  test('shows the history of a stack, without its environment', async () => {
+    const input = `services: {idle: {image: "${WEB_IMAGE}", scale: 0, network_mode: none, environment: [KEY=${SECRET}]}}`;
+    await lab.exec('h2', ['skein', 'stack', 'deploy', '-c', '-', 'shop'], { input });
+    const answer = page.waitForResponse(/api\/releases/);
+    await visit('Stacks', 'History of shop');
+    await page.getByRole('row', { name: /2.*deployed.*create idle/ }).waitFor();
+    const [newest] = await (await answer).json();
+    expect(Object.keys(newest)).toEqual(['ID', 'Release', 'CreatedAt', 'State', 'Cause', 'Changes']);
+    await skein('service rm shop_idle');
+  });
+
   test('shows why an update stopped, and rolls it back', async () => {
     await visit('Services', 'web');
     await skein('service update -d --no-resolve-image web --args', 'sh -c "exit 37"');
@@ -138,7 +149,17 @@ describe('the web page', () => {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
     await page.evaluate(axe.source);
-    for (const name of ['Map', 'h1', 'Stacks', 'web', 'Logs', 'Networks', 'Timeline']) {
+    for (const name of [
+      'Map',
+      'h1',
+      'Stacks',
+      'History of shop',
+      'Services',
+      'web',
+      'Logs',
+      'Networks',
+      'Timeline',
+    ]) {
       await visit(name);
       const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })");
       expect(violations, name).toEqual([]);

@@ -50,6 +50,9 @@ export function StacksPage() {
           beside={
             <>
               <span class="muted">{count(members.length, 'service')}</span>
+              <a class="button" aria-label={`History of ${name}`} href={href('stack-history', name)}>
+                History
+              </a>
               <a class="button" aria-label={`Logs of ${name}`} href={href('stack-logs', name)}>
                 Logs
               </a>
@@ -60,7 +63,7 @@ export function StacksPage() {
         </Section>
       ))}
       {stacks.length === 0 && <Empty>No stack to show. A stack is the services of one Compose file.</Empty>}
-      <CommandLine words="service ls --filter label=com.docker.stack.namespace" />
+      <CommandLine words="stack ls" />
     </>
   );
 }

@@ -1,0 +1,121 @@
+// Builds the images of a project on the manager that the command talks to. The other nodes fetch them from there.
+import { isAbsolute, resolve } from 'node:path';
+import { Readable } from 'node:stream';
+import type { Context } from '../context.ts';
+import { CliError } from '../errors.ts';
+import { atPlace } from './compose/errors.ts';
+import type { LoadedProject } from './compose/load.ts';
+import type { Build, Project } from './compose/project.ts';
+import { slugOf } from './files/places.ts';
+import { builtTag, type ChosenImage } from './images.ts';
+import { groupBy } from './model.ts';
+import { ulimitsOf } from './specs/container.ts';
+
+/** By the key of each service whose image is built, also by another service of the same `image`. */
+export function buildsOf({ services }: Project): ReadonlyMap<string, Build> {
+  const byImage = new Map(
+    Object.values(services).flatMap(({ image, build }) => (image && build ? [[image, build] as const] : [])),
+  );
+  // An image may begin FROM that of a service which it depends on.
+  const ordered = new Set<string>();
+  const add = (key: string): void => {
+    if (!ordered.has(key)) {
+      Object.keys(services[key]?.depends_on ?? {}).forEach(add);
+      ordered.add(key);
+    }
+  };
+  Object.keys(services).forEach(add);
+  return new Map(
+    [...ordered].flatMap((key) => {
+      const build = services[key]?.build ?? byImage.get(services[key]?.image ?? '');
+      return build === undefined ? [] : [[key, build] as const];
+    }),
+  );
+}
+
+export function builtName({ name }: Project, key: string): string {
+  return slugOf(`${name}-${key}`).toLowerCase();
+}
+
+/** Equal builds run once. */
+export async function buildAll(
+  context: Context,
+  loaded: LoadedProject,
+  builds: ReadonlyMap<string, Build>,
+  quiet: boolean,
+): Promise<ReadonlyMap<string, ChosenImage>> {
+  const { project } = loaded;
+  const images = new Map<string, ChosenImage>();
+  for (const group of groupBy(builds, ([, build]) => JSON.stringify(build)).values()) {
+    const names = [...new Set(group.flatMap(([key]) => project.services[key]?.image ?? []))];
+    let id: string | undefined;
+    for (const [key, build] of group) {
+      id ??= await buildOne(context, loaded, { key, build, names, quiet });
+      const query = { repo: builtName(project, key), tag: builtTag(id) };
+      await context.api.post(`/images/${id}/tag`, { query });
+      images.set(key, { reference: `${query.repo}:${query.tag}` });
+    }
+  }
+  return images;
+}
+
+interface Order {
+  readonly key: string;
+  readonly build: Build;
+  readonly names: readonly string[];
+  readonly quiet: boolean;
+}
+
+async function buildOne(
+  context: Context,
+  loaded: LoadedProject,
+  { key, build, names, quiet }: Order,
+): Promise<string> {
+  const { buildImage } = await import('../build/build_image.ts');
+  const pairs = (map = {}) => Object.entries(map).map(([name, value]) => `${name}=${value}`);
+  const env = { ...context.env };
+  const secret = (build.secrets ?? []).map(({ source, target = source }) => {
+    const { file, environment } = loaded.project.secrets?.[source] ?? {};
+    if (environment === undefined) {
+      return `id=${target},src=${file}`;
+    }
+    env[environment] = loaded.variable(environment, ['secrets', source]);
+    return `id=${target},env=${environment}`;
+  });
+  if (!quiet) {
+    context.stderr.write(`Building ${key}\n`);
+  }
+  const stdin = Readable.from([build.dockerfile_inline ?? '']);
+  return buildImage({ ...context, env, stdin, stdout: context.stderr }, build.context, {
+    'add-host': (build.extra_hosts ?? []).map((line) => line.replace('=', ':')),
+    'build-arg': pairs(build.args),
+    file: dockerfileOf(build),
+    label: pairs(build.labels),
+    network: build.network,
+    'no-cache': build.no_cache === true || build.no_cache_filter !== undefined,
+    pull: build.pull === true,
+    quiet,
+    secret,
+    'shm-size': Number(build.shm_size) || undefined,
+    ssh: build.ssh ?? [],
+    tag: [...names, ...(build.tags ?? [])],
+    target: build.target,
+    ulimit: ulimitsOf(build.ulimits),
+  }).catch((error: unknown) => {
+    if (!(error instanceof CliError)) {
+      throw error;
+    }
+    const message = atPlace(loaded.locate(['services', key, 'build']), error.message);
+    throw new CliError(`${message}\nThe stack was not changed.`, { cause: error });
+  });
+}
+
+function dockerfileOf({ context, dockerfile = 'Dockerfile', dockerfile_inline }: Build): string | undefined {
+  if (dockerfile_inline !== undefined) {
+    return '-';
+  }
+  if (dockerfile === 'Dockerfile') {
+    return undefined;
+  }
+  return isAbsolute(context) ? resolve(context, dockerfile) : dockerfile;
+}

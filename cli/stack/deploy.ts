@@ -1,0 +1,123 @@
+// skein stack deploy: files to a project, the project to specs, and then the course that rollout/ runs.
+import type { DataList } from '../client/cluster_data.ts';
+import type { Info } from '../client/types.ts';
+import { defineCommand } from '../command.ts';
+import type { Context } from '../context.ts';
+import { CliError, UsageError } from '../errors.ts';
+import { list, text, toggle, type Values } from '../flags/flag.ts';
+import { buildAll, buildsOf, builtName } from './builds.ts';
+import { COMPOSE_FLAGS, loadOptions } from './compose/flags.ts';
+import { type LoadedProject, loadProject } from './compose/load.ts';
+import type { Project } from './compose/project.ts';
+import { type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
+import { type ClusterState, serviceName } from './model.ts';
+import { rest } from './rollout/lease.ts';
+import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
+import { readSources } from './sources.ts';
+import { translate } from './specs/translate.ts';
+
+/** It begins the names of services and of releases, which have 63 and 64 characters at most. */
+const STACK_NAME = /^[a-zA-Z0-9][\w-]{0,49}$/;
+
+/** A node reports a new volume after a second. */
+const VOLUME_REPORT_MS = 2_000;
+
+const FLAGS = {
+  ...COMPOSE_FLAGS,
+  ...ROLLOUT_FLAGS,
+  constraint: list('Add a placement constraint to every service'),
+  'no-build': toggle('Build nothing: use `image`, or else what the service runs'),
+  prune: toggle('Prune services that are no longer referenced'),
+  'resolve-image': text(
+    'Query the registry to resolve image digests ("always", "changed", "never") (default "always")',
+  ),
+};
+
+export const command = defineCommand({
+  usage: 'stack deploy [OPTIONS] [STACK]',
+  summary: 'Deploy a new stack or update an existing stack',
+  aliases: ['stack deploy', 'stack up'],
+  examples: [
+    ['stack deploy', 'run compose.yaml of this folder on the cluster'],
+    ['stack deploy --dry-run', 'only show what would change'],
+    ['stack deploy -c compose.yaml -c live.yaml --prune --yes shop', 'two files, from a script'],
+  ],
+  flags: FLAGS,
+  args: { min: 0, max: 1 },
+  async run(context, { flags, args: [name] }) {
+    if (!['always', 'changed', 'never', undefined].includes(flags['resolve-image'])) {
+      throw new UsageError('--resolve-image must be always, changed or never');
+    }
+    const loaded = await loadProject(loadOptions(context, flags, name));
+    const { project } = loaded;
+    if (!STACK_NAME.test(project.name)) {
+      throw new UsageError(`invalid stack name "${project.name}": use up to 50 letters, digits, "-" and "_"`);
+    }
+    if (Object.keys(project.services).length === 0) {
+      throw new CliError('the file has no service to deploy: add one, or choose a --profile');
+    }
+    return rollOut(context, project.name, flags, (cluster) => goalOf(context, loaded, cluster, flags));
+  },
+});
+
+async function goalOf(
+  context: Context,
+  loaded: LoadedProject,
+  cluster: ClusterState,
+  flags: Values<typeof FLAGS>,
+): Promise<Goal> {
+  const { project } = loaded;
+  const ownNode =
+    context.api.endpoint.kind === 'unix' ? (await context.api.get<Info>('/info')).Swarm?.NodeID : undefined;
+  const sources = {
+    ...readSources(loaded, await withNewVolumes(context, project, cluster), ownNode),
+    constraints: flags.constraint,
+  };
+  const builds = new Map(
+    [...buildsOf(project)].filter(([key]) => !(flags['no-build'] && project.services[key]?.image)),
+  );
+  const named = await resolveImages(context, {
+    project,
+    keys: Object.keys(project.services).filter((key) => !builds.has(key)),
+    stored: sources.stored,
+    policy: flags['resolve-image'] ?? 'always',
+  });
+  const withImages = (built: Iterable<readonly [string, ChosenImage]>) =>
+    translate({ ...sources, images: new Map([...named, ...built]) });
+  const lastBuild = (key: string) =>
+    [sources.stored.get(serviceName(project.name, key))?.TaskTemplate.ContainerSpec.Image ?? ''].find(
+      isBuiltImage,
+    );
+  const wanted = withImages(
+    [...builds.keys()].map((key) => [key, { reference: lastBuild(key) ?? builtName(project, key) }]),
+  );
+  const goal = { wanted, cause: 'deploy', prune: flags.prune };
+  if (builds.size === 0) {
+    return goal;
+  }
+  if (flags['no-build']) {
+    const unbuilt = [...builds.keys()].filter((key) => lastBuild(key) === undefined);
+    const problems = unbuilt.map((key) => `${key} has no image yet: leave out --no-build`);
+    return { ...goal, wanted: { ...wanted, problems: [...wanted.problems, ...problems] } };
+  }
+  const note = `the images of ${[...builds.keys()].join(', ')} are not built yet, so this plan lacks changes of their source`;
+  return {
+    ...goal,
+    wanted: { ...wanted, warnings: [...wanted.warnings, note] },
+    build: async () => withImages(await buildAll(context, loaded, builds, flags.quiet)),
+  };
+}
+
+/** Scripts create an external volume just before they deploy. */
+async function withNewVolumes(
+  context: Context,
+  { volumes = {} }: Project,
+  cluster: ClusterState,
+): Promise<ClusterState> {
+  const known = new Set(cluster.copies.map(({ Name }) => Name));
+  if (Object.values(volumes).every(({ external, name }) => !external || known.has(name))) {
+    return cluster;
+  }
+  await rest(context, VOLUME_REPORT_MS);
+  return { ...cluster, copies: (await context.api.get<DataList>('/skein/volumes')).Copies };
+}

@@ -1,0 +1,180 @@
+// Finds the relative binds of a project, and packs those whose files travel. places.ts decides what each becomes.
+import { readFileSync, statSync } from 'node:fs';
+import { basename, dirname, relative } from 'node:path';
+import { FILES_LABEL } from '../../../shared/api/shipped_files.ts';
+import { messageOf } from '../../errors.ts';
+import { ComposeError } from '../compose/errors.ts';
+import type { LoadedProject } from '../compose/load.ts';
+import {
+  type ClusterState,
+  dataNames,
+  groupBy,
+  type LargeArchive,
+  mountsOf,
+  type Payload,
+  serviceName,
+  volumeLabels,
+} from '../model.ts';
+import { pack } from './pack.ts';
+import { archiveOf, namedByContent } from './payloads.ts';
+import { type BoundPath, choosePlaces, type Place, slugOf } from './places.ts';
+import { survey } from './survey.ts';
+
+export interface Cargo {
+  readonly name: string;
+  /** `file`: a config with the bare file. */
+  readonly form: 'file' | 'config' | 'image';
+  readonly access?: { readonly UID: string; readonly GID: string; readonly Mode: number };
+}
+
+export interface Bind extends BoundPath {
+  readonly place: Place;
+}
+
+export interface Binds {
+  /** By the absolute path. */
+  readonly binds: ReadonlyMap<string, Bind>;
+  /** By the path in the project. */
+  readonly cargo: ReadonlyMap<string, Cargo>;
+  readonly payloads: readonly Payload[];
+  readonly archives: readonly LargeArchive[];
+  readonly warnings: readonly string[];
+}
+
+export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode: string | undefined): Binds {
+  const uses = relativeBinds(loaded);
+  const reading = <T>(absolute: string, read: () => T): T => {
+    try {
+      return read();
+    } catch (error) {
+      const file = (error as NodeJS.ErrnoException).path ?? absolute;
+      const advice = 'Move it away, or put it on a node and bind it by its absolute path';
+      throw new ComposeError(
+        loaded.locate(uses.get(absolute)?.[0]?.at ?? []),
+        `cannot ship ${file}: ${messageOf(error)}. ${advice}`,
+      );
+    }
+  };
+  const all = new Set(uses.keys());
+  const paths = [...uses].map(([absolute, own]) => ({
+    ...reading(absolute, () => survey(absolute, all)),
+    path: projectPath(loaded.directory, absolute),
+    absolute,
+    uses: own,
+  }));
+  const places = choosePlaces(paths, cluster, ownNode);
+  const binds = new Map<string, Bind>(
+    paths.map((one) => [one.absolute, { ...one, place: places.get(one.path) ?? { kind: 'copy' } }]),
+  );
+  // The project's own history changes with every commit.
+  const isHollow = (folder: string) =>
+    hasOwnData(binds.get(folder)) ||
+    (basename(folder) === '.git' && `${loaded.directory}/`.startsWith(`${dirname(folder)}/`));
+  const present = cargoOfVolumes(cluster);
+  const cargo = new Map<string, Cargo>();
+  const loads: (Payload | LargeArchive)[] = [];
+  const warnings: string[] = [];
+  for (const bind of binds.values()) {
+    const { place, path, absolute, content } = bind;
+    if (
+      'volume' in place &&
+      present.has(place.volume) &&
+      (place.kind === 'data' || (content === 'nothing' && bind.type !== 'file'))
+    ) {
+      const earlier = present.get(place.volume);
+      if (earlier !== undefined && place.root === path) {
+        cargo.set(path, earlier);
+      }
+      if (content !== 'nothing') {
+        warnings.push(`${path} is data in the volume ${place.volume}, so the files here are not shipped`);
+      }
+    } else if (isShipped(bind)) {
+      const { load, ...how } = reading(absolute, () => loadOf(bind, cluster, isHollow));
+      loads.push(load);
+      cargo.set(path, { ...how, name: load.name });
+      if (place.kind !== 'copy' && (content === 'database' || content === 'mixed')) {
+        warnings.push(
+          `${path} has a database. It is copied only into a new volume, and no program may write it meanwhile`,
+        );
+      }
+    }
+  }
+  return {
+    binds,
+    cargo,
+    warnings,
+    payloads: loads.filter((one) => 'data' in one),
+    archives: loads.filter((one) => 'read' in one),
+  };
+}
+
+/** True if the path is not kept as a part of the folder around it. */
+export function hasOwnData(bind: Bind | undefined): boolean {
+  return (
+    bind !== undefined &&
+    (bind.place.kind === 'node' || ('root' in bind.place && bind.place.root === bind.path))
+  );
+}
+
+function relativeBinds({ project, isRelative }: LoadedProject) {
+  const uses = Object.entries(project.services).flatMap(([key, { volumes = [] }]) =>
+    volumes.flatMap(({ type, source = '', target, read_only }, index) => {
+      const at = ['services', key, 'volumes', index];
+      const use = { source, service: serviceName(project.name, key), target, isWritten: !read_only, at };
+      return type === 'bind' && isRelative([...at, 'source']) ? use : [];
+    }),
+  );
+  return groupBy(uses, ({ source }) => source);
+}
+
+function projectPath(directory: string, absolute: string): string {
+  const path = relative(directory, absolute);
+  return path === '' ? '.' : /^\.\.(?:\/|$)/.test(path) ? path : `./${path}`;
+}
+
+/** An empty folder travels too, because the container may need its owner and mode. */
+function isShipped({ place, path, type }: Bind): boolean {
+  return type !== 'absent' && (place.kind === 'copy' || ('root' in place && place.root === path));
+}
+
+function loadOf(
+  { place, path, absolute, content }: Bind,
+  cluster: ClusterState,
+  isHollow: (folder: string) => boolean,
+): Omit<Cargo, 'name'> & { readonly load: Payload | LargeArchive } {
+  if (place.kind === 'copy' && content === 'settings') {
+    const { uid, gid, mode } = statSync(absolute);
+    const name = `${cluster.stack}_${slugOf(path)}`;
+    return {
+      load: namedByContent(cluster, {
+        kind: 'config',
+        name,
+        title: path,
+        labels: {},
+        data: readFileSync(absolute),
+      }),
+      form: 'file',
+      access: { UID: String(uid), GID: String(gid), Mode: mode & 0o777 },
+    };
+  }
+  const load = archiveOf(cluster, path, () => pack(absolute, isHollow));
+  return { load, form: 'data' in load ? 'config' : 'image' };
+}
+
+/** Each volume that exists or is planned, with the archive that its services name. */
+function cargoOfVolumes({
+  copies,
+  services,
+}: ClusterState): ReadonlyMap<string | undefined, Cargo | undefined> {
+  const present = new Map<string | undefined, Cargo | undefined>(
+    copies.filter(({ State }) => State !== 'planned').map(({ Name }) => [Name, undefined]),
+  );
+  for (const { Spec } of services) {
+    for (const mount of mountsOf(Spec)) {
+      const name = volumeLabels(mount)[FILES_LABEL];
+      const form = dataNames(Spec, 'config').includes(name ?? '') ? 'config' : 'image';
+      present.set(mount.Source, name === undefined ? undefined : { name, form });
+    }
+  }
+  return present;
+}

@@ -1,0 +1,96 @@
+// Finds out exactly which image each service gets, so that a plan sees a change and a rollback can return to it.
+import { once } from '../../shared/once.ts';
+import type { Client } from '../client/client.ts';
+import type { Placement, ServiceSpec } from '../client/types.ts';
+import type { Context } from '../context.ts';
+import { imagePath } from '../image/reference.ts';
+import { pinImage } from '../service/spec/resolve.ts';
+import type { Project } from './compose/project.ts';
+import { groupBy, IMAGE_ID_LABEL, IMAGE_LABEL, serviceName } from './model.ts';
+import { accepting, callEach } from './read_cluster.ts';
+
+export interface ChosenImage {
+  readonly reference: string;
+  /** Of an image that a node has made under a tag that may move. */
+  readonly id?: string | undefined;
+  readonly platforms?: Placement['Platforms'];
+  /** Paths that it declares as volumes, if this manager has it. */
+  readonly volumes?: readonly string[];
+}
+
+interface LocalImage {
+  readonly Config?: { readonly Volumes?: object | null };
+}
+
+/** Each build has a tag of its own, so that it cannot reach a service before the deploy says so. */
+export function builtTag(id: string): string {
+  return `build-${id.replace('sha256:', '').slice(0, 12)}`;
+}
+
+export function isBuiltImage(reference: string): boolean {
+  return /:build-[0-9a-f]{12}$/.test(reference);
+}
+
+/** The image that a node has made under this name. The asked manager's comes first, then another manager's. */
+export async function madeImageId(api: Client, name: string): Promise<string | undefined> {
+  const makers = await api.get<readonly { readonly ImageID: string; readonly Manager: boolean }[]>(
+    '/skein/images/makers',
+    { query: { name } },
+  );
+  return (makers.find(({ Manager }) => Manager) ?? makers[0])?.ImageID;
+}
+
+/** @param keys of the services @param policy as `--resolve-image` has it */
+export async function resolveImages(
+  context: Context,
+  {
+    project,
+    keys,
+    stored,
+    policy,
+  }: {
+    readonly project: Project;
+    readonly keys: readonly string[];
+    readonly stored: ReadonlyMap<string, ServiceSpec>;
+    readonly policy: string;
+  },
+): Promise<ReadonlyMap<string, ChosenImage>> {
+  const { api, env, stderr } = context;
+  const chosen = new Map<string, ChosenImage>();
+  await callEach(
+    groupBy(keys, (key) => project.services[key]?.image ?? ''),
+    async ([name, users]) => {
+      const id = await madeImageId(api, name);
+      const local = await api.get<LocalImage>(`/images/${imagePath(name)}/json`).catch(accepting(400, 404));
+      const lookUp = once(() => pinImage(api, name, env, stderr));
+      for (const key of users) {
+        const spec = stored.get(serviceName(project.name, key));
+        const before =
+          spec?.Labels?.[IMAGE_LABEL] === name && !isBuiltImage(spec.TaskTemplate.ContainerSpec.Image)
+            ? imageIn(spec)
+            : undefined;
+        const rules = [policy, project.services[key]?.pull_policy];
+        const isSettled =
+          rules.includes('never') ||
+          (before && rules.some((one) => /^(?:changed|missing|if_not_present)$/.test(one ?? '')));
+        const pinned = isSettled ? undefined : await lookUp();
+        const found = pinned?.image.includes('@')
+          ? { reference: pinned.image, platforms: pinned.platforms }
+          : undefined;
+        // A registry or a node that does not answer today changes nothing.
+        const stays = id === undefined || id === before?.id || before?.reference === `${name}:latest`;
+        const usual = before && stays ? { ...before, id: id ?? before.id } : { reference: name, id };
+        chosen.set(key, { ...(found ?? usual), volumes: Object.keys(local?.Config?.Volumes ?? {}) });
+      }
+    },
+  );
+  return chosen;
+}
+
+function imageIn({ Labels, TaskTemplate }: ServiceSpec): ChosenImage {
+  return {
+    reference: TaskTemplate.ContainerSpec.Image,
+    id: Labels?.[IMAGE_ID_LABEL],
+    platforms: TaskTemplate.Placement?.Platforms,
+  };
+}

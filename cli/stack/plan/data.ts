@@ -1,0 +1,95 @@
+// Says where the data of a stack is or will be, and warns where a deploy parts a service from its data. Pure.
+import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
+import type { DataCopy } from '../../client/cluster_data.ts';
+import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
+import { dataMounts, groupBy, volumeLabels } from '../model.ts';
+
+export interface DataPlace {
+  /** Of a volume, or a path on a node. */
+  readonly name: string;
+  /** In the project, if the volume stands for one. */
+  readonly path: string | undefined;
+  readonly users: readonly string[];
+  readonly nodes: readonly string[];
+  readonly where: string;
+}
+
+interface Use {
+  readonly mount: Mount & { readonly Source: string };
+  readonly spec: ServiceSpec;
+}
+
+export function dataPlaces(
+  services: readonly ServiceSpec[],
+  copies: readonly DataCopy[],
+): readonly DataPlace[] {
+  const uses = services.flatMap((spec) => dataMounts(spec).map((mount) => ({ mount, spec })));
+  const known = groupBy(
+    copies.filter(({ State }) => State === 'home' || State === 'copy'),
+    ({ Name }) => Name,
+  );
+  return [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
+    const writer = users.find(({ mount }) => !mount.ReadOnly);
+    const all = known.get(name.replace('{{.Task.Slot}}', '1')) ?? [];
+    const homes = all.filter(({ State }) => State === 'home');
+    const nodes = (homes.length > 0 ? homes : all).map(({ Hostname, NodeState }) =>
+      NodeState === 'active' ? Hostname : `${Hostname} (${NodeState})`,
+    );
+    if (writer === undefined) {
+      return [];
+    }
+    return {
+      name,
+      path: volumeLabels(writer.mount)[PROJECT_PATH_LABEL],
+      users: [...new Set(users.map(({ spec }) => spec.Name))],
+      nodes,
+      where: nodes.length > 0 ? `on ${nodes.join(', ')}` : outlook(writer),
+    };
+  });
+}
+
+function outlook(use: Use): string {
+  if (isOnServer(use.mount)) {
+    return 'on its file server';
+  }
+  if (isSpread(use) || volumeLabels(use.mount)['skein.wait-for-data'] === 'false') {
+    return 'a copy on each node that needs it';
+  }
+  return use.mount.Type === 'bind'
+    ? 'on the node that has it, or else of its first start'
+    : 'new, stays on the node of its first start';
+}
+
+function isOnServer({ VolumeOptions }: Mount): boolean {
+  return /^(?:nfs|cifs|smb|ceph)/.test(VolumeOptions?.DriverConfig?.Options?.['type'] ?? '');
+}
+
+function isSpread({ mount, spec: { Mode } }: Use): boolean {
+  return (
+    (Mode?.Global !== undefined || (Mode?.Replicated?.Replicas ?? 1) > 1) && !mount.Source.includes('{{')
+  );
+}
+
+export function dataWarnings(
+  steps: readonly { readonly spec: ServiceSpec; readonly stored: Service | undefined }[],
+): readonly string[] {
+  return steps.flatMap(({ spec, stored }) => {
+    const mounts = dataMounts(spec);
+    const sources = new Set(mounts.map(({ Source }) => Source));
+    const isFree = spec.Mode?.Global === undefined && !spec.TaskTemplate.Placement?.Constraints?.length;
+    const title = (mount: Mount) => volumeLabels(mount)[PROJECT_PATH_LABEL] ?? mount.Source;
+    const cure = (mount: Mount) =>
+      FILES_LABEL in volumeLabels(mount) ? 'mount it with :ro' : 'use shared storage';
+    return [
+      ...(stored === undefined ? [] : dataMounts(stored.Spec))
+        .filter(({ Source, ReadOnly }) => !ReadOnly && !sources.has(Source))
+        .map(({ Source }) => `${spec.Name} no longer uses ${Source}. Its data stays where it is`),
+      ...mounts
+        .filter((mount) => isFree && !mount.ReadOnly && isSpread({ mount, spec }) && !isOnServer(mount))
+        .map(
+          (mount) =>
+            `the replicas of ${spec.Name} write a separate ${title(mount)} on each node: ${cure(mount)}, or constrain them to one node`,
+        ),
+    ];
+  });
+}

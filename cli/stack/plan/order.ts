@@ -1,0 +1,100 @@
+// Puts the steps of a deploy in order, and finds the services that stand in each other's way. Pure.
+import type { Port, Service, ServiceSpec } from '../../client/types.ts';
+import { dataMounts, dependenciesOf, groupBy } from '../model.ts';
+
+interface Change {
+  readonly spec: ServiceSpec;
+  readonly stored: Service | undefined;
+}
+
+export function portKey({ PublishedPort, Protocol }: Port): string {
+  return `port ${PublishedPort}/${Protocol}`;
+}
+
+export function fixedPorts(spec: ServiceSpec | undefined): readonly Port[] {
+  return spec?.EndpointSpec?.Ports?.filter(({ PublishedPort }) => PublishedPort) ?? [];
+}
+
+/** A service comes after its dependencies, and after the service that gives a port up for it. */
+export function inOrder<T extends Change>(
+  steps: readonly T[],
+): { readonly steps: readonly T[]; readonly problems: readonly string[] } {
+  const byName = new Map(steps.map((step) => [step.spec.Name, step]));
+  const givers = new Map(
+    steps.flatMap((step) => {
+      const kept = new Set(fixedPorts(step.spec).map(portKey));
+      return fixedPorts(step.stored?.Spec)
+        .map(portKey)
+        .filter((key) => !kept.has(key))
+        .map((key) => [key, step] as const);
+    }),
+  );
+  const edges = steps.flatMap((step) =>
+    [
+      ...dependenciesOf(step.spec, byName).flatMap(({ name }) => byName.get(name) ?? []),
+      ...fixedPorts(step.spec).flatMap((port) => givers.get(portKey(port)) ?? []),
+    ].map((first) => ({ first, step })),
+  );
+  const followers = groupBy(edges, ({ first }) => first.spec.Name);
+  const waits = new Map(
+    [...groupBy(edges, ({ step }) => step.spec.Name)].map(([name, { length }]) => [name, length]),
+  );
+  // The loop also visits what it adds.
+  const ordered = steps.filter(({ spec }) => !waits.has(spec.Name));
+  for (const { spec } of ordered) {
+    for (const { step } of followers.get(spec.Name) ?? []) {
+      const left = (waits.get(step.spec.Name) ?? 0) - 1;
+      waits.set(step.spec.Name, left);
+      if (left === 0) {
+        ordered.push(step);
+      }
+    }
+  }
+  const stuck = steps.filter(({ spec }) => waits.get(spec.Name));
+  const circle = `${stuck.map(({ spec }) => spec.Name).join(', ')} wait for each other's start or port: end the circle, or free the port in a deploy of its own`;
+  return { steps: [...ordered, ...stuck], problems: stuck.length === 0 ? [] : [circle] };
+}
+
+export function portProblems(steps: readonly Change[]): readonly string[] {
+  const uses = steps.flatMap(({ spec }) => fixedPorts(spec).map((port) => ({ port, name: spec.Name })));
+  return [...groupBy(uses, ({ port }) => portKey(port))]
+    .filter(([, users]) => users.length > 1 && users.some(({ port }) => port.PublishMode !== 'host'))
+    .map(
+      ([key, users]) =>
+        `${users.map(({ name }) => name).join(' and ')} publish ${key}, which a cluster has only once`,
+    );
+}
+
+/** The services outside the file that cannot run beside it, each with the reason. A renamed database is one. */
+export function rivalsOf(
+  steps: readonly Change[],
+  orphans: readonly Service[],
+): ReadonlyMap<Service, string> {
+  const claims = (spec: ServiceSpec | undefined) => [
+    ...fixedPorts(spec).map(portKey),
+    ...(spec === undefined ? [] : dataMounts(spec))
+      .filter(({ ReadOnly }) => !ReadOnly)
+      .map(({ Source, Target }) => `${Source} at ${Target}`),
+  ];
+  const takers = new Map(
+    steps.flatMap(({ spec, stored }) => {
+      const had = new Set(claims(stored?.Spec));
+      return claims(spec)
+        .filter((claim) => !had.has(claim))
+        .map((claim) => [claim, spec.Name] as const);
+    }),
+  );
+  return new Map(
+    orphans.flatMap((orphan) =>
+      claims(orphan.Spec)
+        .filter((claim) => takers.has(claim))
+        .map(
+          (claim) =>
+            [
+              orphan,
+              `${takers.get(claim)} needs ${claim}, which ${orphan.Spec.Name} still uses: remove that with --prune, or keep it in the file`,
+            ] as const,
+        ),
+    ),
+  );
+}

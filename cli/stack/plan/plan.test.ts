@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import type { Service, Task } from '../../client/types.ts';
+import { service, task } from '../../test/objects.ts';
+import { requestOf } from '../rollout/request.ts';
+import { deployed, wantedOf } from '../test/project_bed.ts';
+import { changesNothing, makePlan } from './plan.ts';
+import { hasFailed, standingOf } from './standing.ts';
+import { planJson, planLines, planSummary } from './text.ts';
+
+type Services = Readonly<Record<string, object>>;
+
+async function planOf(before: Services, after: Services, prune = false) {
+  const first = await wantedOf(before);
+  const cluster = deployed(first);
+  return makePlan(await wantedOf(after, { cluster }), cluster, { prune, lastSpecs: first.services });
+}
+
+it('names what changes, and shows no value that a variable may have given', async () => {
+  const a = (word: string) => ({
+    environment: { KEY: word },
+    command: word,
+    labels: { l: word },
+    healthcheck: { test: word },
+    logging: { options: { tag: word } },
+  });
+  const plan = await planOf({ a: a('hush1') }, { a: a('hush2'), b: a('hush3') });
+  expect(planLines(plan, 80)).toContain('      Env: ~KEY');
+  expect(planSummary(plan)).toBe('update a (Args, Labels, Env, Healthcheck, LogDriver); create b');
+  expect(JSON.stringify([planLines(plan, 80), planJson(plan)])).not.toContain('hush');
+});
+
+it.each([{ labels: { l: '' } }, { stop_grace_period: '0s' }, { scale: 0 }, { command: [''] }])(
+  'sees %j come and go',
+  async (a) => {
+    const plans = [
+      await planOf({ a: {} }, { a }),
+      await planOf({ a }, { a: {} }),
+      await planOf({ a }, { a }),
+    ];
+    expect(plans.map(changesNothing)).toEqual([false, false, true]);
+  },
+);
+
+it("keeps the autoscaler's number of replicas", async () => {
+  const a = (replicas: number) => ({ deploy: { replicas, labels: { 'skein.replicas-max': '9' } } });
+  expect(changesNothing(await planOf({ a: a(7) }, { a: a(2) }))).toBe(true);
+});
+
+it('never runs a renamed database beside the old one', async () => {
+  const db = { volumes: ['./data:/data'] };
+  expect((await planOf({ a: db }, { b: db })).problems).toEqual([
+    expect.stringContaining('which s_a still uses'),
+  ]);
+  expect(await planOf({ a: db, c: {} }, { b: db }, true)).toMatchObject({
+    problems: [],
+    removedFirst: [{ ID: 's_a' }],
+    removedLast: [{ ID: 's_c' }],
+  });
+});
+
+it('frees a port before another service takes it, and refuses a swap', async () => {
+  const [one, two] = [{ ports: ['81:80'] }, { ports: ['82:80'] }];
+  expect((await planOf({ b: one }, { a: one, b: {} })).steps.map(({ spec }) => spec.Name)).toEqual([
+    's_b',
+    's_a',
+  ]);
+  expect((await planOf({ a: one, b: two }, { a: two, b: one })).problems).toHaveLength(1);
+  expect((await planOf({ a: {} }, { a: one, b: one })).problems).toHaveLength(1);
+});
+
+it('widens only the port that the file widens', async () => {
+  const { steps } = await planOf(
+    { a: { ports: ['127.0.0.1:81:81', '127.0.0.1:82:82'] } },
+    { a: { ports: ['81:81', '127.0.0.1:82:82'] } },
+  );
+  expect(steps.flatMap((step) => requestOf(step, new Map()).EndpointSpec?.Ports)).toMatchObject([
+    { Name: '@0.0.0.0' },
+    { Name: '@127.0.0.1' },
+  ]);
+});
+
+const base = service('web');
+const web: Service = { ...base, Spec: { ...base.Spec, Mode: { Replicated: { Replicas: 1 } } } };
+const inState = (State: string, Err = ''): Task => ({ ...task(web, 1, 'running'), Status: { State, Err } });
+const crash = inState('failed', 'exit (1)');
+
+it.each([
+  ['has only just started', [inState('running')], 0, '', 'busy'],
+  ['has run for a while', [inState('running')], 3_000, '', 'done'],
+  ['runs again after a crash', [inState('running'), crash], 3_000, '', 'busy'],
+  ['crashes again and again', [crash, crash, crash], 0, '', 'failed'],
+  ['finds no node', [inState('pending', 'no suitable node')], 20_000, '', 'failed'],
+  ['is still updated', [inState('running')], 9_000, 'updating', 'busy'],
+  ['was rolled back by the managers', [inState('running')], 9_000, 'rollback_completed', 'failed'],
+])('judges a service that %s', (_, tasks, ms, State, state) => {
+  const now = { ...web, UpdateStatus: { State, StartedAt: 'now' } };
+  expect(
+    standingOf({
+      service: now,
+      stored: web,
+      tasks,
+      failures: tasks.filter(hasFailed),
+      ageMs: () => ms,
+      elapsedMs: ms,
+    }).state,
+  ).toBe(state);
+});

@@ -1,0 +1,231 @@
+// Decides what a deploy does: wanted specs and the cluster's state in, steps in their order out. Pure.
+import { FILES_LABEL } from '../../../shared/api/shipped_files.ts';
+import type { Service, ServiceSpec, Task } from '../../client/types.ts';
+import {
+  type ClusterState,
+  DATA_KINDS,
+  DIGEST_LABEL,
+  dataNames,
+  groupBy,
+  isJob,
+  isScheduled,
+  type LargeArchive,
+  mountsOf,
+  type NetworkSpec,
+  type Payload,
+  type Remarks,
+  STACK_LABEL,
+  type StackSpecs,
+  volumeLabels,
+  type WantedStack,
+} from '../model.ts';
+import { type DataPlace, dataPlaces, dataWarnings } from './data.ts';
+import { differences, modeOf } from './difference.ts';
+import { inOrder, portProblems, rivalsOf } from './order.ts';
+import { hasGivenUp } from './standing.ts';
+
+/** `replace`: the mode changes, which an update cannot do. `retry`: the spec is the same, but its last try has failed. */
+export type Action = 'create' | 'update' | 'replace' | 'retry' | 'keep';
+
+export interface Step {
+  readonly action: Action;
+  readonly spec: ServiceSpec;
+  /** Its spec has the names of networks. */
+  readonly stored: Service | undefined;
+  readonly changes: readonly string[];
+}
+
+export interface Plan extends Remarks {
+  readonly stack: string;
+  /** Each comes after those that it depends on. */
+  readonly steps: readonly Step[];
+  /** These hold a port or data that a step needs. */
+  readonly removedFirst: readonly Service[];
+  /** These stay if the deploy fails. */
+  readonly removedLast: readonly Service[];
+  readonly networks: readonly NetworkSpec[];
+  readonly payloads: readonly Payload[];
+  readonly archives: readonly LargeArchive[];
+  readonly data: readonly DataPlace[];
+  /** The whole stack after the deploy. */
+  readonly release: StackSpecs;
+}
+
+export interface PlanOptions {
+  readonly prune: boolean;
+  /** Of the release before. */
+  readonly lastSpecs?: readonly ServiceSpec[] | undefined;
+  /** Names of services that are neither touched nor waited for. */
+  readonly spared?: ReadonlySet<string> | undefined;
+}
+
+export function makePlan(wanted: WantedStack, cluster: ClusterState, options: PlanOptions): Plan {
+  const present = namedServices(cluster);
+  const stored = new Map(present.map((service) => [service.Spec.Name, service]));
+  const last = new Map(options.lastSpecs?.map((spec) => [spec.Name, spec]));
+  const tasks = groupBy(cluster.tasks, ({ ServiceID }) => ServiceID);
+  const names = new Set(wanted.services.map(({ Name }) => Name));
+  const { steps, problems: circles } = inOrder(
+    wanted.services
+      .filter(({ Name }) => !options.spared?.has(Name))
+      .map((spec) => {
+        const service = stored.get(spec.Name);
+        return stepOf(
+          withReplicas(spec, service?.Spec, last.get(spec.Name)),
+          service,
+          tasks.get(service?.ID ?? '') ?? [],
+        );
+      }),
+  );
+  const orphans = present.filter(({ Spec }) => !names.has(Spec.Name));
+  const [removed, left] = options.prune ? [orphans, []] : [[], orphans];
+  const rivals = rivalsOf(steps, orphans);
+  const networks = new Map(cluster.networks.map((network) => [network.Name, network]));
+  const data = dataByName(cluster);
+  const shipped = new Set(
+    present.flatMap(({ Spec }) => mountsOf(Spec)).map((one) => volumeLabels(one)[FILES_LABEL]),
+  );
+  const isNews = ({ kind, name, labels }: Payload) =>
+    data.get(`${kind} ${name}`)?.[DIGEST_LABEL] !== labels[DIGEST_LABEL];
+  return {
+    stack: cluster.stack,
+    steps,
+    removedFirst: removed.filter((service) => rivals.has(service)),
+    removedLast: removed.filter((service) => !rivals.has(service)),
+    networks: wanted.networks.filter(({ Name }) => !networks.has(Name)),
+    payloads: wanted.payloads.filter(isNews),
+    archives: wanted.archives.filter(({ name }) => !shipped.has(name)),
+    data: dataPlaces(wanted.services, cluster.copies),
+    release: { services: [...wanted.services, ...left.map(({ Spec }) => Spec)], networks: wanted.networks },
+    warnings: [
+      ...wanted.warnings,
+      ...left.map(({ Spec }) => `${Spec.Name} is not in the file and runs on: --prune removes it`),
+      ...dataWarnings(steps),
+    ],
+    problems: [
+      ...wanted.problems,
+      ...circles,
+      ...portProblems(steps),
+      ...left.flatMap((service) => rivals.get(service) ?? []),
+      ...wanted.networks.flatMap((spec) => networkProblems(spec, networks.get(spec.Name))),
+      ...referenceProblems(steps, wanted, cluster),
+    ],
+  };
+}
+
+export function changesNothing(plan: Plan): boolean {
+  const others = [plan.removedFirst, plan.removedLast, plan.networks, plan.payloads];
+  return plan.steps.every(({ action }) => action === 'keep') && others.every(({ length }) => length === 0);
+}
+
+/** The stack's services, with the names of their networks in place of the ids. */
+export function namedServices({ services, networks }: ClusterState): readonly Service[] {
+  const names = new Map(networks.map(({ Id, Name }) => [Id, Name]));
+  return services.map((service) => {
+    const task = service.Spec.TaskTemplate;
+    const Networks = (task.Networks ?? []).map((one) => ({
+      ...one,
+      Target: names.get(one.Target) ?? one.Target,
+    }));
+    return { ...service, Spec: { ...service.Spec, TaskTemplate: { ...task, Networks } } };
+  });
+}
+
+function stepOf(spec: ServiceSpec, stored: Service | undefined, tasks: readonly Task[]): Step {
+  if (stored === undefined) {
+    return { action: 'create', spec, stored, changes: [] };
+  }
+  const changes = differences(stored.Spec, spec);
+  if (changes.length > 0) {
+    return { action: modeOf(spec) === modeOf(stored.Spec) ? 'update' : 'replace', spec, stored, changes };
+  }
+  const { UpdateStatus: update, JobStatus: job } = stored;
+  const hasFailed = isJob(spec)
+    ? job?.Runs?.[0]?.State === 'failed'
+    : (update?.State?.endsWith('paused') && !update.AwaitsPromotion) || hasGivenUp(spec, tasks);
+  return { action: hasFailed && !isScheduled(spec) ? 'retry' : 'keep', spec, stored, changes };
+}
+
+/** The present number stays if the managers set it, or if the file has none and had none. */
+function withReplicas(
+  spec: ServiceSpec,
+  stored: ServiceSpec | undefined,
+  last: ServiceSpec | undefined,
+): ServiceSpec {
+  if (spec.Mode?.Replicated === undefined) {
+    return spec;
+  }
+  const [asked, present, before] = [spec, stored, last].map((one) => one?.Mode?.Replicated?.Replicas);
+  const isManaged =
+    isScheduled(spec) || (spec.Labels?.['skein.replicas-max'] !== undefined && asked !== 0 && present !== 0);
+  const usual = (before === undefined && present) || Number(spec.Labels?.['skein.replicas-min']) || 1;
+  return { ...spec, Mode: { Replicated: { Replicas: (isManaged ? present : undefined) ?? asked ?? usual } } };
+}
+
+function dataByName({ data }: ClusterState) {
+  return new Map<string, Payload['labels']>(
+    DATA_KINDS.flatMap((kind) =>
+      data[kind].map(({ Spec }) => [`${kind} ${Spec.Name}`, Spec.Labels ?? {}] as const),
+    ),
+  );
+}
+
+function networkProblems(spec: NetworkSpec, present: NetworkSpec | undefined): readonly string[] {
+  if (present === undefined || (present.Driver === 'bridge' && spec.Driver === 'overlay')) {
+    return [];
+  }
+  const subnets = new Set(present.IPAM?.Config?.map(({ Subnet }) => Subnet));
+  const differs = {
+    driver: spec.Driver !== present.Driver,
+    internal: !spec.Internal !== !present.Internal,
+    enable_ipv6: !spec.EnableIPv6 !== !present.EnableIPv6,
+    driver_opts: Object.entries(spec.Options ?? {}).some(([key, value]) => present.Options?.[key] !== value),
+    // An IPv6 subnet can be written in several ways.
+    subnet: spec.IPAM?.Config?.some(({ Subnet }) => Subnet?.includes('.') && !subnets.has(Subnet)),
+  };
+  return Object.entries(differs)
+    .filter(([, isOther]) => isOther)
+    .map(
+      ([key]) =>
+        `network ${spec.Name} exists, and its setting ${key} cannot change: give it another name in the file`,
+    );
+}
+
+function referenceProblems(
+  steps: readonly Step[],
+  wanted: WantedStack,
+  cluster: ClusterState,
+): readonly string[] {
+  const data = dataByName(cluster);
+  const known = new Set([
+    ...data.keys(),
+    ...wanted.payloads.map(({ kind, name }) => `${kind} ${name}`),
+    ...[...wanted.networks, ...cluster.networks].map(({ Name }) => `network ${Name}`),
+  ]);
+  const used = new Set(
+    steps.flatMap(({ spec }) => [
+      ...DATA_KINDS.flatMap((kind) => dataNames(spec, kind).map((name) => `${kind} ${name}`)),
+      ...(spec.TaskTemplate.Networks ?? []).map(({ Target }) => `network ${Target}`),
+    ]),
+  );
+  const hint = (object: string) =>
+    object.replace(' ', object.startsWith('network') ? ' create -d overlay ' : ' create ');
+  return [
+    ...[...used]
+      .filter((one) => !known.has(one))
+      .map((one) => `${one} does not exist: make it with \`skein ${hint(one)}\``),
+    ...cluster.networks
+      .filter(
+        ({ Name, Scope }) =>
+          Scope === 'local' && used.has(`network ${Name}`) && !/^(?:host|none|bridge)$/.test(Name),
+      )
+      .map(
+        ({ Name }) =>
+          `network ${Name} exists on one node only: remove it, for example with \`docker compose down\``,
+      ),
+    ...wanted.payloads
+      .map(({ kind, name }) => `${kind} ${name}`)
+      .filter((one) => data.has(one) && data.get(one)?.[STACK_LABEL] !== cluster.stack)
+      .map((one) => `${one} exists outside this stack: mark it as external, or give it another name`),
+  ];
+}

@@ -1,0 +1,117 @@
+// A plan for people and for programs. Neither form has a value of a secret or of the environment. Pure.
+import { counted } from '../../../shared/formats/amount_text.ts';
+import type { ServiceSpec } from '../../client/types.ts';
+import { wrapped } from '../../format/cells.ts';
+import { groupBy, isJob, type Remarks, shortName } from '../model.ts';
+import type { DataPlace } from './data.ts';
+import { imageText, portText } from './difference.ts';
+import { changesNothing, type Plan } from './plan.ts';
+
+const SIGNS = { create: '+', update: '~', replace: '~', retry: '~', remove: '-', keep: '=' };
+
+interface Entry {
+  readonly Action: keyof typeof SIGNS;
+  readonly Kind: string;
+  readonly Name: string;
+  readonly Details: readonly string[];
+}
+
+function entriesOf(plan: Plan): readonly Entry[] {
+  const entry = (Action: Entry['Action'], Kind: string, Name: string, Details: Entry['Details'] = []) => ({
+    Action,
+    Kind,
+    Name,
+    Details,
+  });
+  return [
+    ...plan.networks.map(({ Name }) => entry('create', 'network', Name)),
+    ...plan.payloads.map(({ kind, title }) => entry('create', title.startsWith('.') ? 'files' : kind, title)),
+    ...plan.archives.map(({ title }) => entry('create', 'files', title)),
+    ...plan.steps.map(({ action, spec, changes }) =>
+      entry(
+        action,
+        isJob(spec) ? 'job' : 'service',
+        spec.Name,
+        action === 'create' ? outline(spec) : changes,
+      ),
+    ),
+    ...[...plan.removedFirst, ...plan.removedLast].map(({ Spec }) => entry('remove', 'service', Spec.Name)),
+  ];
+}
+
+function outline(spec: ServiceSpec): readonly string[] {
+  const replicas = spec.Mode?.Replicated?.Replicas ?? 1;
+  return [
+    imageText(spec),
+    ...(replicas === 1 ? [] : [counted(replicas, 'replica')]),
+    ...(spec.EndpointSpec?.Ports ?? []).map(portText),
+  ];
+}
+
+export function planJson(plan: Plan): object {
+  return {
+    Stack: plan.stack,
+    Objects: entriesOf(plan),
+    Data: plan.data.map(({ name, path, users, nodes }) => ({
+      Name: name,
+      Path: path,
+      Services: users,
+      Nodes: nodes,
+    })),
+    Warnings: plan.warnings,
+    Problems: plan.problems,
+  };
+}
+
+export function planLines(plan: Plan, width: number): readonly string[] {
+  const entries = entriesOf(plan);
+  const kept = entries
+    .filter(({ Action }) => Action === 'keep')
+    .map(({ Name }) => shortName(plan.stack, Name));
+  const lines = entries
+    .filter(({ Action }) => Action !== 'keep')
+    .flatMap(({ Action, Kind, Name, Details }) => {
+      const [head, title] = [`  ${SIGNS[Action]} `, `${Action} ${Kind} ${Name}`];
+      return Action === 'create' && Details.length > 0
+        ? wrapped(`${title}: ${Details.join(', ')}`, width, head)
+        : [...wrapped(title, width, head), ...Details.flatMap((detail) => wrapped(detail, width, '      '))];
+    });
+  return [
+    changesNothing(plan) ? `Stack ${plan.stack}: nothing to change.` : `Plan for stack ${plan.stack}:`,
+    ...lines,
+    ...(kept.length === 0 ? [] : wrapped(`unchanged: ${kept.join(', ')}`, width, `  ${SIGNS.keep} `)),
+    ...dataLines(plan.stack, plan.data, width),
+  ];
+}
+
+export function dataLines(stack: string, places: readonly DataPlace[], width: number): readonly string[] {
+  const texts = places.map(
+    ({ name, path, users, where }) =>
+      `${path === undefined ? name : `${path} (volume ${name})`} of ${users.map((one) => shortName(stack, one)).join(', ')}: ${where}`,
+  );
+  return section('Data:', texts, '*', width);
+}
+
+export function remarkLines({ warnings, problems }: Remarks, width: number): readonly string[] {
+  return [...section('Warnings:', warnings, '!', width), ...section('Cannot work:', problems, 'x', width)];
+}
+
+function section(title: string, texts: readonly string[], sign: string, width: number): readonly string[] {
+  return texts.length === 0
+    ? []
+    : [title, ...[...new Set(texts)].flatMap((text) => wrapped(text, width, `  ${sign} `))];
+}
+
+/** For the history: `create db; update web (Image, Env)`. */
+export function planSummary(plan: Plan): string {
+  const changed = entriesOf(plan).filter(
+    ({ Action, Kind }) => Action !== 'keep' && (Kind === 'job' || Kind === 'service'),
+  );
+  const text = ({ Action, Name, Details }: Entry) => {
+    const fields = new Set(Details.map((detail) => detail.split(/[.:]/, 1)[0]));
+    return shortName(plan.stack, Name) + (Action === 'update' ? ` (${[...fields].join(', ')})` : '');
+  };
+  return [...groupBy(changed, ({ Action }) => Action)]
+    .map(([action, all]) => `${action} ${all.map(text).join(', ')}`)
+    .join('; ');
+}

@@ -1,0 +1,172 @@
+// skein stack rm: removes the objects of a stack, and waits until they are gone. Volumes go only if the user says so.
+import { ApiError } from '../client/client.ts';
+import type { DataCopy } from '../client/cluster_data.ts';
+import type { DataObject, Network, Service, SwarmNode } from '../client/types.ts';
+import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import type { Context } from '../context.ts';
+import { forEach } from '../each.ts';
+import { CliError, UsageError } from '../errors.ts';
+import { toggle } from '../flags/flag.ts';
+import { DATA_KINDS, dataMounts, STACK_LABEL } from './model.ts';
+import { accepting, callEach, nothingFound, ofStack, stackServices } from './read_cluster.ts';
+import { readReleases, specsOf } from './releases.ts';
+import { awaitTaskEnds } from './rollout/apply.ts';
+import { awaitTurn, Lease, rest } from './rollout/lease.ts';
+import { ownImagePaths, removeUnlessUsed } from './rollout/tidy.ts';
+
+/** A node frees networks and volumes a moment after their tasks have ended. */
+const RELEASE_WAIT = { limitMs: 10_000, everyMs: 100 };
+const TURN_WAIT_MS = 15 * 60_000;
+
+type Volume = Pick<DataCopy, 'Name' | 'NodeID' | 'Hostname'>;
+
+export const command = defineCommand({
+  usage: 'stack rm [OPTIONS] STACK [STACK...]',
+  summary: 'Remove one or more stacks',
+  aliases: ['stack rm', 'stack remove', 'stack down'],
+  examples: [
+    ['stack rm shop', 'remove it and keep its data for the next deploy'],
+    ['stack rm --volumes shop', 'also delete its volumes on all nodes, after a question'],
+  ],
+  flags: {
+    detach: toggle('Do not wait for the tasks to end', 'd'),
+    volumes: toggle('Also delete the volumes of the stack, with their data', 'v'),
+    yes: toggle('Do not ask before volumes are deleted', 'y'),
+  },
+  args: { min: 1 },
+  async run(context, { flags, args }) {
+    if (flags.volumes && flags.detach) {
+      throw new UsageError('--volumes waits for the tasks to end: leave out --detach');
+    }
+    // All questions come first, so that a no changes nothing.
+    const volumes = new Map<string, readonly Volume[]>();
+    for (const stack of flags.volumes ? args : []) {
+      volumes.set(stack, await volumesOf(context, stack));
+    }
+    const list = [...volumes.values()]
+      .flat()
+      .map(({ Name, Hostname }) => `\n  ${Name} on ${Hostname}`)
+      .join('');
+    if (
+      list !== '' &&
+      !flags.yes &&
+      !(await confirm(context, `This deletes these volumes and their data:${list}`))
+    ) {
+      throw new CliError('Nothing was removed. Scripts confirm with --yes.');
+    }
+    return forEach(args, (stack) => remove(context, stack, volumes.get(stack), flags.detach));
+  },
+});
+
+async function remove(
+  context: Context,
+  stack: string,
+  volumes: readonly Volume[] | undefined,
+  isDetached: boolean,
+): Promise<void> {
+  const { api, stdout, stderr } = context;
+  await awaitTurn(context, stack, TURN_WAIT_MS);
+  const releases = await readReleases(api, stack);
+  const [last] = releases;
+  const record = { Release: (last?.Release ?? 0) + 1, Cause: 'rm', Changes: '' };
+  const lease =
+    last && last.State !== 'deploying'
+      ? await Lease.take(context, stack, record, { services: [], networks: [] })
+      : undefined;
+  if (last !== undefined && lease === undefined) {
+    throw new CliError(`another command has begun to change ${stack}: try again when it has ended`);
+  }
+  try {
+    const services = await stackServices(api, stack);
+    const objects = await otherObjects(context, stack, lease?.id);
+    for (const { Name, NodeID, Hostname } of volumes ?? []) {
+      const query = new URLSearchParams({ node: NodeID, stack, name: Name });
+      objects.set(`/skein/volumes/of-stack?${query}`, `volume ${Name} on ${Hostname}`);
+    }
+    if (services.length + objects.size === 0) {
+      stderr.write(`${nothingFound(stack).message}\n`);
+    }
+    await callEach(services, ({ ID, Spec }) => {
+      stdout.write(`Removing service ${Spec.Name}\n`);
+      return api.delete(`/services/${ID}`).catch(accepting(404));
+    });
+    if (!isDetached) {
+      await awaitTaskEnds(context, stack, () => true);
+    }
+    await forEach([...objects.keys()], async (path) => {
+      await lease?.confirm();
+      stdout.write(`Removing ${objects.get(path)}\n`);
+      await removeWhenFree(context, path);
+    });
+    await removeUnlessUsed(api, releases.flatMap((one) => specsOf(one).services).flatMap(ownImagePaths));
+    const deleted = new Set(volumes?.map(({ Name }) => Name));
+    const kept = services
+      .flatMap(({ Spec }) => dataMounts(Spec))
+      .filter((one) => !one.ReadOnly && !deleted.has(one.Source));
+    for (const name of new Set(kept.map(({ Source }) => Source))) {
+      stdout.write(`Keeping the data of ${name}\n`);
+    }
+  } finally {
+    await lease?.end(undefined).catch(accepting(404));
+  }
+}
+
+/** Titles by the paths of the API. */
+async function otherObjects(
+  { api }: Context,
+  stack: string,
+  lockId: string | undefined,
+): Promise<Map<string, string>> {
+  const objects = new Map<string, string>();
+  for (const { Id, Name } of await api.get<readonly Network[]>('/networks', ofStack(stack))) {
+    objects.set(`/networks/${Id}`, `network ${Name}`);
+  }
+  for (const kind of DATA_KINDS) {
+    for (const { ID, Spec } of await api.get<readonly DataObject[]>(`/${kind}s`, ofStack(stack))) {
+      objects.set(`/${kind}s/${ID}`, `${kind} ${Spec.Name}`);
+    }
+  }
+  objects.delete(`/configs/${lockId}`);
+  return objects;
+}
+
+/** Those that a task of the stack has created, and no other service names. External volumes lack the stack's label. */
+async function volumesOf({ api, stderr }: Context, stack: string): Promise<readonly Volume[]> {
+  const others = (await api.get<readonly Service[]>('/services')).filter(
+    ({ Spec }) => Spec.Labels?.[STACK_LABEL] !== stack,
+  );
+  const own = (await stackServices(api, stack)).flatMap(({ Spec }) => dataMounts(Spec));
+  const external = own.filter(({ VolumeOptions }) => VolumeOptions?.Labels?.[STACK_LABEL] === undefined);
+  const spared = new Set(
+    [...others.flatMap(({ Spec }) => dataMounts(Spec)), ...external].map(({ Source }) => Source),
+  );
+  const found: Volume[] = [];
+  await callEach(await api.get<readonly SwarmNode[]>('/nodes'), async ({ ID, Status, Description }) => {
+    const Hostname = Description?.Hostname ?? ID;
+    if (Status.State === 'down') {
+      stderr.write(`${Hostname} is down and keeps its volumes: run the command again when it is back\n`);
+      return;
+    }
+    const { Names } = await api.get<{ readonly Names: readonly string[] }>('/skein/volumes/of-stack', {
+      query: { node: ID, stack },
+    });
+    found.push(...Names.filter((name) => !spared.has(name)).map((Name) => ({ Name, NodeID: ID, Hostname })));
+  });
+  return found;
+}
+
+async function removeWhenFree(context: Context, path: string): Promise<void> {
+  const deadline = context.now() + RELEASE_WAIT.limitMs;
+  for (;;) {
+    try {
+      await context.api.delete(path, { endless: true }).catch(accepting(404));
+      return;
+    } catch (error) {
+      if (!(error instanceof ApiError) || context.now() >= deadline) {
+        throw error;
+      }
+      await rest(context, RELEASE_WAIT.everyMs);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+// skein stack rollback: deploys the specs of an earlier release again.
+import type { Client } from '../client/client.ts';
+import type { ServiceSpec } from '../client/types.ts';
+import { defineCommand } from '../command.ts';
+import { CliError } from '../errors.ts';
+import { toggle, unsigned } from '../flags/flag.ts';
+import { imagePath } from '../image/reference.ts';
+import { isBuiltImage, madeImageId } from './images.ts';
+import {
+  type ClusterState,
+  DEPENDS_ON_LABEL,
+  dependenciesOf,
+  IMAGE_ID_LABEL,
+  isJob,
+  isScheduled,
+  without,
+} from './model.ts';
+import { imageText } from './plan/difference.ts';
+import { accepting } from './read_cluster.ts';
+import { isGood, type Release, releasesAmong, specsOf } from './releases.ts';
+import { ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
+
+const DATA_STAYS = 'data stays as it is: a rollback undoes no migration and restores no volume';
+
+export const command = defineCommand({
+  usage: 'stack rollback [OPTIONS] STACK',
+  summary: 'Bring back an earlier release of a stack',
+  examples: [
+    ['stack rollback shop', 'return to the last good release before the newest one'],
+    ['stack rollback --to 3 --dry-run shop', 'see what a return to release 3 would change'],
+  ],
+  flags: {
+    ...ROLLOUT_FLAGS,
+    'run-jobs': toggle('Also bring back the jobs, such as migrations, which runs them'),
+    to: unsigned('The number of a release in `stack history`'),
+  },
+  args: { min: 1, max: 1 },
+  run(context, { flags, args: [stack = ''] }) {
+    return rollOut(context, stack, flags, async (cluster) => {
+      const release = choose(cluster, flags.to);
+      const specs = specsOf(release);
+      // An old migration may fail on newer data, or drop what it does not know.
+      const jobs = flags['run-jobs']
+        ? []
+        : specs.services.filter((spec) => isJob(spec) && !isScheduled(spec));
+      const spared = new Set(jobs.map(({ Name }) => Name));
+      const running = new Map(cluster.services.map(({ Spec }) => [imageText(Spec), Spec]));
+      const services: ServiceSpec[] = [];
+      for (const spec of specs.services) {
+        const isSettled =
+          spared.has(spec.Name) ||
+          (running.has(imageText(spec)) && isBuiltImage(spec.TaskTemplate.ContainerSpec.Image));
+        services.push(withoutWaits(isSettled ? spec : await withSameImage(context.api, spec), spared));
+      }
+      const warnings = [
+        DATA_STAYS,
+        ...jobs.map(({ Name }) => `job ${Name} stays as it is: --run-jobs runs the earlier one`),
+      ];
+      return {
+        wanted: { services, networks: specs.networks, payloads: [], archives: [], warnings, problems: [] },
+        cause: `rollback to ${release.Release}`,
+        prune: true,
+        spared,
+      };
+    });
+  },
+});
+
+function choose({ stack, data }: ClusterState, number: number | undefined): Release {
+  const releases = releasesAmong(data.config);
+  const release =
+    number === undefined
+      ? releases.slice(1).find(isGood)
+      : releases.find(({ Release }) => Release === number);
+  if (release === undefined) {
+    const missing = number === undefined ? 'earlier release that worked' : `release ${number}`;
+    throw new CliError(`stack ${stack} has no ${missing}: see \`skein stack history ${stack}\``);
+  }
+  return release;
+}
+
+function withoutWaits(spec: ServiceSpec, jobs: ReadonlySet<string>): ServiceSpec {
+  const all = dependenciesOf(spec, jobs);
+  const left = all.filter(({ name }) => !jobs.has(name)).map(({ name, condition }) => `${name}:${condition}`);
+  const Labels = {
+    ...without(spec.Labels, DEPENDS_ON_LABEL),
+    ...(left.length > 0 && { [DEPENDS_ON_LABEL]: left.join(',') }),
+  };
+  return left.length === all.length ? spec : { ...spec, Labels };
+}
+
+/** Names the image by its id if its tag has moved. @throws CliError if it is gone */
+async function withSameImage(api: Client, spec: ServiceSpec): Promise<ServiceSpec> {
+  const { ContainerSpec } = spec.TaskTemplate;
+  const [{ Image }, id] = [ContainerSpec, spec.Labels?.[IMAGE_ID_LABEL]];
+  if (Image.includes('@') || (id === undefined && !isBuiltImage(Image))) {
+    return spec;
+  }
+  const present = await madeImageId(api, Image);
+  if (present !== undefined && present === (id ?? present)) {
+    return spec;
+  }
+  if (
+    id === undefined ||
+    (await api.get(`/images/${imagePath(id)}/json`).catch(accepting(404))) === undefined
+  ) {
+    throw new CliError(
+      `this manager lacks ${imageText(spec)}, the image of ${spec.Name}: ask the one that made it, or deploy the earlier source. Nothing was changed`,
+    );
+  }
+  return {
+    ...spec,
+    TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image: `${Image}@${id}` } },
+  };
+}

@@ -1,0 +1,236 @@
+// Makes the calls of a plan. The managers hold each service back until its dependencies are ready, so the order is kept also
+// if this command dies.
+import { Readable } from 'node:stream';
+import { archiveTarget, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
+import type { Client } from '../../client/client.ts';
+import { jsonLines } from '../../client/json_lines.ts';
+import { registryAuthFor } from '../../client/registry_auth.ts';
+import type { DataObject, Network, Service, ServiceSpec, Task } from '../../client/types.ts';
+import type { Context } from '../../context.ts';
+import { CliError } from '../../errors.ts';
+import { madeImageId } from '../images.ts';
+import {
+  type ClusterState,
+  IMAGE_ID_LABEL,
+  type LargeArchive,
+  mountsOf,
+  type Payload,
+  volumeLabels,
+} from '../model.ts';
+import type { Plan, Step } from '../plan/plan.ts';
+import { accepting, callEach, isOutOfSequence, ofStack } from '../read_cluster.ts';
+import { checkInterrupt, type Lease, rest } from './lease.ts';
+import { type Ids, idsIn, requestOf } from './request.ts';
+
+/** The managers also write services, for example their status. */
+const VERSION_TRIES = 10;
+const POLL_MS = 100;
+/** For a task's end, beyond its grace period. */
+const END_SLACK_MS = 120_000;
+const ENDED = ['complete', 'shutdown', 'failed', 'rejected', 'orphaned'];
+
+export interface Rollout {
+  readonly context: Context;
+  readonly plan: Plan;
+  readonly cluster: ClusterState;
+  readonly lease: Lease;
+  readonly withRegistryAuth: boolean;
+}
+
+/** Creates what no task uses yet. If the daemon refuses a part, the others are removed again. */
+export async function createObjects({ context, plan, cluster }: Rollout): Promise<Ids> {
+  const { api } = context;
+  const ids = idsIn(cluster);
+  const made: string[] = [];
+  try {
+    // A subnet that the managers choose must not take one that the file names.
+    for (const body of plan.networks.toSorted(
+      (a, b) => Number(!a.IPAM?.Config?.length) - Number(!b.IPAM?.Config?.length),
+    )) {
+      const { Id } = await api
+        .post<Network>('/networks/create', { body })
+        .catch(naming(`network ${body.Name}`));
+      made.push(`/networks/${Id}`);
+    }
+    await callEach(
+      plan.payloads.filter(({ kind, name }) => !ids.has(`${kind} ${name}`)),
+      async (payload) => {
+        const { kind, name, title } = payload;
+        const { ID } = await api
+          .post<DataObject>(`/${kind}s/create`, { body: bodyOf(payload) })
+          .catch(naming(`${kind} ${title}`));
+        made.push(`/${kind}s/${ID}`);
+        ids.set(`${kind} ${name}`, ID);
+      },
+    );
+    for (const name of plan.steps.flatMap(({ spec }) => largeArchivesOf(spec))) {
+      const archive = plan.archives.find((one) => one.name === name);
+      ids.set(`files ${name}`, ids.get(`files ${name}`) ?? (await carrierOf(context, name, archive)));
+    }
+    return ids;
+  } catch (error) {
+    await callEach(made, (path) => api.delete(path)).catch(() => undefined);
+    throw error;
+  }
+}
+
+export function largeArchivesOf(spec: ServiceSpec): readonly string[] {
+  const configs = new Set(spec.TaskTemplate.ContainerSpec.Configs?.map(({ File }) => File?.Name));
+  return mountsOf(spec)
+    .flatMap((mount) => volumeLabels(mount)[FILES_LABEL] ?? [])
+    .filter((name) => !configs.has(archiveTarget(name)));
+}
+
+export function carrierName(archive: string): string {
+  return `localhost/skein-files:${archive}`;
+}
+
+async function carrierOf(
+  { api, stderr, interrupt }: Context,
+  name: string,
+  archive: LargeArchive | undefined,
+): Promise<string> {
+  const repo = carrierName(name);
+  if (archive !== undefined && (await madeImageId(api, repo)) === undefined) {
+    stderr.write(`Sending ${archive.title}\n`);
+    const upload = Readable.from(archive.read());
+    try {
+      const call = { query: { fromSrc: '-', repo }, upload, endless: true, signal: interrupt.signal() };
+      for await (const { error } of jsonLines<{ readonly error?: string }>(
+        await api.stream('POST', '/images/create', call),
+      )) {
+        if (error !== undefined) {
+          throw new CliError(`cannot send ${archive.title}: ${error}`);
+        }
+      }
+    } catch (error) {
+      // A file that cannot be read breaks the connection, which would get the blame.
+      throw upload.errored instanceof CliError ? upload.errored : error;
+    }
+  }
+  const id = await madeImageId(api, repo);
+  if (id === undefined) {
+    throw new CliError(`no manager has the shipped files ${repo} any more: deploy them again`);
+  }
+  return `${repo}@${id}`;
+}
+
+function bodyOf({ name, labels, data, templating }: Payload): object {
+  return {
+    Name: name,
+    Labels: labels,
+    Data: data.toString('base64'),
+    Templating: templating && { Name: templating },
+  };
+}
+
+export async function sendServices(rollout: Rollout, ids: Ids): Promise<void> {
+  const { context, plan, lease } = rollout;
+  await lease.confirm();
+  await removeServices(context, plan.stack, plan.removedFirst);
+  for (const step of plan.steps.filter(({ action }) => action !== 'keep')) {
+    checkInterrupt(context);
+    await lease.confirm();
+    await send(rollout, step, requestOf(step, ids)).catch(naming(step.spec.Name));
+  }
+}
+
+async function send(
+  { context, plan, lease, withRegistryAuth }: Rollout,
+  { action, stored }: Step,
+  body: ServiceSpec,
+): Promise<void> {
+  const { api } = context;
+  const auth = withRegistryAuth
+    ? await registryAuthFor(body.TaskTemplate.ContainerSpec.Image, context)
+    : undefined;
+  const call = { body, ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }) };
+  if (stored === undefined || action === 'replace') {
+    await removeServices(context, plan.stack, stored === undefined ? [] : [stored]);
+    await lease.confirm();
+    await api.post('/services/create', call);
+    return;
+  }
+  const resolveImage = body.Labels?.[IMAGE_ID_LABEL] !== stored.Spec.Labels?.[IMAGE_ID_LABEL];
+  await atNewestVersion(api, stored, async (version) => {
+    await lease.confirm();
+    await api.post(`/services/${stored.ID}/update`, { ...call, query: { version, resolveImage } });
+  });
+}
+
+/** What waits for the success of the deploy. */
+export async function finish({ context, plan, cluster, lease }: Rollout): Promise<void> {
+  await lease.confirm();
+  const ids = idsIn(cluster);
+  for (const payload of plan.payloads.filter(({ kind, name }) => ids.has(`${kind} ${name}`))) {
+    const path = `/${payload.kind}s/${payload.name}`;
+    const { Version } = await context.api.get<DataObject>(path);
+    await context.api.post(`${path}/update`, { query: { version: Version.Index }, body: bodyOf(payload) });
+  }
+  await removeServices(context, plan.stack, plan.removedLast);
+}
+
+export async function atNewestVersion<T>(
+  api: Client,
+  service: Service,
+  call: (version: number) => Promise<T>,
+): Promise<T> {
+  let { Version } = service;
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await call(Version.Index);
+    } catch (error) {
+      if (!isOutOfSequence(error) || tries === VERSION_TRIES) {
+        throw error;
+      }
+      ({ Version } = await api.get<Service>(`/services/${service.ID}`));
+    }
+  }
+}
+
+async function removeServices(context: Context, stack: string, services: readonly Service[]): Promise<void> {
+  if (services.length > 0) {
+    await callEach(services, ({ ID }) => context.api.delete(`/services/${ID}`).catch(accepting(404)));
+    const ids = new Set(services.map(({ ID }) => ID));
+    await awaitTaskEnds(context, stack, ({ ServiceID }) => ids.has(ServiceID));
+  }
+}
+
+/** It does not wait for a node that is down, which stops its tasks when it is back. */
+export async function awaitTaskEnds(
+  context: Context,
+  stack: string,
+  isMeant: (task: Task) => boolean,
+): Promise<void> {
+  const { api, now } = context;
+  const begunAt = now();
+  for (;;) {
+    const nodes = await api.get<ClusterState['nodes']>('/nodes');
+    const up = new Set(nodes.filter(({ Status }) => Status.State !== 'down').map(({ ID }) => ID));
+    const tasks = await api.get<readonly Task[]>('/tasks', ofStack(stack));
+    const left = tasks.filter(
+      (task) => isMeant(task) && up.has(task.NodeID ?? '') && !ENDED.includes(task.Status.State),
+    );
+    if (left.length === 0) {
+      return;
+    }
+    if (
+      left.every(
+        ({ Spec }) => now() - begunAt > (Spec.ContainerSpec.StopGracePeriod ?? 0) / 1e6 + END_SLACK_MS,
+      )
+    ) {
+      throw new CliError(
+        `tasks of ${stack} do not end: see \`skein stack ps ${stack}\`, and run the command again`,
+      );
+    }
+    await rest(context, POLL_MS + Math.min(tasks.length, 2_000));
+  }
+}
+
+function naming(object: string): (error: unknown) => never {
+  return (error) => {
+    throw error instanceof CliError
+      ? new CliError(`${object}: ${error.message}`, { exitCode: error.exitCode, cause: error })
+      : error;
+  };
+}

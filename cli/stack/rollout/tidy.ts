@@ -1,0 +1,62 @@
+// Removes old releases, with the secrets, configs and images that only they need.
+import { ApiError, type Client } from '../../client/client.ts';
+import type { ServiceSpec } from '../../client/types.ts';
+import { imagePath } from '../../image/reference.ts';
+import { isBuiltImage } from '../images.ts';
+import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames } from '../model.ts';
+import { callEach } from '../read_cluster.ts';
+import { isGood, releasesAmong, specsOf } from '../releases.ts';
+import { carrierName, largeArchivesOf } from './apply.ts';
+
+/** The last good one stays besides. */
+const RELEASES_KEPT = 10;
+
+/** @param cluster as it was before the newest release @param newest its specs */
+export async function tidy(
+  api: Client,
+  cluster: ClusterState,
+  newest: readonly ServiceSpec[],
+): Promise<void> {
+  const releases = releasesAmong(cluster.data.config);
+  const old = releases.slice(RELEASES_KEPT - 1).filter((one) => one !== releases.find(isGood));
+  if (old.length === 0) {
+    return;
+  }
+  const kept = [
+    ...newest,
+    ...releases.filter((one) => !old.includes(one)).flatMap((one) => specsOf(one).services),
+    ...cluster.services.flatMap(({ Spec, PreviousSpec = Spec }) => [Spec, PreviousSpec]),
+  ];
+  const images = new Set(kept.flatMap(ownImagePaths));
+  const unusedData = DATA_KINDS.flatMap((kind) => {
+    const used = new Set(kept.flatMap((spec) => dataNames(spec, kind)));
+    return cluster.data[kind]
+      .filter(({ Spec }) => Spec.Name.endsWith(`.${Spec.Labels?.[DIGEST_LABEL]}`) && !used.has(Spec.Name))
+      .map(({ ID }) => `/${kind}s/${ID}`);
+  });
+  await removeUnlessUsed(api, [
+    ...unusedData,
+    ...old
+      .flatMap((one) => specsOf(one).services)
+      .flatMap(ownImagePaths)
+      .filter((path) => !images.has(path)),
+    ...old.map(({ ID }) => `/configs/${ID}`),
+  ]);
+}
+
+/** The API's paths of the images that a deploy has made for the service. */
+export function ownImagePaths(spec: ServiceSpec): readonly string[] {
+  const names = [
+    ...[spec.TaskTemplate.ContainerSpec.Image].filter(isBuiltImage),
+    ...largeArchivesOf(spec).map(carrierName),
+  ];
+  return names.map((name) => `/images/${imagePath(name)}`);
+}
+
+export function removeUnlessUsed(api: Client, paths: readonly string[]): Promise<void> {
+  return callEach(new Set(paths), (path) =>
+    api
+      .delete(path)
+      .catch((error: unknown) => (error instanceof ApiError ? undefined : Promise.reject(error))),
+  );
+}

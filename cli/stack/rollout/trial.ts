@@ -1,0 +1,84 @@
+// Lets the leader check each service of a plan before anything changes. It leaves out what only earlier steps make possible.
+import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
+import { ApiError, type Client } from '../../client/client.ts';
+import type { Service, ServiceSpec } from '../../client/types.ts';
+import { type ClusterState, DEPENDS_ON_LABEL, dependenciesOf, without } from '../model.ts';
+import { fixedPorts, portKey } from '../plan/order.ts';
+import type { Plan, Step } from '../plan/plan.ts';
+import { callEach } from '../read_cluster.ts';
+import { atNewestVersion } from './apply.ts';
+import { idsIn, requestOf } from './request.ts';
+
+interface Forecast {
+  readonly Warnings: readonly string[];
+  readonly Waiting: number;
+  readonly Obstacle: string;
+}
+
+/** @returns the plan with the leader's remarks */
+export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): Promise<Plan> {
+  const ids = idsIn(cluster);
+  const networks = new Set(cluster.networks.map(({ Name }) => Name));
+  const ownPorts = new Set(cluster.services.flatMap(({ Spec }) => fixedPorts(Spec)).map(portKey));
+  const changed = plan.steps.filter(({ action }) => action !== 'keep');
+  const updated = new Set(changed.flatMap(({ stored }) => stored?.Spec.Name ?? []));
+  const trialSpec = (step: Step): ServiceSpec => {
+    const spec = requestOf(step, ids);
+    const Networks = spec.TaskTemplate.Networks?.filter(({ Target }) => networks.has(Target)) ?? [];
+    const Ports = spec.EndpointSpec?.Ports?.filter((port) => !ownPorts.has(portKey(port))) ?? [];
+    const isWhole = Networks.length === spec.TaskTemplate.Networks?.length && step.action !== 'replace';
+    const labels = isWhole ? (spec.Labels ?? {}) : without(spec.Labels, VIRTUAL_IPS_LABEL);
+    return {
+      ...spec,
+      Name: step.action === 'replace' ? '' : spec.Name,
+      Labels: dependenciesOf(spec, updated).some(({ name }) => updated.has(name))
+        ? without(labels, DEPENDS_ON_LABEL)
+        : labels,
+      TaskTemplate: { ...spec.TaskTemplate, Networks },
+      EndpointSpec: { ...spec.EndpointSpec, Ports },
+    };
+  };
+  const [warnings, problems] = [[...plan.warnings], [...plan.problems]];
+  await callEach(changed, async (step) => {
+    const named = (text: string) => `${step.spec.Name}: ${text.replace('Error response from daemon: ', '')}`;
+    try {
+      const { Warnings, Waiting, Obstacle } = await forecast(
+        api,
+        trialSpec(step),
+        step.action === 'replace' ? undefined : step.stored,
+      );
+      warnings.push(...Warnings.map(named));
+      if (Waiting > 0 && !Obstacle.startsWith('waiting')) {
+        (stopsDeploy(Obstacle, step, plan) ? problems : warnings).push(named(Obstacle));
+      }
+    } catch (error) {
+      if (!(error instanceof ApiError)) {
+        throw error;
+      }
+      problems.push(named(error.message));
+    }
+  });
+  return { ...plan, warnings, problems };
+}
+
+/** A replica that waits already, for example for a dead node, must not keep new code from the others. */
+function stopsDeploy(obstacle: string, own: Step, { steps, removedFirst }: Plan): boolean {
+  const moves = ({ changes }: Step) =>
+    changes.some((change) => /^(?:Resources|Replicas|Placement|Mode)/.test(change));
+  // Other steps may make room, but none makes a node meet a constraint.
+  const mayMakeRoom = () =>
+    removedFirst.length > 0 || own.action === 'replace' || steps.some((step) => step !== own && moves(step));
+  return (
+    obstacle.startsWith('no suitable node') &&
+    (own.stored === undefined || moves(own)) &&
+    !(/insufficient|in use/.test(obstacle) && mayMakeRoom())
+  );
+}
+
+function forecast(api: Client, body: ServiceSpec, stored: Service | undefined): Promise<Forecast> {
+  return stored === undefined
+    ? api.post('/skein/dry-run/services/create', { body })
+    : atNewestVersion(api, stored, (version) =>
+        api.post(`/skein/dry-run/services/${stored.ID}/update`, { query: { version }, body }),
+      );
+}

@@ -1,0 +1,77 @@
+// What the parts of the translation from a project to specs work with.
+import type { ServiceSpec } from '../../client/types.ts';
+import { parseDuration } from '../../flags/duration.ts';
+import { atPlace } from '../compose/errors.ts';
+import type { LoadedProject } from '../compose/load.ts';
+import type { Service } from '../compose/project.ts';
+import type { KeyPath } from '../compose/tree.ts';
+import type { DeclaredData } from '../files/payloads.ts';
+import type { Binds } from '../files/read_binds.ts';
+import type { ChosenImage } from '../images.ts';
+import type { Remarks } from '../model.ts';
+
+/** Everything that was read from the disk and the daemon. */
+export interface Sources {
+  readonly loaded: LoadedProject;
+  readonly files: Binds;
+  readonly declared: DeclaredData;
+  /** By the key of the service. */
+  readonly images: ReadonlyMap<string, ChosenImage>;
+  /** The content of seccomp profiles, by the path in `security_opt`. */
+  readonly profiles: ReadonlyMap<string, Buffer>;
+  /** By the full name. */
+  readonly stored: ReadonlyMap<string, ServiceSpec>;
+  /** Names of those that some node has. */
+  readonly volumes: ReadonlySet<string>;
+  /** For every service. */
+  readonly constraints: readonly string[];
+}
+
+/** One service in translation. */
+export interface Subject {
+  readonly key: string;
+  readonly service: Service;
+  readonly sources: Sources;
+  /** Paths begin inside the service. */
+  warn(path: KeyPath, text: string): void;
+  refuse(path: KeyPath, text: string): void;
+}
+
+/** Collects remarks, each with its file and line. */
+export class Notes implements Remarks {
+  readonly warnings: string[] = [];
+  readonly problems: string[] = [];
+  private readonly loaded: LoadedProject;
+
+  constructor(loaded: LoadedProject) {
+    this.loaded = loaded;
+  }
+
+  warn(path: KeyPath, text: string): void {
+    this.warnings.push(atPlace(this.loaded.locate(path), text));
+  }
+
+  refuse(path: KeyPath, text: string): void {
+    this.problems.push(atPlace(this.loaded.locate(path), text));
+  }
+}
+
+export function defined<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as ReturnType<
+    typeof defined<T>
+  >;
+}
+
+/** The managers store whole milliseconds. */
+export function nanoseconds(duration: string | undefined): number | undefined {
+  return duration === undefined ? undefined : Math.ceil(parseDuration(duration) / 1e6) * 1e6;
+}
+
+/** To Compose, braces are text. Only Swarm's own placeholders stay placeholders. */
+export function asTemplate(text: string): string {
+  const isTemplate =
+    /\{\{[^{}]*\.(?:Service\.(?:ID|Name|Labels)|Node\.(?:ID|Hostname|Platform)|Task\.(?:ID|Name|Slot))|\{\{ ?["`]\{\{/.test(
+      text,
+    );
+  return isTemplate ? text : text.replaceAll('{{', '{{"{{"}}');
+}

@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { mountsOf, type WantedStack } from '../model.ts';
+import { deployed, wantedOf } from '../test/project_bed.ts';
+
+const task = (TaskTemplate: object) => ({ TaskTemplate });
+const container = (ContainerSpec: object) => task({ ContainerSpec });
+
+it.each<readonly [object, object]>([
+  [{}, task({ RestartPolicy: { Condition: 'on-failure' } })],
+  [{ restart: 'unless-stopped' }, task({ RestartPolicy: { Condition: 'any' } })],
+  [{ restart: 'on-failure:2' }, task({ RestartPolicy: { Condition: 'on-failure', MaxAttempts: 2 } })],
+  [
+    { mem_limit: '64m', cpu_quota: 50_000 },
+    task({ Resources: { Limits: { MemoryBytes: 2 ** 26, NanoCPUs: 5e8 } } }),
+  ],
+  [{ container_name: 'my.app' }, task({ Networks: [{ Target: 's_default', Aliases: ['a', 'my.app'] }] })],
+  [{ shm_size: '1k' }, container({ Labels: { 'skein.shm-size': '1024' } })],
+  [{ entrypoint: '', command: 'ls -l' }, container({ Command: ['ls', '-l'] })],
+  [
+    { environment: ['A={{x}}', 'B={{.Task.Slot}}', 'C'] },
+    container({ Env: ['A={{"{{"}}x}}', 'B={{.Task.Slot}}'] }),
+  ],
+  [
+    { tmpfs: '/t:size=1k,mode=700' },
+    container({ Mounts: [{ TmpfsOptions: { SizeBytes: 1024, Mode: 0o700 } }] }),
+  ],
+  [{ volumes: ['/data'] }, container({ Mounts: [{ Source: expect.stringMatching(/^s_a-data-/) }] })],
+  [{ network_mode: 'host' }, container({ Mounts: [{ Target: '/.skein-home' }] })],
+  [{ ports: ['127.0.0.1:81:80', '[::1]:81:80'] }, { EndpointSpec: { Ports: [{ Name: '@127.0.0.1,::1' }] } }],
+])('translates %j', async (a, spec) => {
+  expect(await wantedOf({ a })).toMatchObject({ services: [spec], warnings: [], problems: [] });
+});
+
+it.each([
+  ['warnings', 'cpu_shares', 2],
+  ['problems', 'post_start', [{ command: 'ls' }]],
+  ['problems', 'network_mode', 'container:x'],
+  ['problems', 'restart', 'sometimes'],
+  ['problems', 'volumes', ['./nginx.conf:/etc/nginx.conf']],
+] as const)('has %s that name the place of %s', async (kind, key, value) => {
+  expect((await wantedOf({ a: { [key]: value } }))[kind]).toEqual([
+    expect.stringContaining(`compose.yaml:1: services.a.${key}`),
+  ]);
+});
+
+it('makes a migration a job, which also holds back the services behind its dependents', async () => {
+  const { services } = await wantedOf({
+    a: {},
+    b: { depends_on: { a: { condition: 'service_completed_successfully' } } },
+    c: { depends_on: ['b'] },
+  });
+  expect(services).toMatchObject([
+    { Mode: { ReplicatedJob: {} }, ...task({ RestartPolicy: { Condition: 'none' } }) },
+    { Labels: { 'skein.depends-on': 's_a:completed' } },
+    { Labels: { 'skein.depends-on': 's_a:completed,s_b:started' } },
+  ]);
+});
+
+describe('a data folder', () => {
+  const db = { volumes: ['./data/db:/db'] };
+  const all = { volumes: ['./data:/all'] };
+  const live = { 'data/db/PG_VERSION': '17' };
+  const ofService = ({ services }: WantedStack, name = 's_db') =>
+    services.filter(({ Name }) => Name === name).flatMap(mountsOf);
+
+  it.each([
+    ['a database appears on the laptop', { db }, {}, { db }, live],
+    ['the laptop lacks it', { db }, live, { db }, {}],
+    ['the folder above gets a bind', { db }, {}, { db, all }, {}],
+    ['the folder above loses its bind', { db, all }, {}, { db }, {}],
+    ['files around it change', { db, all }, { 'data/x': '1' }, { db, all }, { 'data/x': '2' }],
+  ])('keeps its mount when %s', async (_, first, before, second, after) => {
+    const wanted = await wantedOf(first, { files: before });
+    expect(ofService(await wantedOf(second, { files: after, cluster: deployed(wanted) }))).toEqual(
+      ofService(wanted),
+    );
+  });
+
+  it('is seen by a later bind of a folder inside or above', async () => {
+    for (const first of [{ db }, { all }]) {
+      const wanted = await wantedOf({ db, all }, { cluster: deployed(await wantedOf(first)) });
+      expect(ofService(wanted, 's_all').map(({ Source }) => Source)).toContain(ofService(wanted)[0]?.Source);
+    }
+  });
+
+  it('is used in place on a node, also by a later deploy from a laptop', async () => {
+    const wanted = await wantedOf({ db }, { files: live, ownNode: 'n1' });
+    expect(wanted.services).toMatchObject([
+      task({ ContainerSpec: { Mounts: [{ Type: 'bind' }] }, Placement: { Constraints: ['node.id==n1'] } }),
+    ]);
+    expect((await wantedOf({ db }, { cluster: deployed(wanted) })).services).toEqual(wanted.services);
+  });
+});

@@ -1,0 +1,148 @@
+// Translates a project into the specs of a stack. Pure: files and images were looked at before.
+import { COMPOSE_LABEL, CONTAINER_NAME_LABEL, VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
+import type { ServiceSpec } from '../../client/types.ts';
+import { volumeName } from '../files/places.ts';
+import {
+  DEPENDS_ON_LABEL,
+  dataMounts,
+  groupBy,
+  IMAGE_ID_LABEL,
+  IMAGE_LABEL,
+  mountsOf,
+  PATHS_LABEL,
+  STACK_LABEL,
+  serviceName,
+  type WantedStack,
+} from '../model.ts';
+import { containerOf } from './container.ts';
+import { Mounts, type Storage } from './mounts.ts';
+import { attachmentsOf, fixedAddresses, networksOf, portsOf } from './networks.ts';
+import { modeOf, placementOf, resourcesOf, restartOf, updateOf } from './policies.ts';
+import { Relations, withDataGroups } from './relations.ts';
+import { defined, Notes, type Sources, type Subject } from './subject.ts';
+import { judgeKeys } from './verdicts.ts';
+
+export function translate(sources: Sources): WantedStack {
+  const { loaded, files, declared } = sources;
+  const { project } = loaded;
+  const notes = new Notes(loaded);
+  judgeKeys(project, notes, loaded.isWritten);
+  const subjects = Object.entries(project.services).map(
+    ([key, service]): Subject => ({
+      key,
+      service,
+      sources,
+      warn: (path, text) => notes.warn(['services', key, ...path], text),
+      refuse: (path, text) => notes.refuse(['services', key, ...path], text),
+    }),
+  );
+  for (const [name, [, twin]] of groupBy(subjects, ({ key }) =>
+    serviceName(project.name, key).toLowerCase(),
+  )) {
+    twin?.refuse([], `another service also gets the name ${name}: rename one`);
+  }
+  const relations = new Relations(project);
+  const mounts = new Mounts(sources, new Map(subjects.map((subject) => [subject.key, subject])));
+  const services = subjects.map((subject) =>
+    withHomeForHostNetwork(subject, specOf(subject, mounts.of(subject), relations)),
+  );
+  const networks = networksOf(project, notes);
+  return {
+    services: withDataGroups(services, sources.stored),
+    networks,
+    payloads: [...declared.payloads, ...files.payloads],
+    archives: files.archives,
+    warnings: [...loaded.warnings, ...notes.warnings, ...files.warnings],
+    problems: notes.problems,
+  };
+}
+
+function specOf(subject: Subject, storage: Storage, relations: Relations): ServiceSpec {
+  const { key, service, sources } = subject;
+  const stack = sources.loaded.project.name;
+  const Name = serviceName(stack, key);
+  const Mode = modeOf(subject, relations.isAwaited(key));
+  const isJob = Mode.Replicated === undefined && Mode.Global === undefined;
+  const [image, stored, onNodes] = [
+    sources.images.get(key),
+    sources.stored.get(Name),
+    Object.values(storage.onNodes),
+  ];
+  // A service that the docker command has made keeps Swarm's default, and so its tasks.
+  const keepsDefault =
+    stored !== undefined &&
+    !isJob &&
+    !(stored.TaskTemplate.RestartPolicy ?? service.restart ?? service.deploy?.restart_policy);
+  for (const path of image?.volumes ?? []) {
+    if (!storage.mounts.some(({ Target = '' }) => `${Target}/`.startsWith(path.replace(/\/?$/, '/')))) {
+      subject.warn(
+        [],
+        `its image keeps data in ${path}, which ends with each task: add it under "volumes" to keep it`,
+      );
+    }
+  }
+  return {
+    Name,
+    Labels: {
+      ...service.deploy?.labels,
+      ...defined({
+        [STACK_LABEL]: stack,
+        [COMPOSE_LABEL]: 'true',
+        [IMAGE_LABEL]: service.image ?? image?.reference,
+        [IMAGE_ID_LABEL]: image?.id,
+        [DEPENDS_ON_LABEL]: relations.orderLabel(key),
+        [CONTAINER_NAME_LABEL]: service.container_name,
+        [VIRTUAL_IPS_LABEL]:
+          fixedAddresses(service)
+            .map(({ address }) => address)
+            .join(',') || undefined,
+        [PATHS_LABEL]: onNodes.length === 0 ? undefined : JSON.stringify(storage.onNodes),
+      }),
+    },
+    TaskTemplate: {
+      ContainerSpec: containerOf(subject, storage),
+      Resources: resourcesOf(service),
+      Placement: placementOf(
+        subject,
+        onNodes.flatMap(({ nodeId }) => nodeId ?? []),
+      ),
+      Networks: attachmentsOf(subject, relations.linkedNames(key)),
+      ...defined({
+        RestartPolicy: keepsDefault ? undefined : restartOf(subject, isJob),
+        LogDriver:
+          service.logging && defined({ Name: service.logging.driver, Options: service.logging.options }),
+      }),
+    },
+    Mode,
+    EndpointSpec: { Mode: service.deploy?.endpoint_mode ?? 'vip', Ports: portsOf(subject) },
+    ...defined({
+      UpdateConfig: updateOf(subject, 'update_config', isJob),
+      RollbackConfig: updateOf(subject, 'rollback_config', isJob),
+    }),
+  };
+}
+
+/** Clients know such a service by its node's address. If nothing else keeps it there, an empty volume does. */
+function withHomeForHostNetwork({ key, service, sources }: Subject, spec: ServiceSpec): ServiceSpec {
+  const { TaskTemplate: task, Mode } = spec;
+  const isSingle = Mode?.Replicated !== undefined && (Mode.Replicated.Replicas ?? 1) === 1;
+  if (
+    service.network_mode !== 'host' ||
+    !isSingle ||
+    dataMounts(spec).length > 0 ||
+    task.Placement?.Constraints?.length
+  ) {
+    return spec;
+  }
+  const stack = sources.loaded.project.name;
+  const home = {
+    Type: 'volume',
+    Source: volumeName(stack, 'home', `${key}/home`),
+    Target: '/.skein-home',
+    VolumeOptions: { Labels: { [STACK_LABEL]: stack } },
+  };
+  return {
+    ...spec,
+    TaskTemplate: { ...task, ContainerSpec: { ...task.ContainerSpec, Mounts: [...mountsOf(spec), home] } },
+  };
+}

@@ -1,0 +1,1 @@
+create table if not exists entries (id serial primary key, text text not null);

@@ -1,0 +1,289 @@
+// `skein stack` on three hosts. The tests have a stack each and mostly wait, so they run at the same time.
+import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { chmodSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { test as base, describe, expect } from 'vitest';
+import { Docker, docker29 } from '../support/api/docker_client.ts';
+import { useCluster } from './support/cluster.ts';
+import { run } from './support/command.ts';
+import { eventually } from './support/eventually.ts';
+import { addressOf, lab, projectRoot, socketOf } from './support/lab.ts';
+import { StackFolder } from './support/stack_folder.ts';
+
+const WAIT_MS = 120_000;
+const CACHE = '/var/cache/skein-test';
+const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
+const hasServers = existsSync(`${CACHE}/postgres.tar`) && existsSync(`${CACHE}/redis.tar`);
+const cluster = useCluster({ managers: 1, workers: 2 });
+const test = base.extend<{ folder: StackFolder }>({
+  folder: async ({ onTestFinished }, use) => {
+    const folder = new StackFolder();
+    onTestFinished(() => folder.remove());
+    await use(folder);
+  },
+});
+
+const QUICK = { update_config: { monitor: '100ms' } };
+const BOX = {
+  image: 'web:1',
+  stop_signal: 'SIGKILL',
+  healthcheck: { test: ['CMD', 'true'], start_period: '1m', start_interval: '100ms' },
+  deploy: QUICK,
+};
+const compose = (services: object, rest: object = {}) => ({
+  'compose.yaml': JSON.stringify({ services, ...rest }),
+});
+
+/** Debian's servers under the names of the usual images, and with their manners. */
+async function makeServerImages(folder: StackFolder): Promise<void> {
+  const postgres = `set -e; [ -e $PGDATA/PG_VERSION ] || { echo $POSTGRES_PASSWORD >/tmp/pw; initdb -N --no-locale --pwfile=/tmp/pw
+    echo host all all all scram-sha-256 >>$PGDATA/pg_hba.conf; }; exec postgres -h 0.0.0.0 -k /tmp`;
+  const start = ['sh', '-c', 'busybox chown postgres $PGDATA; exec busybox su -p postgres -c "$0"', postgres];
+  const env = 'ENV PATH=/postgres/bin:/usr/bin:/bin PGDATA=/var/lib/postgresql/data';
+  await folder.skein(
+    `import ${CACHE}/postgres.tar postgres:17 -c`,
+    `CMD ${JSON.stringify(start)}`,
+    '-c',
+    env,
+  );
+  await folder.skein(`import ${CACHE}/redis.tar redis:7 -c`, 'CMD ["redis-server","--protected-mode","no"]');
+  await folder.skein('tag web:1 busybox:musl');
+}
+
+describe.concurrent('skein stack', { timeout: 400_000 }, () => {
+  test.runIf(hasServers)(
+    'deploys, changes, breaks and rolls back the example, and loses no row',
+    async ({ folder }) => {
+      const rows: string[] = [];
+      const sign = async (title: string) => {
+        rows.push(`it's row ${rows.length}`);
+        const { stdout } = await lab.exec('client', [
+          'curl',
+          '-fsS',
+          '-d',
+          rows.at(-1) ?? '',
+          `http://${addressOf('h2')}:8080/`,
+        ]);
+        expect(stdout).toBe(`${title} ${rows.length}\n${rows.join('\n')}\n`);
+      };
+      await makeServerImages(folder);
+      cpSync(`${projectRoot}deploy/examples/guestbook`, folder.path, { recursive: true });
+      folder.write({ '.env': 'DB_PASSWORD=hush-hush\n' });
+      const first = await folder.skein('stack deploy book');
+      expect(first).toMatch(/\.\/data \(volume .*\) of db: on h\d/);
+      await sign('Guest book, visit');
+      expect(await folder.skein('stack deploy book')).toContain('nothing to change');
+
+      folder.write({
+        'title.txt': 'Visitors\n',
+        'app/page.sh': readFileSync(`${folder.path}/app/page.sh`, 'utf8')
+          .replace('visit %s', 'call %s')
+          .replace('by id', 'by at, id'),
+        'app/migrations/002.sql': 'alter table entries add if not exists at timestamp default now();',
+      });
+      expect(await folder.skein('stack deploy book')).toMatch(/unchanged: (db, cache|cache, db)/);
+      await sign('Visitors, call');
+
+      folder.write({
+        'title.txt': 'Broken\n',
+        'app/migrations/003.sql': 'delete from entries; select nonsense;',
+      });
+      const broken = await folder.attempt('stack deploy book');
+      expect(broken.code).toBe(1);
+      expect(broken.stderr).toMatch(
+        /book_migrate failed: .*exit \(3\).*\| .*"nonsense" does not exist.*stack rollback book/s,
+      );
+      await sign('Visitors, call');
+      if (isLong) {
+        const [old] = await cluster.running('book_web');
+        await folder.skein('kill book_web.1');
+        await eventually('the old release restarts', WAIT_MS, async () =>
+          (await cluster.running('book_web')).some(({ ID }) => ID !== old?.ID),
+        );
+        await sign('Visitors, call');
+        await folder.skein('stack rollback book');
+        await sign('Visitors, call');
+      }
+
+      expect(await folder.attempt('stack rollback --to 1 book')).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('data stays as it is'),
+      });
+      await sign('Guest book, visit');
+      const history = await folder.skein('stack history book --format json');
+      expect(history).toMatch(/"rollback to 1".*"failed".*"deployed".*"deployed"/s);
+      expect(first + broken.stdout + broken.stderr + history).not.toContain('hush');
+    },
+  );
+
+  test('ships files to a worker, keeps what the application wrote, and deletes data only when told', async ({
+    folder,
+  }) => {
+    const volumes = [
+      './site:/site:ro',
+      './large:/large:ro',
+      './work:/work',
+      './one.conf:/one.conf',
+      './data:/data',
+    ];
+    const deploy = { ...QUICK, placement: { constraints: ['node.hostname==h3'] } };
+    const inApp = (line: string) => folder.skein('exec files_app.1 sh -c', line);
+    const read = () =>
+      inApp('cat /site/a/b /large/v /work/ours /work/theirs /one.conf /run/secrets/key /data/in/row');
+    const version = (v: string) =>
+      folder.write({ 'site/a/b': v, 'large/v': v, 'work/ours': v, 'work/theirs': v, 'one.conf': v, key: v });
+    const app = {
+      ...BOX,
+      deploy,
+      volumes,
+      secrets: ['key', 'none'],
+      tmpfs: ['/t:exec,uid=7'],
+      environment: { T: '{{.x}}' },
+    };
+    const secrets = { key: { file: 'key' }, none: { file: 'none' } };
+    folder.write({
+      ...compose({ app, side: { ...BOX, volumes: ['./data/in:/in'] } }, { secrets }),
+      none: '',
+      'large/noise': randomBytes(1_200_000),
+    });
+    version('1');
+    await folder.skein('stack deploy files');
+    await folder.skein('exec files_side.1 sh -c', 'printf R >/in/row');
+    expect(await inApp('printf X >/work/theirs; cat /run/secrets/none; echo $T $(stat -c %u /t)')).toBe(
+      '{{.x}} 7\n',
+    );
+    version('2');
+    folder.write({ 'data/in/row': 'from the laptop' });
+    expect(await folder.skein('stack deploy files')).toContain('unchanged: side');
+    expect(await read()).toBe('222X22R');
+    const plan = JSON.parse(await folder.skein('stack rollback --format json files'));
+    expect(plan.Objects).toContainEqual(expect.objectContaining({ Action: 'update', Name: 'files_app' }));
+    expect(await read()).toBe('111X11R');
+
+    expect(await folder.attempt('stack rm --volumes files', { input: 'n\n' })).toMatchObject({ code: 1 });
+    expect(await folder.skein('stack rm files')).toContain('Keeping the data of files_data-');
+    const { Data } = JSON.parse(await folder.skein('stack deploy --format json files'));
+    expect(Data).toContainEqual(expect.objectContaining({ Path: './data', Nodes: ['h3'] }));
+    expect(await read()).toBe('222X22R');
+    expect(await folder.attempt('stack rm --volumes files', { input: 'y\n' })).toMatchObject({ code: 0 });
+    for (const [host, path] of [
+      ['h3', '/volumes'],
+      ['h1', '/configs'],
+      ['h1', '/secrets'],
+      ['h1', '/networks'],
+    ] as const) {
+      expect(JSON.stringify(await cluster.on(host).call('GET', path))).not.toMatch(/"files[_.]/);
+    }
+  });
+
+  test('changes nothing for a wrong file, and explains a service that fails', async ({ folder }) => {
+    folder.write(compose({ good: BOX, bad: { ...BOX, cap_add: ['NONSENSE'] } }));
+    expect(await folder.attempt('stack deploy wrong')).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/wrong_bad: .*NONSENSE/),
+    });
+    expect((await folder.attempt('stack rm wrong')).stderr).toContain('nothing found');
+
+    const once = (line: string) => ({ image: 'web:1', restart: 'no', command: ['sh', '-c', line] });
+    folder.write(compose({ good: once('echo fine'), bad: once('echo no luck; exit 4') }));
+    const { code, stdout, stderr } = await folder.attempt('stack deploy wrong');
+    expect([code, stdout, stderr]).toEqual([
+      1,
+      expect.stringMatching(/ok +wrong_good +completed/),
+      expect.stringMatching(/exit \(4\)\n {2}\| no luck/),
+    ]);
+    expect(await folder.skein('stack logs wrong')).toMatch(/wrong_bad\.1.*no luck\nwrong_good\.1.*fine/);
+    folder.write(
+      compose(
+        { bad: { ...once('true'), deploy: QUICK, volumes: ['outer:/v'] } },
+        { volumes: { outer: { external: true } } },
+      ),
+    );
+    await cluster.on('h2').call('POST', '/volumes/create', { Name: 'outer' });
+    await eventually('the report of the volume', WAIT_MS, async () =>
+      JSON.stringify(await cluster.on('h1').call('GET', '/skein/volumes')).includes('"outer"'),
+    );
+    await folder.skein('stack deploy --prune wrong');
+    expect(await folder.skein('stack services --format {{.Name}} wrong')).toBe('wrong_bad\n');
+    expect(await folder.skein('stack rm --volumes --yes wrong')).toContain('Keeping the data of outer');
+  });
+
+  test('goes on after a killed deploy, and lets two deploys take turns', async ({ folder }) => {
+    const versioned = { ...BOX, environment: ['V'] };
+    const job = {
+      image: 'web:1',
+      init: true,
+      environment: ['V'],
+      command: ['sh', '-c', '[ -n "$$V" ] || sleep 999'],
+    };
+    folder.write(
+      compose({
+        job,
+        a: { ...versioned, depends_on: { job: { condition: 'service_completed_successfully' } } },
+        b: versioned,
+      }),
+    );
+    const killed = spawn('env', folder.words('stack deploy turns'), { stdio: 'ignore' });
+    await cluster.whole('turns_job', 1, WAIT_MS).finally(() => killed.kill('SIGKILL'));
+    const both = await Promise.all(
+      ['1', '2'].map((V) => folder.attempt('stack deploy turns', { env: { V } })),
+    );
+    expect(both).toMatchObject([{ code: 0 }, { code: 0 }]);
+    const last = both.findIndex(({ stdout }) => stdout.includes('Release 3')) + 1;
+    const env = 'service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Env}} turns_a turns_b turns_job';
+    expect(await folder.skein(env)).toBe(`[V=${last}]\n`.repeat(3));
+    expect(await folder.skein('stack history --format {{.State}} turns')).toBe(
+      'deployed\ndeployed\ninterrupted\n',
+    );
+  });
+
+  test.runIf(docker29())(
+    'takes over a stack of the docker command, with its tasks and its data',
+    async ({ folder, onTestFinished }) => {
+      const docker = new Docker(docker29() ?? expect.fail('no docker 29'), socketOf('h1'));
+      onTestFinished(() => docker.close());
+      const web = { ...BOX, ports: ['8090:80'], environment: { B: '1', A: '2' }, volumes: ['named:/named'] };
+      folder.write({
+        ...compose({ web, db: { ...BOX, volumes: ['./data:/data'] } }, { volumes: { named: {} } }),
+        'data/row': 'R',
+      });
+      await docker.ok(['stack', 'deploy', '-c', `${folder.path}/compose.yaml`, 'old']);
+      await Promise.all(['old_web', 'old_db'].map((name) => cluster.whole(name, 1, WAIT_MS)));
+      const before = await folder.taskIds('old');
+      const plan = await folder.skein('stack deploy old');
+      expect(await folder.taskIds('old'), plan).toEqual(before);
+      expect(await folder.skein('stack history --format {{.State}} old')).toBe('deployed\nfound\n');
+      await docker.ok(['stack', 'rm', 'old']);
+      expect((await folder.attempt('stack history old')).stderr).toContain('nothing found');
+    },
+  );
+
+  test.runIf(isLong)('asks on a terminal, and ships a database once by ssh', async ({ folder }) => {
+    const ssh = `#!/bin/sh\nexec ${projectRoot}bin/skein -H unix://${socketOf('h1')} system dial-stdio\n`;
+    const app = {
+      ...BOX,
+      volumes: ['./db:/db'],
+      ports: ['127.0.0.1:8091:80'],
+      build: { dockerfile_inline: 'FROM web:1' },
+      image: 'far:1',
+    };
+    folder.write({ ...compose({ app }), 'bin/ssh': ssh, 'db/PG_VERSION': '17' });
+    chmodSync(`${folder.path}/bin/ssh`, 0o755);
+    const env = { PATH: `${folder.path}/bin:${process.env['PATH']}`, TERM: 'xterm' };
+    const line = `env ${folder.words('-H ssh://manager stack deploy far').join(' ')}`;
+    const answer = (input: string) =>
+      run('script', ['-qec', line, '/dev/null'], { env, input, mayFail: true });
+    expect(await answer('n\n')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('Nothing was changed'),
+    });
+    expect(await answer('y\n')).toMatchObject({ code: 0, stdout: expect.stringContaining('\u001b[1A') });
+    rmSync(`${folder.path}/db`, { recursive: true });
+    expect(await folder.skein('stack deploy far')).toContain('nothing to change');
+    expect(await folder.skein('exec far_app.1 cat /db/PG_VERSION')).toBe('17');
+    await lab.exec('h2', ['curl', '-fsS', 'http://127.0.0.1:8091/']);
+    expect(
+      (await lab.exec('client', ['curl', '-m2', `http://${addressOf('h2')}:8091/`], { mayFail: true })).code,
+    ).not.toBe(0);
+  });
+});

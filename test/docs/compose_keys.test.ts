@@ -1,0 +1,28 @@
+// Writes docs/compose-keys.md from the verdicts of the deploy. After a change: npx vitest run test/docs -u
+import { expect, it } from 'vitest';
+import { PROJECT_VERDICTS, type Verdict } from '../../cli/stack/specs/verdicts.ts';
+
+const HEAD = `# Keys of a compose file
+
+What [\`skein stack deploy\`](stacks.md) does with each key. It warns of an ignored key, and a refused key stops it before anything changes.
+The [loader](compose-files.md) has resolved \`include\`, \`extends\`, \`env_file\`, \`version\` and \`x-\` keys by then. A test writes this page from the source.
+`;
+
+function sections(table: Readonly<Record<string, Verdict>>, path: string): string {
+  const entries = Object.entries(table);
+  const plain = entries.filter(([, { note }]) => note === '').map(([key]) => `\`${key}\``);
+  const rows = entries
+    .filter(([, { note }]) => note !== '')
+    .map(([key, { kind, note }]) => `| \`${key}\` | ${kind} | ${note} |\n`);
+  return [
+    `\n## ${path.slice(1) || 'The top of the file'}\n\nHonoured: ${plain.join(', ')}.\n`,
+    ...(rows.length === 0 ? [] : ['\n| key | verdict | note |\n| --- | --- | --- |\n', ...rows]),
+    ...entries.map(([key, { inner, isMap }]) =>
+      inner ? sections(inner, `${path}.${key}${isMap ? '.NAME' : ''}`) : '',
+    ),
+  ].join('');
+}
+
+it('the page of compose keys says what the source says', async () => {
+  await expect(HEAD + sections(PROJECT_VERDICTS, '')).toMatchFileSnapshot('../../docs/compose-keys.md');
+});
