@@ -300,8 +300,8 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
   ],
   Builds: [
-    ['Size of a Dockerfile', 'worker/build/dockerfile', 'FILE_MAX_BYTES', 'bytes', REFUSED],
-    ['Instructions of a Dockerfile', 'worker/build/dockerfile', 'INSTRUCTIONS_MAX', 'count', REFUSED],
+    ['Size of a Dockerfile', 'worker/dockerfile', 'FILE_MAX_BYTES', 'bytes', REFUSED],
+    ['Instructions of a Dockerfile', 'worker/dockerfile', 'INSTRUCTIONS_MAX', 'count', REFUSED],
     ['Files in a build context', 'worker/build/context', 'FILES_MAX', 'count', REFUSED],
   ],
   'Images and volumes': [

@@ -89,7 +89,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'worker/kernel': ['shared'],
   'worker/events': ['shared'],
   'worker/measures': ['shared'],
-  'worker/image': ['shared', 'worker/kernel', 'worker/events'],
+  'worker/dockerfile': ['shared', 'worker/image/api.ts'],
+  'worker/image': ['shared', 'worker/dockerfile', 'worker/kernel', 'worker/events'],
   'worker/volume': ['shared', 'worker/kernel', 'worker/events'],
   'worker/network/desired': ['shared', 'worker/kernel', ...NETWORK_WORDS],
   'worker/network/dns': ['shared', 'worker/kernel', ...NETWORK_WORDS, 'worker/network/desired'],
@@ -159,6 +160,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'worker/build': [
     'shared',
     'worker/container_files',
+    'worker/dockerfile',
     'worker/image',
     'worker/kernel',
     'worker/plain_container',

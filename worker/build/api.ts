@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import type { PullProgress, RegistryAuth } from '../image/api.ts';
 import type { ContainerConfig } from '../plain_container/api.ts';
-import type { Variables } from './dockerfile/words.ts';
+import type { Variables } from '../dockerfile/words.ts';
 
 export interface BuildRequest {
   /** A tar archive, compressed or not. Or the address of one, of a Dockerfile or of a git repository. */

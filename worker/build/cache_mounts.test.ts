@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { CacheMounts } from './cache_mounts.ts';
-import type { CacheMount } from './dockerfile/run.ts';
+import type { CacheMount } from '../dockerfile/run.ts';
 
 function bed() {
   const directory = mkdtempSync(join(tmpdir(), 'skt-caches-'));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Turns } from '../../shared/async/turns.ts';
 import { treeSize } from '../kernel/files/tree_size.ts';
 import type { CacheUsage } from './api.ts';
-import type { CacheMount } from './dockerfile/run.ts';
+import type { CacheMount } from '../dockerfile/run.ts';
 import { Locks } from './locks.ts';
 
 export class CacheMounts {

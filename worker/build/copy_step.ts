@@ -2,7 +2,7 @@
 import { SkeinError } from '../../shared/errors.ts';
 import { isGitAddress, withoutPasswords } from '../../shared/file_tree/git_checkout.ts';
 import { hasWildcard } from '../../shared/formats/glob.ts';
-import { type Copy, isUrl } from './dockerfile/copy.ts';
+import { type Copy, isUrl } from '../dockerfile/copy.ts';
 import { download, fetchRepository } from './download.ts';
 import type { CopyJob, CopySource } from './files/job.ts';
 import type { Performed, Step, StepTools } from './step.ts';

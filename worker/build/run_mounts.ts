@@ -5,7 +5,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { resolveInRoot } from '../runtime/bundle/rootfs.ts';
 import type { BuildRequest } from './api.ts';
-import type { Access, BindMount, CacheMount, ClientMount, RunMount } from './dockerfile/run.ts';
+import type { Access, BindMount, CacheMount, ClientMount, RunMount } from '../dockerfile/run.ts';
 import type { StepTools } from './step.ts';
 
 /** What the cache knows of the files in a mount. Secrets and what steps wrote to caches do not count. */

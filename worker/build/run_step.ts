@@ -7,8 +7,8 @@ import { newId } from '../../shared/ids.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import type { ContainerConfig } from '../plain_container/api.ts';
 import type { PlainContainer } from '../plain_container/plain_container.ts';
-import { isProxyArgument } from './dockerfile/checks.ts';
-import { type Run, SCRIPT_PATH } from './dockerfile/run.ts';
+import { isProxyArgument } from '../dockerfile/checks.ts';
+import { type Run, SCRIPT_PATH } from '../dockerfile/run.ts';
 import { bound, isGiven, mountKey, openMounts } from './run_mounts.ts';
 import { type Performed, shortId, type Step, type StepTools } from './step.ts';
 

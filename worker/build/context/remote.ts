@@ -8,7 +8,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { looksLikeArchive, packedFile } from '../../../shared/file_tree/context_packer.ts';
 import { isGitAddress } from '../../../shared/file_tree/git_checkout.ts';
 import { ARCHIVE_END } from '../../../shared/formats/tar/writer.ts';
-import { isUrl } from '../dockerfile/copy.ts';
+import { isUrl } from '../../dockerfile/copy.ts';
 import { download, fetchRepository } from '../download.ts';
 import type { FileWorkers } from '../files/file_workers.ts';
 import type { ContextOptions } from './context.ts';

@@ -19,7 +19,7 @@ import { resolveUser } from '../../runtime/spec/accounts.ts';
 import { TarError, type TarEntry } from '../../../shared/formats/tar/entry.ts';
 import { TarReader } from '../../../shared/formats/tar/reader.ts';
 import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../../shared/formats/tar/writer.ts';
-import { changeMode } from '../dockerfile/mode.ts';
+import { changeMode } from '../../dockerfile/mode.ts';
 import type { CopyJob, CopySource } from './job.ts';
 import { isDirectoryAt, isThere, namesAt, withFile, withRoot } from './roots.ts';
 import { bytePath, sourcePaths } from './source_paths.ts';

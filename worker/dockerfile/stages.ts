@@ -1,5 +1,5 @@
 // Takes a Dockerfile apart into stages, and finds those that a target needs. Pure.
-import { SkeinError } from '../../../shared/errors.ts';
+import { SkeinError } from '../../shared/errors.ts';
 import { checkInstruction } from './checks.ts';
 import { badDockerfile, type Instruction, type ParsedFile } from './parse.ts';
 import { expandWord, splitWords, type Variables, type WordOptions } from './words.ts';

@@ -1,6 +1,6 @@
 // Splits a Dockerfile into its instructions: directives, comments, continued lines, flags and here-documents. Pure. What an
 // instruction means is not known here.
-import { SkeinError } from '../../../shared/errors.ts';
+import { SkeinError } from '../../shared/errors.ts';
 import { splitWords } from './words.ts';
 
 export interface Heredoc {

@@ -1,7 +1,7 @@
 // What a stage of a build has come to: its image so far, and what instructions without files change in its config. Pure.
 import { posix } from 'node:path';
-import { durationMs } from '../../../shared/formats/duration.ts';
-import type { ImageConfig, LocalImage } from '../../image/api.ts';
+import { durationMs } from '../../shared/formats/duration.ts';
+import type { ImageConfig, LocalImage } from '../image/api.ts';
 import { badDockerfile, type Instruction, withHeredocs } from './parse.ts';
 import { argumentsOf } from './stages.ts';
 import { expandWord, expandWords, jsonWords, splitWords, type Variables } from './words.ts';

@@ -1,8 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of Dockerfiles look like this.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { SkeinError } from '../../../shared/errors.ts';
-import type { LocalImage } from '../../image/api.ts';
+import { SkeinError } from '../../shared/errors.ts';
+import type { LocalImage } from '../image/api.ts';
 import { unusedArguments } from './checks.ts';
 import { readCopy } from './copy.ts';
 import { changeMode } from './mode.ts';

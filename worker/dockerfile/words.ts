@@ -1,6 +1,6 @@
 // Words of a Dockerfile: quotes, escapes and variables as Docker reads them, which is a part of what a shell does. Pure.
 import { RE2JS } from 're2js';
-import { SkeinError } from '../../../shared/errors.ts';
+import { SkeinError } from '../../shared/errors.ts';
 
 export type Variables = ReadonlyMap<string, string>;
 
