@@ -8,6 +8,7 @@ shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh --dev >&2
 case $name in build | containers | converge | net | pull | stack) ./deploy/dockerd.sh ;; esac
+[ "$name" != build ] || ./deploy/docker-tools.sh
 tools=
 case $name in
   build | cluster_up) tools=mmdebstrap ;;

@@ -1,11 +1,11 @@
 // Prints protobufjs's descriptor of all messages and enums as a TypeScript file, so that no process parses .proto files.
-// Services are left out, because shared/wire/methods describes them. generate.sh calls this with the .proto files.
+// Services are left out, because shared/wire/methods describes them. generate.sh calls this with a package and its .proto files.
 import protobuf from 'protobufjs';
 
 const definitions = protobuf
-  .loadSync(process.argv.slice(2))
+  .loadSync(process.argv.slice(3))
   .resolveAll()
-  .lookup('skein.v1')
+  .lookup(process.argv[2])
   .nestedArray.filter((one) => !(one instanceof protobuf.Service))
   .toSorted((one, other) => (one.name < other.name ? -1 : 1));
 

@@ -24,6 +24,7 @@ const LONGER = files([
   'test/install/move_from_swarm.test.ts',
   'test/install/npm.test.ts',
   'test/compat/compose.test.ts',
+  'test/compat/buildx.test.ts',
   'test/compat/build_judge.test.ts',
 );
 /** These mostly wait and make no load. So two run at a time, each on a lab of its own. */

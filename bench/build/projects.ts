@@ -1,4 +1,5 @@
 // The projects of the build bench. They bring their dependencies along, so no network is measured.
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { run } from '../support/contender.ts';
@@ -59,7 +60,19 @@ export async function writeProjects(directory: string): Promise<ReadonlyMap<stri
   await write(node, { Dockerfile: NODE, 'package.json': JSON.stringify({ dependencies }), ...sources('js') });
   await write(python, { Dockerfile: PYTHON, 'requirements.txt': 'setuptools\n', ...sources('py') });
   await write(stages, { Dockerfile: STAGES, ...sources('py') });
-  return new Map(Object.entries({ 'Node.js': node, Python: python, 'four stages': stages }));
+  return new Map(Object.entries({ node, python, stages }));
+}
+
+/** Files of about a kilobyte, which one COPY takes. @returns its folder */
+export async function writeLargeProject(directory: string, count: number): Promise<string> {
+  const folder = join(directory, 'large');
+  for (let at = 0; at < count; at += 1) {
+    const part = join(folder, `src/part${Math.floor(at / FILES_OF_PACKAGE)}`);
+    mkdirSync(part, { recursive: true });
+    writeFileSync(join(part, `m${at}.js`), `exports.f = ${at};\n`.repeat(50));
+  }
+  await write(folder, { Dockerfile: `FROM ${BASE}\nWORKDIR /app\nCOPY . .` });
+  return folder;
 }
 
 function sources(language: 'js' | 'py', count = SOURCE_FILES): Files {

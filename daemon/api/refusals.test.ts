@@ -65,7 +65,7 @@ describe('wrong requests', () => {
     ],
     ['POST /containers/create?name=a/b', '{"Image":"nowhere:1"}', /^400 Invalid container name \(a\/b\)/],
     ['POST /containers/a/attach', undefined, /^404 No such container: a$/],
-    ['POST /session', undefined, /^501 not implemented: POST \/session is not supported$/],
+    ['POST /session', undefined, /^400 POST \/session needs the header Upgrade: h2c$/],
     [
       'POST /volumes/create',
       '{"Name":"a","DriverOpts":{"type":"nfs"}}',

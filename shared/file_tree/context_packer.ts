@@ -1,6 +1,7 @@
 // Packs the context of a build: a folder without what its .dockerignore names. It does without TreePacker, whose system calls take
 // longer to load than a build from the cache may take. So owners, extended attributes and special files stay behind.
 import { closeSync, lstatSync, openSync, readdirSync, readlinkSync, readSync, type Stats } from 'node:fs';
+import { BLOCK, hasChecksum } from '../formats/tar/header.ts';
 import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../formats/tar/writer.ts';
 import type { IgnoreRules } from './ignore_rules.ts';
 import { bytesOf, readable, textOf } from './names.ts';
@@ -89,5 +90,6 @@ export function looksLikeArchive(head: Buffer): boolean {
 }
 
 export function isTar(head: Buffer): boolean {
-  return head.toString('latin1', 257, 262) === 'ustar';
+  // The oldest format has no mark.
+  return head.toString('latin1', 257, 262) === 'ustar' || (head.length >= BLOCK && hasChecksum(head));
 }

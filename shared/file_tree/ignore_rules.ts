@@ -5,6 +5,7 @@ import { typedLines } from '../formats/typed_text.ts';
 import { BadPattern, Glob } from '../formats/glob.ts';
 
 interface Rule {
+  readonly pattern: string;
   readonly glob: Glob;
   /** The pattern up to its first wildcard. */
   readonly start: string;
@@ -25,6 +26,13 @@ export class IgnoreRules {
           : error;
       }
     });
+  }
+
+  /** The rules in their plainest form, for a client that applies them itself. */
+  patterns(): readonly string[] {
+    return this.rules
+      .filter(({ pattern }) => pattern !== '')
+      .map(({ pattern, isException }) => (isException ? `!${pattern}` : pattern));
   }
 
   /** @param path from the context's root, with `/`. A file in an ignored folder is ignored too. */
@@ -49,5 +57,5 @@ function ruleOf(line: string): Rule {
   }
   const isException = line.startsWith('!');
   const pattern = posix.normalize(isException ? line.slice(1).trim() : line).replace(/^\/|\/$/g, '');
-  return { isException, glob: new Glob(pattern), start: pattern.replace(/[*?[\\].*/s, '') };
+  return { isException, pattern, glob: new Glob(pattern), start: pattern.replace(/[*?[\\].*/s, '') };
 }

@@ -36,6 +36,8 @@ export interface PackOptions {
   readonly idMap?: IdMap | undefined;
   /** Chooses extended attributes by name. Absent: all but those of overlayfs. */
   readonly keepsAttribute?: (name: string) => boolean;
+  /** Gives a file another owner or mode in the archive. */
+  readonly change?: (entry: TarEntry) => TarEntry;
   /** Directories that appear without their files. */
   readonly isHollow?: (status: BigIntStats) => boolean;
 }
@@ -213,12 +215,17 @@ function typeOf(status: BigIntStats): EntryType | undefined {
   return types.find(([isThis]) => isThis)?.[1];
 }
 
-function entryOf(archived: string, type: EntryType, status: BigIntStats, { idMap }: PackOptions): TarEntry {
+function entryOf(
+  archived: string,
+  type: EntryType,
+  status: BigIntStats,
+  { idMap, change }: PackOptions,
+): TarEntry {
   const owner = { uid: Number(status.uid), gid: Number(status.gid) };
   const { rdev, mtimeNs } = status;
   const isDevice = type === 'character-device' || type === 'block-device';
   const nanoseconds = ((mtimeNs % 1_000_000_000n) + 1_000_000_000n) % 1_000_000_000n;
-  return tarEntry({
+  const entry = tarEntry({
     type,
     name: bytesOf(archived),
     mode: Number(status.mode) & 0o7777,
@@ -227,10 +234,15 @@ function entryOf(archived: string, type: EntryType, status: BigIntStats, { idMap
       seconds: Number((mtimeNs - nanoseconds) / 1_000_000_000n),
       nanoseconds: Number(nanoseconds),
     },
-    // As gnu_dev_major(3) and gnu_dev_minor(3) of glibc.
-    ...(isDevice && {
-      major: Number(((rdev >> 32n) & 0xfffff000n) | ((rdev >> 8n) & 0xfffn)),
-      minor: Number(((rdev >> 12n) & 0xffffff00n) | (rdev & 0xffn)),
-    }),
+    ...(isDevice && deviceNumbers(rdev)),
   });
+  return change?.(entry) ?? entry;
+}
+
+/** As gnu_dev_major(3) and gnu_dev_minor(3) of glibc. */
+export function deviceNumbers(rdev: bigint): Pick<TarEntry, 'major' | 'minor'> {
+  return {
+    major: Number(((rdev >> 32n) & 0xfffff000n) | ((rdev >> 8n) & 0xfffn)),
+    minor: Number(((rdev >> 12n) & 0xffffff00n) | (rdev & 0xffn)),
+  };
 }

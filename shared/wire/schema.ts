@@ -8,7 +8,7 @@ import { malformed } from './fields.ts';
 import { ENUMS, MESSAGES } from './generated/descriptor.ts';
 
 /** These must agree with the options in proto/generate.sh. */
-const LOADER_OPTIONS = { longs: Number, enums: String, defaults: true, oneofs: true };
+export const LOADER_OPTIONS = { longs: Number, enums: String, defaults: true, oneofs: true };
 
 const definitions = once(() => fromJSON({ nested: { ...MESSAGES, ...ENUMS } }, LOADER_OPTIONS));
 

@@ -18,7 +18,12 @@ import {
   socketOf,
   stateOf,
 } from '../cluster/support/lab.ts';
-import { Docker, dockerClients, dockerWithPlugins } from '../support/api/docker_client.ts';
+import {
+  Docker,
+  docker29WithPlugins,
+  dockerClients,
+  dockerWithPlugins,
+} from '../support/api/docker_client.ts';
 import { CLASSIC_EXAMPLES } from './build/classic_examples.ts';
 import { MODERN_EXAMPLES, PAGE } from './build/modern_examples.ts';
 import {
@@ -147,6 +152,17 @@ it('a folder, an archive, standard input and a git repository give the same imag
   expect(new Set(ids)).toEqual(new Set([await docker.ok(['build', '-q', project(SHOP)])]));
 });
 
+it('buildx builds a repository, an archive and a Dockerfile at an address', async ({ skip }) => {
+  const buildx = new Docker(docker29WithPlugins() ?? skip(), socketOf('h1'));
+  onTestFinished(() => buildx.close());
+  writeFiles(folder, { recipe: SHOP });
+  execFileSync('tar', ['-czf', join(folder, 'shop.tgz'), '-C', project(SHOP), '.']);
+  const id = await docker.ok(['build', '-q', project(SHOP)]);
+  for (const args of [[`${web}/shop.git#main`], [`${web}/shop.tgz`], ['-f', `${web}/recipe`, project('')]]) {
+    expect(await buildx.ok(['build', '-q', ...args])).toBe(id);
+  }
+});
+
 it("a step signs with the client's SSH agent", async () => {
   const path = project(`FROM box:1
 ADD tools.tar /
@@ -166,10 +182,10 @@ RUN --mount=type=ssh,required /usr/bin/ssh-add -L > /key.pub && /usr/bin/ssh-add
 
 describe.concurrent('a build says what is wrong with', () => {
   it.each([
-    ['RUN --mount=type=ssh,required true', 'give it with skein build --ssh default'],
+    ['RUN --mount=type=ssh,required true', 'give it with --ssh default'],
     ['RUN --mount=source=none,target=/m true', 'the context has no /none'],
     ['COPY ../box.tar /', 'file not found in build context or excluded by .dockerignore'],
-    ['COPY src/* /file', 'the destination must be a directory'],
+    ['COPY src /etc/group', 'the image has a file or link there'],
     ['ADD --checksum=sha256:0 WEB/page.html /', 'has the digest sha256:'],
     ['ADD WEB/none /', 'the server answered 404'],
     ['ADD file://FOLDER/shop.git /', "transport 'file' not allowed"],

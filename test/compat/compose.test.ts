@@ -1,10 +1,10 @@
-// A project's life under both programs of that name: Debian 13's `docker compose` and Debian 12's `docker-compose`.
+// A project's life under the programs of that name: compose 5, Debian 13's `docker compose` and Debian 12's `docker-compose`.
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { useDocker } from '../cluster/support/docker.ts';
 import { addressOf, lab } from '../cluster/support/lab.ts';
-import { dockerWithPlugins } from '../support/api/docker_client.ts';
+import { docker29WithPlugins, dockerWithPlugins } from '../support/api/docker_client.ts';
 
 const PROJECT = readFileSync(new URL('compose/shop.yml', import.meta.url));
 const SEPARATE = { path: '/usr/bin/docker-compose', version: 'of this machine' };
@@ -15,6 +15,7 @@ useCluster({ managers: 1, swarm: false });
 const docker = useDocker('h1');
 
 describe.each([
+  { name: 'docker compose 5', client: docker29WithPlugins(), words: 'compose -f -' },
   { name: 'docker compose', client: dockerWithPlugins(), words: 'compose -f -' },
   { name: 'docker-compose', client: takesSeparate ? SEPARATE : undefined, words: '-f -' },
 ])('$name', ({ client, words }) => {

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 
 const PROGRAMS = {
   'docker-29': 'docker',
+  buildx: 'docker-buildx',
   'compose-5': 'docker-compose',
   'traefik-3': 'traefik',
   'node-18': 'node',

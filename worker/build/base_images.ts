@@ -1,5 +1,8 @@
 // The images that one build names in FROM and `--from`. Each is looked up once, so all stages get the same one.
+import { SkeinError } from '../../shared/errors.ts';
+import { isImageId } from '../../shared/image_reference.ts';
 import type { ImageStore, LocalImage, PullProgress } from '../image/api.ts';
+import { isLocal, parsePlatform, platformName } from '../image/platform.ts';
 import { CACHED_STEP } from '../image/store/removal.ts';
 import type { BuildRequest } from './api.ts';
 
@@ -35,11 +38,15 @@ export class BaseImages {
       await this.images.hold(empty.id, SCRATCH);
       return empty;
     }
-    const found = request.pulls ? undefined : this.images.find(name);
+    const found = request.pulls && !isImageId(name) ? undefined : this.images.find(name);
     if (found !== undefined) {
+      if (platform.includes('/') && isLocal(found) && !isLocal(parsePlatform(platform))) {
+        const problem = `FROM --platform=${platform}: this node has ${name} for ${platformName(found)}`;
+        throw new SkeinError('not-implemented', 'not-implemented', `not implemented: ${problem}`);
+      }
       return found;
     }
-    const auth = request.authFor(name);
+    const auth = await request.authFor(name);
     return this.images.pull(name, {
       signal,
       onProgress,

@@ -1,24 +1,26 @@
-// One build: receives the context, builds the stages that the target needs at the same time, and names the image.
+// One build: receives the context, builds the stages that the target needs at the same time, and delivers the result.
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import { Semaphore } from '../../shared/async/semaphore.ts';
-import { assert, errorMessage } from '../../shared/errors.ts';
-import { familiarName, parseReference } from '../../shared/image_reference.ts';
+import { errorMessage } from '../../shared/errors.ts';
+import { familiarName, fullName, parseReference } from '../../shared/image_reference.ts';
 import type { LocalImage } from '../image/api.ts';
-import { localPlatform } from '../image/platform.ts';
+import { localPlatform, platformName } from '../image/platform.ts';
 import { BUILD_RESULT } from '../image/store/removal.ts';
-import type { BuildRequest, Tell } from './api.ts';
+import type { BuildOutput, BuildRequest, Tell } from './api.ts';
 import { BaseImages } from './base_images.ts';
 import type { BuildTools } from './build_tools.ts';
-import { BuildContext } from './context/context.ts';
-import { remoteContext } from './context/remote.ts';
-import { unusedArguments } from '../dockerfile/checks.ts';
-import { parseDockerfile } from '../dockerfile/parse.ts';
-import { neededStages, planStages, type StagePlan } from '../dockerfile/stages.ts';
+import { Contexts } from './context/contexts.ts';
+import type { ContextDependencies } from './context/folder_context.ts';
+import { checkFrontend, unusedArguments } from '../dockerfile/checks.ts';
+import { plainSources } from '../dockerfile/context_paths.ts';
+import { frontendOf, parseDockerfile } from '../dockerfile/parse.ts';
+import { neededStages, planStages, type Stage } from '../dockerfile/stages.ts';
 import type { Variables } from '../dockerfile/words.ts';
-import { StageBuilder, type StageDependencies } from './stage_builder.ts';
+import { Progress } from './progress.ts';
+import { StageBuilder, type StageDependencies, type StageResult } from './stage_builder.ts';
 import { shortId } from './step.ts';
 import { StepCache } from './step_cache.ts';
 import { StepOutput } from './step_output.ts';
@@ -33,82 +35,138 @@ export interface BuildOptions extends SpaceOptions {
   readonly signal: AbortSignal;
 }
 
+type Running = ContextDependencies & Pick<StageDependencies, 'request' | 'tell' | 'withSpace'>;
+
 export async function build(tools: BuildTools, options: BuildOptions): Promise<LocalImage> {
   const { request, tell } = options;
-  const say = (line: string): void => tell({ kind: 'output', text: `${line}\n` });
-  const place = { ...options, dockerfile: request.dockerfile };
-  const context = new BuildContext(tools, place);
-  const archive =
-    typeof request.context === 'string' ? remoteContext(tools, request.context, place) : request.context;
-  const parsed = parseDockerfile(await context.receive(archive));
+  const ending = new ChildAbort(options.signal);
+  const { signal } = ending;
+  // Every stage listens.
+  setMaxListeners(0, signal);
+  const cleaning = new PendingWork();
+  const withSpace = spaces(tools, options, cleaning);
+  const progress = new Progress(tell, signal);
+  try {
+    return await withSpace((space) =>
+      buildIn({ ...tools, request, tell, signal, progress, space, withSpace }, ending),
+    );
+  } finally {
+    ending.abort();
+    await cleaning.settled();
+  }
+}
+
+async function buildIn(running: Running, ending: ChildAbort): Promise<LocalImage> {
+  const { request, tell } = running;
+  const contexts = new Contexts(running, request);
+  const [context, text] = await contexts.main();
+  if (request.checksFrontend) {
+    checkFrontend(request.buildArgs.get('BUILDKIT_SYNTAX') ?? frontendOf(text));
+  }
+  const parsed = parseDockerfile(text);
   const plan = planStages(parsed, { ...request, platform: platformArgs() });
-  const image = await buildStages({ ...tools, context, plan }, options);
-  await tools.images.hold(image.id, BUILD_RESULT + image.id);
+  const sources = neededStages(plan).flatMap(({ instructions }) =>
+    instructions.flatMap((one) => plainSources(one, plan.escapeSign)),
+  );
+  if (sources.length > 0) {
+    // Before the first step, so that edits during a long build do not get into it.
+    await context.select(sources);
+  }
+  const image = await buildStages({ ...running, context, contexts, plan }, ending);
   const unused = unusedArguments(parsed, request.buildArgs);
   if (unused.length > 0) {
-    say(`[Warning] One or more build-args [${unused.join(' ')}] were not consumed`);
+    tell({
+      kind: 'output',
+      text: `[Warning] One or more build-args [${unused.join(' ')}] were not consumed\n`,
+    });
   }
-  say(`Successfully built ${shortId(image.id)}`);
-  for (const name of request.names) {
-    await tools.images.tag(image.id, name);
-    say(`Successfully tagged ${familiarName(parseReference(name))}`);
+  for (const output of request.outputs) {
+    await deliver(image, output, running);
   }
   return image;
 }
 
 async function buildStages(
-  tools: BuildTools & { readonly context: BuildContext; readonly plan: StagePlan },
-  options: BuildOptions,
+  running: Running & Pick<StageDependencies, 'context' | 'contexts' | 'plan'>,
+  ending: ChildAbort,
 ): Promise<LocalImage> {
-  const { plan } = tools;
-  const { request, tell } = options;
+  const { plan, request, tell, signal } = running;
   const needed = neededStages(plan);
-  const steps = needed.reduce((sum, { instructions }) => sum + instructions.length + 1, plan.preamble.length);
+  const firstSteps = new Map<number, number>();
+  let steps = plan.preamble.length;
+  for (const { index, instructions } of needed) {
+    firstSteps.set(index, steps + 1);
+    steps += instructions.length + 1;
+  }
   for (const [at, original] of plan.preamble.entries()) {
     tell({ kind: 'output', text: `Step ${at + 1}/${steps} : ${original}\n` });
   }
-  const ending = new ChildAbort(options.signal);
-  const { signal } = ending;
-  // Every stage listens.
-  setMaxListeners(0, signal);
-  const output = new StepOutput(
-    tell,
-    needed.map(({ index }) => index),
-  );
-  const results = new Map<number, Promise<LocalImage>>();
-  const cleaning = new PendingWork();
-  const dependencies: StageDependencies = {
-    ...tools,
-    request,
-    tell,
-    signal,
+  const output = new StepOutput(tell, [...firstSteps.keys()]);
+  const cached = new StepCache(running, { isCached: true });
+  const fresh = new StepCache(running, { isCached: false });
+  const common = {
+    ...running,
     output,
-    results,
-    cache: new StepCache(tools, request),
-    bases: new BaseImages(tools, { request, signal }),
+    resultOf,
+    bases: new BaseImages(running, running),
     slots: new Semaphore(STEPS_MAX),
-    withSpace: spaces(tools, options, cleaning),
   };
-  let firstStep = plan.preamble.length + 1;
-  for (const stage of needed) {
-    const result = new StageBuilder(dependencies, { stage, firstStep, steps }).build();
-    firstStep += stage.instructions.length + 1;
+  const results = new Map<number, Promise<StageResult>>();
+
+  // A stage that only ONBUILD or a variable names begins when a step asks for it.
+  function resultOf(stage: Stage): Promise<StageResult> {
+    const result = results.get(stage.index) ?? begin(stage);
     results.set(stage.index, result);
-    result.then(
-      () => output.end(stage.index),
-      (error: unknown) => {
-        output.fail(stage.index);
-        ending.abort(error);
-      },
-    );
+    return result;
   }
+
+  async function begin(stage: Stage): Promise<StageResult> {
+    const cache = request.isCached(stage.name) ? cached : fresh;
+    const options = { stage, steps, firstStep: firstSteps.get(stage.index) ?? 0 };
+    try {
+      const result = await new StageBuilder({ ...common, cache }, options).build();
+      output.end(stage.index);
+      return result;
+    } catch (error) {
+      output.fail(stage.index);
+      ending.abort(error);
+      throw error;
+    }
+  }
+
+  await Promise.allSettled(needed.map(resultOf));
   await Promise.allSettled(results.values());
-  await cleaning.settled();
-  ending.release();
   signal.throwIfAborted();
-  const image = await results.get(plan.target.index);
-  assert(image !== undefined, 'the target is among the stages that it needs');
-  return image;
+  return (await resultOf(plan.target)).image;
+}
+
+function deliver(
+  { id }: LocalImage,
+  output: BuildOutput,
+  { images, workers, space, progress, tell, signal }: Running,
+): Promise<void> {
+  if (output.kind === 'files') {
+    return progress.during(output.title, async (step) => {
+      const root = await space.filesOf(id);
+      await output.send({
+        root,
+        signal,
+        archive: () => workers.read({ kind: 'export', root }, signal),
+        onProgress: (bytes) => step.count('copying files', bytes),
+      });
+    });
+  }
+  return progress.during('exporting to image', async (step) => {
+    await images.hold(id, BUILD_RESULT + id);
+    step.count(`writing image ${id}`, 0);
+    tell({ kind: 'built', imageId: id });
+    tell({ kind: 'output', text: `Successfully built ${shortId(id)}\n` });
+    for (const name of output.names) {
+      await images.tag(id, name);
+      step.count(`naming to ${fullName(parseReference(name))}`, 0);
+      tell({ kind: 'output', text: `Successfully tagged ${familiarName(parseReference(name))}\n` });
+    }
+  });
 }
 
 /** The next step does not wait until the space of the last one is cleared. */
@@ -133,13 +191,14 @@ function spaces(
 }
 
 function platformArgs(): Variables {
-  const { os, architecture } = localPlatform();
+  const { os, architecture, variant = '' } = localPlatform();
   return new Map(
     ['TARGET', 'BUILD'].flatMap((side) => [
-      [`${side}PLATFORM`, `${os}/${architecture}`] as const,
+      [`${side}PLATFORM`, platformName(localPlatform())] as const,
       [`${side}OS`, os] as const,
       [`${side}ARCH`, architecture] as const,
-      [`${side}VARIANT`, ''] as const,
+      [`${side}VARIANT`, variant] as const,
+      [`${side}OSVERSION`, ''] as const,
     ]),
   );
 }

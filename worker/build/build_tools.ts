@@ -5,7 +5,7 @@ import type { Random } from '../../shared/random.ts';
 import type { ImageStore } from '../image/api.ts';
 import type { Containers } from '../plain_container/containers.ts';
 import type { AgentSockets } from './agent_sockets.ts';
-import type { CacheMounts } from './cache_mounts.ts';
+import type { KeptDirectories } from './kept_directories.ts';
 import type { FileWorkers } from './files/file_workers.ts';
 import type { Locks } from './locks.ts';
 import type { StepKeeper } from './step_keeper.ts';
@@ -21,7 +21,9 @@ export interface BuilderDependencies {
 /** What all builds share. */
 export interface BuildTools extends BuilderDependencies {
   readonly workers: FileWorkers;
-  readonly caches: CacheMounts;
+  readonly caches: KeptDirectories;
+  /** The copies of clients' folders. */
+  readonly folders: KeptDirectories;
   readonly agents: AgentSockets;
   readonly steps: StepKeeper;
   readonly stepLocks: Locks;

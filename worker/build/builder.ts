@@ -13,10 +13,11 @@ import { explainFullDisk } from '../image/disk_space.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { unmountIfMounted } from '../runtime/bundle/rootfs.ts';
 import { AgentSockets } from './agent_sockets.ts';
-import type { BuildRequest, CacheUsage, Tell } from './api.ts';
+import type { BuildRequest, CacheUsage, RemoteSource, Tell } from './api.ts';
 import type { BuilderDependencies, BuildTools } from './build_tools.ts';
-import { CacheMounts } from './cache_mounts.ts';
+import { KeptDirectories } from './kept_directories.ts';
 import { FileWorkers } from './files/file_workers.ts';
+import type { SpaceOptions } from './step_space.ts';
 import { Locks } from './locks.ts';
 import { StepKeeper } from './step_keeper.ts';
 
@@ -24,16 +25,21 @@ import { StepKeeper } from './step_keeper.ts';
 const BUILDS_MAX = 4;
 /** In the cache. Each makes every change of the image store a little slower. */
 const STEPS_MAX = 1000;
+/** Copies of clients' folders. A compose file needs about one for each service. */
+const FOLDERS_MAX = 32;
 /** With less on the disk, the next build or pull needs the room more than old steps do. */
 const FREE_MIN_BYTES = 2 * 1024 ** 3;
 /** Holds images while a build uses them. */
 const BUILDING = 'build:';
 
+type Work<T> = (place: SpaceOptions & { readonly signal: AbortSignal }) => Promise<T>;
+
 export class Builder implements Startable {
   readonly agents: AgentSockets;
+  /** For secrets and sockets. Each start empties it. */
+  readonly runDirectory: string;
   private readonly dependencies: BuildTools;
   private readonly directory: string;
-  private readonly runDirectory: string;
   private readonly slots = new Semaphore(BUILDS_MAX);
   private readonly builds = new PendingWork();
   private readonly stopping = new AbortController();
@@ -49,7 +55,8 @@ export class Builder implements Startable {
     this.dependencies = {
       ...dependencies,
       agents: this.agents,
-      caches: new CacheMounts(join(options.root, 'build', 'cache')),
+      caches: new KeptDirectories(join(options.root, 'build', 'cache'), 'mount'),
+      folders: new KeptDirectories(join(options.root, 'build', 'folders'), 'folder'),
       workers: new FileWorkers(dependencies),
       steps: new StepKeeper(dependencies, { ...options, stepsMax: STEPS_MAX, freeMinBytes: FREE_MIN_BYTES }),
       stepLocks: new Locks(),
@@ -76,26 +83,27 @@ export class Builder implements Startable {
   }
 
   /**
-   * Forgets the steps of earlier builds, and what `RUN --mount=type=cache` kept.
-   * @param isChosen absent: all steps. The files of cache mounts have no age and no labels, so a choice leaves them.
+   * Forgets the steps of earlier builds, and the directories that they kept.
+   * @param isChosen absent: all. Directories have an id, and no image.
    */
   async prune(
-    isChosen?: (step: LocalImage) => boolean,
+    isChosen?: (id: string, step?: LocalImage) => boolean,
   ): Promise<{ readonly deleted: readonly string[]; readonly reclaimedBytes: number }> {
-    const { steps, caches } = this.dependencies;
+    const { steps, caches, folders } = this.dependencies;
     // The age of a step counts from its last use.
     const { deleted, reclaimedBytes } = await steps.prune(
-      isChosen && ((step) => isChosen({ ...step, createdAt: steps.usedAt(step) })),
+      isChosen && ((step) => isChosen(step.id, { ...step, createdAt: steps.usedAt(step) })),
     );
+    const directories = [...(await caches.prune(isChosen)), ...(await folders.prune(isChosen))];
     return {
-      deleted,
-      reclaimedBytes: reclaimedBytes + (isChosen === undefined ? await caches.prune() : 0),
+      deleted: [...deleted, ...directories.map(({ id }) => id)],
+      reclaimedBytes: directories.reduce((sum, { sizeBytes }) => sum + sizeBytes, reclaimedBytes),
     };
   }
 
   /** @param stepSizes by image id */
   async usage(stepSizes: ReadonlyMap<string, number>): Promise<readonly CacheUsage[]> {
-    const { images, steps, caches } = this.dependencies;
+    const { images, steps, caches, folders } = this.dependencies;
     const ofStep = (step: LocalImage): CacheUsage => ({
       kind: 'step',
       id: step.id,
@@ -111,25 +119,39 @@ export class Builder implements Startable {
         .filter(({ id, createdAt }) => stepSizes.has(id) && createdAt > 0)
         .map(ofStep),
       ...(await caches.usage()),
+      ...(await folders.usage()),
     ];
   }
 
   build(request: BuildRequest, tell: Tell, signal: AbortSignal): Promise<LocalImage> {
-    const { steps } = this.dependencies;
-    return this.builds.add(this.slots.run(() => steps.during(() => this.buildNow(request, tell, signal))));
+    return this.admit(signal, async (place) => {
+      const { build } = await import('./build.ts');
+      return build(this.dependencies, { ...place, request, tell });
+    });
   }
 
-  private async buildNow(request: BuildRequest, tell: Tell, cancelled: AbortSignal): Promise<LocalImage> {
-    const { build } = await import('./build.ts');
-    const { random, steps, log } = this.dependencies;
+  /** Fetches the source for one small file. Undefined if it has none. */
+  readRemote(source: RemoteSource, path: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.admit(signal, async (place) => {
+      const { readRemoteText } = await import('./context/remote.ts');
+      return readRemoteText(this.dependencies, source, path, place);
+    });
+  }
+
+  private admit<T>(signal: AbortSignal, work: Work<T>): Promise<T> {
+    const { steps } = this.dependencies;
+    return this.builds.add(this.slots.run(() => steps.during(() => this.run(signal, work))));
+  }
+
+  private async run<T>(cancelled: AbortSignal, work: Work<T>): Promise<T> {
+    const { random, steps, folders, log } = this.dependencies;
     const id = newId(random);
     const directory = join(this.directory, id);
     const ending = new ChildAbort(cancelled, this.stopping.signal);
     try {
+      ending.signal.throwIfAborted();
       await mkdir(directory, { recursive: true, mode: 0o700 });
-      return await build(this.dependencies, {
-        request,
-        tell,
+      return await work({
         signal: ending.signal,
         directory,
         runDirectory: join(this.runDirectory, id),
@@ -140,6 +162,7 @@ export class Builder implements Startable {
     } finally {
       ending.release();
       await this.clear(id)
+        .then(async () => folders.trim((await steps.isDiskShort()) ? 0 : FOLDERS_MAX))
         .then(() => steps.trim())
         .catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'cannot clean up after a build'));
     }

@@ -1,93 +1,91 @@
 // COPY, ADD and WORKDIR: the steps that write files without a container.
+import { posix } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
 import { isGitAddress, withoutPasswords } from '../../shared/file_tree/git_checkout.ts';
 import { hasWildcard } from '../../shared/formats/glob.ts';
 import { type Copy, isUrl } from '../dockerfile/copy.ts';
 import { download, fetchRepository } from './download.ts';
-import type { CopyJob, CopySource } from './files/job.ts';
-import type { Performed, Step, StepTools } from './step.ts';
+import type { ImageConfig } from '../image/api.ts';
+import type { ContextFiles } from './context/context.ts';
+import type { Copied, CopyJob, CopySource, Selection } from './files/job.ts';
+import { filesFrom, type Performed, type Step, type StepTools } from './step.ts';
 
-interface FoundSource {
+interface FoundSource extends Selection {
   /** Undefined for a pattern that names nothing. */
   readonly digest: string | undefined;
-  /** Absent: the context, or the image of `--from`. */
-  readonly root?: string;
-  readonly pattern: string;
+  readonly root: () => Promise<string>;
   readonly unpacks: boolean;
 }
 
-export function directoryStep(path: string, tools: StepTools): Step {
-  return { key: path, perform: () => write({ sources: [], to: `${path}/` }, tools) };
+export function directoryStep({ workingDir, user }: ImageConfig, tools: StepTools): Step {
+  return {
+    key: workingDir,
+    perform: () => write({ sources: [], to: workingDir, owner: user || undefined }, tools),
+  };
 }
 
 /** @throws SkeinError `copy-source-missing`, `download-failed`, `git-failed`, `bad-checksum` */
 export async function copyStep(copy: Copy, tools: StepTools): Promise<Step> {
-  const { to, owner, mode, texts } = copy;
-  const image = copy.from === undefined ? undefined : await tools.imageFrom(copy.from);
+  const { keyword, to, owner, mode, texts, excluded } = copy;
+  const isRemote = (source: string): boolean => keyword === 'ADD' && (isUrl(source) || isGitAddress(source));
+  const patterns = copy.sources.filter((source) => !isRemote(source));
+  const files = patterns.length === 0 ? undefined : await filesFrom(copy.from, patterns, tools);
   const found: FoundSource[] = [];
-  for (const pattern of copy.sources) {
+  for (const source of copy.sources) {
     found.push(
-      image === undefined
-        ? await findSource(pattern, copy, tools)
-        : { digest: image.id, pattern, unpacks: false },
+      files === undefined || isRemote(source)
+        ? await fetchSource(source, copy, tools)
+        : findSource(source, copy, files),
     );
   }
   if (texts.length === 0 && found.every(({ digest }) => digest === undefined)) {
-    tools.say(` ---> [Warning] No file of the context matches ${copy.sources.join(' ')}\n`);
+    tools.print(` ---> [Warning] No file of the context matches ${copy.sources.join(' ')}\n`);
   }
   return {
     key: [copy, found.map(({ digest }) => digest)],
     async perform() {
-      const root = image === undefined ? await tools.context.files() : await tools.space.filesOf(image.id);
-      const sources: CopySource[] = [
-        ...found.map((source) => ({ kind: 'files', root, ...source }) as const),
-        ...texts.map((text) => ({ kind: 'text', ...text }) as const),
-      ];
-      const { layer, digest } = await write({ sources, to, owner, mode }, tools);
+      const sources: CopySource[] = [];
+      for (const source of found) {
+        sources.push({ kind: 'files', ...source, excluded, root: await source.root() });
+      }
+      sources.push(...texts.map((text) => ({ kind: 'text', ...text }) as const));
       // A stage that was built again often has the same files. Then the steps after this one need not run.
-      return { layer, ...(image !== undefined && { key: [copy, digest] }) };
+      const needsDigest = files?.isImage === true;
+      const { layer, digest } = await write({ sources, to, owner, mode, needsDigest }, tools);
+      return { layer, ...(needsDigest && { key: [copy, digest] }) };
     },
   };
 }
 
 async function write(
   job: Omit<CopyJob, 'kind' | 'root'>,
-  { space, workers, imageId, signal }: StepTools,
+  { space, workers, imageId, print, signal }: StepTools,
 ): Promise<Performed & { readonly digest: string }> {
   const lowerDirs = await space.layersOf(imageId);
   const { root, upper } = await space.mount(lowerDirs);
-  const digest = await workers.run({ kind: 'copy', root, ...job }, signal);
-  return { digest, layer: { kind: 'layer', upper, lowerDirs, mountPoints: [] } };
+  const copied: Copied = JSON.parse(
+    await workers.run({ kind: 'copy', root, isForLayer: true, ...job }, signal),
+  );
+  for (const warning of copied.warnings) {
+    print(` ---> [Warning] ${warning}\n`);
+  }
+  return { digest: copied.digest, layer: copied.layer ?? { kind: 'layer', upper, lowerDirs } };
 }
 
-async function findSource(
-  source: string,
-  copy: Copy,
-  { clock, context, space, signal }: StepTools,
-): Promise<FoundSource> {
-  const { keyword, checksum, keepsGitFolder, unpacks } = copy;
-  if (keyword === 'ADD' && isGitAddress(source)) {
-    const { folder, commit } = await fetchRepository(source, await space.directory(), {
-      keepsGitFolder,
-      signal,
-    });
-    if (checksum !== undefined && !commit.startsWith(checksum)) {
-      throw badChecksum(`${source} is at the commit ${commit}, not ${checksum}`);
-    }
-    return { digest: commit, root: folder, pattern: '/', unpacks: false };
-  }
-  if (isUrl(source)) {
-    const root = await space.directory();
-    const { digest } = await download(clock, source, root, signal);
-    if (checksum !== undefined && digest !== checksum) {
-      throw badChecksum(`${source} has the digest ${digest}, not ${checksum}`);
-    }
-    return { digest, root, pattern: '*', unpacks: unpacks ?? false };
-  }
+/** `--parents` keeps the folders after `/./`, or all. */
+function withParents(source: string): Selection {
+  const pivot = source.indexOf('/./');
+  const only = posix.resolve('/', source.slice(pivot + 1)).slice(1);
+  return { pattern: source.slice(0, pivot + 1), ...(only !== '' && { only }) };
+}
+
+function findSource(source: string, copy: Copy, { digestOf, files }: ContextFiles): FoundSource {
+  const { keyword, checksum, excluded, keepsParents, from } = copy;
   if (checksum !== undefined) {
     throw badChecksum(`--checksum is for addresses, and ${source} is none`);
   }
-  const digest = context.digestOf(source);
+  const selection = keepsParents ? withParents(source) : { pattern: source };
+  const digest = digestOf({ ...selection, excluded });
   if (digest === undefined && !hasWildcard(source)) {
     throw new SkeinError(
       'invalid',
@@ -95,7 +93,30 @@ async function findSource(
       `${keyword} failed: file not found in build context or excluded by .dockerignore: stat ${source}: file does not exist`,
     );
   }
-  return { digest, pattern: source, unpacks: unpacks ?? true };
+  return { ...selection, digest, root: files, unpacks: copy.unpacks ?? from === undefined };
+}
+
+async function fetchSource(
+  source: string,
+  { checksum, keepsGitFolder, unpacks }: Copy,
+  { clock, space, signal }: StepTools,
+): Promise<FoundSource> {
+  if (isGitAddress(source)) {
+    const { folder, commit } = await fetchRepository(source, await space.directory(), {
+      keepsGitFolder,
+      signal,
+    });
+    if (checksum !== undefined && !commit.startsWith(checksum)) {
+      throw badChecksum(`${source} is at the commit ${commit}, not ${checksum}`);
+    }
+    return { digest: commit, root: async () => folder, pattern: '/', unpacks: false };
+  }
+  const root = await space.directory();
+  const { digest } = await download(clock, source, root, signal);
+  if (checksum !== undefined && digest !== checksum) {
+    throw badChecksum(`${source} has the digest ${digest}, not ${checksum}`);
+  }
+  return { digest, root: async () => root, pattern: '*', unpacks: unpacks ?? false };
 }
 
 function badChecksum(problem: string): SkeinError {

@@ -76,7 +76,7 @@ export function fetchRepository(address: string, directory: string, options: Omi
 
 function fileName(address: string): string {
   const path = URL.canParse(address) ? percentDecoded(new URL(address).pathname) : '';
-  return posix.basename(posix.resolve('/', path)) || 'index.html';
+  return posix.basename(posix.resolve('/', path)) || '__unnamed__';
 }
 
 /** fetch takes a password only as a header. */

@@ -6,33 +6,31 @@ import type { Mount } from '../../shared/model/container.ts';
 import { resolveInRoot } from '../runtime/bundle/rootfs.ts';
 import type { BuildRequest } from './api.ts';
 import type { Access, BindMount, CacheMount, ClientMount, RunMount } from '../dockerfile/run.ts';
-import type { StepTools } from './step.ts';
+import { asPattern } from '../dockerfile/context_paths.ts';
+import { filesFrom, type StepTools } from './step.ts';
 
 /** What the cache knows of the files in a mount. Secrets and what steps wrote to caches do not count. */
-export async function mountKey(
-  mount: RunMount,
-  { imageFrom, context }: StepTools,
-): Promise<string | undefined> {
-  if ('from' in mount && mount.from !== undefined) {
-    return (await imageFrom(mount.from)).id;
+export async function mountKey(mount: RunMount, tools: StepTools): Promise<string | undefined> {
+  if (mount.type === 'bind' || (mount.type === 'cache' && mount.from !== undefined)) {
+    return (await filesOf(mount, tools)).digestOf({ pattern: asPattern(mount.source) });
   }
-  return mount.type === 'bind' ? context.digestOf(mount.source.replace(/[*?[]/g, '\\$&')) : undefined;
+  return undefined;
+}
+
+function filesOf({ from, source }: BindMount | CacheMount, tools: StepTools) {
+  return filesFrom(from, [asPattern(source)], tools);
 }
 
 /** False for a secret or agent that the client has not given. @throws SkeinError `no-secret` if the step requires it */
-export function isGiven(mount: RunMount, { secrets, agents }: BuildRequest): boolean {
+export async function isGiven(mount: RunMount, { secret, hasAgent }: BuildRequest): Promise<boolean> {
   if (mount.type !== 'secret' && mount.type !== 'ssh') {
     return true;
   }
   const { type, id, isRequired } = mount;
-  const isThere = type === 'ssh' ? agents.includes(id) : secrets.has(id);
+  const isThere = type === 'ssh' ? await hasAgent(id) : (await secret(id)) !== undefined;
   if (!isThere && isRequired) {
     const flag = type === 'ssh' ? `--ssh ${id}` : `--secret id=${id}`;
-    throw new SkeinError(
-      'invalid',
-      'no-secret',
-      `${type} ${id}: not found: give it with skein build ${flag}`,
-    );
+    throw new SkeinError('invalid', 'no-secret', `${type} ${id}: not found: give it with ${flag}`);
   }
   return isThere;
 }
@@ -40,8 +38,11 @@ export function isGiven(mount: RunMount, { secrets, agents }: BuildRequest): boo
 export async function openMounts(asked: readonly RunMount[], tools: StepTools): Promise<readonly Mount[]> {
   const mounts: Mount[] = [];
   const caches = new Map<string, string>();
+  const identified = await Promise.all(
+    asked.filter((one) => one.type === 'cache').map((one) => withIdentity(one, tools)),
+  );
   // All steps lock caches in the same order, so no two wait for each other.
-  for (const mount of asked.filter((one) => one.type === 'cache').sort((a, b) => (a.id < b.id ? -1 : 1))) {
+  for (const mount of identified.sort((a, b) => (a.id < b.id ? -1 : 1))) {
     const path = caches.get(mount.id) ?? (await openCache(mount, tools));
     caches.set(mount.id, path);
     mounts.push(bound(path, mount.target, mount.readOnly));
@@ -53,7 +54,7 @@ export async function openMounts(asked: readonly RunMount[], tools: StepTools): 
         type: 'tmpfs',
         source: '',
         target,
-        readOnly: false,
+        readOnly: mount.readOnly,
         tmpfs: { sizeBytes: mount.sizeBytes, mode: 0o1777 },
       });
     } else if (mount.type === 'bind') {
@@ -70,14 +71,11 @@ export function bound(source: string, target: string, readOnly: boolean): Mount 
 }
 
 /** What the step writes there is thrown away. */
-async function openFiles(
-  { from, source, readOnly }: BindMount,
-  { context, space, imageFrom }: StepTools,
-): Promise<string> {
-  let root = from === undefined ? await context.files() : await space.filesOf((await imageFrom(from)).id);
-  if (from === undefined && !readOnly) {
-    ({ root } = await space.mount([root]));
-  }
+async function openFiles(mount: BindMount, tools: StepTools): Promise<string> {
+  const { from, source } = mount;
+  const { isImage, files } = await filesOf(mount, tools);
+  // Also for a read-only mount, because the runtime may make the points of other mounts in it.
+  const root = isImage ? await files() : (await tools.space.mount([await files()])).root;
   const path = await resolveInRoot(root, source);
   if ((await stat(path).catch(() => undefined)) === undefined) {
     throw new SkeinError(
@@ -89,21 +87,36 @@ async function openFiles(
   return path;
 }
 
-async function openCache(
-  mount: CacheMount,
-  { caches, space, workers, imageFrom, signal }: StepTools,
-): Promise<string> {
+/** Caches of one id differ by their first files, owner and mode. */
+async function withIdentity(mount: CacheMount, tools: StepTools): Promise<CacheMount> {
+  const { id, from, source, uid, gid, mode } = mount;
+  const isPlain = from === undefined && hasUsualAccess(mount);
+  return isPlain
+    ? mount
+    : { ...mount, id: JSON.stringify([id, await mountKey(mount, tools), source, uid, gid, mode]) };
+}
+
+async function openCache(mount: CacheMount, tools: StepTools): Promise<string> {
+  const { caches, cache, space, workers, signal } = tools;
   const fill = async (directory: string): Promise<void> => {
     if (mount.from !== undefined) {
-      const root = await space.filesOf((await imageFrom(mount.from)).id);
-      const sources = [{ kind: 'files', root, pattern: mount.source, unpacks: false }] as const;
+      const root = await (await filesOf(mount, tools)).files();
+      const sources = [{ kind: 'files', root, pattern: asPattern(mount.source), unpacks: false }] as const;
       await workers.run({ kind: 'copy', root: directory, sources, to: '/' }, signal);
+      const seed = await stat(await resolveInRoot(root, mount.source));
+      if (seed.isDirectory() && hasUsualAccess(mount)) {
+        return setAccess(directory, seed);
+      }
     }
+    return setAccess(directory, mount);
   };
-  const { path, close } = await caches.open(mount, fill, signal);
+  const { path, close } = await caches.open({ ...mount, isFresh: cache.beginsFresh(mount.id) }, fill, signal);
   space.defer(close);
-  await setAccess(path, mount);
   return path;
+}
+
+function hasUsualAccess({ uid, gid, mode }: CacheMount): boolean {
+  return uid === 0 && gid === 0 && mode === 0o755;
 }
 
 async function openClientMount(
@@ -114,7 +127,7 @@ async function openClientMount(
   if (mount.type === 'ssh') {
     space.defer(await agents.listen(path, (ticket) => tell({ kind: 'agent', agent: mount.id, ticket })));
   } else {
-    await writeFile(path, request.secrets.get(mount.id) ?? '', { mode: 0o600 });
+    await writeFile(path, (await request.secret(mount.id)) ?? '', { mode: 0o600 });
   }
   await setAccess(path, mount);
   return path;

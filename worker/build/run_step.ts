@@ -1,23 +1,29 @@
 // RUN: a command in a container of the stage's image. What it changes becomes the next layer.
 import { chmod, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import type { ContainerConfig } from '../plain_container/api.ts';
 import type { PlainContainer } from '../plain_container/plain_container.ts';
+import { resolveInRoot } from '../runtime/bundle/rootfs.ts';
 import { isProxyArgument } from '../dockerfile/checks.ts';
 import { type Run, SCRIPT_PATH } from '../dockerfile/run.ts';
 import { bound, isGiven, mountKey, openMounts } from './run_mounts.ts';
 import { type Performed, shortId, type Step, type StepTools } from './step.ts';
 
+/** BuildKit's. Programs write it into files, which must be the same in each build. */
+const HOSTNAME = 'buildkitsandbox';
+
 export async function runStep(run: Run, tools: StepTools): Promise<Step> {
   const files = await Promise.all(run.mounts.map((mount) => mountKey(mount, tools)));
   return {
     key: [run, files],
-    perform: () =>
-      perform({ ...run, mounts: run.mounts.filter((mount) => isGiven(mount, tools.request)) }, tools),
+    async perform() {
+      const given = await Promise.all(run.mounts.map((mount) => isGiven(mount, tools.request)));
+      return perform({ ...run, mounts: run.mounts.filter((_, at) => given[at]) }, tools);
+    },
   };
 }
 
@@ -37,7 +43,13 @@ async function perform(run: Run, tools: StepTools): Promise<Performed> {
   await runToEnd(container, run, tools);
   say(`Removing intermediate container ${shortId(container.id)}\n`);
   const { lowerDirs } = await images.hold(imageId, container.id);
-  const mountPoints = mounts.map(({ target }) => target);
+  // Where the image's links lead, as with /var/run.
+  const root = run.mounts.length === 0 ? undefined : await space.filesOf(imageId);
+  const mountPoints = await Promise.all(
+    mounts.map(async ({ target }) =>
+      root === undefined ? target : join('/', relative(root, await resolveInRoot(root, target))),
+    ),
+  );
   return { layer: { kind: 'layer', upper: join(container.writable, 'upper'), lowerDirs, mountPoints } };
 }
 
@@ -45,7 +57,7 @@ async function perform(run: Run, tools: StepTools): Promise<Performed> {
 async function runToEnd(
   container: PlainContainer,
   { command }: Run,
-  { say, signal }: StepTools,
+  { print, signal }: StepTools,
 ): Promise<void> {
   const opening = container.openConsole(signal);
   opening.catch(() => undefined);
@@ -58,7 +70,7 @@ async function runToEnd(
       output(_stream, data) {
         const text = decoder.decode(data, { stream: true });
         isInLine = !text.endsWith('\n');
-        say(text);
+        print(text);
         return true;
       },
       end,
@@ -67,7 +79,7 @@ async function runToEnd(
   const { exitCode, error } = await container.wait('not-running', signal);
   await untilAborted(ended, signal);
   if (isInLine) {
-    say('\n');
+    print('\n');
   }
   if (exitCode !== 0) {
     const reason = container.record.oomKilled ? 'it ran out of memory' : error;
@@ -85,14 +97,33 @@ function configOf(run: Run, mounts: readonly Mount[], { request, imageId }: Step
   const { container, buildArgs } = request;
   const agent = run.mounts.find(({ type }) => type === 'ssh');
   const more = [
-    ...[...buildArgs].filter(([name]) => isProxyArgument(name)),
+    ...[...buildArgs]
+      .filter(([name]) => isProxyArgument(name))
+      .flatMap(([name, value]) =>
+        [name.toUpperCase(), name.toLowerCase()].map((one) => [one, buildArgs.get(one) ?? value]),
+      ),
     ...(agent === undefined ? [] : [['SSH_AUTH_SOCK', agent.target]]),
   ].filter(([name]) => !run.env.some((line) => line.startsWith(`${name}=`)));
-  const env = [...run.env, ...more.map((pair) => pair.join('='))];
+  // A bare name takes the runtime's variable away.
+  const env = ['HOSTNAME', ...run.env, ...more.map((pair) => pair.join('='))];
+  const hostname = buildArgs.get('BUILDKIT_SANDBOX_HOSTNAME') || HOSTNAME;
+  const inMemory = mounts.filter(({ type }) => type === 'tmpfs');
   return {
     ...container,
     isBuildStep: true,
-    spec: { ...container.spec, image: imageId, command: withSecretVariables(run), env, mounts },
+    spec: {
+      ...container.spec,
+      image: imageId,
+      command: withSecretVariables(run),
+      env,
+      mounts,
+      hostname,
+      hosts: [...container.spec.hosts, `127.0.0.1 ${hostname}`],
+    },
+    host: {
+      ...container.host,
+      tmpfsOptions: Object.fromEntries(inMemory.map(({ target }) => [target, ['exec']])),
+    },
     ...(run.network !== 'default' && { networking: { kind: run.network } }),
   };
 }
@@ -101,8 +132,13 @@ function configOf(run: Run, mounts: readonly Mount[], { request, imageId }: Step
 function withSecretVariables({ command, mounts }: Run): readonly string[] {
   const readers = mounts.flatMap((mount) =>
     mount.type === 'secret' && mount.variable !== undefined
-      ? ['/bin/sh', '-ec', `${mount.variable}=$(cat "$0"); export ${mount.variable}; exec "$@"`, mount.target]
+      ? ['/bin/sh', '-ec', readingScript(mount.variable), mount.target]
       : [],
   );
   return [...readers, ...command];
+}
+
+/** The dot keeps the shell from dropping line ends. */
+function readingScript(name: string): string {
+  return `${name}=$(cat "$0" && echo .); export ${name}="\${${name}%.}"; exec "$@"`;
 }

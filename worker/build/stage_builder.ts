@@ -7,26 +7,38 @@ import type { BaseImages } from './base_images.ts';
 import { copyStep, directoryStep } from './copy_step.ts';
 import { checkInstruction } from '../dockerfile/checks.ts';
 import { readCopy } from '../dockerfile/copy.ts';
-import { badDockerfile, type Instruction, parseDockerfile } from '../dockerfile/parse.ts';
+import { type Instruction, parseDockerfile } from '../dockerfile/parse.ts';
 import { readRun } from '../dockerfile/run.ts';
-import { changeState, configSection, firstState, type StageState } from '../dockerfile/stage_state.ts';
-import { findStage, type Stage, type StagePlan } from '../dockerfile/stages.ts';
+import { configSection, inheritedConfig, StageState } from '../dockerfile/stage_state.ts';
+import { checkStage, findStage, type Stage, type StagePlan } from '../dockerfile/stages.ts';
+import type { Variables } from '../dockerfile/words.ts';
+import type { Context } from './context/context.ts';
+import type { Contexts } from './context/contexts.ts';
+import type { Progress, StepProgress } from './progress.ts';
 import { runStep } from './run_step.ts';
 import { type Performed, shortId, type Step, type StepTools } from './step.ts';
-import { type StepCache, stepKey } from './step_cache.ts';
+import { stepKey } from './step_cache.ts';
 import type { StepOutput } from './step_output.ts';
 import type { StepSpace } from './step_space.ts';
 
-export interface StageDependencies extends Omit<StepTools, 'space' | 'imageId' | 'say' | 'imageFrom'> {
+export interface StageDependencies
+  extends Omit<StepTools, 'space' | 'imageId' | 'say' | 'print' | 'sourceOf'> {
   readonly plan: StagePlan;
   readonly output: StepOutput;
-  readonly cache: StepCache;
+  readonly progress: Progress;
+  readonly context: Context;
+  readonly contexts: Contexts;
   readonly bases: BaseImages;
   /** For the steps that make files. */
   readonly slots: Semaphore;
-  /** The images of the stages that the target needs. */
-  readonly results: ReadonlyMap<number, Promise<LocalImage>>;
+  /** Builds another stage, unless that has begun. */
+  readonly resultOf: (stage: Stage) => Promise<StageResult>;
   readonly withSpace: <T>(work: (space: StepSpace) => Promise<T>) => Promise<T>;
+}
+
+export interface StageResult {
+  readonly image: LocalImage;
+  readonly variables: Variables;
 }
 
 export interface StageOptions {
@@ -48,42 +60,81 @@ export class StageBuilder {
   private readonly options: StageOptions;
   /** The instructions that wait for the next image. */
   private readonly folded: string[] = [];
+  /** buildx shows FROM and the steps with files: how many have begun, and how many there are. */
+  private readonly shown = { begun: 0, all: 1 };
 
   constructor(dependencies: StageDependencies, options: StageOptions) {
     this.dependencies = dependencies;
     this.options = options;
   }
 
-  async build(): Promise<LocalImage> {
-    const { base, platform, original, line, instructions } = this.options.stage;
+  async build(): Promise<StageResult> {
+    const { request, plan, steps } = this.dependencies;
+    const { stage } = this.options;
+    const { original, instructions } = stage;
+    checkStage(stage, plan.stages);
+    this.shown.all += instructions.filter(hasFiles).length;
     const first = this.announce(0, original);
-    const image = await (typeof base === 'number'
-      ? this.imageFrom(String(base), line)
-      : this.baseImage(base, platform));
-    this.dependencies.steps.noteUse(image);
-    let state = firstState(image);
-    const triggers = (image.config.onBuild ?? []).flatMap((text) => parseDockerfile(text).instructions);
+    let { image, variables, triggers } = await this.base();
+    steps.noteUse(image);
+    const state = new StageState(
+      inheritedConfig(stage.base === 'scratch' ? { ...image.config, workingDir: '/' } : image.config),
+      { ...plan, buildArgs: request.buildArgs },
+      variables,
+    );
     if (triggers.length > 0) {
       this.say(`# Executing ${triggers.length} build trigger${triggers.length === 1 ? '' : 's'}\n`);
     }
-    for (const trigger of triggers.map((one) => ({ ...one, line }))) {
+    this.shown.all += triggers.filter(hasFiles).length;
+    for (const trigger of triggers) {
       checkInstruction(trigger);
-      state = await this.step(state, trigger, first);
+      image = await this.step(image, state, trigger, first);
     }
-    this.say(` ---> ${shortId(state.image.id)}\n`);
+    this.say(` ---> ${shortId(image.id)}\n`);
     for (const [at, instruction] of instructions.entries()) {
       const title = this.announce(at + 1, instruction.original);
-      if (at >= SEPARATE_STEPS && changesOnlyConfig(instruction) && changesOnlyConfig(instructions[at + 1])) {
-        const { request, plan } = this.dependencies;
-        state = changeState(state, instruction, { ...request, ...plan });
+      const next = instructions[at + 1];
+      if (at >= SEPARATE_STEPS && next !== undefined && !hasFiles(instruction) && !hasFiles(next)) {
+        state.apply(instruction);
         this.folded.push(instruction.original);
         await setImmediate();
         continue;
       }
-      state = await this.step(state, instruction, title);
-      this.say(` ---> ${shortId(state.image.id)}\n`);
+      image = await this.step(image, state, instruction, title);
+      this.say(` ---> ${shortId(image.id)}\n`);
     }
-    return state.image;
+    return { image, variables: state.variables };
+  }
+
+  /** What FROM names, and the instructions that come with it. */
+  private async base(): Promise<StageResult & { readonly triggers: readonly Instruction[] }> {
+    const { plan, contexts, progress, resultOf } = this.dependencies;
+    const { base, platform, line } = this.options.stage;
+    const read = (texts: readonly string[] = []) =>
+      texts.flatMap((text) => parseDockerfile(text).instructions).map((one) => ({ ...one, line }));
+    const parent = typeof base === 'number' ? plan.stages[base] : undefined;
+    if (parent !== undefined) {
+      this.shown.all -= 1;
+      const result = await resultOf(parent);
+      return { ...result, triggers: read(result.image.config.onBuild) };
+    }
+    const name = String(base);
+    const isFiles = (await contexts.filesOf(name)) !== undefined;
+    const image = await progress.during(this.shownTitle(`FROM ${name}`), (shown) =>
+      this.image(isFiles ? 'scratch' : name, platform, shown),
+    );
+    return {
+      image,
+      variables: new Map(),
+      triggers: read(isFiles ? [`COPY --from=${name} / /`] : image.config.onBuild),
+    };
+  }
+
+  private shownTitle(original: string): string {
+    const { name, index } = this.options.stage;
+    const stage = name || (this.dependencies.plan.stages.length > 1 ? `stage-${index}` : '');
+    this.shown.begun += 1;
+    return `[${stage && `${stage} `}${this.shown.begun}/${this.shown.all}] ${withoutPasswords(original)}`;
   }
 
   private say(text: string): void {
@@ -97,57 +148,78 @@ export class StageBuilder {
     return `${number} ${original}`;
   }
 
-  private baseImage(name: string, platform: string): Promise<LocalImage> {
-    const { bases, output } = this.dependencies;
-    return bases.get(name, platform, (progress) => output.pulled(this.options.stage.index, progress));
-  }
-
-  private async imageFrom(name: string, line: number): Promise<LocalImage> {
-    const { plan, results } = this.dependencies;
-    const earlier = findStage(plan.stages.slice(0, this.options.stage.index), name);
-    const image = earlier === undefined ? this.baseImage(name, '') : results.get(earlier.index);
-    if (image === undefined) {
-      throw badDockerfile(
-        line,
-        `the stage ${name} was left out: name it plainly, or by an ARG before the first FROM`,
-      );
-    }
-    return image;
-  }
-
-  private step(before: StageState, instruction: Instruction, title: string): Promise<StageState> {
-    const { plan, request, withSpace } = this.dependencies;
-    const state = changeState(before, instruction, { ...request, ...plan });
-    return withSpace(async (space) => {
-      const step = await stepOf(state, instruction, plan.escapeSign, {
-        ...this.dependencies,
-        space,
-        imageId: state.image.id,
-        say: (text) => this.say(text),
-        imageFrom: (name) => this.imageFrom(name, instruction.line),
-      });
-      return { ...state, image: await this.imageOf(step, state, instruction.original, title) };
+  private image(name: string, platform: string, shown: StepProgress): Promise<LocalImage> {
+    const { bases, contexts, output } = this.dependencies;
+    return bases.get(contexts.imageOf(name), platform, (progress) => {
+      output.pulled(this.options.stage.index, progress);
+      if (progress.currentBytes !== undefined) {
+        shown.count(`${progress.status} ${progress.id}`, progress.currentBytes, progress.totalBytes);
+      }
     });
+  }
+
+  private async sourceOf(from: string | undefined, shown: StepProgress): Promise<Context | LocalImage> {
+    const { plan, context, contexts, resultOf } = this.dependencies;
+    if (from === undefined) {
+      return context;
+    }
+    const earlier = findStage(plan.stages.slice(0, this.options.stage.index), from);
+    return (
+      contexts.filesOf(from) ??
+      (earlier === undefined ? this.image(from, '', shown) : (await resultOf(earlier)).image)
+    );
+  }
+
+  private async step(
+    before: LocalImage,
+    state: StageState,
+    instruction: Instruction,
+    title: string,
+  ): Promise<LocalImage> {
+    const { progress, withSpace } = this.dependencies;
+    const { original } = instruction;
+    state.apply(instruction);
+    if (!hasFiles(instruction)) {
+      return (await this.imageOf({ key: '' }, before, state, { original, title })).image;
+    }
+    return progress.during(this.shownTitle(original), (shown) =>
+      withSpace(async (space) => {
+        const step = await stepOf(state, instruction, {
+          ...this.dependencies,
+          space,
+          imageId: before.id,
+          say: (text) => this.say(text),
+          print: (text) => {
+            this.say(text);
+            shown.print(text);
+          },
+          sourceOf: (from) => this.sourceOf(from, shown),
+        });
+        const { image, isNew } = await this.imageOf(step, before, state, { original, title });
+        shown.isCached = !isNew;
+        return image;
+      }),
+    );
   }
 
   /** Finds the step's image in the cache, or makes it. */
   private async imageOf(
     { key, perform }: Step,
+    before: LocalImage,
     state: StageState,
-    original: string,
-    title: string,
-  ): Promise<LocalImage> {
+    { original, title }: { readonly original: string; readonly title: string },
+  ): Promise<{ readonly image: LocalImage; readonly isNew: boolean }> {
     const { cache, images, workers, slots, output, signal } = this.dependencies;
-    const config = configSection(state.config);
+    const config = configSection(state.config());
     const folded = this.folded.splice(0);
     const once = (own: unknown, make: () => Promise<LocalImage>) =>
-      cache.once(stepKey([state.image.id, config, original, own, ...folded]), make, signal);
+      cache.once(stepKey([before.id, config, original, own, ...folded]), make, signal);
     let isNew = false;
     const commit = (performed?: Performed): Promise<LocalImage> => {
       isNew = true;
-      return images.commit(state.image.id, performed && workers.read(performed.layer, signal), {
+      return images.commit(before.id, performed && workers.read(performed.layer, signal), {
         reference: '',
-        author: state.author,
+        author: state.author ?? before.author ?? '',
         comment: '',
         changes: [],
         config,
@@ -171,29 +243,21 @@ export class StageBuilder {
     if (!isNew) {
       this.say(' ---> Using cache\n');
     }
-    return image;
+    return { image, isNew };
   }
 }
 
-function changesOnlyConfig(instruction: Instruction | undefined): boolean {
-  return instruction !== undefined && !FILE_KEYWORDS.includes(instruction.keyword);
+function hasFiles({ keyword }: Instruction): boolean {
+  return FILE_KEYWORDS.includes(keyword);
 }
 
-async function stepOf(
-  state: StageState,
-  instruction: Instruction,
-  escapeSign: string,
-  tools: StepTools,
-): Promise<Step> {
+async function stepOf(state: StageState, instruction: Instruction, tools: StepTools): Promise<Step> {
   switch (instruction.keyword) {
     case 'RUN':
-      return runStep(readRun(instruction, state, escapeSign), tools);
-    case 'COPY':
-    case 'ADD':
-      return copyStep(readCopy(instruction, state, escapeSign), tools);
+      return runStep(readRun(instruction, state), tools);
     case 'WORKDIR':
-      return directoryStep(state.config.workingDir, tools);
+      return directoryStep(state.config(), tools);
     default:
-      return { key: '' };
+      return copyStep(readCopy(instruction, state), tools);
   }
 }

@@ -1,22 +1,27 @@
 // What the stage gives to each of its steps, and what it gets back.
+import { once } from '../../shared/once.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { BuildRequest, Tell } from './api.ts';
 import type { BuildTools } from './build_tools.ts';
-import type { BuildContext } from './context/context.ts';
-import type { LayerJob } from './files/job.ts';
+import type { Context, ContextFiles } from './context/context.ts';
+import type { LayerJob, TreeJob } from './files/job.ts';
+import type { StepCache } from './step_cache.ts';
 import type { StepSpace } from './step_space.ts';
 
 export interface StepTools extends BuildTools {
   readonly request: BuildRequest;
-  readonly context: BuildContext;
+  readonly cache: StepCache;
   readonly space: StepSpace;
   /** The image that the step changes. */
   readonly imageId: string;
   readonly signal: AbortSignal;
   readonly tell: Tell;
+  /** For the output of the classic builder alone. */
   readonly say: (text: string) => void;
-  /** The image of an earlier stage, of this node or of a registry. */
-  readonly imageFrom: (name: string) => Promise<LocalImage>;
+  /** For every client. */
+  readonly print: (text: string) => void;
+  /** What `--from` names: an earlier stage, a named context or an image. Without a name: the main context. */
+  readonly sourceOf: (from: string | undefined) => Promise<Context | LocalImage>;
 }
 
 export interface Step {
@@ -27,11 +32,29 @@ export interface Step {
 }
 
 export interface Performed {
-  readonly layer: LayerJob;
+  readonly layer: LayerJob | TreeJob;
   /** A second key, which is only known after the work. */
   readonly key?: unknown;
 }
 
 export function shortId(id: string): string {
   return id.replace('sha256:', '').slice(0, 12);
+}
+
+/** The files that a step reads. Those of an image are known by its id. */
+export async function filesFrom(
+  from: string | undefined,
+  patterns: readonly string[],
+  { sourceOf, space }: StepTools,
+): Promise<ContextFiles & { readonly isImage: boolean }> {
+  const source = await sourceOf(from);
+  if ('id' in source) {
+    return { isImage: true, digestOf: () => source.id, files: once(() => space.filesOf(source.id)) };
+  }
+  const selected = await source.select(patterns);
+  return {
+    isImage: false,
+    digestOf: (selection) => selected.digestOf(selection),
+    files: () => selected.files(),
+  };
 }

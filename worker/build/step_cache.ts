@@ -4,8 +4,16 @@ import type { ImageStore, LocalImage } from '../image/api.ts';
 import { CACHED_STEP } from '../image/store/removal.ts';
 import { Locks } from './locks.ts';
 
+/** Rises when instructions change their meaning, so that no build finds the steps of an earlier release. */
+const MEANING = 2;
+
 export function stepKey(parts: readonly unknown[]): string {
-  return CACHED_STEP + createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+  return (
+    CACHED_STEP +
+    createHash('sha256')
+      .update(JSON.stringify([MEANING, parts]))
+      .digest('hex')
+  );
 }
 
 export class StepCache {
@@ -13,6 +21,7 @@ export class StepCache {
   private readonly locks: Locks;
   private readonly isCached: boolean;
   private readonly made = new Set<string>();
+  private readonly mounted = new Set<string>();
 
   /** @param options.isCached false: only the steps of this build count */
   constructor(
@@ -22,6 +31,13 @@ export class StepCache {
     this.images = images;
     this.locks = isCached ? stepLocks : new Locks();
     this.isCached = isCached;
+  }
+
+  /** Whether a cache mount must begin empty: at its first use in a build without a cache. */
+  beginsFresh(mount: string): boolean {
+    const isFirst = !this.mounted.has(mount);
+    this.mounted.add(mount);
+    return isFirst && !this.isCached;
   }
 
   private find(key: string): LocalImage | undefined {

@@ -72,11 +72,14 @@ export class StepKeeper {
     return pruned;
   }
 
+  async isDiskShort(): Promise<boolean> {
+    const { bavail, bsize } = await statfs(this.limits.root);
+    return bavail * bsize < this.limits.freeMinBytes;
+  }
+
   /** Removes the half that was not used for longest, if there are too many steps or the disk runs short. */
   async trim(): Promise<void> {
-    const { root, stepsMax, freeMinBytes } = this.limits;
-    const { bavail, bsize } = await statfs(root);
-    if (this.images.cachedSteps().size <= stepsMax && bavail * bsize >= freeMinBytes) {
+    if (this.images.cachedSteps().size <= this.limits.stepsMax && !(await this.isDiskShort())) {
       return;
     }
     const steps = this.steps()

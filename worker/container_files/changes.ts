@@ -4,7 +4,7 @@ import { type Chunks, TreePacker } from '../../shared/file_tree/tree_packer.ts';
 import { tarEntry } from '../../shared/formats/tar/writer.ts';
 import { needsLowerFiles } from './errors.ts';
 import type { FileChange } from './file_request.ts';
-import { type UpperFile, walkUpper } from './upper_walk.ts';
+import { type RuntimeTest, type UpperFile, walkUpper } from './upper_walk.ts';
 
 /** Docker's rules: a directory whose files come or go has changed too. One that is replaced counts as deleted. */
 export function* changesIn(upper: number, lowerDirs: readonly string[]): Generator<FileChange> {
@@ -23,9 +23,9 @@ export function* changesIn(upper: number, lowerDirs: readonly string[]): Generat
 }
 
 /** Packs the changes as a layer (OCI image spec, "Filesystem Changeset"). */
-export function* layerOf(upper: number, lowerDirs: readonly string[]): Chunks {
+export function* layerOf(upper: number, lowerDirs: readonly string[], isOfRuntime?: RuntimeTest): Chunks {
   const packer = new TreePacker();
-  for (const file of walkUpper(upper, lowerDirs)) {
+  for (const file of walkUpper(upper, lowerDirs, isOfRuntime)) {
     const { kind, path, above, isReference } = file;
     if (isReference) {
       throw needsLowerFiles(path);

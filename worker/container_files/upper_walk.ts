@@ -46,21 +46,31 @@ interface Lower {
   readonly directories: readonly string[];
 }
 
+/** Whether the runtime has put the file there. */
+export type RuntimeTest = (path: string) => boolean;
+
+export const isMountPoint: RuntimeTest = (path) => MOUNT_POINTS.test(path);
+
 /** Directories come before their files. @param lowerDirs the image's layers, top first */
-export function walkUpper(upper: number, lowerDirs: readonly string[]): Generator<UpperFile> {
+export function walkUpper(
+  upper: number,
+  lowerDirs: readonly string[],
+  isOfRuntime = isMountPoint,
+): Generator<UpperFile> {
   const layers = lowerDirs.map((path) => textOf(Buffer.from(path)));
-  return walk(upper, layers, undefined);
+  return walk(upper, layers, undefined, isOfRuntime);
 }
 
 function* walk(
   directory: number,
   lowers: readonly string[],
   above: UpperFile | undefined,
+  isOfRuntime: RuntimeTest,
 ): Generator<UpperFile> {
   for (const name of namesIn(directory)) {
     const status = statusOf(directory, name);
     const path = `${above?.path ?? ''}/${name}`;
-    const isOurs = MOUNT_POINTS.test(path);
+    const isOurs = isOfRuntime(path);
     if (status === undefined || (isOurs && !status.isDirectory())) {
       continue;
     }
@@ -81,7 +91,7 @@ function* walk(
     if (status.isDirectory()) {
       const opened = openDirectory(directory, name);
       try {
-        yield* walk(opened, isOpaque ? [] : lower.directories, file);
+        yield* walk(opened, isOpaque ? [] : lower.directories, file, isOfRuntime);
       } finally {
         closeSync(opened);
       }

@@ -7,19 +7,35 @@ const FLAGS: ReadonlyMap<string, readonly string[]> = new Map<string, readonly s
   ...PLAIN.split(' ').map((keyword) => [keyword, []] as const),
   ['FROM', ['platform']],
   ['RUN', ['mount', 'network', 'security']],
-  ['COPY', ['from', 'chown', 'chmod', 'link']],
-  ['ADD', ['from', 'chown', 'chmod', 'link', 'checksum', 'keep-git-dir', 'unpack']],
+  ['COPY', ['from', 'chown', 'chmod', 'link', 'exclude', 'parents']],
+  ['ADD', ['from', 'chown', 'chmod', 'link', 'exclude', 'checksum', 'keep-git-dir', 'unpack']],
   ['HEALTHCHECK', ['interval', 'timeout', 'start-period', 'start-interval', 'retries']],
 ]);
 /** BuildKit has these. */
-const UNSUPPORTED = ['parents', 'exclude', 'device'];
+const UNSUPPORTED = ['device'];
 
-/** @throws SkeinError `bad-dockerfile`, `not-implemented` */
-export function checkInstruction({ keyword, flags, line }: Instruction): void {
-  const known = FLAGS.get(keyword);
-  if (known === undefined) {
+/** Docker's own frontend in any version, also at a mirror. */
+const DOCKER_FRONTEND = /(?:^|\/)dockerfile(?:-upstream)?(?:[:@\s][^/]*)?$/;
+
+/** @throws SkeinError `not-implemented` */
+export function checkFrontend(image: string | undefined): void {
+  if (image !== undefined && !DOCKER_FRONTEND.test(image)) {
+    throw unsupported(1, `the frontend ${image}: skein reads only the syntax of docker/dockerfile`);
+  }
+}
+
+/** @throws SkeinError `bad-dockerfile` */
+export function checkKeyword({ keyword, line }: Instruction): void {
+  if (!FLAGS.has(keyword)) {
     throw badDockerfile(line, `unknown instruction: ${keyword}`);
   }
+}
+
+/** @throws SkeinError `bad-dockerfile`, `not-implemented` */
+export function checkInstruction(instruction: Instruction): void {
+  checkKeyword(instruction);
+  const { keyword, flags, line } = instruction;
+  const known = FLAGS.get(keyword) ?? [];
   const name = flags.find((flag) => !known.includes(flag.name))?.name;
   if (name !== undefined) {
     const offered = known.map((one) => `--${one}`).join(', ') || 'no flags';

@@ -1,8 +1,8 @@
 // COPY and ADD as a Dockerfile writes them: sources, destination, owner and mode. Pure.
 import { isMode } from './mode.ts';
-import { badDockerfile, type Instruction, isHeredoc, readSwitch } from './parse.ts';
-import { inWorkingDir, type StageState, variablesOf } from './stage_state.ts';
-import { expandWord, expandWords, jsonWords, splitWords, type WordOptions } from './words.ts';
+import { badDockerfile, type Instruction, readSwitch, withoutHeredocs } from './parse.ts';
+import type { StageState } from './stage_state.ts';
+import { expandPaths, expandWord } from './words.ts';
 
 export interface Copy {
   readonly keyword: string;
@@ -18,6 +18,9 @@ export interface Copy {
   /** The digest of a download, or the commit of a repository. */
   readonly checksum: string | undefined;
   readonly keepsGitFolder: boolean;
+  /** Patterns of paths below each source. */
+  readonly excluded: readonly string[];
+  readonly keepsParents: boolean;
   /** Undefined: ADD unpacks archives of the context, and no downloads. */
   readonly unpacks: boolean | undefined;
 }
@@ -27,17 +30,13 @@ export function isUrl(text: string): boolean {
 }
 
 /** @throws SkeinError `bad-dockerfile` */
-export function readCopy(instruction: Instruction, state: StageState, escapeSign: string): Copy {
+export function readCopy(instruction: Instruction, state: StageState): Copy {
   const { keyword, text, flags, heredocs, line } = instruction;
-  const options = { escapeSign, variables: variablesOf(state) };
-  const flag = (name: string): string | undefined => {
-    const found = flags.find((one) => one.name === name);
-    return found && expandWord(found.value, options);
-  };
-  const paths =
-    jsonWords(text)?.map((word) => expandText(word, options)) ??
-    splitWords(text, escapeSign).flatMap((word) => (isHeredoc(word) ? [] : expandWords(word, options)));
-  const [to, sources, mode] = [paths.at(-1), paths.slice(0, -1), flag('chmod')];
+  const values = (name: string): readonly string[] =>
+    flags.filter((one) => one.name === name).map(({ value }) => expandWord(value, state));
+  const flag = (name: string): string | undefined => values(name)[0];
+  const paths = expandPaths(heredocs.length === 0 ? text : withoutHeredocs(text), state);
+  const [to, sources, mode] = [paths.at(-1), paths.slice(0, -1), flag('chmod') || undefined];
   if (to === undefined || sources.length + heredocs.length === 0) {
     throw badDockerfile(line, `${keyword} requires at least two arguments`);
   }
@@ -51,22 +50,19 @@ export function readCopy(instruction: Instruction, state: StageState, escapeSign
     keyword,
     sources,
     mode,
-    from: flag('from'),
+    from: flag('from') || undefined,
     owner: flag('chown') || undefined,
-    checksum: flag('checksum'),
+    checksum: flag('checksum') || undefined,
+    excluded: values('exclude'),
+    keepsParents: readSwitch('parents', flag('parents'), line) ?? false,
     texts: heredocs.map(({ name, text: body, isExpanded }) => ({
       name,
-      text: isExpanded ? expandText(body, options) : body,
+      text: isExpanded
+        ? expandWord(body, { escapeSign: '\\', variables: state.variables, keepsQuotes: true })
+        : body,
     })),
-    to: inWorkingDir(state, to) + (/(?:^|\/)\.{0,2}$/.test(to) ? '/' : ''),
+    to: state.inWorkingDir(to) + (/(?:^|\/)\.{0,2}$/.test(to) ? '/' : ''),
     keepsGitFolder: readSwitch('keep-git-dir', flag('keep-git-dir'), line) ?? false,
     unpacks: keyword === 'ADD' && readSwitch('unpack', flag('unpack'), line),
   };
-}
-
-/** Expands variables where quotes are plain text. */
-function expandText(text: string, options: WordOptions): string {
-  return text.replace(/\\\$|\$(?:\{(?:[^{}]|\{[^{}]*\})*\}|[A-Za-z_]\w*)/g, (found) =>
-    found === '\\$' ? '$' : expandWord(found, options),
-  );
 }

@@ -3,12 +3,13 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SkeinError } from '../../shared/errors.ts';
 import type { LocalImage } from '../image/api.ts';
-import { unusedArguments } from './checks.ts';
+import { checkFrontend, unusedArguments } from './checks.ts';
+import { askedPath, plainSources } from './context_paths.ts';
 import { readCopy } from './copy.ts';
 import { changeMode } from './mode.ts';
 import { parseDockerfile } from './parse.ts';
 import { readRun } from './run.ts';
-import { changeState, firstState } from './stage_state.ts';
+import { inheritedConfig, StageState } from './stage_state.ts';
 import { neededStages, planStages } from './stages.ts';
 import { expandWord } from './words.ts';
 
@@ -38,11 +39,12 @@ const OPTIONS = { buildArgs: new Map(), labels: {}, target: '', platform: new Ma
 /** What the last line means. */
 function read(lines: string, labels = {}): unknown {
   const plan = planStages(parseDockerfile(`FROM base\n${lines}`), { ...OPTIONS, labels });
-  let state = firstState(BASE);
+  const state = new StageState(inheritedConfig(BASE.config), { ...OPTIONS, ...plan });
   const meanings = plan.target.instructions.map((instruction) => {
-    state = changeState(state, instruction, { ...OPTIONS, ...plan });
+    state.apply(instruction);
+    plainSources(instruction, plan.escapeSign);
     const reader = { RUN: readRun, COPY: readCopy, ADD: readCopy }[instruction.keyword];
-    return reader?.(instruction, state, plan.escapeSign) ?? state.config;
+    return reader?.(instruction, state) ?? state.config();
   });
   return meanings.at(-1);
 }
@@ -50,7 +52,7 @@ function read(lines: string, labels = {}): unknown {
 it.each([
   [
     'RUN --mount=type=cache,target="a b" x',
-    { mounts: [{ id: '/app/a b', readOnly: false, sharing: 'shared' }] },
+    { mounts: [{ id: 'a b', target: '/app/a b', readOnly: false, sharing: 'shared' }] },
   ],
   [
     'RUN --mount=type=secret,target=/a/key,required=false x',
@@ -69,13 +71,13 @@ it.each([
 it.each([
   ['RNU a\nFROM other', 'line 2: unknown instruction: RNU'],
   ['COPY --checksum=a b c', 'unknown flag: --checksum: COPY takes --from'],
-  ['COPY --parents a b', 'not implemented: COPY --parents (line 2)'],
-  ['COPY --from=late a b\nFROM a AS late', 'the stage late comes later'],
+  ['RUN --device=a b', 'not implemented: RUN --device (line 2)'],
+  ['COPY --from=late a b\nFROM a AS late\nCOPY --from=0 a b', 'the stage late comes later'],
   ['COPY --chmod=999 a b', 'invalid chmod'],
   ['COPY https://a/b c', 'use ADD'],
   ['RUN --network=other a', 'use default, none, host'],
   ['RUN --security=insecure a', 'not implemented'],
-  ['RUN --mount=type=cache a', 'needs a target'],
+  ['RUN --mount=type=cache,target=/ a', 'needs a target'],
   ['RUN --mount=type=tmpfs,target=/a,uid=1 a', "has no option 'uid'"],
   ['RUN --mount=type=secret,env=a;b a', 'bad env'],
   ['EXPOSE http', "invalid port 'http'"],
@@ -146,4 +148,38 @@ it.each([
 it('an error repeats only the beginning of a long text', () => {
   const options = { escapeSign: '\\', variables: new Map() };
   expect(() => expandWord(`"${'a'.repeat(60_000)}`, options)).toThrow(/^.{300,400}not closed$/);
+});
+
+it.each(['FROM a\nRUN --device=b c', 'FROM $UNSET', 'FROM a\nCOPY --from=${ b c', 'FROM a\nCOPY --new b c'])(
+  '%j refuses the file only if the stage is needed',
+  (stage) => {
+    const plan = (target: string) =>
+      planStages(parseDockerfile(`${stage}\nFROM last`), { ...OPTIONS, target });
+    expect(plan('').target.base).toBe('last');
+    expect(() => plan('0')).toThrow(SkeinError);
+  },
+);
+
+it.each([
+  ['COPY ./a b/*.c $D/e /to', ['a', 'b/*.c']],
+  ['COPY ["a b", "${C}", "/to"]', ['a b']],
+  ['COPY --parents a/./b/**/c d[0] /to', ['a/b', '']],
+  ['ADD https://a/b <<C /to\nC', []],
+  ['COPY --from=a b c', []],
+  ['RUN --mount=src=a,dst=b --mount=type=cache,dst=c --mount=from=d --mount=type=bind e', ['a', '']],
+])('%j asks the client for %j before the first step', (line, paths) => {
+  const sources = parseDockerfile(line).instructions.flatMap((one) => plainSources(one, '\\'));
+  expect(sources.map(askedPath)).toEqual(paths);
+});
+
+it("takes Docker's frontend under any of its names, and no other", () => {
+  const names = [
+    'docker/dockerfile',
+    'mirror:5000/docker/dockerfile:1.7-labs',
+    'docker/dockerfile-upstream@sha256:0',
+  ];
+  expect(() => names.forEach(checkFrontend)).not.toThrow();
+  expect(() => checkFrontend('dockerfile/other:1')).toThrow(
+    'not implemented: the frontend dockerfile/other:1',
+  );
 });

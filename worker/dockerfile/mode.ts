@@ -1,6 +1,6 @@
 // Modes of files as `--chmod` takes them: `644`, `+x`, `u=rwX,go=rX`. Pure.
 
-const OCTAL = /^0?[0-7]{1,4}$/;
+const OCTAL = /^0*[0-7]{1,4}$/;
 const CLAUSE = /^[ugoa]*(?:[-+=][rwxXst]*)+$/;
 const WHO: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
 const RIGHTS: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x: 0o111, s: 0o6000, t: 0o1000 };

@@ -1,6 +1,7 @@
 // Splits a Dockerfile into its instructions: directives, comments, continued lines, flags and here-documents. Pure. What an
 // instruction means is not known here.
 import { SkeinError } from '../../shared/errors.ts';
+import { typedLines } from '../../shared/formats/typed_text.ts';
 import { splitWords } from './words.ts';
 
 export interface Heredoc {
@@ -32,15 +33,23 @@ export interface ParsedFile {
 
 /** Docker reads no longer ones. */
 const FILE_MAX_BYTES = 1024 * 1024;
-const DIRECTIVE = /^#\s*([a-zA-Z][a-zA-Z0-9]*)\s*=\s*(\S.*)$/;
+const DIRECTIVE = /^#\s*(syntax|escape|check)\s*=\s*(\S.*)$/i;
 const COMMENT = /^\s*#/;
 /** Only these take here-documents. */
 const WITH_HEREDOCS = /^\s*(?:ONBUILD\s+)?(?:ADD|COPY|RUN)\s/i;
-const HEREDOC = /^\d*<<(-?)[ \t]*(?:"([^"]+)"|'([^']+)'|\\(\w+)|([A-Za-z_][\w.-]*))(?=$|[>|;&])/;
+const HEREDOC = /^\d*<<(-?)[ \t]*((?:"[^"]+"|'[^']+'|[^\s"'<>|;&])+)(?=$|[>|;&])/;
+const MAY_BE_EMPTY = ['CMD', 'ENTRYPOINT', 'RUN'];
 
 /** Whether the text is `<<NAME` and nothing else. */
 export function isHeredoc(text: string): boolean {
   return HEREDOC.exec(text)?.[0] === text;
+}
+
+/** The text without its words `<<NAME`. */
+export function withoutHeredocs(text: string): string {
+  return shellWords(text)
+    .filter((word) => !isHeredoc(word))
+    .join(' ');
 }
 
 /** The text with its here-documents, for another reader. */
@@ -50,7 +59,7 @@ export function withHeredocs({ text, heredocs }: Pick<Instruction, 'text' | 'her
 
 /** `--link`, `--link=false`. Undefined if it is not given. */
 export function readSwitch(name: string, value: string | undefined, line: number): boolean | undefined {
-  if (value !== undefined && !/^(?:|true|false|0|1)$/i.test(value)) {
+  if (value !== undefined && !/^(?:|t|true|f|false|0|1)$/i.test(value)) {
     throw badDockerfile(line, `invalid value '${value}' of ${name}: it is true or false`);
   }
   return value === undefined ? undefined : !/^[f0]/i.test(value);
@@ -69,7 +78,7 @@ export function parseDockerfile(text: string): ParsedFile {
   if (Buffer.byteLength(text) > FILE_MAX_BYTES) {
     throw badDockerfile(1, `the file has more than ${FILE_MAX_BYTES} bytes`);
   }
-  const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/);
+  const lines = typedLines(text.replace(/^\uFEFF/, ''));
   const escapeSign = readEscape(lines);
   const instructions: Instruction[] = [];
   for (let at = 0; at < lines.length; ) {
@@ -85,8 +94,8 @@ export function parseDockerfile(text: string): ParsedFile {
     const name = keyword.toUpperCase();
     const heredocs: Heredoc[] = [];
     if (WITH_HEREDOCS.test(joined.text)) {
-      for (const [, dash, double, single, escaped, plain] of heredocsIn(joined.text)) {
-        const end = double ?? single ?? escaped ?? plain ?? '';
+      for (const [, dash, written = ''] of heredocsIn(joined.text)) {
+        const end = written.replace(/"([^"]+)"|'([^']+)'|\\(.)/g, '$1$2$3');
         const body = readHeredoc(lines, at, end, dash === '-');
         if (body === undefined) {
           throw badDockerfile(
@@ -94,12 +103,12 @@ export function parseDockerfile(text: string): ParsedFile {
             `the here-document ${end} does not end: its last line is ${end} alone, without spaces`,
           );
         }
-        heredocs.push({ name: end, text: body.text, isExpanded: plain !== undefined });
+        heredocs.push({ name: end, text: body.text, isExpanded: !/['"]/.test(written) });
         at = body.next;
       }
     }
     const { flags, text: content } = readFlags(rest.trimEnd(), escapeSign);
-    if (content === '' && heredocs.length === 0) {
+    if (content === '' && !MAY_BE_EMPTY.includes(name)) {
       throw badDockerfile(first + 1, `${name} requires at least one argument`);
     }
     instructions.push({
@@ -116,28 +125,40 @@ export function parseDockerfile(text: string): ParsedFile {
 
 /** `<<` in quotes and in `$((1 << n))` begins no here-document. */
 function heredocsIn(text: string): readonly RegExpExecArray[] {
-  const words = splitWords(
-    text.replace(/\(\([^()]*\)\)/g, '').replace(/(\s<<-?)[ \t]+(?=["']?[A-Z])/g, '$1'),
-    '\\',
-  );
+  const words = shellWords(text.replace(/\(\(.{0,200}?\)\)/g, ''));
   return words.map((word) => HEREDOC.exec(word)).filter((found) => found !== null);
 }
 
-/** Directives stand before all else. */
+/** `<< NAME` is one word. */
+function shellWords(text: string): readonly string[] {
+  return splitWords(text.replace(/((?:^|\s)<<-?)[ \t]+/g, '$1'), '\\');
+}
+
+/** The image that `# syntax=` names. */
+export function frontendOf(text: string): string | undefined {
+  return readDirective(typedLines(text), 'syntax')?.value;
+}
+
 function readEscape(lines: readonly string[]): string {
+  const { value = '\\', line = 1 } = readDirective(lines, 'escape') ?? {};
+  if (value !== '\\' && value !== '`') {
+    throw badDockerfile(line, `invalid escape '${value}': it is \\ or \``);
+  }
+  return value;
+}
+
+/** Directives stand before all else. An unknown one is a comment. */
+function readDirective(lines: readonly string[], wanted: string) {
   for (const [at, line] of lines.entries()) {
     const [, name, value = ''] = DIRECTIVE.exec(line.trim()) ?? [];
     if (name === undefined) {
-      return '\\';
+      break;
     }
-    if (name.toLowerCase() === 'escape') {
-      if (value !== '\\' && value !== '`') {
-        throw badDockerfile(at + 1, `invalid escape '${value}': it is \\ or \``);
-      }
-      return value;
+    if (name.toLowerCase() === wanted) {
+      return { value, line: at + 1 };
     }
   }
-  return '\\';
+  return undefined;
 }
 
 /** Comments and empty lines within continued lines are left out. */
@@ -213,5 +234,5 @@ function readFlags(
     flags.push({ name, value });
     rest = rest.slice(at).trimStart();
   }
-  return { flags, text: rest };
+  return { flags, text: rest.replace(/^--\s+/, '') };
 }

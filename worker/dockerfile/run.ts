@@ -8,7 +8,7 @@ import {
   unsupported,
   withHeredocs,
 } from './parse.ts';
-import { inWorkingDir, shellOf, type StageState, variablesOf } from './stage_state.ts';
+import type { StageState } from './stage_state.ts';
 import { expandWord, jsonWords } from './words.ts';
 
 /** The script of `RUN <<EOF` with a first line `#!`. /dev is the container's own, so nothing of it gets into the layer. */
@@ -52,7 +52,12 @@ export type RunMount =
   | BindMount
   | CacheMount
   | ClientMount
-  | { readonly type: 'tmpfs'; readonly target: string; readonly sizeBytes: number };
+  | {
+      readonly type: 'tmpfs';
+      readonly target: string;
+      readonly sizeBytes: number;
+      readonly readOnly: boolean;
+    };
 
 export interface Run {
   readonly command: readonly string[];
@@ -64,15 +69,18 @@ export interface Run {
   readonly mounts: readonly RunMount[];
 }
 
+/** Each mount may need an overlay. Generated Dockerfiles have a few dozen. */
+const FLAGS_MAX = 1000;
 const NETWORKS = ['default', 'none', 'host'] as const;
 const SHARING = ['shared', 'private', 'locked'] as const;
 const TYPES = ['bind', 'cache', 'secret', 'ssh', 'tmpfs'] as const;
-/** What each type of mount takes besides its target. */
+/** BuildKit takes these for every type of mount, also where they mean nothing. */
+const COMMON_FIELDS = ['target', 'id', 'source', 'ro', 'rw'];
 const FIELDS: Readonly<Record<RunMount['type'], readonly string[]>> = {
-  bind: ['from', 'source', 'ro', 'rw'],
-  cache: ['id', 'sharing', 'from', 'source', 'ro', 'rw', 'uid', 'gid', 'mode'],
-  secret: ['id', 'source', 'env', 'required', 'uid', 'gid', 'mode'],
-  ssh: ['id', 'required', 'uid', 'gid', 'mode'],
+  bind: ['from'],
+  cache: ['sharing', 'from', 'uid', 'gid', 'mode'],
+  secret: ['env', 'required', 'uid', 'gid', 'mode'],
+  ssh: ['required', 'uid', 'gid', 'mode'],
   tmpfs: ['size'],
 };
 const ALIASES = new Map(
@@ -80,13 +88,10 @@ const ALIASES = new Map(
 );
 
 /** @throws SkeinError `bad-dockerfile`, `not-implemented` */
-export function readRun(instruction: Instruction, state: StageState, escapeSign: string): Run {
+export function readRun(instruction: Instruction, state: StageState): Run {
   const { text, flags, heredocs, line } = instruction;
-  const variables = variablesOf(state);
   const values = (wanted: string): readonly string[] =>
-    flags
-      .filter(({ name }) => name === wanted)
-      .map(({ value }) => expandWord(value, { escapeSign, variables }));
+    flags.filter(({ name }) => name === wanted).map(({ value }) => expandWord(value, state));
   const [security = 'sandbox'] = values('security');
   if (security !== 'sandbox') {
     throw unsupported(line, `RUN --security=${security}`);
@@ -94,18 +99,25 @@ export function readRun(instruction: Instruction, state: StageState, escapeSign:
   // A here-document alone is a script. Behind a command, the shell reads it itself.
   const alone = isHeredoc(text) ? heredocs[0]?.text : undefined;
   const script = alone?.startsWith('#!') === true ? alone : undefined;
+  if (flags.length > FLAGS_MAX) {
+    throw badDockerfile(line, `RUN takes ${FLAGS_MAX} flags at most`);
+  }
+  const mounts = values('mount').map((value) => new MountFields(value, line));
   return {
     script,
     command:
       script === undefined
-        ? (jsonWords(text) ?? [...shellOf(state), alone ?? withHeredocs(instruction)])
+        ? (jsonWords(text) ?? state.inShell(alone ?? withHeredocs(instruction)))
         : [SCRIPT_PATH],
-    env: [...variables].map(([name, value]) => `${name}=${value}`),
+    env: [...state.variables].map(([name, value]) => `${name}=${value}`),
     network: oneOf(NETWORKS, values('network')[0], 'network', line),
-    mounts: values('mount').map((value, index) => readMount(new MountFields(value, line), index, state)),
+    mounts: mounts.map((fields) =>
+      readMount(fields, mounts.filter(({ type }) => type === fields.type).indexOf(fields), state),
+    ),
   };
 }
 
+/** @param index among the mounts of its type */
 function readMount(fields: MountFields, index: number, state: StageState): RunMount {
   const { type, line } = fields;
   const [id, source, asked] = [fields.text('id'), fields.text('source'), fields.text('target')];
@@ -115,32 +127,33 @@ function readMount(fields: MountFields, index: number, state: StageState): RunMo
     if (name === '') {
       throw badDockerfile(line, 'RUN --mount=type=secret needs an id or a target');
     }
-    const file = variable === undefined ? `/run/secrets/${name}` : `/dev/build-secret.${index}`;
+    const file =
+      variable === undefined ? `/run/secrets/${posix.basename(name)}` : `/dev/build-secret.${index}`;
     return {
       type,
       id: name,
       variable,
       isRequired: fields.isOn('required') ?? false,
-      target: inWorkingDir(state, asked ?? (type === 'ssh' ? `/run/buildkit/ssh_agent.${index}` : file)),
+      target: state.inWorkingDir(asked ?? (type === 'ssh' ? `/run/buildkit/ssh_agent.${index}` : file)),
       ...fields.access(type === 'ssh' ? '600' : variable === undefined ? '400' : '444'),
     };
   }
-  const target = inWorkingDir(state, asked ?? '/');
+  const target = state.inWorkingDir(asked ?? '.');
   if (target === '/') {
     throw badDockerfile(line, `RUN --mount=type=${type} needs a target other than /`);
   }
+  const readOnly = fields.isOn('ro') ?? !(fields.isOn('rw') ?? type !== 'bind');
   if (type === 'tmpfs') {
-    const size = fields.matching('size', /^\d{1,15}(?:[kmg]i?)?b?$/i)?.toLowerCase() ?? '0';
-    const power = ['k', 'm', 'g'].findIndex((unit) => size.includes(unit)) + 1;
-    return { type, target, sizeBytes: Number.parseInt(size, 10) * 1024 ** power };
+    const size = fields.matching('size', /^\d{1,15}(?:\.\d+)? ?(?:[kmgt]i?)?b?$/i)?.toLowerCase() ?? '0';
+    const power = ['k', 'm', 'g', 't'].findIndex((unit) => size.includes(unit)) + 1;
+    return { type, target, readOnly, sizeBytes: Math.floor(Number.parseFloat(size) * 1024 ** power) };
   }
-  const readOnly = fields.isOn('ro') ?? !(fields.isOn('rw') ?? type === 'cache');
   const files = { target, readOnly, from: fields.text('from'), source: posix.resolve('/', source ?? '/') };
   if (type === 'bind') {
     return { type, ...files };
   }
   const sharing = oneOf(SHARING, fields.text('sharing'), 'sharing', line);
-  return { type, ...files, id: id ?? target, sharing, ...fields.access('755') };
+  return { type, ...files, id: id ?? posix.join(asked ?? '', '.'), sharing, ...fields.access('755') };
 }
 
 /** `type=cache,target=/a,ro` */
@@ -156,7 +169,7 @@ class MountFields {
     }
     this.line = line;
     this.type = oneOf(TYPES, this.text('type'), 'type of mount', line);
-    const known = ['target', ...FIELDS[this.type]];
+    const known = [...COMMON_FIELDS, ...FIELDS[this.type]];
     const unknown = [...this.values.keys()].find((name) => name !== 'type' && !known.includes(name));
     if (unknown !== undefined) {
       throw badDockerfile(
@@ -183,7 +196,7 @@ class MountFields {
   }
 
   access(defaultMode: string): Access {
-    const id = (name: string): number => Number(this.matching(name, /^\d{1,9}$/) ?? 0);
+    const id = (name: string): number => Number(this.matching(name, /^[0-3]?\d{1,9}$/) ?? 0);
     const mode = this.matching('mode', /^0?[0-7]{1,4}$/) ?? defaultMode;
     return { uid: id('uid'), gid: id('gid'), mode: Number.parseInt(mode, 8) };
   }

@@ -1,118 +1,154 @@
-// What a stage of a build has come to: its image so far, and what instructions without files change in its config. Pure.
+// What the instructions of a stage have made of its config and its variables so far. Knows no files and no image store.
+// It changes in place, because a copy for each instruction would cost the square of their number.
 import { posix } from 'node:path';
+import { signalOf } from '../../shared/container/signals.ts';
 import { durationMs } from '../../shared/formats/duration.ts';
-import type { ImageConfig, LocalImage } from '../image/api.ts';
+import type { ImageConfig } from '../image/api.ts';
 import { badDockerfile, type Instruction, withHeredocs } from './parse.ts';
-import { argumentsOf } from './stages.ts';
-import { expandWord, expandWords, jsonWords, splitWords, type Variables } from './words.ts';
-
-export interface StageState {
-  readonly image: LocalImage;
-  readonly author: string;
-  readonly config: ImageConfig;
-  /** `CMD` was given in this Dockerfile. An `ENTRYPOINT` drops one of the base image. */
-  readonly hasOwnCmd: boolean;
-  /** `ARG`s that the stage has named. */
-  readonly args: Variables;
-}
-
-export interface StageInput {
-  readonly escapeSign: string;
-  readonly buildArgs: Variables;
-  readonly globals: Variables;
-}
+import { type ArgumentSources, declareArguments } from './stages.ts';
+import {
+  expandPaths,
+  expandWord,
+  expandWords,
+  jsonWords,
+  splitWords,
+  type Variables,
+  type WordOptions,
+} from './words.ts';
 
 const DEFAULT_SHELL = ['/bin/sh', '-c'];
 const DEFAULT_PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const PORT_MAX = 65_535;
 
-export function firstState(image: LocalImage): StageState {
-  const { config } = image;
-  const env = config.env.some((line) => line.startsWith('PATH='))
-    ? config.env
-    : [...config.env, DEFAULT_PATH];
-  return { image, author: '', config: { ...config, env, onBuild: [] }, hasOwnCmd: false, args: new Map() };
+/** What a stage begins with, if its base has this config. */
+export function inheritedConfig(config: ImageConfig): ImageConfig {
+  const hasPath = config.env.some((line) => line.startsWith('PATH='));
+  return { ...config, env: hasPath ? config.env : [...config.env, DEFAULT_PATH], onBuild: [] };
 }
 
-/** What `$NAME` means in the stage: `ENV` goes before `ARG`. */
-export function variablesOf({ config, args }: Pick<StageState, 'config' | 'args'>): Variables {
-  return new Map([...args, ...config.env.map(pairOf)]);
-}
+export class StageState implements WordOptions {
+  readonly escapeSign: string;
+  /** What `$NAME` means. The last `ARG` or `ENV` of a name counts. */
+  readonly variables: Map<string, string>;
+  /** Undefined: that of the base. */
+  author: string | undefined;
+  private readonly sources: ArgumentSources;
+  private readonly env: Map<string, string>;
+  private readonly labels: Map<string, string>;
+  private readonly ports: Set<string>;
+  private readonly volumes: Set<string>;
+  private settings: Omit<ImageConfig, 'env' | 'labels' | 'exposedPorts' | 'volumes'>;
+  /** An `ENTRYPOINT` drops the `CMD` of the base. */
+  private hasOwnCmd = false;
 
-export function shellOf({ config }: Pick<StageState, 'config'>): readonly string[] {
-  return config.shell ?? DEFAULT_SHELL;
-}
+  /** @param inherited the variables of the stage that this one is built on. Its `ENV` goes before its `ARG`. */
+  constructor(config: ImageConfig, sources: ArgumentSources, inherited: Variables = new Map()) {
+    this.escapeSign = sources.escapeSign;
+    this.sources = sources;
+    this.settings = config;
+    this.env = new Map(config.env.map(pairOf));
+    this.labels = new Map(Object.entries(config.labels));
+    this.ports = new Set(config.exposedPorts);
+    this.volumes = new Set(config.volumes);
+    this.variables = new Map([...inherited, ...this.env]);
+  }
 
-/** A path as the stage sees it. */
-export function inWorkingDir({ config }: Pick<StageState, 'config'>, path: string): string {
-  return posix.resolve('/', config.workingDir, path);
-}
+  config(): ImageConfig {
+    return {
+      ...this.settings,
+      env: [...this.env].map(([name, value]) => `${name}=${value}`),
+      labels: Object.fromEntries(this.labels),
+      exposedPorts: [...this.ports],
+      volumes: [...this.volumes],
+    };
+  }
 
-/**
- * What an instruction changes besides files.
- * @throws SkeinError `bad-dockerfile`
- */
-export function changeState(state: StageState, instruction: Instruction, input: StageInput): StageState {
-  const { keyword, text, line, heredocs } = instruction;
-  const { escapeSign } = input;
-  const variables = variablesOf(state);
-  const word = (one: string): string => expandWord(one, { escapeSign, variables });
-  const words = (): readonly string[] =>
-    jsonWords(text)?.map(word) ?? expandWords(text, { escapeSign, variables });
-  const { config } = state;
-  const next = (change: Partial<ImageConfig>, more: Partial<StageState> = {}): StageState => ({
-    ...state,
-    config: { ...config, ...change },
-    ...more,
-  });
-  switch (keyword) {
-    case 'ARG':
-      return { ...state, args: readArgs(state, text, input) };
-    case 'ENV': {
-      const env = new Map(config.env.map(pairOf));
-      for (const [name, value] of pairsOf(text, escapeSign, word, line)) {
-        env.set(name, value);
-      }
-      return next({ env: [...env].map(([name, value]) => `${name}=${value}`) });
+  /** A path as the stage sees it. */
+  inWorkingDir(path: string): string {
+    return posix.resolve('/', this.settings.workingDir, path);
+  }
+
+  inShell(text: string): readonly string[] {
+    return [...(this.settings.shell ?? DEFAULT_SHELL), text];
+  }
+
+  /** Makes the changes of an instruction, besides those of files. @throws SkeinError `bad-dockerfile` */
+  apply(instruction: Instruction): void {
+    const { keyword, text, line } = instruction;
+    switch (keyword) {
+      case 'ARG':
+        declareArguments(text, this.variables, this.sources);
+        break;
+      case 'ENV':
+        for (const [name, value] of pairsOf(instruction, this)) {
+          this.env.set(name, value);
+          this.variables.set(name, value);
+        }
+        break;
+      case 'LABEL':
+        for (const [name, value] of pairsOf(instruction, this)) {
+          this.labels.set(name, value);
+        }
+        break;
+      case 'EXPOSE':
+        for (const word of expandWords(jsonWords(text)?.join(' ') ?? text, this)) {
+          for (const port of portsOf(word, line)) {
+            this.ports.add(port);
+          }
+        }
+        break;
+      case 'VOLUME':
+        for (const path of expandPaths(text, this)) {
+          if (path.trim() === '') {
+            throw badDockerfile(line, 'VOLUME specified can not be an empty string');
+          }
+          this.volumes.add(path.trim());
+        }
+        break;
+      case 'MAINTAINER':
+        this.author = text;
+        break;
+      default:
+        this.hasOwnCmd ||= keyword === 'CMD';
+        this.settings = { ...this.settings, ...this.settingsOf(instruction) };
     }
-    case 'LABEL':
-      return next({
-        labels: { ...config.labels, ...Object.fromEntries(pairsOf(text, escapeSign, word, line)) },
-      });
-    case 'WORKDIR':
-      return next({ workingDir: inWorkingDir(state, word(text)) });
-    case 'USER':
-      return next({ user: word(text) });
-    case 'EXPOSE':
-      return next({
-        exposedPorts: [...new Set([...config.exposedPorts, ...words().flatMap((one) => portsOf(one, line))])],
-      });
-    case 'VOLUME':
-      return next({ volumes: [...new Set([...config.volumes, ...words()])] });
-    case 'STOPSIGNAL':
-      return next({ stopSignal: word(text) });
-    case 'SHELL': {
-      const shell = jsonWords(text);
-      if (shell === undefined || shell.length === 0) {
-        throw badDockerfile(line, 'SHELL requires the arguments to be in JSON form');
+  }
+
+  private settingsOf(instruction: Instruction): Partial<ImageConfig> {
+    const { keyword, text, line } = instruction;
+    switch (keyword) {
+      case 'WORKDIR':
+        return { workingDir: this.inWorkingDir(expandWord(text, this)) };
+      case 'USER':
+        return { user: expandWord(text, this) };
+      case 'STOPSIGNAL': {
+        const stopSignal = expandWord(text, this);
+        if (signalOf(stopSignal) === undefined) {
+          throw badDockerfile(line, `invalid signal '${stopSignal}': write for example SIGQUIT or 3`);
+        }
+        return { stopSignal };
       }
-      return next({ shell });
+      case 'SHELL': {
+        const shell = jsonWords(text);
+        if (shell === undefined || shell.length === 0) {
+          throw badDockerfile(line, 'SHELL requires the arguments to be in JSON form');
+        }
+        return { shell };
+      }
+      case 'CMD':
+        return { cmd: jsonWords(text) ?? this.inShell(text) };
+      case 'ENTRYPOINT':
+        return { entrypoint: jsonWords(text) ?? this.inShell(text), ...(!this.hasOwnCmd && { cmd: [] }) };
+      case 'HEALTHCHECK':
+        return { healthcheck: readHealthcheck(instruction) };
+      case 'ONBUILD':
+        if (/^(?:ONBUILD|FROM|MAINTAINER)\b/i.test(text)) {
+          throw badDockerfile(line, `${text.split(' ')[0]} is not allowed as an ONBUILD trigger`);
+        }
+        return { onBuild: [...(this.settings.onBuild ?? []), withHeredocs(instruction)] };
+      default:
+        return {};
     }
-    case 'CMD':
-      return next({ cmd: commandOf(state, text) }, { hasOwnCmd: true });
-    case 'ENTRYPOINT':
-      return next({ entrypoint: commandOf(state, text), ...(!state.hasOwnCmd && { cmd: [] }) });
-    case 'HEALTHCHECK':
-      return next({ healthcheck: readHealthcheck(instruction) });
-    case 'ONBUILD':
-      if (/^(?:ONBUILD|FROM|MAINTAINER)\b/i.test(text)) {
-        throw badDockerfile(line, `${text.split(' ')[0]} is not allowed as an ONBUILD trigger`);
-      }
-      return next({ onBuild: [...(config.onBuild ?? []), withHeredocs({ text, heredocs })] });
-    case 'MAINTAINER':
-      return { ...state, author: text };
-    default:
-      return state;
   }
 }
 
@@ -147,29 +183,10 @@ export function configSection(config: ImageConfig): Readonly<Record<string, unkn
   };
 }
 
-function readArgs(
-  state: StageState,
-  text: string,
-  { escapeSign, buildArgs, globals }: StageInput,
-): Variables {
-  const args = new Map(state.args);
-  for (const [name, value] of argumentsOf(text, escapeSign, variablesOf(state))) {
-    const given = buildArgs.get(name) ?? value ?? globals.get(name);
-    if (given !== undefined) {
-      args.set(name, given);
-    }
-  }
-  return args;
-}
-
 /** `A=1 B="2 3"`, or the old form `A 1 2`. */
-function pairsOf(
-  text: string,
-  escapeSign: string,
-  expand: (word: string) => string,
-  line: number,
-): readonly (readonly [string, string])[] {
-  const words = splitWords(text, escapeSign);
+function pairsOf({ text, line }: Instruction, options: WordOptions): readonly (readonly [string, string])[] {
+  const expand = (word: string): string => expandWord(word, options);
+  const words = splitWords(text, options.escapeSign);
   if (!(words[0] ?? '').includes('=')) {
     const [, name = '', value] = /^(\S+)\s+([\s\S]+)$/.exec(text) ?? [];
     if (value === undefined) {
@@ -184,10 +201,6 @@ function pairsOf(
     }
     return [expand(word.slice(0, at)), expand(word.slice(at + 1))];
   });
-}
-
-function commandOf(state: StageState, text: string): readonly string[] {
-  return jsonWords(text) ?? [...shellOf(state), text];
 }
 
 function readHealthcheck({ text, flags, line }: Instruction): ImageConfig['healthcheck'] & object {

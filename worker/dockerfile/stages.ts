@@ -1,6 +1,6 @@
 // Takes a Dockerfile apart into stages, and finds those that a target needs. Pure.
 import { SkeinError } from '../../shared/errors.ts';
-import { checkInstruction } from './checks.ts';
+import { checkInstruction, checkKeyword } from './checks.ts';
 import { badDockerfile, type Instruction, type ParsedFile } from './parse.ts';
 import { expandWord, splitWords, type Variables, type WordOptions } from './words.ts';
 
@@ -20,6 +20,8 @@ export interface Stage {
   readonly line: number;
   /** Stages whose files or image it uses. */
   readonly uses: readonly number[];
+  /** Why it cannot be built. That counts only if it is needed. */
+  readonly problem?: SkeinError;
 }
 
 export interface StagePlan {
@@ -40,6 +42,15 @@ export interface PlanOptions {
   readonly target: string;
   /** TARGETPLATFORM and its like. */
   readonly platform: Variables;
+  /** Named contexts. Each replaces the stage of its name. */
+  readonly contexts?: ReadonlyMap<string, unknown>;
+}
+
+/** Where `ARG` finds values. */
+export interface ArgumentSources {
+  readonly escapeSign: string;
+  readonly buildArgs: Variables;
+  readonly globals: Variables;
 }
 
 /** @throws SkeinError `bad-dockerfile`, `no-such-stage` */
@@ -48,21 +59,41 @@ export function planStages({ escapeSign, instructions }: ParsedFile, options: Pl
   if (tooMany !== undefined) {
     throw badDockerfile(tooMany.line, `a Dockerfile has ${INSTRUCTIONS_MAX} instructions at most`);
   }
-  instructions.forEach(checkInstruction);
+  // In all stages, because a misspelt FROM joins two of them.
+  instructions.forEach(checkKeyword);
   const starts = [...instructions.entries()].filter(([, { keyword }]) => keyword === 'FROM');
   const preamble = instructions.slice(0, starts[0]?.[0]);
-  const globals = readGlobals(preamble, escapeSign, options);
+  const lastName = nameOf(starts.at(-1)?.[1].text ?? '');
+  const globals = readGlobals(preamble, escapeSign, {
+    ...options,
+    target: options.target || lastName || 'default',
+  });
   const stages: Stage[] = [];
   for (const [index, [at, from]] of starts.entries()) {
     const own = instructions.slice(at + 1, starts[index + 1]?.[0]);
-    stages.push(readStage(from, own, stages, { escapeSign, variables: globals }));
+    const { original, line } = from;
+    const name = nameOf(from.text);
+    const bare: Stage = { index, name, original, line, base: name, platform: '', instructions: [], uses: [] };
+    try {
+      const isReplaced = options.contexts?.has(name) === true;
+      stages.push(
+        isReplaced ? bare : { ...bare, ...readStage(from, own, stages, { escapeSign, variables: globals }) },
+      );
+    } catch (problem) {
+      if (!(problem instanceof SkeinError)) {
+        throw problem;
+      }
+      stages.push({ ...bare, problem });
+    }
   }
-  refuseLaterStages(stages);
   const found = findTarget(stages, options.target);
   const target = {
     ...found,
     instructions: [...found.instructions, ...labelSteps(options.labels, found.line)],
   };
+  for (const stage of neededStages({ stages, target })) {
+    checkStage(stage, stages);
+  }
   return {
     stages: stages.with(target.index, target),
     target,
@@ -93,46 +124,55 @@ export function neededStages({ stages, target }: Pick<StagePlan, 'stages' | 'tar
   return stages.filter(({ index }) => needed.has(index));
 }
 
-/** `NAME=value NAME2`, with the value expanded; undefined without one. */
-export function argumentsOf(
+/** Sets the variables of `ARG NAME=value NAME2`. Each sees those before it. One that has no value anywhere stays as it is. */
+export function declareArguments(
   text: string,
-  escapeSign: string,
-  variables: Variables,
-): readonly (readonly [name: string, value: string | undefined])[] {
-  return splitWords(text, escapeSign).map((word) => {
-    const at = word.indexOf('=');
-    return at < 0
-      ? [word, undefined]
-      : [word.slice(0, at), expandWord(word.slice(at + 1), { escapeSign, variables })];
-  });
+  variables: Map<string, string>,
+  { escapeSign, buildArgs, globals }: ArgumentSources,
+): void {
+  for (const word of splitWords(text, escapeSign)) {
+    const [name = '', written] = word.split(/=(.*)/s);
+    const value =
+      buildArgs.get(name) ??
+      (written === undefined ? globals.get(name) : expandWord(written, { escapeSign, variables }));
+    if (value !== undefined) {
+      variables.set(name, value);
+    }
+  }
+}
+
+function nameOf(from: string): string {
+  return /\sAS\s+(\S+)/i.exec(from)?.[1]?.toLowerCase() ?? '';
 }
 
 function readGlobals(
   preamble: readonly Instruction[],
   escapeSign: string,
-  { platform, buildArgs }: PlanOptions,
+  { platform, buildArgs, target }: PlanOptions,
 ): Variables {
-  const globals = new Map(platform);
+  const globals = new Map(
+    [...platform, ['TARGETSTAGE', target] as const].map(([name, value]) => [
+      name,
+      buildArgs.get(name) ?? value,
+    ]),
+  );
   for (const { keyword, text, line } of preamble) {
     if (keyword !== 'ARG') {
       throw badDockerfile(line, `no build stage in current context: ${keyword} stands before FROM`);
     }
-    for (const [name, value] of argumentsOf(text, escapeSign, globals)) {
-      const given = buildArgs.get(name) ?? value;
-      if (given !== undefined) {
-        globals.set(name, given);
-      }
-    }
+    declareArguments(text, globals, { escapeSign, buildArgs, globals });
   }
   return globals;
 }
 
 function readStage(
-  { text, flags, line, original }: Instruction,
+  from: Instruction,
   instructions: readonly Instruction[],
   earlier: readonly Stage[],
   options: WordOptions,
-): Stage {
+): Pick<Stage, 'base' | 'platform' | 'instructions' | 'uses'> {
+  const { text, flags, line } = from;
+  [from, ...instructions].forEach(checkInstruction);
   const [image = '', as, name = '', ...more] = splitWords(text, options.escapeSign);
   if (as !== undefined && (as.toUpperCase() !== 'AS' || name === '' || more.length > 0)) {
     throw badDockerfile(line, 'FROM requires either one or three arguments');
@@ -146,12 +186,8 @@ function readStage(
     .flatMap(sourcesOf)
     .map((source) => findStage(earlier, expandWord(source, options)));
   return {
-    index: earlier.length,
-    name: name.toLowerCase(),
     base: parent?.index ?? asked,
     instructions,
-    original,
-    line,
     platform: expandWord(flags[0]?.value ?? '', options),
     uses: [...new Set([parent, ...sources].flatMap((stage) => stage?.index ?? []))],
   };
@@ -164,18 +200,20 @@ function sourcesOf({ flags }: Instruction): readonly string[] {
   );
 }
 
-/** Otherwise a registry would be asked for an image of that name. */
-function refuseLaterStages(stages: readonly Stage[]): void {
-  for (const { index, instructions } of stages) {
-    for (const instruction of instructions) {
-      const later = sourcesOf(instruction).find(
-        (name) =>
-          findStage(stages.slice(index + 1), name) !== undefined &&
-          findStage(stages.slice(0, index), name) === undefined,
-      );
-      if (later !== undefined) {
-        throw badDockerfile(instruction.line, `the stage ${later} comes later: move it above this one`);
-      }
+/** @throws SkeinError `bad-dockerfile`, `not-implemented` if the stage cannot be built */
+export function checkStage({ index, instructions, problem }: Stage, stages: readonly Stage[]): void {
+  if (problem !== undefined) {
+    throw problem;
+  }
+  for (const instruction of instructions) {
+    // Otherwise a registry would be asked for an image of that name.
+    const later = sourcesOf(instruction).find(
+      (name) =>
+        findStage(stages.slice(index + 1), name) !== undefined &&
+        findStage(stages.slice(0, index), name) === undefined,
+    );
+    if (later !== undefined) {
+      throw badDockerfile(instruction.line, `the stage ${later} comes later: move it above this one`);
     }
   }
 }

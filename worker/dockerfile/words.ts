@@ -13,9 +13,14 @@ const EXPANDED_MAX_LENGTH = 128 * 1024;
 /** `${a%pattern}` may compare each character of the value with each of the pattern. */
 const COMPARISONS_MAX = 1e7;
 
+const NAME = /\d+|[@*#?!$-]|[\p{L}\p{Nd}_]+/uy;
+const OPERATOR = /\}|:?[-+?]|##?|%%?|\/\/?/y;
+
 export interface WordOptions {
   readonly escapeSign: string;
   readonly variables: Variables;
+  /** Quotes are plain text, as in a here-document. */
+  readonly keepsQuotes?: boolean;
 }
 
 /** One word: spaces outside quotes belong to it. @throws SkeinError `bad-substitution` */
@@ -80,6 +85,16 @@ export function jsonWords(text: string): readonly string[] | undefined {
   }
 }
 
+/** The paths of COPY and VOLUME, as a JSON list or apart by spaces. What a variable holds stays one path. */
+export function expandPaths(text: string, options: WordOptions): readonly string[] {
+  // In a JSON list, a quote without a partner is a part of the name.
+  const hasLoneQuote = (path: string): boolean => /['"]/.test(path.replace(/\\.|'[^']*'|"[^"]*"/g, ''));
+  return (
+    jsonWords(text)?.map((path) => expandWord(path, { ...options, keepsQuotes: hasLoneQuote(path) })) ??
+    splitWords(text, options.escapeSign).map((path) => expandWord(path, options))
+  );
+}
+
 interface Piece {
   readonly text: string;
   /** It stands between words. */
@@ -89,29 +104,33 @@ interface Piece {
 class Reader {
   private readonly text: string;
   private readonly options: WordOptions;
-  private readonly depth: number;
+  private depth = 0;
   private at = 0;
   private expanded = 0;
 
-  constructor(text: string, options: WordOptions, depth = 0) {
-    if (depth > DEPTH_MAX) {
-      throw badSubstitution(text, 'it is nested too deeply');
-    }
+  constructor(text: string, options: WordOptions) {
     this.text = text;
     this.options = options;
-    this.depth = depth;
   }
 
-  read(): readonly Piece[] {
+  /**
+   * @param ends the characters before which it stops
+   * @param keepsEscapes for patterns, which have escapes of their own
+   */
+  read(ends = '', keepsEscapes = false): readonly Piece[] {
+    const { escapeSign, keepsQuotes = false } = this.options;
     const pieces: Piece[] = [];
     while (this.at < this.text.length) {
       const character = this.text[this.at] ?? '';
-      if (character === "'") {
+      if (ends.includes(character)) {
+        break;
+      }
+      if (character === "'" && !keepsQuotes) {
         pieces.push(word(this.single()));
-      } else if (character === '"') {
+      } else if (character === '"' && !keepsQuotes) {
         pieces.push(word(this.double()));
-      } else if (character === this.options.escapeSign) {
-        pieces.push(word(this.text[this.at + 1] ?? character));
+      } else if (character === escapeSign) {
+        pieces.push(word(this.text.slice(keepsEscapes ? this.at : this.at + 1, this.at + 2)));
         this.at += 2;
       } else if (character === '$') {
         // What it holds may be several words.
@@ -169,49 +188,64 @@ class Reader {
     return value;
   }
 
-  private nextValue(): string {
-    const rest = this.text.slice(this.at + 1);
-    const plain = /^(?:[A-Za-z_]\w*|\d|[@*#?!$-])/.exec(rest)?.[0];
-    if (plain !== undefined) {
-      this.at += 1 + plain.length;
-      return this.options.variables.get(plain) ?? '';
-    }
-    if (!rest.startsWith('{')) {
-      this.at += 1;
-      return '$';
-    }
-    const end = closing(rest);
-    if (end < 0) {
-      throw badSubstitution(this.text, 'a brace is not closed');
-    }
-    this.at += end + 2;
-    return this.substitute(rest.slice(1, end));
+  private take(form: RegExp): string | undefined {
+    form.lastIndex = this.at;
+    const found = form.exec(this.text)?.[0];
+    this.at += found?.length ?? 0;
+    return found;
   }
 
-  private substitute(inner: string): string {
-    const [, name = '', operator = '', other = ''] =
-      /^([A-Za-z_]\w*|\d+)(:?[-+?]|##?|%%?|\/\/?)?([\s\S]*)$/.exec(inner) ?? [];
-    if (name === '' || (operator === '' && other !== '')) {
-      throw badSubstitution(this.text, `'\${${inner}}' is not supported`);
+  private nextValue(): string {
+    this.at += 1;
+    const hasBrace = this.take(/\{/y) !== undefined;
+    const name = this.take(NAME);
+    if (!hasBrace) {
+      return name === undefined ? '$' : (this.options.variables.get(name) ?? '');
     }
-    const value = this.options.variables.get(name);
-    const isThere = operator.startsWith(':') ? (value ?? '') !== '' : value !== undefined;
-    const alternative = () => textOf(new Reader(other, this.options, this.depth + 1).read());
-    switch (operator.replace(':', '')) {
-      case '-':
-        return isThere ? (value ?? '') : alternative();
-      case '+':
-        return isThere ? alternative() : '';
-      case '?':
-        if (!isThere) {
-          throw badSubstitution(this.text, `${name}: ${alternative() || 'is not allowed to be unset'}`);
-        }
-        return value ?? '';
-      case '':
-        return value ?? '';
-      default:
-        return cut(value ?? '', operator, alternative());
+    const operator = this.take(OPERATOR);
+    if (name === undefined || operator === undefined) {
+      throw badSubstitution(this.text, 'a brace needs a name, and then one of } :- :+ :? # % /');
     }
+    return this.substitute(name, operator);
+  }
+
+  /** Reads up to and over one of the ends. */
+  private operand(ends: string, keepsEscapes = false): string {
+    this.depth += 1;
+    if (this.depth > DEPTH_MAX) {
+      throw badSubstitution(this.text, 'it is nested too deeply');
+    }
+    const operand = textOf(this.read(ends, keepsEscapes));
+    if (this.at >= this.text.length) {
+      throw badSubstitution(this.text, 'a brace is not closed');
+    }
+    this.depth -= 1;
+    this.at += 1;
+    return operand;
+  }
+
+  private substitute(name: string, operator: string): string {
+    const { variables } = this.options;
+    const value = variables.get(name) ?? '';
+    if (operator === '}') {
+      return value;
+    }
+    if (operator.startsWith('/')) {
+      const pattern = this.operand('/}', true);
+      return cut(value, operator, pattern, this.text[this.at - 1] === '/' ? this.operand('}', true) : '');
+    }
+    if (/[#%]/.test(operator)) {
+      return cut(value, operator, this.operand('}', true), '');
+    }
+    const other = this.operand('}');
+    const isThere = operator.startsWith(':') ? value !== '' : variables.has(name);
+    if (operator.endsWith('+')) {
+      return isThere ? other : '';
+    }
+    if (operator.endsWith('?') && !isThere) {
+      throw badSubstitution(this.text, `${name}: ${other || 'is not allowed to be unset'}`);
+    }
+    return isThere ? value : other;
   }
 }
 
@@ -230,28 +264,14 @@ function textOf(pieces: readonly Piece[]): string {
   return pieces.map(({ text }) => text).join('');
 }
 
-/** The brace that closes the first one. */
-function closing(text: string): number {
-  let depth = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    const character = text[at];
-    depth += character === '{' ? 1 : character === '}' ? -1 : 0;
-    if (depth === 0) {
-      return at;
-    }
-  }
-  return -1;
-}
-
 /** `#` and `%` cut the beginning and the end, doubled the longest; `/` replaces. Patterns have `*` and `?`. */
-function cut(value: string, operator: string, word: string): string {
-  if (value.length * word.length > COMPARISONS_MAX) {
+function cut(value: string, operator: string, word: string, by: string): string {
+  if (value.length * (word.length + by.length) > COMPARISONS_MAX) {
     throw badSubstitution(word, 'the pattern is too long for so long a value');
   }
   const search = (expression: string) => RE2JS.compile(expression, RE2JS.DOTALL).matcher(value);
   if (operator.startsWith('/')) {
-    const [pattern = '', by = ''] = word.split(/(?<!\\)\/(.*)/s);
-    const found = search(patternText(pattern, true));
+    const found = search(patternText(word, true));
     return operator === '//' ? found.replaceAll(() => by) : found.replaceFirst(() => by);
   }
   const isLongest = operator.length === 2;
@@ -262,7 +282,7 @@ function cut(value: string, operator: string, word: string): string {
 }
 
 function patternText(pattern: string, isGreedy: boolean): string {
-  return [...pattern]
+  return (pattern.match(/\\?./gsu) ?? [])
     .map((character) => {
       switch (character) {
         case '*':
@@ -270,7 +290,7 @@ function patternText(pattern: string, isGreedy: boolean): string {
         case '?':
           return '.';
         default:
-          return RE2JS.quote(character);
+          return RE2JS.quote(character.replace(/^\\(?=.)/s, ''));
       }
     })
     .join('');

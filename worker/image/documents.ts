@@ -228,7 +228,7 @@ export function runSection(document: Json): Json {
   );
 }
 
-function parseRunConfig(json: Json): ImageConfig {
+export function parseRunConfig(json: Json): ImageConfig {
   const health = maybeObject(fieldOf(json, 'Healthcheck'));
   const test = strings(fieldOf(health, 'Test'));
   const [shell, onBuild] = [strings(fieldOf(json, 'Shell')), strings(fieldOf(json, 'OnBuild'))];

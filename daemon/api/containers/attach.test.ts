@@ -51,7 +51,7 @@ describe('attach', () => {
     ['POST /containers/nothing/attach?stream=1', /^HTTP\/1\.1 404 .*"No such container: nothing"/s],
     ['POST /containers/%zz/attach?stream=1', /^HTTP\/1\.1 404 .*No such container/s],
     ['POST /v9.9/containers/box/attach', /^HTTP\/1\.1 400 .*too new/s],
-    ['POST /session', /^HTTP\/1\.1 501 .*not implemented/s],
+    ['POST /plugins/pull', /^HTTP\/1\.1 501 .*not implemented/s],
     ['POST /containers/box/attach?detachKeys=ctrl-', /^HTTP\/1\.1 400 .*write keys such as ctrl-p,ctrl-q/s],
     ['GET /containers/box/attach/ws', /^HTTP\/1\.1 400 /],
     ['GET /containers/box/attach', /^HTTP\/1\.1 501 .*not implemented/s],

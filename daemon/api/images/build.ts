@@ -1,32 +1,73 @@
-// /build: images of Dockerfiles, as docker's classic builder and docker-compose ask for them.
-import { pipeline } from 'node:stream';
+// Images of Dockerfiles: /build for the classic builder's clients, and /grpc and /session for those of BuildKit.
+import { type Duplex, pipeline } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
+import { systemClock } from '../../../shared/clock.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import { once } from '../../../shared/once.ts';
 import type { BuildEvent, BuildRequest } from '../../../worker/build/api.ts';
 import type { Builder } from '../../../worker/build/builder.ts';
 import type { ImageStore } from '../../../worker/image/api.ts';
+import { ControlServer } from '../buildkit/control_server.ts';
+import { Meetings } from '../buildkit/meetings.ts';
+import { type BuildKitDependencies, NO_CACHE_FROM } from '../buildkit/open_build.ts';
+import { TracedBuilds } from '../buildkit/traced_builds.ts';
+import type { ImageUsageSource } from '../containers/container_size.ts';
 import { notImplemented } from '../errors.ts';
 import { buildStepTest } from './image_filter.ts';
 import { isGiven, readBuild, writeBuildEvent } from './json/build.ts';
 import { callContext, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
-import { answerUpgrade } from '../streams/hijack.ts';
+import { answerUpgrade, takeUpgraded } from '../streams/hijack.ts';
 import { answerWithProgress } from '../streams/progress.ts';
 import { withUpload } from '../streams/upload.ts';
 import { filterContext } from './images.ts';
 
-export interface BuildBackend {
+export interface BuildBackend extends ImageUsageSource {
   readonly builder: Builder;
   readonly images: ImageStore;
 }
 
-const NO_CACHE_FROM =
-  '[Warning] --cache-from was not used: the cache has the steps that this node has built\n';
+const BUILDKIT = '2';
 
 export function buildRoutes(
   app: FastifyInstance,
-  { builder, images }: BuildBackend,
-  { log, upgrades }: RouteTools,
+  backend: BuildBackend,
+  { log, random, upgrades }: RouteTools,
 ): void {
+  const { builder, images } = backend;
+  const dependencies: BuildKitDependencies = {
+    clock: systemClock,
+    random,
+    builder,
+    imageUsage: () => backend.imageUsage(),
+    sessions: new Meetings(systemClock, 'session'),
+  };
+  const control = once(() => new ControlServer(dependencies));
+  const traced = new TracedBuilds({ ...dependencies, log });
+
+  upgrades.add('POST', '/grpc', (upgrade) => {
+    const { connection } = takeUpgraded(upgrade);
+    switchToHttp2(connection);
+    control().serve(connection);
+  });
+
+  upgrades.add('POST', '/session', (upgrade) => {
+    const link = takeUpgraded(upgrade);
+    control().openSession(link, upgrade.request.headers);
+    switchToHttp2(link.connection.pause());
+  });
+
+  for (const path of ['/grpc', '/session']) {
+    app.post(path, () => {
+      throw new SkeinError('invalid', 'no-upgrade', `POST ${path} needs the header Upgrade: h2c`);
+    });
+  }
+
+  app.post('/build/cancel', (request, reply) => {
+    traced.cancel(new Query(request).string('id'));
+    return reply.send();
+  });
+
   app.post('/build/prune', async (request) => {
     const query = new Query(request);
     const kept = ['keep-storage', 'reserved-space', 'max-used-space', 'min-free-space'].find(
@@ -38,35 +79,45 @@ export function buildRoutes(
     const filters = query.filters();
     const isChosen =
       Object.keys(filters).length === 0 ? undefined : buildStepTest(filters, filterContext(images));
-    const { deleted, reclaimedBytes } = await builder.prune(isChosen);
+    const { deleted, reclaimedBytes } = await builder.prune(
+      isChosen && ((_id, step) => step !== undefined && isChosen(step)),
+    );
     return { CachesDeleted: deleted, SpaceReclaimed: reclaimedBytes };
   });
 
   app.post('/build', (request, reply) => {
     const query = new Query(request);
+    if (query.string('version') === BUILDKIT) {
+      return traced.answer(request, reply);
+    }
+    if (isGiven(query, 'outputs')) {
+      throw notImplemented('outputs of the classic builder: add version=2');
+    }
     const options = readBuild(query, request.headers);
     const { signal } = callContext(reply);
     const build = (context: BuildRequest['context']) =>
       answerWithProgress(reply, log, async (send) => {
-        let warning = isGiven(query, 'cachefrom') ? NO_CACHE_FROM : '';
+        let warning = isGiven(query, 'cachefrom') ? `[Warning] ${NO_CACHE_FROM}\n` : '';
         const tell = (event: BuildEvent): void => {
           // With the first output, because an answer must not begin before the upload has ended.
           const line = writeBuildEvent(
             event.kind === 'output' ? { ...event, text: warning + event.text } : event,
             query,
           );
-          warning = '';
+          warning = event.kind === 'output' ? '' : warning;
           if (line !== undefined) {
             send(line);
           }
         };
         const image = await builder.build({ ...options, context }, tell, signal);
-        send({ aux: { ID: image.id } });
         if (query.boolean('q')) {
           send({ stream: `${image.id}\n` });
         }
       });
-    return query.string('remote') === '' ? withUpload(request, build) : build(query.string('remote'));
+    const address = query.string('remote');
+    return address === ''
+      ? withUpload(request, (archive) => build({ kind: 'archive', archive }))
+      : build({ kind: 'address', address });
   });
 
   upgrades.add('POST', '/skein/build/agents/:id', (upgrade) => {
@@ -75,4 +126,10 @@ export function buildRoutes(
     // The step hears of a failure by the end of its connection.
     pipeline(step, connection, step, () => connection.destroy());
   });
+}
+
+function switchToHttp2(socket: Duplex): void {
+  // HTTP/2 knows no half-closed connection.
+  socket.once('end', () => socket.destroy());
+  socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n');
 }

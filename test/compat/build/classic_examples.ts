@@ -183,11 +183,12 @@ RUN exit 3`,
   },
   {
     name: 'an image from nothing with a file of another image',
-    text: 'FROM scratch\nCOPY --from=box:1 /bin/busybox /\nCMD ["true"]\nENTRYPOINT ["/busybox"]',
+    text: 'FROM scratch\nWORKDIR /\nCOPY --from=box:1 /bin/busybox /\nCMD ["true"]\nENTRYPOINT ["/busybox"]',
     isFromScratch: true,
     tree: { busybox: 'binary, mode 755' },
     config: {
       Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
+      WorkingDir: '/',
       Cmd: ['true'],
       Entrypoint: ['/busybox'],
     },

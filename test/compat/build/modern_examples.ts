@@ -64,8 +64,60 @@ COPY src/a.txt /`,
 ARG AT=/root/.cache
 RUN --mount=type=cache,id=kept,target=$AT,from=box:1,source=/www --mount=type=tmpfs,target=/t,size=8k \\
     touch $AT/new /t/gone && ! cp /bin/busybox /t
-RUN --mount=type=cache,id=kept,target=/c,uid=7,mode=0700,ro echo $(ls /c) $(stat -c %u:%a /c) > /out`,
+RUN --mount=type=cache,id=kept,target=/c,from=box:1,source=/www,ro --mount=type=cache,id=kept,target=/other,uid=7,mode=0700 \\
+    echo $(ls /c) $(ls /other) $(stat -c %u:%a /other) > /out`,
     tree: { out: 'cgi-bin new 7:700' },
+  },
+  {
+    name: 'the last ARG or ENV counts, stages inherit arguments, and WORKDIR belongs to the USER',
+    text: `ARG G=1 H=g$G
+FROM box:1 AS a
+ENV MODE=development
+ARG W=3
+FROM a
+ARG MODE W H
+USER 7
+WORKDIR /w
+RUN --mount=type=tmpfs,target=/tmp cp /bin/busybox /tmp/echo && /tmp/echo $MODE $W $H > out`,
+    args: ['--build-arg', 'MODE=production'],
+    tree: { w: 'directory, owner 7:7', 'w/out': 'production 3 g1, owner 7:0' },
+    config: { User: '7', WorkingDir: '/w', Env: ['PATH=/bin', 'MODE=development'] },
+  },
+  {
+    name: 'COPY --parents and --exclude',
+    text: `FROM box:1 AS a
+COPY --parents --exclude=**/a.txt **/*.txt link /all/
+COPY --parents src/./deep/b.txt /pivot
+COPY --exclude=*.sh --exclude=deep src /some
+COPY --exclude=*.sh src/*.* /named/
+FROM a
+COPY --from=a --parents /some/a.* /again`,
+    tree: {
+      ...Object.fromEntries(
+        'all all/src all/src/deep pivot pivot/deep some named again again/some'
+          .split(' ')
+          .map((path) => [path, 'directory']),
+      ),
+      'all/link': 'symbolic-link src/a.txt',
+      'all/src/deep/b.txt': 'b',
+      'pivot/deep/b.txt': 'b',
+      'some/a.txt': 'a',
+      'named/a.txt': 'a',
+      'again/some/a.txt': 'a',
+    },
+  },
+  {
+    name: 'ONBUILD and a variable name stages that nothing else needs',
+    text: `FROM scratch AS a
+COPY src/a.txt /
+FROM scratch AS b
+COPY src/deep /
+FROM box:1 AS parent
+ONBUILD COPY --from=a / /
+FROM parent
+ARG STAGE=b
+COPY --from=$STAGE / /`,
+    tree: { 'a.txt': 'a', 'b.txt': 'b' },
   },
   {
     name: 'stages run at the same time',

@@ -76,16 +76,24 @@ export async function expectImage(
   base: Tree,
   example: Example,
 ): Promise<void> {
+  const { tree, config } = await describeImage(docker, image, example.isFromScratch === true ? {} : base);
+  expect(tree).toEqual(example.tree);
+  expect(config).toEqual({ ...BASE_CONFIG, ...example.config });
+}
+
+/** Its config, and the files in which it differs from the base. */
+export async function describeImage(docker: Docker, image: string, base: Tree) {
   const [tree, inspected] = await Promise.all([
     treeOf(docker, image),
     docker.ok(['image', 'inspect', image]),
   ]);
-  const before = example.isFromScratch === true ? {} : base;
-  const changed = Object.keys({ ...before, ...tree }).filter((path) => before[path] !== tree[path]);
-  expect(Object.fromEntries(changed.map((path) => [path, tree[path] ?? 'deleted']))).toEqual(example.tree);
+  const changed = Object.keys({ ...base, ...tree }).filter((path) => base[path] !== tree[path]);
   const [{ Config, Author }] = JSON.parse(inspected);
-  // dockerd names the image before the last step there.
-  expect(withoutEmpty({ ...Config, Author, Image: '' })).toEqual({ ...BASE_CONFIG, ...example.config });
+  return {
+    tree: Object.fromEntries(changed.map((path) => [path, tree[path] ?? 'deleted'])),
+    // dockerd names the image before the last step there. ArgsEscaped counts only on Windows.
+    config: withoutEmpty({ ...Config, Author, Image: '', ArgsEscaped: false }),
+  };
 }
 
 function withoutEmpty(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {

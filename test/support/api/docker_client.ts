@@ -60,12 +60,18 @@ export function dockerWithPlugins(): DockerClient | undefined {
   return existsSync(path) ? { path, version: 'of Debian 13', plugins } : undefined;
 }
 
+/** docker 29 with buildx and compose 5, as people install it today. Undefined on a machine without micromamba. */
+export function docker29WithPlugins(): DockerClient | undefined {
+  const client = condaTool('buildx') && condaTool('compose-5') ? docker29() : undefined;
+  return client && { ...client, plugins: join(import.meta.dirname, 'plugins') };
+}
+
 export class Docker {
   readonly client: DockerClient;
   private readonly home: string;
   private readonly environment: NodeJS.ProcessEnv;
 
-  constructor(client: DockerClient, socket: string) {
+  constructor(client: DockerClient, socket: string, variables: NodeJS.ProcessEnv = {}) {
     this.client = client;
     // Settings of whoever runs the tests must not matter.
     this.home = mkdtempSync(join(tmpdir(), 'skt-docker-'));
@@ -79,6 +85,7 @@ export class Docker {
       DOCKER_HOST: `unix://${socket}`,
       // A buildx of this machine would take over `docker build`.
       ...(client.plugins === undefined && { DOCKER_BUILDKIT: '0' }),
+      ...variables,
     };
   }
 

@@ -1,131 +1,14 @@
-// The context of one build. It stays an archive until a step needs its files, so a build from the cache unpacks nothing.
-import { chmod, mkdir, rm } from 'node:fs/promises';
-import { join, posix } from 'node:path';
-import { Readable } from 'node:stream';
-import { SkeinError } from '../../../shared/errors.ts';
-import { pipeToFile } from '../../../shared/pipe_to_file.ts';
-import { OUTSIDE_DOCKERFILE } from '../../../shared/file_tree/context_packer.ts';
-import { damagedArchive } from '../../../shared/file_tree/errors.ts';
-import { BadPattern } from '../../../shared/formats/glob.ts';
-import { IgnoreRules } from '../../../shared/file_tree/ignore_rules.ts';
-import { decompressed } from '../../image/layers/compression.ts';
-import { DiskSpace } from '../../image/disk_space.ts';
-import { resolveInRoot } from '../../runtime/bundle/rootfs.ts';
-import { TarError } from '../../../shared/formats/tar/entry.ts';
-import { TarReader } from '../../../shared/formats/tar/reader.ts';
-import type { FileWorkers } from '../files/file_workers.ts';
-import { bytePath } from '../files/source_paths.ts';
-import { FileIndex } from './file_index.ts';
-import { decodeText, readTextIn, TEXT_MAX_BYTES } from './text_file.ts';
+// What the steps of a build know of a context, wherever its files come from.
+import type { Selection } from '../files/job.ts';
 
-const IGNORE_FILE = '.dockerignore';
-/** Received while the disk still writes. */
-const BUFFER_BYTES = 1024 * 1024;
-
-export interface ContextOptions {
-  /** Of the build. */
-  readonly directory: string;
-  /** Path in the context. */
-  readonly dockerfile: string;
-  readonly signal: AbortSignal;
+export interface Context {
+  /** At least the files that these patterns name. */
+  select(patterns: readonly string[]): Promise<ContextFiles>;
 }
 
-export class BuildContext {
-  private readonly workers: FileWorkers;
-  private readonly options: ContextOptions;
-  private readonly archive: string;
-  private readonly index: FileIndex;
-  /** Clients always send the Dockerfile and .dockerignore, also if steps must not see them. */
-  private hidden: readonly string[] = [];
-  private unpacked: Promise<string> | undefined;
-
-  constructor({ workers }: { readonly workers: FileWorkers }, options: ContextOptions) {
-    this.workers = workers;
-    this.options = options;
-    this.archive = join(options.directory, 'context.tar');
-    const kept = [options.dockerfile, 'dockerfile', IGNORE_FILE].map((name) =>
-      bytePath(posix.resolve('/', name)),
-    );
-    this.index = new FileIndex((path, sizeBytes) => kept.includes(path) && sizeBytes <= TEXT_MAX_BYTES);
-  }
-
-  /** @returns the text of the Dockerfile @throws SkeinError `damaged-archive`, `no-dockerfile`, `bad-dockerfile` */
-  async receive(archive: AsyncIterable<Buffer>): Promise<string> {
-    await this.store(archive);
-    const asked = posix.resolve('/', this.options.dockerfile).slice(1);
-    const name = asked === 'Dockerfile' && this.index.find(asked) === undefined ? 'dockerfile' : asked;
-    const text = await this.text(name);
-    if (text === undefined) {
-      throw new SkeinError('invalid', 'no-dockerfile', `Cannot locate specified Dockerfile: ${asked}`);
-    }
-    const rules = readRules((await this.text(IGNORE_FILE)) ?? '');
-    this.hidden = [name, IGNORE_FILE].filter((one) => one === OUTSIDE_DOCKERFILE || rules.ignores(one));
-    for (const path of this.hidden) {
-      this.index.remove(path);
-    }
-    return text;
-  }
-
+export interface ContextFiles {
   /** The same for the same files. Undefined if the pattern names none. */
-  digestOf(pattern: string): string | undefined {
-    return this.index.digestOf(pattern);
-  }
-
-  /** The directory with the files. */
-  async files(): Promise<string> {
-    this.unpacked ??= this.unpack();
-    const root = await this.unpacked;
-    for (const path of this.hidden) {
-      await rm(join(await resolveInRoot(root, posix.dirname(path)), posix.basename(path)), { force: true });
-    }
-    return root;
-  }
-
-  private async store(archive: AsyncIterable<Buffer>): Promise<void> {
-    const reader = new TarReader(this.index);
-    const space = new DiskSpace(this.options.directory);
-    async function* indexed(): AsyncGenerator<Buffer> {
-      for await (const chunk of decompressed(archive, 'the context')) {
-        await space.take(chunk.length);
-        reader.write(chunk);
-        // Decompressors use their memory again.
-        yield Buffer.from(chunk);
-      }
-      reader.finish();
-    }
-    try {
-      const { signal } = this.options;
-      await pipeToFile([Readable.from(indexed())], this.archive, { highWaterMark: BUFFER_BYTES, signal });
-    } catch (error) {
-      throw error instanceof TarError ? damagedArchive(error.message, error) : error;
-    }
-  }
-
-  private async unpack(): Promise<string> {
-    const root = join(this.options.directory, 'context');
-    await mkdir(root);
-    // Steps of any user may mount it.
-    await chmod(root, 0o755);
-    await this.workers.run({ kind: 'unpack', archive: this.archive, root }, this.options.signal);
-    await rm(this.archive);
-    return root;
-  }
-
-  private async text(name: string): Promise<string | undefined> {
-    const file = this.index.find(bytePath(name));
-    if (file === undefined) {
-      return undefined;
-    }
-    return file.data === undefined
-      ? readTextIn(await this.files(), name)
-      : decodeText(Buffer.concat(file.data), name);
-  }
-}
-
-function readRules(text: string): IgnoreRules {
-  try {
-    return new IgnoreRules(text);
-  } catch (error) {
-    throw error instanceof BadPattern ? new SkeinError('invalid', 'bad-ignore-file', error.message) : error;
-  }
+  digestOf(selection: Selection): string | undefined;
+  /** The directory with the files. Nobody may write there. */
+  files(): Promise<string>;
 }

@@ -33,23 +33,37 @@ it('a changed file changes the digests of the sources that lead to it, and no ot
   const [before, after] = [indexOf(FILES), indexOf({ ...FILES, 'src/ä': '9' })];
   const reaching = ['.', 'src', '/src/ä', 's*/?', 'up/link', 'up/*', 'up/link/ä', 'hard', '../src'];
   const sources = [...reaching, 'src/b', '*.md', 'up', 'up/link/b'];
-  expect(sources.filter((source) => before.digestOf(source) !== after.digestOf(source))).toEqual(reaching);
+  expect(
+    sources.filter((source) => before.digestOf({ pattern: source }) !== after.digestOf({ pattern: source })),
+  ).toEqual(reaching);
 });
 
 it('names count, and the order in the archive does not', () => {
-  const digest = indexOf({ a: '1', b: '2' }).digestOf('.');
-  expect(indexOf({ './b': '2', './a': '1' }).digestOf('.')).toBe(digest);
-  expect(indexOf({ a: '1', c: '2' }).digestOf('.')).not.toBe(digest);
+  const digest = indexOf({ a: '1', b: '2' }).digestOf({ pattern: '.' });
+  expect(indexOf({ './b': '2', './a': '1' }).digestOf({ pattern: '.' })).toBe(digest);
+  expect(indexOf({ a: '1', c: '2' }).digestOf({ pattern: '.' })).not.toBe(digest);
 });
 
 it('finds a file that was written through a link', () => {
-  expect(indexOf({ ...FILES, 'up/link/new': '4' }).digestOf('src/new')).toBeDefined();
+  expect(indexOf({ ...FILES, 'up/link/new': '4' }).digestOf({ pattern: 'src/new' })).toBeDefined();
 });
 
-it.each(['none', '*.txt', 'loop', 'c.md/below'])('%s names nothing', (source) => {
-  expect(indexOf(FILES).digestOf(source)).toBeUndefined();
+it.each(['none', '*.txt', 'loop/a', 'c.md/below'])('%s names nothing', (source) => {
+  expect(indexOf(FILES).digestOf({ pattern: source })).toBeUndefined();
 });
 
 it.each([{ '../a': '' }, { a: '=>none' }, { 'a/b': '=>a' }])('refuses %j', (files) => {
   expect(() => indexOf(files)).toThrow();
+});
+
+it.each([
+  [{ excluded: ['**/ä', 'hard'] }, true],
+  [{ excluded: ['*', '!src/ä'] }, false],
+  [{ only: '**/b' }, true],
+  [{ only: 's*' }, false],
+])('with %j a changed file leaves the digest alone: %s', (rules, isSame) => {
+  const [before, after] = [FILES, { ...FILES, 'src/ä': '9' }].map((files) =>
+    indexOf(files).digestOf({ pattern: '.', ...rules }),
+  );
+  expect(before === after).toBe(isSame);
 });

@@ -6,10 +6,11 @@ import { climbsOut, damagedArchive } from '../../../shared/file_tree/errors.ts';
 import { textOf } from '../../../shared/file_tree/names.ts';
 import type { TarEntry } from '../../../shared/formats/tar/entry.ts';
 import type { TarVisitor } from '../../../shared/formats/tar/reader.ts';
-import { bytePath, sourcePaths } from '../files/source_paths.ts';
+import type { Selection } from '../files/job.ts';
+import { bytePath, Choice, sourcePaths } from '../files/source_paths.ts';
 
 /** A context with more files is no project: it is a disk. */
-const FILES_MAX = 1_000_000;
+export const FILES_MAX = 1_000_000;
 /** The kernel's limits. */
 const LINKS_MAX = 40;
 const PATH_MAX_BYTES = 4096;
@@ -69,6 +70,11 @@ export class FileIndex implements TarVisitor {
       type === 'file' ? { file, hash: createHash('sha256').update(file.digest), next: 0 } : undefined;
   }
 
+  /** Adds a file whose data went by in an earlier build. @param path without `.` and `..` */
+  restore(path: string, digest: string): void {
+    this.add(this.directory(posix.dirname(path)), posix.basename(path), { digest });
+  }
+
   data(bytes: Buffer, offset: number): void {
     const { open } = this;
     if (open !== undefined) {
@@ -118,13 +124,18 @@ export class FileIndex implements TarVisitor {
   }
 
   /** Of what a source of COPY names, with all below it. Undefined if it names nothing. */
-  digestOf(pattern: string): string | undefined {
+  digestOf({ pattern, ...rules }: Selection): string | undefined {
+    const choice = new Choice(rules);
     let hash: Hash | undefined;
     for (const path of sourcePaths(pattern, (one) => [...(this.find(one)?.children?.keys() ?? [])])) {
-      const file = this.find(path);
+      const name = posix.basename(path);
+      // A link may lead nowhere.
+      const file = this.find(path) ?? this.find(posix.dirname(path))?.children?.get(name);
       if (file !== undefined) {
         hash ??= createHash('sha256');
-        hashTree(hash, path, file);
+        if (file.children !== undefined || choice.takes(name)) {
+          hash.update(`${path}\0${file.digest}\0${digestBelow(file, '', choice)}\0`);
+        }
       }
     }
     return hash?.digest('hex');
@@ -150,9 +161,16 @@ export class FileIndex implements TarVisitor {
   }
 }
 
-function hashTree(hash: Hash, path: string, { digest, children }: IndexedFile): void {
-  hash.update(`${path}\0${digest}\0`);
+/** Empty if no file there is chosen. */
+function digestBelow({ children }: IndexedFile, prefix: string, choice: Choice): string {
+  let lines = '';
   for (const [name, child] of [...(children ?? [])].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    hashTree(hash, `${path}/${name}`, child);
+    const path = prefix + name;
+    const below =
+      child.children !== undefined && choice.mayTakeBelow(path) ? digestBelow(child, `${path}/`, choice) : '';
+    if (below !== '' || choice.takes(path)) {
+      lines += `${name}\0${child.digest}\0${below}\0`;
+    }
   }
+  return lines && createHash('sha256').update(lines).digest('base64');
 }

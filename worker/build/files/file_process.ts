@@ -8,10 +8,13 @@ import { IgnoreRules } from '../../../shared/file_tree/ignore_rules.ts';
 import { writeError } from '../../image/layers/unpack_messages.ts';
 import { growPipe } from '../../../shared/system_calls/files.ts';
 import { dieWithParent } from '../../kernel/process/parent_death.ts';
-import { copyFiles, unpackContext } from './copy_files.ts';
+import { unpackContext } from './archives.ts';
+import { copyFiles } from './copy_files.ts';
 import { type FileJob, FRAME, FRAME_HEAD_BYTES } from './job.ts';
-import { removeMountPoints } from './mount_points.ts';
+import { isMountedInStep, removeMountPoints } from './mount_points.ts';
+import { packLayer, packTree } from './pack_sources.ts';
 import { withRoot } from './roots.ts';
+import { Choice } from './source_paths.ts';
 
 const OUTPUT = 1;
 /** The kernel's limit for a pipe, unless somebody changed it. */
@@ -35,14 +38,22 @@ function send(chunks: Iterable<Buffer>): void {
 async function perform(job: FileJob): Promise<void> {
   switch (job.kind) {
     case 'copy':
-      return send([Buffer.from(await copyFiles(job))]);
+      return send([Buffer.from(JSON.stringify(await copyFiles(job)))]);
     case 'unpack':
-      return unpackContext(job.archive, job.root);
+      return unpackContext(job.archive, job.root, job.removed);
+    case 'tree':
+      return withRoot(job.root, (root) =>
+        withRoot(job.source.root, (from) => send(packLayer(job, from, root))),
+      );
+    case 'export':
+      return withRoot(job.root, (root) => send(packTree(root, '/', new Choice({}), {})));
     case 'pack':
       return send(packContext(job.root, new IgnoreRules(job.ignored)));
     default:
       await removeMountPoints(job);
-      return withRoot(job.upper, (upper) => send(layerOf(upper, job.lowerDirs)));
+      return withRoot(job.upper, (upper) =>
+        send(layerOf(upper, job.lowerDirs, (path) => job.mountPoints !== undefined && isMountedInStep(path))),
+      );
   }
 }
 

@@ -2,6 +2,8 @@
 import { posix } from 'node:path';
 import { Glob, hasWildcard } from '../../../shared/formats/glob.ts';
 import { readable, textOf } from '../../../shared/file_tree/names.ts';
+import { IgnoreRules } from '../../../shared/file_tree/ignore_rules.ts';
+import type { Selection } from './job.ts';
 
 /** The path with one character for each byte. */
 export function bytePath(text: string): string {
@@ -23,4 +25,26 @@ export function sourcePaths(
     });
   }
   return paths;
+}
+
+/** What `--parents` and `--exclude` leave of a folder. Paths begin below it, and have one character for each byte. */
+export class Choice {
+  private readonly rules: readonly IgnoreRules[];
+
+  /** @throws BadPattern */
+  constructor({ only, excluded = [] }: Omit<Selection, 'pattern'>) {
+    // With a space before it, a `#` begins no comment.
+    const texts = [only === undefined ? '' : `*\n!${only}`, excluded.map((one) => ` ${one}`).join('\n')];
+    this.rules = texts.filter((text) => text !== '').map((text) => new IgnoreRules(text));
+  }
+
+  takes(path: string): boolean {
+    return this.rules.every((rules) => !rules.ignores(readable(path)));
+  }
+
+  mayTakeBelow(folder: string): boolean {
+    return this.rules.every(
+      (rules) => !rules.ignores(readable(folder)) || rules.mayWantBelow(readable(folder)),
+    );
+  }
 }

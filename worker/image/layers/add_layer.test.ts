@@ -43,11 +43,22 @@ describe('an image with a layer on top of another one', () => {
     const image = await commit(tarOfFiles({ new: 'x' }), { config, changes: ['ENV A=3'] });
     expect(image).toMatchObject({ repoTags: ['made:1'], author: 'me', comment: 'why' });
     expect(image.diffIds.slice(0, -1)).toEqual(base.diffIds);
-    expect(image.config).toMatchObject({ cmd: ['own'], env: ['B=2', 'A=3'], exposedPorts: ['80/tcp'] });
+    expect(image.config).toMatchObject({ cmd: ['own'], env: ['A=3', 'B=2'], exposedPorts: ['80/tcp'] });
     const [newest, oldest] = await store.history('made:1');
     expect([newest?.comment, newest?.createdBy, oldest?.comment]).toEqual(['why', 'sh', 'Imported from -']);
     await store.remove('base:1', { force: false, isRunning: () => false });
     expect((await store.hold(image.id, 'c1')).lowerDirs).toHaveLength(2);
+  });
+
+  it('reads its changes as the lines of a Dockerfile', async () => {
+    const changes = ['ENV A=x$A\nWORKDIR sub', 'HEALTHCHECK --interval=2s CMD true', 'ONBUILD RUN a'];
+    const image = await commit(tarOf([]), { config: { WorkingDir: '/w' }, changes });
+    expect(image.config).toMatchObject({
+      env: ['A=x1', 'B=1'],
+      workingDir: '/w/sub',
+      healthcheck: { intervalMs: 2000 },
+      onBuild: ['RUN a'],
+    });
   });
 
   it('forgets the old command with the old entrypoint', async () => {

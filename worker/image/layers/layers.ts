@@ -172,6 +172,6 @@ function nameOf(diffId: string): string {
 }
 
 /** Differs after each boot. */
-async function bootId(): Promise<string> {
+export async function bootId(): Promise<string> {
   return (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim();
 }

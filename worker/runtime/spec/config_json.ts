@@ -129,7 +129,9 @@ export function buildConfig(input: ConfigInput): BuiltConfig {
 /** Combines the commands of spec and image as Docker does. A command in the spec replaces the image's arguments too. */
 export function commandOf(desired: Pick<DesiredContainer, 'spec' | 'image'>): readonly string[] {
   const { spec, image } = desired;
-  const entrypoint = spec.command.length > 0 ? spec.command : image.entrypoint;
+  // `ENTRYPOINT [""]` is how Dockerfiles drop the entrypoint of their base.
+  const ofImage = image.entrypoint.join(' ') === '' ? [] : image.entrypoint;
+  const entrypoint = spec.command.length > 0 ? spec.command : ofImage;
   const args = spec.args.length > 0 ? spec.args : spec.command.length > 0 ? [] : image.cmd;
   const command = [...entrypoint, ...args];
   if (command.length === 0) {

@@ -14,34 +14,30 @@ import { readContainerConfig } from '../../containers/json/container_config.ts';
 import { Fields } from '../../fields.ts';
 import { writeProgress } from './image_progress.ts';
 
-const BUILDKIT = '2';
 /** Processes and threads of one step: enough for any compiler, and too few to stop the node. */
 const STEP_PIDS_MAX = 8192;
 
 export function readBuild(query: Query, headers: IncomingHttpHeaders): Omit<BuildRequest, 'context'> {
-  if (query.string('version') === BUILDKIT) {
-    throw notImplemented('BuildKit: set DOCKER_BUILDKIT=0, or use skein build');
-  }
   if (query.boolean('squash')) {
     throw notImplemented('squash of build: copy the files into a last stage FROM scratch');
-  }
-  if (isGiven(query, 'outputs')) {
-    throw notImplemented('outputs of build');
   }
   requireOwnPlatform(query.string('platform'));
   const names = query.strings('t').filter((name) => name !== '');
   names.forEach(parseName);
+  const secrets = secretsOf(headers['x-build-secrets']);
   return {
     dockerfile: query.string('dockerfile') || 'Dockerfile',
-    names,
+    contexts: new Map(),
+    checksFrontend: false,
+    outputs: [{ kind: 'image', names }],
     buildArgs: new Map(Object.entries(textMap(query, 'buildargs'))),
     labels: textMap(query, 'labels'),
     target: query.string('target'),
-    isCached: !query.boolean('nocache'),
+    isCached: () => !query.boolean('nocache'),
     pulls: query.boolean('pull'),
     container: stepContainer(query),
-    secrets: secretsOf(headers['x-build-secrets']),
-    agents: query.strings('ssh'),
+    secret: async (id) => secrets.get(id),
+    hasAgent: async (id) => query.strings('ssh').includes(id),
     authFor: credentials(headers['x-registry-config']),
   };
 }
@@ -58,8 +54,12 @@ export function writeBuildEvent(
       return query.boolean('q') ? undefined : writeProgress(event.progress);
     case 'running':
       return query.boolean('running') ? { aux: { Running: event.steps } } : undefined;
-    default:
+    case 'built':
+      return { aux: { ID: event.imageId } };
+    case 'agent':
       return { aux: { Agent: event.agent, Ticket: event.ticket } };
+    default:
+      return undefined;
   }
 }
 
@@ -69,7 +69,7 @@ export function isGiven(query: Query, name: string): boolean {
 }
 
 /** Network and limits mean what they mean for any container, and get the same checks. */
-function stepContainer(query: Query): ContainerConfig {
+export function stepContainer(query: Query): ContainerConfig {
   const value = (name: string): unknown => jsonOf(query, name);
   const HostConfig = {
     NetworkMode: query.string('networkmode'),
@@ -97,7 +97,7 @@ function stepContainer(query: Query): ContainerConfig {
   return readContainerConfig(new Fields(config, 'build'));
 }
 
-function jsonOf(query: Query, name: string): unknown {
+export function jsonOf(query: Query, name: string): unknown {
   try {
     return JSON.parse(query.string(name) || 'null');
   } catch {
@@ -106,7 +106,7 @@ function jsonOf(query: Query, name: string): unknown {
 }
 
 /** @param platform `linux/arm64`, or empty */
-function requireOwnPlatform(platform: string): void {
+export function requireOwnPlatform(platform: string): void {
   const { os, architecture } = localPlatform();
   const own = `${os}/${architecture}`;
   if (!['', os, architecture].includes(platform) && !`${platform}/`.startsWith(`${own}/`)) {
@@ -140,7 +140,7 @@ function secretsOf(header: string | string[] | undefined): ReadonlyMap<string, U
 /** Credentials of all registries that the client knows, by their address. */
 function credentials(header: string | string[] | undefined): BuildRequest['authFor'] {
   if (typeof header !== 'string' || header === '') {
-    return () => undefined;
+    return async () => undefined;
   }
   let known: Readonly<Record<string, unknown>>;
   try {
@@ -148,7 +148,7 @@ function credentials(header: string | string[] | undefined): BuildRequest['authF
   } catch {
     throw new SkeinError('invalid', 'bad-registry-config', 'X-Registry-Config is no JSON in base64');
   }
-  return (image): RegistryAuth | undefined => {
+  return async (image): Promise<RegistryAuth | undefined> => {
     const { registry } = parseName(image);
     const found = Object.entries(known).find(
       ([address]) => address !== '' && registryOfAddress(address) === registry,

@@ -44,7 +44,7 @@ export function writeCacheUsage({
 }: CacheUsage): Record<string, unknown> {
   return {
     ID: id.replace('sha256:', ''),
-    Type: kind === 'step' ? 'regular' : 'exec.cachemount',
+    Type: CACHE_TYPES[kind],
     Size: sizeBytes,
     InUse: isInUse,
     Shared: false,
@@ -52,3 +52,10 @@ export function writeCacheUsage({
     LastUsedAt: timestamp(usedAt),
   };
 }
+
+/** BuildKit's names. */
+export const CACHE_TYPES: Readonly<Record<CacheUsage['kind'], string>> = {
+  step: 'regular',
+  mount: 'exec.cachemount',
+  folder: 'source.local',
+};

@@ -1,0 +1,8 @@
+// Original file: proto/buildkit/buildkit.proto
+
+
+export interface Nothing {
+}
+
+export interface Nothing__Output {
+}
