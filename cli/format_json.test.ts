@@ -101,6 +101,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'swarm unlock': NOTHING,
   'swarm update': 'says that it was done; with --autolock the key, which unlock-key has as data',
   'volume create': ID,
+  'volume move': 'shows progress: volume moves has the data',
   'volume release': 'says in words what happens next: volume ls --cluster has the data',
   'volume rm': ID,
   create: ID,
@@ -178,6 +179,9 @@ const ANSWERS: Answers = {
   'GET /system/df': { json: { LayersSize: 2, Images: [image], Containers: [], Volumes: [volume] } },
   'POST /build/prune': { json: { CachesDeleted: ['sha256:1'], SpaceReclaimed: 2 } },
   'POST /images/prune': { json: { ImagesDeleted: [{ Deleted: 'sha256:1' }], SpaceReclaimed: 2 } },
+  'GET /skein/volumes/moves': {
+    json: { Moves: [{ Names: ['data'], From: 'h1', To: 'h2', Phase: 'stopping' }] },
+  },
   'GET /volumes': { json: { Volumes: [volume], Warnings: [] } },
   'GET /volumes/x': { json: volume },
   'POST /volumes/prune': { json: { VolumesDeleted: ['data'], SpaceReclaimed: 2 } },

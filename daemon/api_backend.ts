@@ -38,6 +38,7 @@ export async function createApiBackend(
     userNetworks,
     containers,
     taskContainers,
+    volumeMoves: parts.volumeMoves,
     events: parts.events,
     execs: parts.runtime.execs,
     builder: parts.builder,

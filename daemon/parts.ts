@@ -39,6 +39,7 @@ import { AllNetworks } from '../worker/user_network/container_addresses.ts';
 import { NetworkFile } from '../worker/user_network/network_file.ts';
 import { UserNetworks } from '../worker/user_network/user_networks.ts';
 import { LocalVolumes } from '../worker/volume/local_volumes.ts';
+import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import type { Host } from './host/host.ts';
@@ -75,6 +76,7 @@ export interface DaemonParts {
   readonly images: LocalImageStore;
   readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
+  readonly volumeMoves: VolumeMoves;
   readonly runtime: ContainerRuntime;
   readonly measures: ContainerMeasures;
   readonly sampler: Sampler;
@@ -216,6 +218,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     events,
     images,
     volumes,
+    volumeMoves: new VolumeMoves({ clock, volumes }),
     runtime,
     measures,
     network,

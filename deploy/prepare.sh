@@ -15,7 +15,7 @@ command -v node >/dev/null || die "node is missing: install Node.js 20.19 or lat
 node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' ||
   die "node $(node --version) is too old: 20.19 or later is needed"
 
-packages=(runc crun conmon nftables iproute2 busybox-static procps util-linux curl ca-certificates tini libbz2-1.0 liblzma5 libzstd1)
+packages=(runc crun conmon nftables iproute2 busybox-static procps util-linux curl ca-certificates tini rsync libbz2-1.0 liblzma5 libzstd1)
 # Containers are confined by AppArmor where the kernel has it.
 grep -qsx Y /sys/module/apparmor/parameters/enabled && packages+=(apparmor)
 [ "${1:-}" != --test ] || packages+=(chromium git openssh-client docker-registry xz-utils bzip2 zstd apache2-utils iputils-ping wrk ethtool iptables)

@@ -15,6 +15,7 @@ import { prepareRoot } from './ca/prepare_root.ts';
 import { RootRotator } from './ca/root_rotator.ts';
 import { CaServer } from './ca/server.ts';
 import { ControlApi } from './control/control_api.ts';
+import { Mover, type MoverDependencies } from './data_moves/mover.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
 import { FigureCollector } from './figures/collector.ts';
 import { forecast } from './forecast/forecast.ts';
@@ -52,6 +53,8 @@ export interface PartsDependencies {
   /** What this manager shows to an external CA; absent: nothing. */
   readonly identity?: () => Identity;
   readonly probe: MembershipServiceDependencies['probe'];
+  /** Reaches the nodes of a move; absent: no move is carried out. */
+  readonly moveSteps?: MoverDependencies['steps'] | undefined;
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
   /** From so many tasks on, the log is compact. The simulator's clusters have fewer than the default. */
@@ -78,7 +81,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     clock,
     defer: dependencies.defer,
   });
-  const { identity } = dependencies;
+  const { identity, moveSteps } = dependencies;
   const volumes = new VolumePlaces();
   const ca = new CaServer({ store, clock, random, identity, log: log.child({ part: 'ca' }) });
   const advisor = new Advisor({ clock, random, volumes });
@@ -121,6 +124,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
+    ...(moveSteps === undefined ? [] : [new Mover({ ...loop('data-moves'), volumes, steps: moveSteps })]),
   ];
   return { store, ca, control, dispatcher, logs, figures, membership, createLoops };
 }

@@ -37,6 +37,7 @@ import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts
 import { BackupMaker } from './backup/service.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
+import { NodeSteps } from './data_moves/node_steps.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
 import { clusterWatch } from './hosts/cluster_watch.ts';
 import type { HostWatch } from './hosts/host_watch.ts';
@@ -128,6 +129,8 @@ export class RunningManager {
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
       probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),
       hostLives: (address) => hostLives(clock, address),
+      moveSteps: (id, move, signal): NodeSteps =>
+        new NodeSteps({ clock, channels: sources }, id, move, signal),
       heard: () => this.transport?.addresses() ?? new Map(),
     });
     this.store = store;

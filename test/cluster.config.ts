@@ -16,6 +16,7 @@ const LONGER = files([
   'propagation',
   'host_loss',
   'host_shapes',
+  'volume_move',
   'stack',
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
@@ -63,6 +64,7 @@ const PAIRED = files([
   'ui_large',
   'update',
   'upgrade',
+  'volume_move',
   'volumes',
 ]).concat('test/compat/**/*.test.ts');
 const ALL = ['cluster', 'compat', 'install'].map((folder) => `test/${folder}/**/*.test.ts`);

@@ -6,6 +6,8 @@ import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { duration, toggle } from '../flags/flag.ts';
 import { localTime, naturalOrder } from '../../shared/formats/units.ts';
+import { printable } from '../format/cells.ts';
+import { type DataMove, type DataMoves, followDataMoves, reportMoves } from '../progress/data_moves.ts';
 import { followMoves, hasEnded, hostNames, moveStates, tasksInSlots } from '../progress/moves.ts';
 import { getNode } from './self.ts';
 
@@ -14,12 +16,16 @@ export const command = defineCommand({
   summary: 'Move the tasks off a node, few at a time',
   examples: [
     ['node drain --deadline 5m h3', 'empty h3 without a gap in any service'],
+    ['node drain --move-data h3', 'take its volumes along, to retire it'],
     ['node drain --cancel h3', 'make it active again'],
   ],
   flags: {
     cancel: toggle('End the drain and make the node active'),
-    deadline: duration('Stop the tasks that are left after this time (s|m|h) (default 10m)'),
+    deadline: duration(
+      'Stop the tasks that are left after this time (s|m|h) (default 10m, or 24h with --move-data)',
+    ),
     detach: toggle('Exit immediately instead of waiting until the node is empty', 'd'),
+    'move-data': toggle('Move its volumes to other nodes too'),
     quiet: toggle('Suppress progress output', 'q'),
   },
   args: { min: 1, max: 1 },
@@ -34,21 +40,67 @@ export const command = defineCommand({
       stdout.write(`${ref} is active\n`);
       return 0;
     }
-    for (const home of await homesOn(api, id)) {
-      context.stderr.write(`${copyText(home)} stays on ${ref}\n`);
-    }
-    const node = await api.post<SwarmNode>(`/skein/nodes/${id}/drain`, {
-      body: { Deadline: flags.deadline },
-    });
+    const begin = flags['move-data'] ? beginWithData : beginWithoutData;
+    const { node, moves } = await begin(context, id, flags.deadline);
     if (node.DrainDeadline !== undefined && !flags.quiet) {
       stdout.write(`draining ${ref}, until ${localTime(node.DrainDeadline)} at the latest\n`);
     }
-    if (!flags.detach) {
+    if (!flags.detach && (moves.length === 0 || (await waitForData(context, ref, moves, flags.quiet)))) {
       await wait(context, ref, node, flags.quiet);
     }
     return 0;
   },
 });
+
+interface Begun {
+  readonly node: SwarmNode;
+  readonly moves: readonly DataMove[];
+}
+
+async function beginWithoutData(
+  { api, stderr }: Context,
+  id: string,
+  deadline: number | undefined,
+): Promise<Begun> {
+  for (const home of await homesOn(api, id)) {
+    stderr.write(`${copyText(home)} stays on ${home.Hostname}\n`);
+  }
+  return {
+    node: await api.post<SwarmNode>(`/skein/nodes/${id}/drain`, { body: { Deadline: deadline } }),
+    moves: [],
+  };
+}
+
+async function beginWithData(
+  { api, stderr }: Context,
+  id: string,
+  deadline: number | undefined,
+): Promise<Begun> {
+  const { Moves, Notes } = await api.post<DataMoves>(`/skein/nodes/${id}/drain-data`, {
+    body: { Deadline: deadline },
+  });
+  for (const note of Notes) {
+    stderr.write(`${printable(note)}\n`);
+  }
+  return { node: await api.get<SwarmNode>(`/nodes/${id}`), moves: Moves };
+}
+
+/** @returns false after Ctrl-C */
+async function waitForData(
+  context: Context,
+  ref: string,
+  moves: readonly DataMove[],
+  quiet: boolean,
+): Promise<boolean> {
+  const ended = await followDataMoves(context, moves, quiet);
+  const problems = reportMoves(context, ended ?? []);
+  if (problems.length > 0) {
+    throw new CliError(
+      `${problems.join('\n')}\nWhen that is mended, repeat \`skein node drain --move-data ${ref}\``,
+    );
+  }
+  return ended !== undefined;
+}
 
 async function wait(context: Context, ref: string, begun: SwarmNode, quiet: boolean): Promise<void> {
   const { api } = context;
@@ -92,7 +144,7 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
   ]);
   if (waiting.size > 0) {
     throw new CliError(
-      `${ref} is drained, but ${[...waiting].join(', ')} cannot run without the data there. Make the node active with \`skein node drain --cancel ${ref}\`, or give up the data with \`skein volume release\``,
+      `${ref} is drained, but ${[...waiting].join(', ')} cannot run without the data there. Move volumes with \`skein node drain --move-data ${ref}\`, make the node active with \`skein node drain --cancel ${ref}\`, or give up the data with \`skein volume release\``,
     );
   }
   if (leaving.length > 0 && Date.parse(last.node.UpdatedAt ?? '') >= Date.parse(begun.DrainDeadline ?? '')) {

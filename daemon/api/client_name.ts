@@ -15,6 +15,10 @@ export function markChannel(stream: Duplex, managerId: Id): void {
   Reflect.set(stream, MANAGER, managerId);
 }
 
+export function isFromManager({ socket }: IncomingMessage): boolean {
+  return Reflect.has(socket, MANAGER);
+}
+
 export function clientName({ socket, headers }: IncomingMessage): string {
   const managerId: unknown = Reflect.get(socket, MANAGER);
   if (typeof managerId === 'string') {

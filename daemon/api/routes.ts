@@ -37,6 +37,8 @@ import { serviceRoutes } from './swarm/services.ts';
 import { swarmRoutes } from './swarm/swarm.ts';
 import { type SystemBackend, systemRoutes } from './system/system.ts';
 import { type VolumeBackend, volumeRoutes } from './volumes/volumes.ts';
+import { dataMoveRoutes } from './volumes/data_moves.ts';
+import { type MoveStepBackend, moveStepRoutes } from './volumes/move_steps.ts';
 
 /** `daemon/api_backend.ts` makes it of the daemon's parts. */
 export interface Backend
@@ -47,6 +49,7 @@ export interface Backend
     NetworkBackend,
     ImageBackend,
     VolumeBackend,
+    MoveStepBackend,
     ContainerBackend,
     ContainerProcessBackend,
     ContainerStatsBackend,
@@ -82,6 +85,8 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   authRoutes,
   volumeRoutes,
   clusterVolumeRoutes,
+  dataMoveRoutes,
+  moveStepRoutes,
   containerRoutes,
   containerChangeRoutes,
   containerListRoutes,

@@ -34,6 +34,8 @@ export interface PlacementAdvisor {
   /** The moves that even out the replicas, or why there can be none now. */
   rebalance(service: Service, store: Store): Sliced<readonly Move[] | string>;
   explain(task: Task, view: ReadView): TaskExplanation;
+  /** The first service that the node could not run beside the tasks before it, with the reason. */
+  obstacle(tasks: readonly Task[], nodeId: Id, view: ReadView): string | undefined;
 }
 
 export interface ControlDependencies {

@@ -7,6 +7,7 @@ import { ClusterCalls } from './calls/cluster.ts';
 import { CallRunner, type ControlDependencies } from './call_runner.ts';
 import { CONFIGS, DataCalls, SECRETS } from './calls/data_objects.ts';
 import { watchEvents } from './calls/events.ts';
+import { DataMoveCalls } from './calls/data_moves.ts';
 import { HomeCalls } from './calls/homes.ts';
 import { MoveCalls } from './calls/moves.ts';
 import { NetworkCalls } from './calls/networks.ts';
@@ -37,6 +38,9 @@ export class ControlApi implements ControlService {
   readonly removeService: Call<'removeService'>;
   readonly listData: Call<'listData'>;
   readonly releaseData: Call<'releaseData'>;
+  readonly moveData: Call<'moveData'>;
+  readonly listDataMoves: Call<'listDataMoves'>;
+  readonly cancelDataMove: Call<'cancelDataMove'>;
   readonly streamTasks: Call<'streamTasks'>;
   readonly tryCreateService: Call<'tryCreateService'>;
   readonly tryUpdateService: Call<'tryUpdateService'>;
@@ -103,6 +107,11 @@ export class ControlApi implements ControlService {
     const homes = new HomeCalls(runner, dependencies.volumes);
     this.listData = (request, context) => homes.list(request, context);
     this.releaseData = (request, context) => homes.release(request, context);
+
+    const dataMoves = new DataMoveCalls(runner, dependencies);
+    this.moveData = (request, context) => dataMoves.move(request, context);
+    this.listDataMoves = (context) => dataMoves.list(context);
+    this.cancelDataMove = (request, context) => dataMoves.cancel(request, context);
 
     const tasks = new TaskCalls(runner, dependencies.volumes, advisor);
     this.streamTasks = (request, context) => tasks.stream(request, context);

@@ -5,6 +5,7 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
+import { moveRecords } from './move_records.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
 import type { HomeWriter } from './settle.ts';
 import type { HomeSources } from './whereabouts.ts';
@@ -62,10 +63,14 @@ export function removedVolumes(
   }
   const named = removed && new Set(removed);
   const mayMake = (task: Task) => named === undefined || !isTerminal(task.desiredState);
+  // The report may be older than the arrival of a moved volume.
+  const arriving = moveRecords(view).flatMap(({ move }) =>
+    move.phase === 'done' && move.to.nodeId === nodeId && move.untidy.includes(nodeId) ? move.names : [],
+  );
   return recordsOn(view, nodeId)
     .map(({ spec }) => spec.name)
     .filter((name) => !isFolder(name) && named?.has(name) !== false && places.get(nodeId, name) === undefined)
-    .filter((name) => !usersOn(view, name, nodeId).some(mayMake));
+    .filter((name) => !arriving.includes(name) && !usersOn(view, name, nodeId).some(mayMake));
 }
 
 export function forgetRemoved({ tx, places }: HomeWriter, nodeId: Id, removed?: readonly string[]): void {

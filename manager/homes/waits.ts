@@ -1,7 +1,7 @@
 // Says which node a task waits for, and what a person can type. Pure.
 import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { dataText } from '../../shared/model/volumes/volume.ts';
+import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
@@ -18,7 +18,9 @@ export function homeWaitText(view: ReadView, site: Site, names: readonly string[
   const host = node?.description?.hostname ?? site.hostname;
   const state = node === undefined ? 'not in the cluster' : (absence(node) ?? obstacle);
   const release = `skein volume release ${names.slice(0, MAX_NAMED).map(shellWord).join(' ')}`;
-  return `waits for ${host} (${state}), the home of ${listed(names.map(dataText))}: ${remedy(node, host)}, or give up the data with \`${release}\``;
+  const mayMove = node?.status.state === 'ready' && !names.some(isFolder);
+  const move = mayMove ? `, move the data with \`skein volume move ${names[0]} NODE\`` : '';
+  return `waits for ${host} (${state}), the home of ${listed(names.map(dataText))}: ${remedy(node, host)}${move}, or give up the data with \`${release}\``;
 }
 
 /** For folders that are no home yet, so that there is nothing to release. */

@@ -3,6 +3,7 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
+import type { ReadView } from '../store/api.ts';
 import { homeClaims, tieOf } from './claims.ts';
 import { hostsText } from './waits.ts';
 import { type HomeSources, whereabouts } from './whereabouts.ts';
@@ -52,9 +53,21 @@ function moveWarnings(sources: HomeSources, { spec }: Service, task: Task): read
 }
 
 /** A task of the new spec for each slot, on the node where the slot is now. */
-function nextTasks({ view }: HomeSources, { id, meta, spec, specVersion }: Service): readonly Task[] {
-  const replicas = spec.mode.kind === 'replicated' ? Math.max(1, spec.mode.replicas) : 1;
-  return Array.from({ length: Math.min(replicas, MAX_SLOTS) }, (_, index) => ({
+function nextTasks({ view }: HomeSources, service: Service): readonly Task[] {
+  const { mode } = service.spec;
+  const replicas = mode.kind === 'replicated' ? Math.max(1, mode.replicas) : 1;
+  return Array.from({ length: Math.min(replicas, MAX_SLOTS) }, (_, index) =>
+    nextTask(view, service, index + 1),
+  );
+}
+
+/** A task as the orchestrator would make it. It is for questions, and is never stored. */
+export function nextTask(
+  view: ReadView,
+  { id, meta, spec, specVersion, endpoint }: Service,
+  slot: number,
+): Task {
+  return {
     work: 'container',
     id,
     meta,
@@ -62,12 +75,13 @@ function nextTasks({ view }: HomeSources, { id, meta, spec, specVersion }: Servi
     labels: spec.labels,
     serviceId: id,
     serviceName: spec.name,
-    slot: index + 1,
-    nodeId: view.tasksBySlot(id, index + 1).find((task) => task.desiredState === 'running')?.nodeId ?? '',
+    slot,
+    nodeId: view.tasksBySlot(id, slot).find((task) => task.desiredState === 'running')?.nodeId ?? '',
     spec: spec.task,
     specVersion,
     desiredState: 'running',
     status: { state: 'new', timestamp: 0, message: '', error: '', ports: [] },
     networks: [],
-  }));
+    ...(endpoint && { endpoint }),
+  };
 }

@@ -68,17 +68,17 @@ export class SourceChannels {
     }
   }
 
-  private openDirect(nodeId: Id): Promise<Duplex> {
+  openDirect(nodeId: Id): Promise<Duplex> {
     return this.direct.open(nodeId).catch((error: unknown) => {
       this.dependencies.log.info(
         { node: nodeId, error: errorMessage(error) },
-        'a layer gets no direct channel',
+        'a copy gets no direct channel',
       );
       return this.openOrdinary(nodeId);
     });
   }
 
-  private openOrdinary(nodeId: Id): Duplex {
+  openOrdinary(nodeId: Id): Duplex {
     const channel = new ChannelStream();
     // It may fail before its reader has come.
     channel.on('error', () => undefined);

@@ -2,6 +2,7 @@
 // answer costs one pass over the nodes and none over the tasks.
 import type { Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import type { Move } from '../../shared/model/service_progress.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
@@ -19,6 +20,9 @@ import type { Service } from '../../shared/model/service.ts';
 import { planRebalance } from './rebalance.ts';
 import { holdOf } from './start_order.ts';
 import { isWaiting } from './waiting.ts';
+import { filtersFor, refusal } from './filters.ts';
+import { demandOf } from './group.ts';
+import { ServiceLoads } from './service_loads.ts';
 
 /** Up to this many tasks, an answer may read the bookings from the store in one turn. */
 const FEW_TASKS = 10_000;
@@ -59,6 +63,19 @@ export class Advisor {
       return { taskId: task.id, state: 'waiting', summary: `Is ${hold.reason}.`, nodes: [], omittedNodes: 0 };
     }
     return explainTask(task, this.sources(view), this.dependencies.clock.now());
+  }
+
+  obstacle(tasks: readonly Task[], nodeId: Id, view: ReadView): string | undefined {
+    const entry = this.sources(view).resources.get(nodeId)?.copy(new ServiceLoads());
+    for (const [index, task] of tasks.entries()) {
+      const demand = demandOf(task);
+      const filter = entry && refusal(filtersFor(demand), demand, entry);
+      if (filter !== undefined) {
+        return `${task.serviceName} (${filter.explain(1, demand)})`;
+      }
+      entry?.book({ ...task, id: `trial-${index}` }, true);
+    }
+    return undefined;
   }
 
   *rebalance(service: Service, store: Store): Sliced<readonly Move[] | string> {

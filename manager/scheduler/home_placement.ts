@@ -16,6 +16,7 @@ import { isFolder, WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { once } from '../../shared/once.ts';
 import { isSingle } from '../homes/claims.ts';
 import { type Destination, isSomewhere } from '../homes/destination.ts';
+import { moveHold } from '../homes/move_records.ts';
 import { choiceText, foundWaitText, homeWaitText } from '../homes/waits.ts';
 import type { Findings } from '../store/path_survey.ts';
 import { type DataNode, type DataSources, type Terms, without } from './data_placement.ts';
@@ -79,6 +80,10 @@ export class HomePlacement {
   }
 
   find(task: Task, destination: Of<'home' | 'choice' | 'first'>): DataNode {
+    const hold = moveHold(this.on.view, task);
+    if (hold !== undefined) {
+      return { kind: 'waits', explanation: hold };
+    }
     const isCertain = destination.data.some((one) => isSomewhere(one) && !one.isGuess);
     if (!isCertain && this.awaitsReports()) {
       return { kind: 'waits', explanation: 'waiting until all nodes have reported their volumes' };

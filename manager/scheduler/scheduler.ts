@@ -12,6 +12,7 @@ import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { destinationOf, stillHolds } from '../homes/destination.ts';
+import { moveHold } from '../homes/move_records.ts';
 import { adoptFound, type HomeWriter, planHomes, weightWithHomes } from '../homes/settle.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { inBatches } from '../store/commit/weight.ts';
@@ -300,6 +301,9 @@ function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id
       continue;
     }
     if (destination && !stillHolds(destinationOf({ view: tx, places }, stored), destination, nodeId)) {
+      continue;
+    }
+    if (destination?.kind === 'home' && moveHold(tx, stored) !== undefined) {
       continue;
     }
     const message =

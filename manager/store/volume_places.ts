@@ -1,6 +1,7 @@
 // Which nodes have which volumes. Nodes report this when they register, so a new leader gets it anew. It is in
 // memory only and not replicated.
 import type { Id } from '../../shared/model/meta.ts';
+import type { MoveProgress } from '../../shared/model/volumes/data_move.ts';
 import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import { PathSurvey } from './path_survey.ts';
 
@@ -8,6 +9,8 @@ export class VolumePlaces {
   private readonly byNode = new Map<Id, Map<string, NodeVolume>>();
   private readonly byName = new Map<string, Set<Id>>();
   private readonly listeners = new Set<(nodeId: Id) => void>();
+  /** By the id of the move. */
+  readonly progress = new Map<Id, MoveProgress>();
   readonly paths = new PathSurvey((nodeId) => this.tell(nodeId));
 
   /** @param volumes all volumes of the node; undefined for an old agent that does not report them */
@@ -54,6 +57,7 @@ export class VolumePlaces {
   clear(): void {
     this.byNode.clear();
     this.byName.clear();
+    this.progress.clear();
   }
 
   /** The number of volumes that the node reported; undefined when it has not reported. */

@@ -39,6 +39,8 @@ const FEATURES = [
   'compact-log',
   // Records of where data has its home. A worker that lists it reports all its volumes and bound folders.
   'data-homes',
+  // Records of moves of volumes, and a node's steps in them.
+  'data-moves',
   // Ports on some addresses, updates that wait for their dependencies, fixed virtual IPs, and questions about paths.
   'stacks',
 ] as const;

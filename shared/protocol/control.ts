@@ -8,7 +8,14 @@ import type { Service, ServiceSpec } from '../model/service.ts';
 import type { Rebalance } from '../model/service_progress.ts';
 import type { Task } from '../model/task.ts';
 import type { DryRun, TaskExplanation } from './advice.ts';
-import type { DataList, DataRelease, ListDataRequest, ReleaseDataRequest } from './data.ts';
+import type {
+  DataList,
+  DataMoves,
+  DataRelease,
+  ListDataRequest,
+  MoveDataRequest,
+  ReleaseDataRequest,
+} from './data.ts';
 import type { CallContext } from './peer.ts';
 import type { ListedTask } from './task_stream.ts';
 
@@ -124,6 +131,10 @@ export interface ControlService {
 
   listData(request: ListDataRequest, context: CallContext): Promise<DataList>;
   releaseData(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease>;
+  moveData(request: MoveDataRequest, context: CallContext): Promise<DataMoves>;
+  listDataMoves(context: CallContext): Promise<DataMoves>;
+  /** @param request names one of the move's volumes */
+  cancelDataMove(request: Reference, context: CallContext): Promise<void>;
 
   /** These two refuse what the real calls would, and store nothing. */
   tryCreateService(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun>;

@@ -1,5 +1,6 @@
 // Where the cluster's data is, as operators see and change it.
 import type { Id } from '../model/meta.ts';
+import type { DataMove, MoveProgress } from '../model/volumes/data_move.ts';
 
 /** A volume or a bound folder on one node. */
 export interface DataCopy {
@@ -43,4 +44,29 @@ export interface DataRelease {
 
 export function isAway({ absence }: Pick<DataCopy, 'absence'>): boolean {
   return absence === 'down' || absence === 'removed';
+}
+
+export interface MoveDataRequest {
+  /** A volume. The others of its group go with it. Empty in a drain. */
+  readonly name: string;
+  /** A reference. Empty: the only home. */
+  readonly from: string;
+  /** A reference. Empty: the leader chooses. */
+  readonly to: string;
+  /** Drains `from` within this time, and moves all its volumes. */
+  readonly drainMs?: number;
+}
+
+export interface ListedMove {
+  readonly id: Id;
+  readonly move: DataMove;
+  readonly progress?: MoveProgress;
+  /** After a move: its replicas that do not run yet, each with its state or error. */
+  readonly starting: readonly string[];
+}
+
+export interface DataMoves {
+  readonly moves: readonly ListedMove[];
+  /** Sentences about the data that a drain leaves on its node. */
+  readonly notes: readonly string[];
 }

@@ -29,6 +29,11 @@ const verdict = record({
   verdict: fc.constantFrom('chosen', 'possible', 'refused'),
   reasons: values.texts,
 });
+const progress = record({ bytes: values.count, totalBytes: values.count, elapsedMs: values.count });
+const dataMoves = record({
+  moves: list(record({ id: values.id, move: model.dataMove, progress, starting: values.texts })),
+  notes: values.texts,
+});
 const dataCopy = record({
   name: values.text,
   nodeId: values.id,
@@ -118,6 +123,15 @@ const control: Cases<typeof controlMethods> = {
   cancelRebalance: [reference, done],
   removeService: [reference, done],
   listData: [record({ node: values.text }), record({ copies: list(dataCopy), omitted: fc.nat() })],
+  moveData: [
+    fc.record(
+      { name: values.text, from: values.text, to: values.text, drainMs: fc.nat() },
+      { ...plain, requiredKeys: ['name', 'from', 'to'] },
+    ),
+    dataMoves,
+  ],
+  listDataMoves: [nothing, dataMoves],
+  cancelDataMove: [reference, done],
   releaseData: [
     record({ names: values.texts, node: values.text, dryRun: fc.boolean() }),
     record({ notes: values.texts }),

@@ -80,6 +80,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'swarm join-token': ['worker'],
   'swarm update': [],
   'volume create': ['v2'],
+  'volume move': ['v2', 'h2'],
   'volume release': ['v2'],
   commit: ['c1'],
   cp: ['c1:/etc', '-'],

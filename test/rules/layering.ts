@@ -73,6 +73,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/membership': ['shared', 'manager/store', 'manager/raft/api.ts'],
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
   'manager/backup': ['shared', 'manager/control', 'manager/homes', 'manager/raft', 'manager/store'],
+  'manager/data_moves': ['shared', 'manager/channels', 'manager/homes', 'manager/store'],
   'manager/channels': ['shared'],
   'manager/hosts': ['shared', 'manager/dispatcher', 'manager/raft'],
   'manager/leader': ['shared', 'manager/raft'],

@@ -18,6 +18,8 @@ export interface LocalVolume {
   readonly usedAt: number;
   /** Number of its project quota. Absent without a size limit. */
   readonly project?: number;
+  /** Id of the move that brought it here. */
+  readonly arrivedBy?: string;
 }
 
 export interface CreateVolume {

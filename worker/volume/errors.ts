@@ -29,6 +29,14 @@ export function volumeInUse(name: string, users: readonly string[]): SkeinError 
   );
 }
 
+export function volumeNotReplaced(name: string, users: readonly string[]): SkeinError {
+  return new SkeinError(
+    'conflict',
+    'volume-in-use',
+    `the present volume ${name} is in use by ${users.join(', ')}: stop that first`,
+  );
+}
+
 export function volumeDiffers(name: string, reason: string): SkeinError {
   return new SkeinError(
     'conflict',

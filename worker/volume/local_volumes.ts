@@ -2,6 +2,7 @@
 // mounted while a container uses the volume.
 import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
+import { syncDirectory } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isId, taskContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -15,7 +16,14 @@ import { pruneEvent } from '../events/prune_event.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { treeSize } from '../kernel/files/tree_size.ts';
 import type { CreateVolume, LocalVolume, VolumeUser } from './api.ts';
-import { badVolume, driverMissing, volumeDiffers, volumeInUse, volumeNotFound } from './errors.ts';
+import {
+  badVolume,
+  driverMissing,
+  volumeDiffers,
+  volumeInUse,
+  volumeNotFound,
+  volumeNotReplaced,
+} from './errors.ts';
 import { fill } from './fill.ts';
 import { Mounter } from './mounter.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
@@ -27,6 +35,8 @@ import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_reco
 const RELEASE_WAIT_MS = 10_000;
 const RELEASE_POLL_MS = 100;
 const PATHS_IN_LOG = 20;
+/** The parts of the name of a volume that is set aside. Together they fit the 255 characters of a name. */
+const ASIDE = { nameLength: 235, idLength: 8 };
 
 export interface LocalVolumesDependencies {
   readonly clock: Clock;
@@ -71,6 +81,7 @@ export class LocalVolumes {
         sources.some((source) => `${source}/`.startsWith(`${mountpoint}/`));
       this.seen.set(id, new Set(volumes.filter(isSeen).map(({ name }) => name)));
     }
+    await this.records.removeAbandoned(this.clock.now());
     await this.records.finishRemovals();
   }
 
@@ -133,6 +144,39 @@ export class LocalVolumes {
       this.emitOf(name, 'destroy');
       this.changed();
     });
+  }
+
+  stagingPath(id: string): string {
+    return this.records.stagingPath(id);
+  }
+
+  /** Makes a volume that nobody sees until `install`. */
+  async stage(id: string, definition: VolumeDefinition): Promise<LocalVolume> {
+    const records = new VolumeRecords({ directory: this.stagingPath(id) });
+    return this.write({ ...(await records.get(definition.name)), ...definition, arrivedBy: id }, records);
+  }
+
+  /** @returns the new name of the volume that had this name, or '' */
+  install(id: string, name: string): Promise<string> {
+    const aside = `${name.slice(0, ASIDE.nameLength)}.before-${id.slice(0, ASIDE.idLength)}`;
+    return this.definitions.run(name, async () => {
+      if ((await this.records.get(name))?.arrivedBy !== id) {
+        const users = [...(await mountsBelow(join(this.directory, name))), ...this.runningOn(name)];
+        if (users.length > 0) {
+          throw volumeNotReplaced(name, users);
+        }
+        await this.records.install(id, name, aside);
+        this.emitOf(name, 'create');
+        this.changed();
+      }
+      await syncDirectory(this.directory);
+      return (await this.records.get(aside)) === undefined ? '' : aside;
+    });
+  }
+
+  /** The containers that have the volume mounted. */
+  runningOn(name: string): readonly string[] {
+    return [...this.seen].filter(([, names]) => names.has(name)).map(([container]) => container);
   }
 
   /** Bytes of its files. Undefined for a volume with a file system of its own, which may be another machine's. */
@@ -255,13 +299,15 @@ export class LocalVolumes {
   }
 
   /** Saves the volume, and sets its size limit if it has one. */
-  private async write(definition: VolumeDefinition): Promise<LocalVolume> {
+  private async write(definition: VolumeDefinition, records = this.records): Promise<LocalVolume> {
     const { sizeBytes } = readVolumeOptions(definition.options);
     if (sizeBytes === 0 && definition.project === undefined) {
-      return this.records.put(definition);
+      return records.put(definition);
     }
-    const project = definition.project ?? freeProject(this.directory, await this.records.all());
-    return this.records.put({ ...definition, project }, (path) => limitSize(path, project, sizeBytes));
+    const project =
+      definition.project ??
+      freeProject(this.directory, [...(await this.records.staged()), ...(await this.records.all())]);
+    return records.put({ ...definition, project }, (path) => limitSize(path, project, sizeBytes));
   }
 
   private emitOf(id: string, action: string, attributes?: EventAttributes): void {

@@ -1,9 +1,10 @@
 // The records of this node's volumes: a small file in the directory of each volume, and a copy of all in memory.
 import { mkdir, readFile, readdir, rename, rm, rmdir, stat, utimes } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { unfinishedName, writeDurably } from '../../shared/durable_file.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalVolume } from './api.ts';
+import { volumeNotFound } from './errors.ts';
 
 /** Docker's rule for names. It also makes them safe as names of directories. */
 export const VOLUME_NAME = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
@@ -11,8 +12,15 @@ const DATA = '_data';
 const META = 'volume.json';
 /** Begins the name of a directory that is being deleted. Names of volumes never begin with a dot. */
 const REMOVED = '.removed-';
+/** Begins the name of a directory in which volumes arrive. It has the layout of the directory of volumes. */
+const STAGING = '.arriving-';
+/** No move takes so long, so nobody will end this one: the node has left its cluster, or that was restored. */
+const ABANDONED_MS = 30 * 86_400_000;
 
-export type VolumeDefinition = Pick<LocalVolume, 'name' | 'labels' | 'options' | 'createdAt' | 'project'>;
+export type VolumeDefinition = Pick<
+  LocalVolume,
+  'name' | 'labels' | 'options' | 'createdAt' | 'project' | 'arrivedBy'
+>;
 
 export class VolumeRecords {
   private readonly directory: string;
@@ -36,7 +44,7 @@ export class VolumeRecords {
    */
   async put(record: VolumeDefinition, prepare?: (path: string) => Promise<void>): Promise<LocalVolume> {
     const records = await this.loaded();
-    const { name, labels, options, createdAt, project } = record;
+    const { name, labels, options, createdAt, project, arrivedBy } = record;
     const path = this.dataPath(name);
     await mkdir(path, { recursive: true, mode: 0o755 });
     try {
@@ -48,7 +56,7 @@ export class VolumeRecords {
         .catch(() => undefined);
       throw error;
     }
-    const meta = JSON.stringify({ labels, options, createdAt, project });
+    const meta = JSON.stringify({ labels, options, createdAt, project, arrivedBy });
     await writeDurably(join(this.directory, name, META), meta);
     const volume = this.volumeOf(record, createdAt);
     records.set(name, volume);
@@ -78,6 +86,47 @@ export class VolumeRecords {
     await rm(removed, { recursive: true, force: true });
   }
 
+  stagingPath(id: string): string {
+    return join(this.directory, `${STAGING}${id}`);
+  }
+
+  /** The volumes that are arriving. */
+  async staged(): Promise<readonly LocalVolume[]> {
+    const all = (await this.stagingPaths()).map((directory) => new VolumeRecords({ directory }).all());
+    return (await Promise.all(all)).flat();
+  }
+
+  /** Gives a staged volume its name. A volume that has the name gets the name `aside`. */
+  async install(id: string, name: string, aside: string): Promise<void> {
+    const records = await this.loaded();
+    const directory = this.stagingPath(id);
+    const staged = await new VolumeRecords({ directory }).get(name);
+    if (staged === undefined) {
+      throw volumeNotFound(name);
+    }
+    const [path, old] = [join(this.directory, name), records.get(name)];
+    await rename(path, join(this.directory, aside)).catch((error: unknown) =>
+      hasErrno(error, 'ENOENT') ? undefined : Promise.reject(error),
+    );
+    if (old !== undefined) {
+      records.set(aside, this.volumeOf({ ...old, name: aside }, old.usedAt));
+    }
+    // The name stays listed between the renames, because the leader would take its absence for a removal.
+    await rename(join(directory, name), path).catch((error: unknown) => {
+      records.delete(name);
+      throw error;
+    });
+    records.set(name, this.volumeOf(staged, staged.usedAt));
+  }
+
+  async removeAbandoned(now: number): Promise<void> {
+    for (const path of await this.stagingPaths()) {
+      if ((await stat(path)).mtimeMs < now - ABANDONED_MS) {
+        await rename(path, join(this.directory, `${REMOVED}${basename(path)}`));
+      }
+    }
+  }
+
   /** Finishes the removals that an earlier skeind had begun. A half-created volume goes too, unless it has files. */
   async finishRemovals(): Promise<void> {
     for (const name of await namesIn(this.directory)) {
@@ -85,6 +134,12 @@ export class VolumeRecords {
         await rm(join(this.directory, name), { recursive: true, force: true });
       }
     }
+  }
+
+  private async stagingPaths(): Promise<readonly string[]> {
+    return (await namesIn(this.directory))
+      .filter((name) => name.startsWith(STAGING))
+      .map((name) => join(this.directory, name));
   }
 
   private async isHalfCreated(name: string): Promise<boolean> {
@@ -111,8 +166,8 @@ export class VolumeRecords {
     const records = new Map<string, LocalVolume>();
     for (const name of (await namesIn(this.directory)).sort()) {
       const path = join(this.directory, name, META);
-      const text = await readIfThere(path);
-      if (text !== undefined && !name.startsWith(REMOVED)) {
+      const text = name.startsWith('.') ? undefined : await readIfThere(path);
+      if (text !== undefined) {
         records.set(name, this.volumeOf({ name, ...parseMeta(text) }, (await stat(path)).mtimeMs));
       }
     }
@@ -139,7 +194,7 @@ async function namesIn(directory: string): Promise<string[]> {
   }
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
+export async function readIfThere(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
@@ -153,12 +208,13 @@ async function readIfThere(path: string): Promise<string | undefined> {
 function parseMeta(text: string): Omit<VolumeDefinition, 'name'> {
   const value: unknown = JSON.parse(text);
   const fields: Record<string, unknown> = typeof value === 'object' && value !== null ? { ...value } : {};
-  const { createdAt, project } = fields;
+  const { createdAt, project, arrivedBy } = fields;
   return {
     labels: strings(fields['labels']),
     options: strings(fields['options']),
     createdAt: typeof createdAt === 'number' ? createdAt : 0,
     ...(typeof project === 'number' && { project }),
+    ...(typeof arrivedBy === 'string' && { arrivedBy }),
   };
 }
 

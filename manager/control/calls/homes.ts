@@ -14,6 +14,7 @@ import {
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { shellWord } from '../../../shared/text.ts';
 import { absenceOf, inventory, replicasOf } from '../../homes/inventory.ts';
+import { activeMoveOf } from '../../homes/move_records.ts';
 import { outlook } from '../../homes/outlook.ts';
 import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/records.ts';
 import { releaseHome } from '../../homes/release.ts';
@@ -82,6 +83,11 @@ function choose(view: ReadView, { names, node }: ReleaseDataRequest): readonly C
     throw notSupported(problem);
   }
   return [...new Set(names.map((name) => (isFolder(name) ? cleanTarget(name) : name)))].map((name) => {
+    if (activeMoveOf(view, name) !== undefined) {
+      throw precondition(
+        `volume ${name} is being moved: wait, or run \`skein volume move --cancel ${name}\``,
+      );
+    }
     const copy = chooseCopy(view, name, node);
     return { name, copy, tasks: dependants(view, name, copy) };
   });

@@ -1,12 +1,13 @@
 // The calls that ask for moves: the drain of a node, and the rebalance of a service. The orchestrator carries them out.
 import { inSlices } from '../../../shared/async/slices.ts';
+import type { Id } from '../../../shared/model/meta.ts';
 import { immobility, movesProblem, REBALANCE_LABEL, runningRebalance } from '../../../shared/model/move.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Rebalance } from '../../../shared/model/service_progress.ts';
 import type { Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import type { ReadView } from '../../store/api.ts';
+import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner, PlacementAdvisor } from '../call_runner.ts';
 import { checkParts, type PartCheck } from '../checks/changed_parts.ts';
 import { invalid, notSupported, precondition } from '../errors.ts';
@@ -45,20 +46,7 @@ export class MoveCalls {
     { ref, withinMs }: Reference & { readonly withinMs: number },
     context: CallContext,
   ): Promise<Node> {
-    if (!(withinMs >= 0 && withinMs <= MAX_DRAIN_HOURS * 3_600_000)) {
-      throw invalid(`the deadline of a drain must be between 0s and ${MAX_DRAIN_HOURS}h`);
-    }
-    return this.calls.writeObject(context, 'node', (tx) => {
-      const node = resolve(tx, 'node', ref);
-      checkRelease(tx, 'a drain in order');
-      const draining: Node = {
-        ...node,
-        spec: { ...node.spec, availability: 'pause' },
-        drainDeadline: tx.now + Math.round(withinMs),
-      };
-      tx.update('node', node.spec.availability === 'drain' ? node : draining);
-      return node.id;
-    });
+    return this.calls.writeObject(context, 'node', (tx) => beginDrain(tx, ref, withinMs));
   }
 
   async rebalance(
@@ -112,6 +100,21 @@ export class MoveCalls {
     }
     return { moves, error: '' };
   }
+}
+
+export function beginDrain(tx: WriteTransaction, ref: string, withinMs: number): Id {
+  if (!(withinMs >= 0 && withinMs <= MAX_DRAIN_HOURS * 3_600_000)) {
+    throw invalid(`the deadline of a drain must be between 0s and ${MAX_DRAIN_HOURS}h`);
+  }
+  const node = resolve(tx, 'node', ref);
+  checkRelease(tx, 'a drain in order');
+  const draining: Node = {
+    ...node,
+    spec: { ...node.spec, availability: 'pause' },
+    drainDeadline: tx.now + Math.round(withinMs),
+  };
+  tx.update('node', node.spec.availability === 'drain' ? node : draining);
+  return node.id;
 }
 
 function checkRelease(view: ReadView, what: string): void {

@@ -4,14 +4,15 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { isDraining } from '../../../shared/model/move.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Task } from '../../../shared/model/task.ts';
+import { activeMoves } from '../../homes/move_records.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import type { DueWork } from '../../store/loops/due_loop.ts';
 import { isStopped } from '../plan/instance.ts';
 import type { LoopDependencies } from './loop_dependencies.ts';
-import { type Surroundings, surroundings } from '../plan/silence.ts';
+import { surroundings } from '../plan/silence.ts';
 
 /** The node after its drain; undefined while the drain goes on, or when there is none. Pure. */
-function drained(node: Node, tasks: readonly Task[], { ties, now }: Surroundings): Node | undefined {
+function drained(node: Node, view: ReadView, now: number): Node | undefined {
   const { drainDeadline, ...rest } = node;
   if (drainDeadline === undefined) {
     return undefined;
@@ -19,10 +20,12 @@ function drained(node: Node, tasks: readonly Task[], { ties, now }: Surroundings
   if (!isDraining(node)) {
     return rest;
   }
+  const { ties } = surroundings(view, now);
+  const sendsData = activeMoves(view).some(({ move }) => move.from.nodeId === node.id);
   const isAwaited = (task: Task) =>
     (task.jobIteration !== undefined || (task.slot > 0 && !ties(task)?.hasHome)) &&
     !isStopped(task, () => node);
-  return now < drainDeadline && tasks.some(isAwaited)
+  return now < drainDeadline && (sendsData || view.tasksByNode(node.id).some(isAwaited))
     ? undefined
     : { ...rest, spec: { ...node.spec, availability: 'drain' } };
 }
@@ -42,6 +45,9 @@ export class Drains implements DueWork {
     if (change.table === 'task') {
       return this.ifDraining(change.object.nodeId);
     }
+    if (change.table === 'volume') {
+      return this.ifDraining(change.object.move?.from.nodeId ?? '');
+    }
     return change.table === 'node' ? this.ifDraining(change.object.id) : [];
   }
 
@@ -49,7 +55,7 @@ export class Drains implements DueWork {
     const { store } = this.dependencies;
     const decide = (view: ReadView, now: number) => {
       const node = view.get('node', id);
-      return node && drained(node, view.tasksByNode(id), surroundings(view, now));
+      return node && drained(node, view, now);
     };
     if (decide(store.view, store.now()) !== undefined) {
       await store.update((tx) => {

@@ -2,6 +2,7 @@
 import type { Annotations, Id, Meta } from '../meta.ts';
 import type { Storage } from './storage.ts';
 import { isTerminal, type Task } from '../task.ts';
+import type { DataMove } from './data_move.ts';
 
 /** Of a volume in a spec, a service or the cluster. `false`: replicas may start without their data. */
 export const WAIT_LABEL = 'skein.wait-for-data';
@@ -17,6 +18,8 @@ export interface Volume {
   readonly spec: Annotations & { readonly driver: string };
   /** Absent if a manager older than 1.1.0 has rewritten the record. It then says nothing. */
   readonly copy?: Copy;
+  /** The record of a move has this instead of a copy. */
+  readonly move?: DataMove;
 }
 
 export interface Copy {

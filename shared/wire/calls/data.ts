@@ -1,15 +1,18 @@
-// Codecs of the calls that list and release data.
+// Codecs of the calls that list, release and move data.
 import type {
   DataCopy,
   DataList,
+  DataMoves,
   DataRelease,
   ListDataRequest,
+  MoveDataRequest,
   ReleaseDataRequest,
 } from '../../protocol/data.ts';
-import { enumCodec } from '../fields.ts';
+import { enumCodec, integer, required } from '../fields.ts';
 import type { DataState__Output } from '../generated/skein/v1/DataState.ts';
 import { messages } from '../messages.ts';
 import { bytesCodec } from '../schema.ts';
+import { decodeDataMove, encodeDataMove } from '../objects/data_move.ts';
 
 const states = enumCodec<DataState__Output, DataCopy['state']>()({
   DATA_STATE_UNSPECIFIED: undefined,
@@ -63,4 +66,43 @@ export const dataRelease = bytesCodec(
   messages.message('DataRelease'),
   ({ notes }: DataRelease) => ({ notes: [...notes] }),
   ({ notes }): DataRelease => ({ notes }),
+);
+
+export const moveDataRequest = bytesCodec(
+  messages.message('MoveDataRequest'),
+  ({ name, from, to, drainMs }: MoveDataRequest) => ({ name, from, to, drainMs }),
+  ({ name, from, to, drainMs }): MoveDataRequest => ({
+    name,
+    from,
+    to,
+    ...(drainMs !== undefined && { drainMs: integer(drainMs, 'MoveDataRequest.drain_ms') }),
+  }),
+);
+
+export const dataMoves = bytesCodec(
+  messages.message('DataMoves'),
+  ({ moves, notes }: DataMoves) => ({
+    moves: moves.map(({ id, move, progress, starting }) => ({
+      id,
+      move: encodeDataMove(move),
+      progress,
+      starting,
+    })),
+    notes,
+  }),
+  ({ moves, notes }): DataMoves => ({
+    moves: moves.map(({ id, move, progress, starting }) => ({
+      id,
+      move: decodeDataMove(required(move, 'ListedMove.move')),
+      ...(progress && {
+        progress: {
+          bytes: integer(progress.bytes, 'MoveProgress.bytes'),
+          totalBytes: integer(progress.totalBytes, 'MoveProgress.total_bytes'),
+          elapsedMs: integer(progress.elapsedMs, 'MoveProgress.elapsed_ms'),
+        },
+      }),
+      starting,
+    })),
+    notes,
+  }),
 );

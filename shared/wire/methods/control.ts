@@ -34,7 +34,14 @@ import {
   serviceResponse,
   unlockKeyResponse,
 } from '../calls/control_responses.ts';
-import { dataList, dataRelease, listDataRequest, releaseDataRequest } from '../calls/data.ts';
+import {
+  dataList,
+  dataMoves,
+  dataRelease,
+  listDataRequest,
+  moveDataRequest,
+  releaseDataRequest,
+} from '../calls/data.ts';
 import { emptyResponse } from '../calls/empty.ts';
 import { objectBytes } from '../objects/objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
@@ -78,6 +85,9 @@ export const controlMethods: MethodTable<ControlService> = {
 
   listData: control.read('ListData', listDataRequest, dataList),
   releaseData: control.unary('ReleaseData', releaseDataRequest, dataRelease),
+  moveData: control.unary('MoveData', moveDataRequest, dataMoves),
+  listDataMoves: control.readWithoutRequest('ListDataMoves', dataMoves),
+  cancelDataMove: control.unary('CancelDataMove', reference, emptyResponse),
 
   tryCreateService: control.read('TryCreateService', createServiceRequest, dryRun),
   tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),

@@ -9,6 +9,7 @@ import type { VolumeCopy__Output } from '../generated/skein/v1/VolumeCopy.ts';
 import type { VolumeSpec__Output } from '../generated/skein/v1/VolumeSpec.ts';
 import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
 import type { Encoded } from '../schema.ts';
+import { decodeDataMove, encodeDataMove } from './data_move.ts';
 
 export const storageCodec = enumCodec<Storage__Output, Storage>()({
   STORAGE_LOCAL: 'local',
@@ -48,6 +49,7 @@ export function encodeVolume(volume: Volume): Encoded<Volume__Output> {
     meta: encodeMeta(volume.meta),
     spec: { annotations: encodeAnnotations(volume.spec), driver: volume.spec.driver },
     copy: volume.copy && encodeCopy(volume.copy),
+    move: volume.move && encodeDataMove(volume.move),
   };
 }
 
@@ -61,5 +63,6 @@ export function decodeVolume(wire: Volume__Output): Volume {
     meta: decodeMeta(wire.meta, 'Volume'),
     spec: decodeVolumeSpec(required(wire.spec, 'Volume.spec')),
     ...(wire.copy && { copy: decodeCopy(wire.copy) }),
+    ...(wire.move && { move: decodeDataMove(wire.move) }),
   };
 }

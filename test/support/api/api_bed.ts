@@ -37,6 +37,7 @@ import { LocalImageStore } from '../../../worker/image/local_store.ts';
 import { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import { ContainerMeasures } from '../../../worker/measures/container_measures.ts';
 import { CounterFiles } from '../../../worker/measures/counter_files.ts';
+import { VolumeMoves } from '../../../worker/volume/move/volume_moves.ts';
 import { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import type { ContainerRuntime } from '../../../worker/runtime/runtime.ts';
 import { type Harness, harness } from '../control_harness.ts';
@@ -295,6 +296,7 @@ function backendOf(
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
     volumes,
+    volumeMoves: new VolumeMoves({ clock: systemClock, volumes }),
     images,
     daemonId: 'd3m0n1d0000000000000000000',
     version: '0.1.0',

@@ -26,6 +26,7 @@ import type {
 } from '../../../shared/model/service.ts';
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../../shared/model/task.ts';
+import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
 import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
 import {
   attachmentConfig,
@@ -384,11 +385,25 @@ export const config: Arbitrary<Config> = record<Config>({ id, meta, spec: secret
   'versionOf',
 ]);
 
+const moveEnd = record<DataMove['to']>({ nodeId: id, hostname: text });
+export const dataMove: Arbitrary<DataMove> = record<DataMove>({
+  names: fc.array(text),
+  from: moveEnd,
+  to: moveEnd,
+  phase: fc.constantFrom('copying', 'stopping', 'syncing', 'switching', 'done', 'failed'),
+  round: fc.nat(),
+  since: fc.maxSafeNat(),
+  error: text,
+  setAside: fc.array(text),
+  untidy: fc.array(id),
+});
+
 export const volume: Arbitrary<Volume> = record<Volume>(
   {
     id,
     meta,
     spec: record<Volume['spec']>({ ...annotations, driver: text }),
+    move: dataMove,
     copy: record<Copy>({
       nodeId: id,
       hostname: text,
@@ -398,7 +413,7 @@ export const volume: Arbitrary<Volume> = record<Volume>(
       apart: fc.array(text),
     }),
   },
-  ['copy'],
+  ['copy', 'move'],
 );
 
 /** The arbitrary of each table's objects. */

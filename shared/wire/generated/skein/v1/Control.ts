@@ -10,6 +10,7 @@ import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetw
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from '../../skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from '../../skein/v1/CreateServiceRequest.ts';
 import type { DataList as _skein_v1_DataList, DataList__Output as _skein_v1_DataList__Output } from '../../skein/v1/DataList.ts';
+import type { DataMoves as _skein_v1_DataMoves, DataMoves__Output as _skein_v1_DataMoves__Output } from '../../skein/v1/DataMoves.ts';
 import type { DataRelease as _skein_v1_DataRelease, DataRelease__Output as _skein_v1_DataRelease__Output } from '../../skein/v1/DataRelease.ts';
 import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from '../../skein/v1/DrainNodeRequest.ts';
 import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Output } from '../../skein/v1/DryRun.ts';
@@ -25,6 +26,7 @@ import type { ListServicesRequest as _skein_v1_ListServicesRequest, ListServices
 import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServicesResponse__Output as _skein_v1_ListServicesResponse__Output } from '../../skein/v1/ListServicesResponse.ts';
 import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from '../../skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from '../../skein/v1/ListTasksResponse.ts';
+import type { MoveDataRequest as _skein_v1_MoveDataRequest, MoveDataRequest__Output as _skein_v1_MoveDataRequest__Output } from '../../skein/v1/MoveDataRequest.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
 import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v1_NodeCounts__Output } from '../../skein/v1/NodeCounts.ts';
@@ -48,6 +50,15 @@ import type { UpdateSecretRequest as _skein_v1_UpdateSecretRequest, UpdateSecret
 import type { UpdateServiceRequest as _skein_v1_UpdateServiceRequest, UpdateServiceRequest__Output as _skein_v1_UpdateServiceRequest__Output } from '../../skein/v1/UpdateServiceRequest.ts';
 
 export interface ControlClient extends grpc.Client {
+  CancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
   CancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   CancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   CancelRebalance(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -210,6 +221,15 @@ export interface ControlClient extends grpc.Client {
   listData(argument: _skein_v1_ListDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
   listData(argument: _skein_v1_ListDataRequest, callback: grpc.requestCallback<_skein_v1_DataList__Output>): grpc.ClientUnaryCall;
   
+  ListDataMoves(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  ListDataMoves(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  ListDataMoves(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  ListDataMoves(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  listDataMoves(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  listDataMoves(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  listDataMoves(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  listDataMoves(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  
   ListNetworks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
   ListNetworks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
   ListNetworks(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
@@ -254,6 +274,15 @@ export interface ControlClient extends grpc.Client {
   listTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   listTasks(argument: _skein_v1_ListTasksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   listTasks(argument: _skein_v1_ListTasksRequest, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
+  
+  MoveData(argument: _skein_v1_MoveDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  MoveData(argument: _skein_v1_MoveDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  MoveData(argument: _skein_v1_MoveDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  MoveData(argument: _skein_v1_MoveDataRequest, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  moveData(argument: _skein_v1_MoveDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  moveData(argument: _skein_v1_MoveDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  moveData(argument: _skein_v1_MoveDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  moveData(argument: _skein_v1_MoveDataRequest, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
   
   PromoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   PromoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -412,6 +441,8 @@ export interface ControlClient extends grpc.Client {
 }
 
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
+  CancelDataMove: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
+  
   CancelRebalance: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
   CountNodes: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_NodeCounts>;
@@ -448,6 +479,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListData: grpc.handleUnaryCall<_skein_v1_ListDataRequest__Output, _skein_v1_DataList>;
   
+  ListDataMoves: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_DataMoves>;
+  
   ListNetworks: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse>;
   
   ListNodes: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse>;
@@ -457,6 +490,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ListServices: grpc.handleUnaryCall<_skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse>;
   
   ListTasks: grpc.handleUnaryCall<_skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse>;
+  
+  MoveData: grpc.handleUnaryCall<_skein_v1_MoveDataRequest__Output, _skein_v1_DataMoves>;
   
   PromoteService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
@@ -497,6 +532,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
+  CancelDataMove: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   CancelRebalance: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   CountNodes: MethodDefinition<_skein_v1_Empty, _skein_v1_NodeCounts, _skein_v1_Empty__Output, _skein_v1_NodeCounts__Output>
   CreateConfig: MethodDefinition<_skein_v1_CreateConfigRequest, _skein_v1_Config, _skein_v1_CreateConfigRequest__Output, _skein_v1_Config__Output>
@@ -515,11 +551,13 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetUnlockKey: MethodDefinition<_skein_v1_Empty, _skein_v1_UnlockKey, _skein_v1_Empty__Output, _skein_v1_UnlockKey__Output>
   ListConfigs: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListConfigsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListConfigsResponse__Output>
   ListData: MethodDefinition<_skein_v1_ListDataRequest, _skein_v1_DataList, _skein_v1_ListDataRequest__Output, _skein_v1_DataList__Output>
+  ListDataMoves: MethodDefinition<_skein_v1_Empty, _skein_v1_DataMoves, _skein_v1_Empty__Output, _skein_v1_DataMoves__Output>
   ListNetworks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNetworksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse__Output>
   ListNodes: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNodesResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse__Output>
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
   ListServices: MethodDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesResponse, _skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse__Output>
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
+  MoveData: MethodDefinition<_skein_v1_MoveDataRequest, _skein_v1_DataMoves, _skein_v1_MoveDataRequest__Output, _skein_v1_DataMoves__Output>
   PromoteService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RebalanceService: MethodDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_Rebalance, _skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance__Output>
   ReleaseData: MethodDefinition<_skein_v1_ReleaseDataRequest, _skein_v1_DataRelease, _skein_v1_ReleaseDataRequest__Output, _skein_v1_DataRelease__Output>

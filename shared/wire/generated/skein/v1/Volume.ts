@@ -3,13 +3,16 @@
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from '../../skein/v1/Meta.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from '../../skein/v1/VolumeSpec.ts';
 import type { VolumeCopy as _skein_v1_VolumeCopy, VolumeCopy__Output as _skein_v1_VolumeCopy__Output } from '../../skein/v1/VolumeCopy.ts';
+import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from '../../skein/v1/DataMove.ts';
 
 export interface Volume {
   'id'?: (string);
   'meta'?: (_skein_v1_Meta | null);
   'spec'?: (_skein_v1_VolumeSpec | null);
   'copy'?: (_skein_v1_VolumeCopy | null);
+  'move'?: (_skein_v1_DataMove | null);
   '_copy'?: "copy";
+  '_move'?: "move";
 }
 
 export interface Volume__Output {
@@ -17,5 +20,7 @@ export interface Volume__Output {
   'meta': (_skein_v1_Meta__Output | null);
   'spec': (_skein_v1_VolumeSpec__Output | null);
   'copy'?: (_skein_v1_VolumeCopy__Output | null);
+  'move'?: (_skein_v1_DataMove__Output | null);
   '_copy'?: "copy";
+  '_move'?: "move";
 }

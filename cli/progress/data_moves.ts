@@ -1,0 +1,115 @@
+// Follows moves of volumes until their services run again, and words their progress and results.
+import { humanDuration, humanSize } from '../../shared/formats/units.ts';
+import type { Context } from '../context.ts';
+import { CliError } from '../errors.ts';
+import { printable } from '../format/cells.ts';
+import { followMoves } from './moves.ts';
+
+/** A line of figures comes after a second at first, and later after this share of the time so far. */
+const FIGURES = { leastMs: 1_000, mostMs: 60_000, share: 0.2 };
+/** Enough to pull an image and to pass a health check. */
+const START_MS = 300_000;
+
+export interface DataMove {
+  readonly ID: string;
+  readonly Names: readonly string[];
+  readonly From: string;
+  readonly To: string;
+  readonly Phase: string;
+  readonly Error: string;
+  readonly SetAside: readonly string[];
+  readonly Starting: readonly string[];
+  readonly Bytes: number;
+  readonly TotalBytes: number;
+  readonly BytesPerSecond: number;
+}
+
+export interface DataMoves {
+  readonly Moves: readonly DataMove[];
+  readonly Notes: readonly string[];
+}
+
+export function moveText(move: DataMove): string {
+  switch (move.Phase) {
+    case 'copying':
+      return move.Error === '' ? `copying to ${move.To}${figures(move)}` : `will try again: ${move.Error}`;
+    case 'stopping':
+      return 'stopping its services';
+    case 'syncing':
+      return `copying the rest${figures(move)}`;
+    case 'switching':
+      return 'changing the home';
+    case 'done':
+      return move.Starting.length === 0 ? `moved to ${move.To}` : `starting ${move.Starting.join(', ')}`;
+    default:
+      return move.Phase;
+  }
+}
+
+/** @returns the moves as they ended; undefined after Ctrl-C */
+export async function followDataMoves(
+  context: Context,
+  begun: readonly DataMove[],
+  quiet: boolean,
+): Promise<readonly DataMove[] | undefined> {
+  const began = context.now();
+  let figuresAt = began;
+  let movingAt = began;
+  const look = async () => {
+    const { Moves } = await context.api.get<DataMoves>('/skein/volumes/moves');
+    const moves = Moves.filter(({ ID }) => begun.some((one) => one.ID === ID));
+    const now = context.now();
+    const isDue =
+      now - figuresAt >= Math.min(FIGURES.mostMs, Math.max(FIGURES.leastMs, (now - began) * FIGURES.share));
+    const isMoving = moves.some(({ Phase }) => Phase !== 'done' && Phase !== 'failed');
+    figuresAt = isDue ? now : figuresAt;
+    movingAt = isMoving ? now : movingAt;
+    return {
+      moves,
+      states: moves
+        .filter(({ Bytes }) => isDue || Bytes === 0)
+        .map((move) => [move.Names.join(', '), moveText(move)] as const),
+      isOver:
+        !isMoving && (now - movingAt > START_MS || moves.every(({ Starting }) => Starting.length === 0)),
+    };
+  };
+  const last = await followMoves(context, quiet, look, 'See `skein volume moves`.');
+  if (last !== undefined && last.moves.length < begun.length) {
+    throw new CliError('the cluster no longer knows the move: see `skein volume ls --cluster`');
+  }
+  return last?.moves;
+}
+
+/** Names the copies that stay. @returns what went wrong */
+export function reportMoves({ stdout }: Context, moves: readonly DataMove[]): readonly string[] {
+  const problems: string[] = [];
+  for (const { Names, From, To, Phase, Error: reason, SetAside, Starting } of moves) {
+    if (Phase === 'failed') {
+      problems.push(`${Names.join(', ')} did not leave ${From}: ${reason}`);
+      continue;
+    }
+    const lines = [
+      `The old copy stays on ${From} until you run \`skein volume rm ${Names.join(' ')}\` there.`,
+      ...SetAside.map((name) => `The copy that ${To} had before is now its volume ${name}.`),
+    ];
+    stdout.write(`${lines.map(printable).join('\n')}\n`);
+    if (Starting.length > 0) {
+      problems.push(
+        `the data is on ${To}, but ${Starting.join(', ')} did not start: see \`skein service ps\``,
+      );
+    }
+  }
+  return problems.map(printable);
+}
+
+function figures({ Bytes, TotalBytes, BytesPerSecond }: DataMove): string {
+  if (BytesPerSecond === 0) {
+    return '';
+  }
+  const rate = `${humanSize(BytesPerSecond)}/s`;
+  if (TotalBytes <= Bytes) {
+    return `, ${humanSize(Bytes)}, ${rate}`;
+  }
+  const left = humanDuration(((TotalBytes - Bytes) * 1_000) / BytesPerSecond).toLowerCase();
+  return `, ${humanSize(Bytes)} of ${humanSize(TotalBytes)}, ${rate}, ${left} left`;
+}

@@ -1,0 +1,211 @@
+// The calls that begin, list and cancel moves of volumes. `manager/data_moves` carries them out.
+import { SkeinError } from '../../../shared/errors.ts';
+import { newId } from '../../../shared/ids.ts';
+import { managerUpgradeProblem } from '../../../shared/model/features.ts';
+import { isTerminal } from '../../../shared/model/task.ts';
+import { isOver } from '../../../shared/model/volumes/data_move.ts';
+import { dataText } from '../../../shared/model/volumes/volume.ts';
+import type { Reference } from '../../../shared/protocol/control.ts';
+import type { DataMoves, ListedMove, MoveDataRequest } from '../../../shared/protocol/data.ts';
+import type { CallContext } from '../../../shared/protocol/peer.ts';
+import {
+  type Cargo,
+  cargoOf,
+  isHome,
+  sourceProblem,
+  stopProblem,
+  targetProblem,
+} from '../../homes/move_plan.ts';
+import { activeMoveOf, activeMoves, type MoveRecord, moveRecords } from '../../homes/move_records.ts';
+import { beginMove, failMove } from '../../homes/move_steps.ts';
+import { bindingCopies } from '../../homes/records.ts';
+import { recordsOn } from '../../homes/release.ts';
+import { replicaName } from '../../homes/waiters.ts';
+import { hostsText, listed } from '../../homes/waits.ts';
+import { type Site, siteOf } from '../../homes/whereabouts.ts';
+import type { ReadView, WriteTransaction } from '../../store/api.ts';
+import type { CallRunner, ControlDependencies } from '../call_runner.ts';
+import { invalid, notSupported, precondition } from '../errors.ts';
+import { resolve } from '../reference.ts';
+import { beginDrain } from './moves.ts';
+
+/** A drain begins all its moves in one transaction. */
+const MAX_ACTIVE_MOVES = 150;
+/** With those that ended within the last hour. */
+const MAX_MOVES = 1_000;
+
+type Dependencies = Pick<ControlDependencies, 'advisor' | 'volumes'>;
+
+export class DataMoveCalls {
+  private readonly calls: CallRunner;
+  private readonly dependencies: Dependencies;
+
+  constructor(calls: CallRunner, dependencies: Dependencies) {
+    this.calls = calls;
+    this.dependencies = dependencies;
+  }
+
+  async move(request: MoveDataRequest, context: CallContext): Promise<DataMoves> {
+    await this.dependencies.advisor.ready(this.calls.store.view, context.signal);
+    return this.calls.write(context, (tx) => {
+      const problem = managerUpgradeProblem(tx.managers(), 'data-moves', 'moving a volume');
+      if (problem !== undefined) {
+        throw notSupported(problem);
+      }
+      return request.drainMs === undefined
+        ? { moves: [this.listed(tx, this.moveOne(tx, request))], notes: [] }
+        : this.moveAll(tx, siteOf(tx, beginDrain(tx, request.from, request.drainMs)));
+    });
+  }
+
+  list(context: CallContext): Promise<DataMoves> {
+    return this.calls.read(context, (view) => ({
+      moves: moveRecords(view)
+        .toSorted((a, b) => a.meta.createdAt - b.meta.createdAt)
+        .map((record) => this.listed(view, record)),
+      notes: [],
+    }));
+  }
+
+  cancel({ ref }: Reference, context: CallContext): Promise<void> {
+    return this.calls.write(context, (tx) => {
+      const record = activeMoveOf(tx, ref);
+      if (record === undefined) {
+        throw precondition(`${dataText(ref)} is not being moved`);
+      }
+      failMove(tx, record, 'the move was cancelled');
+    });
+  }
+
+  /** The same request again finds the move that runs. */
+  private moveOne(tx: WriteTransaction, { name, from, to }: MoveDataRequest): MoveRecord {
+    const source = homeOf(tx, name, from);
+    const target = to === '' ? undefined : siteOf(tx, resolve(tx, 'node', to).id);
+    const running = activeMoveOf(tx, name);
+    if (running?.move.from.nodeId === source.nodeId && running.move.to.nodeId === target?.nodeId) {
+      return running;
+    }
+    if (source.nodeId === target?.nodeId) {
+      throw precondition(`${source.hostname} is the home of ${dataText(name)} already`);
+    }
+    const begun = this.begin(tx, cargoOf(tx, [name], source.nodeId), source, target);
+    if (typeof begun === 'string') {
+      throw precondition(`${dataText(name)} cannot move, because ${begun}`);
+    }
+    return begun;
+  }
+
+  private moveAll(tx: WriteTransaction, from: Site): DataMoves {
+    const leaving = () => activeMoves(tx).filter(({ move }) => move.from.nodeId === from.nodeId);
+    const seen = new Set(leaving().flatMap(({ move }) => move.names));
+    const notes: string[] = [];
+    for (const { spec } of recordsOn(tx, from.nodeId)) {
+      if (seen.has(spec.name) || !isHome(tx, spec.name, from.nodeId)) {
+        continue;
+      }
+      const cargo = cargoOf(tx, [spec.name], from.nodeId);
+      for (const name of cargo.names) {
+        seen.add(name);
+      }
+      const begun = this.begin(tx, cargo, from, undefined);
+      if (typeof begun === 'string') {
+        notes.push(`${listed(cargo.names.map(dataText))} cannot leave ${from.hostname}, because ${begun}`);
+      }
+    }
+    return { moves: leaving().map((record) => this.listed(tx, record)), notes };
+  }
+
+  /** @returns the new move, or why there is none */
+  private begin(
+    tx: WriteTransaction,
+    cargo: Cargo,
+    from: Site,
+    target: Site | undefined,
+  ): MoveRecord | string {
+    const { names } = cargo;
+    if (activeMoves(tx).length >= MAX_ACTIVE_MOVES || moveRecords(tx).length >= MAX_MOVES) {
+      throw precondition(
+        `a cluster takes ${MAX_ACTIVE_MOVES} moves at a time, and ${MAX_MOVES} in an hour: move fewer volumes`,
+      );
+    }
+    const moving = names.find((name) => activeMoveOf(tx, name) !== undefined);
+    if (moving !== undefined) {
+      return `another move has it: wait, or run \`skein volume move --cancel ${moving}\``;
+    }
+    const problem =
+      sourceProblem(tx, cargo, from) ?? downProblem(tx, from) ?? stopProblem(tx, names, from.nodeId);
+    if (problem !== undefined) {
+      return problem;
+    }
+    let first: string | undefined;
+    for (const to of target === undefined ? candidates(tx, from) : [target]) {
+      const obstacle = targetProblem(tx, cargo, to) ?? downProblem(tx, to) ?? this.roomProblem(tx, cargo, to);
+      if (obstacle === undefined) {
+        return beginMove(tx, newId(this.calls.random), { names, from, to });
+      }
+      first ??= obstacle;
+    }
+    return first ?? 'no other node takes tasks';
+  }
+
+  /** The groups that are on their way to the node count too. */
+  private roomProblem(view: ReadView, { tasks }: Cargo, to: Site): string | undefined {
+    const coming = movesTo(view, to).flatMap(({ move }) => cargoOf(view, move.names, move.from.nodeId).tasks);
+    const obstacle = this.dependencies.advisor.obstacle([...coming, ...tasks], to.nodeId, view);
+    return obstacle && `${to.hostname} cannot run ${obstacle}`;
+  }
+
+  private listed(view: ReadView, { id, move }: MoveRecord): ListedMove {
+    const progress = isOver(move) ? undefined : this.dependencies.volumes.progress.get(id);
+    const starting = (move.phase === 'done' ? cargoOf(view, move.names, move.to.nodeId).tasks : [])
+      .flatMap(({ serviceId, slot }) => view.tasksBySlot(serviceId, slot))
+      .filter(
+        ({ desiredState, status, jobIteration }) =>
+          jobIteration === undefined && !isTerminal(desiredState) && status.state !== 'running',
+      )
+      .map((task) => `${replicaName(task)} (${task.status.state})`);
+    return { id, move, starting, ...(progress && { progress }) };
+  }
+}
+
+function homeOf(view: ReadView, name: string, node: string): Site {
+  const nodeId = node === '' ? undefined : resolve(view, 'node', node).id;
+  const homes = bindingCopies(view, name).filter(
+    (copy) => copy.state === 'home' && (node === '' || copy.nodeId === nodeId),
+  );
+  const [home, other] = homes;
+  if (home === undefined) {
+    const message = `${dataText(name)} has no home${node && ` on ${node}`}: see \`skein volume ls --cluster\``;
+    throw new SkeinError('not-found', 'volume-not-found', message);
+  }
+  if (other !== undefined) {
+    throw invalid(`${dataText(name)} is on ${hostsText(homes)}: choose one with --from`);
+  }
+  return { nodeId: home.nodeId, hostname: home.hostname };
+}
+
+function downProblem(view: ReadView, { nodeId, hostname }: Site): string | undefined {
+  return view.get('node', nodeId)?.status.state === 'down' ? `${hostname} is down` : undefined;
+}
+
+function movesTo(view: ReadView, { nodeId }: Site): readonly MoveRecord[] {
+  return activeMoves(view).filter(({ move }) => move.to.nodeId === nodeId);
+}
+
+/** The nodes with the fewest homes come first. */
+function candidates(view: ReadView, from: Site): readonly Site[] {
+  const coming = activeMoves(view).map(({ move }) => move.to.nodeId);
+  return [...view.all('node')]
+    .filter(
+      ({ id, spec, status }) =>
+        id !== from.nodeId && spec.availability === 'active' && status.state === 'ready',
+    )
+    .map(({ id }) => ({
+      id,
+      homes:
+        recordsOn(view, id).filter(({ copy }) => copy.state === 'home').length +
+        coming.filter((one) => one === id).length,
+    }))
+    .sort((a, b) => a.homes - b.homes)
+    .map(({ id }) => siteOf(view, id));
+}

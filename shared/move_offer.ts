@@ -1,0 +1,26 @@
+// Reads the JSON in which the source of a move describes its volumes. The leader and the target both check it.
+import { SkeinError } from './errors.ts';
+import type { Fields } from './json_fields.ts';
+import { same } from './model/same.ts';
+import { readVolumeOptions } from './model/volumes/volume_options.ts';
+import type { Offer } from './protocol/move_steps.ts';
+
+/** Refuses other volumes than these, and options that would make the target mount something. */
+export function readOffer(json: Fields, names: readonly string[]): Offer {
+  const volumes = json.objects('volumes').map((one) => ({
+    name: one.string('name'),
+    labels: one.stringMap('labels'),
+    options: one.stringMap('options'),
+    createdAt: one.unsigned('createdAt'),
+  }));
+  const offered = volumes.map(({ name }) => name);
+  if (!same(offered, names)) {
+    throw new SkeinError('invalid', 'bad-offer', 'the source offers other volumes than those of the move');
+  }
+  const mounted = volumes.find(({ options }) => readVolumeOptions(options).fileSystem !== undefined);
+  if (mounted !== undefined) {
+    const message = `volume ${mounted.name} has a file system of its own, which skein does not move`;
+    throw new SkeinError('invalid', 'bad-offer', message);
+  }
+  return { volumes, bytes: json.unsigned('bytes'), diskBytes: json.unsigned('diskBytes') };
+}

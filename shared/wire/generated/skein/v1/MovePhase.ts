@@ -1,0 +1,29 @@
+// Original file: proto/objects.proto
+
+export const MovePhase = {
+  MOVE_PHASE_UNSPECIFIED: 'MOVE_PHASE_UNSPECIFIED',
+  MOVE_PHASE_COPYING: 'MOVE_PHASE_COPYING',
+  MOVE_PHASE_STOPPING: 'MOVE_PHASE_STOPPING',
+  MOVE_PHASE_SYNCING: 'MOVE_PHASE_SYNCING',
+  MOVE_PHASE_SWITCHING: 'MOVE_PHASE_SWITCHING',
+  MOVE_PHASE_DONE: 'MOVE_PHASE_DONE',
+  MOVE_PHASE_FAILED: 'MOVE_PHASE_FAILED',
+} as const;
+
+export type MovePhase =
+  | 'MOVE_PHASE_UNSPECIFIED'
+  | 0
+  | 'MOVE_PHASE_COPYING'
+  | 1
+  | 'MOVE_PHASE_STOPPING'
+  | 2
+  | 'MOVE_PHASE_SYNCING'
+  | 3
+  | 'MOVE_PHASE_SWITCHING'
+  | 4
+  | 'MOVE_PHASE_DONE'
+  | 5
+  | 'MOVE_PHASE_FAILED'
+  | 6
+
+export type MovePhase__Output = typeof MovePhase[keyof typeof MovePhase]
