@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds if need be and runs one bench: ./bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|stack|store [OPTIONS]
+# Builds if need be and runs one bench: ./bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|stack|store|volume_move [OPTIONS]
 # The machine should be idle; figures of a busy one say little, ratios of the same run a little more.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-name=${1:?usage: bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|stack|store [OPTIONS]}
+name=${1:?usage: bench/run.sh any_node|build|cluster_up|command|containers|converge|failover|figures|force|image_store|image_travel|net|propagation|pull|raft|scale|stack|store|volume_move [OPTIONS]}
 shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh --dev >&2
@@ -13,6 +13,7 @@ tools=
 case $name in
   build | cluster_up) tools=mmdebstrap ;;
   command) tools=docker ;;
+  volume_move) tools=rsync ;;
   raft) tools=etcd ;;
   net) tools='iperf3 wrk sockperf' ;;
   pull | image_travel) tools=docker-registry ;;

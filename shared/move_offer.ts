@@ -22,5 +22,6 @@ export function readOffer(json: Fields, names: readonly string[]): Offer {
     const message = `volume ${mounted.name} has a file system of its own, which skein does not move`;
     throw new SkeinError('invalid', 'bad-offer', message);
   }
-  return { volumes, bytes: json.unsigned('bytes'), diskBytes: json.unsigned('diskBytes') };
+  const shipped = names.filter((name) => json.strings('shipped').includes(name));
+  return { volumes, shipped, bytes: json.unsigned('bytes'), diskBytes: json.unsigned('diskBytes') };
 }

@@ -11,7 +11,10 @@ export function checkData(copies: readonly DataCopy[]): readonly Finding[] {
   const left = copies.filter(({ state, users }) => state === 'left' && users.length === 0);
   // Two homes of one name tell of each other. One finding is enough.
   const split = new Map(copies.filter(({ apart }) => apart.length > 0).map((copy) => [copy.name, copy]));
-  return [...left.map(leftBehind), ...Array.from(split.values(), runApart)];
+  const stranded = copies.filter(
+    ({ name, state, absence }) => state === 'home' && absence === 'drained' && !isFolder(name),
+  );
+  return [...left.map(leftBehind), ...stranded.map(onDrainedNode), ...Array.from(split.values(), runApart)];
 }
 
 /** A sentence to go before the advice to remove a node. @param copies undefined if the leader cannot list them */
@@ -36,6 +39,14 @@ function leftBehind(copy: DataCopy): Finding {
     ...SHOWN,
     severity: 'note',
     problem: `A copy of ${dataText(name)} was left behind on ${hostname}. If nobody needs it, ${isAway(copy) ? `run ${forget}` : remove}.`,
+  };
+}
+
+function onDrainedNode({ name, hostname }: DataCopy): Finding {
+  return {
+    ...SHOWN,
+    severity: 'note',
+    problem: `The home of volume ${name} is ${hostname}, which is drained. Before you retire that node, run \`skein volume move ${shellWord(name)} NODE\`.`,
   };
 }
 

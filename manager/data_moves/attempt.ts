@@ -74,6 +74,9 @@ export class Attempt {
     }
     await this.stopGroup();
     await this.write({ phase: 'syncing' });
+    for (const name of offer.shipped) {
+      await this.steps().copy({ name, since: 0, isFinal: true, isReceipt: true }, () => undefined);
+    }
     await this.write({ phase: 'switching', since: await this.pass(true, 0) });
   }
 

@@ -70,7 +70,7 @@ export class NodeSteps implements MoveSteps {
         .pipe(source);
       const [sent] = await Promise.all([
         this.ask(from, { step: 'send', ...pass }, limit),
-        this.ask(to, { step: 'receive', name: pass.name }, limit),
+        this.ask(to, { step: 'receive', ...pass }, limit),
       ]);
       return sent.boolean('isWhole');
     } finally {

@@ -13,6 +13,8 @@ export interface MovedVolume {
 
 export interface Offer {
   readonly volumes: readonly MovedVolume[];
+  /** The volumes with a receipt of the files that a stack has shipped into them. */
+  readonly shipped: readonly string[];
   /** With the holes of sparse files. */
   readonly bytes: number;
   readonly diskBytes: number;
@@ -32,6 +34,8 @@ export interface Pass {
   readonly since: number;
   /** Nobody writes, so every file must arrive. */
   readonly isFinal: boolean;
+  /** Copies the receipt instead of the data. */
+  readonly isReceipt?: boolean;
 }
 
 /** Each step may be repeated. An error that is not `retryable` ends the move. */

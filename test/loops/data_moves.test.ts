@@ -20,7 +20,7 @@ let source: string;
 let target: string;
 
 /** Each takes a second. */
-function steps(_id: string, { names }: DataMove, signal: AbortSignal): MoveSteps {
+function steps(_id: string, _move: DataMove, signal: AbortSignal): MoveSteps {
   const giving =
     <T>(result: T) =>
     async () => {
@@ -28,7 +28,7 @@ function steps(_id: string, { names }: DataMove, signal: AbortSignal): MoveSteps
       return failure === undefined ? result : Promise.reject(failure);
     };
   return {
-    offer: giving({ volumes: [], bytes: names.length, diskBytes: 0 }),
+    offer: giving({ volumes: [], shipped: [], bytes: 0, diskBytes: 0 }),
     accept: giving(undefined),
     mark: giving(1),
     copy: giving(true),
@@ -214,7 +214,12 @@ it.each<[string, () => Promise<unknown>]>([
     () =>
       loops.change(
         'db',
-        using(['data'], { resources: { limits: { nanoCpus: 0, memoryBytes: 0, pids: 0 }, reservations: { nanoCpus: 1e15, memoryBytes: 0, generic: [] } } }),
+        using(['data'], {
+          resources: {
+            limits: { nanoCpus: 0, memoryBytes: 0, pids: 0 },
+            reservations: { nanoCpus: 1e15, memoryBytes: 0, generic: [] },
+          },
+        }),
       ),
   ],
   ['upgrade', () => loops.setFeatures(FEATURE_PLUGINS.filter(({ name }) => name !== 'data-moves'))],

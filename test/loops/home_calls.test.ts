@@ -173,3 +173,10 @@ it('a release is refused while a manager knows no homes', async () => {
   await loops.create('db', using(['data']));
   await expect(release(['data'])).rejects.toThrow('needs this release on every manager');
 });
+
+it('the doctor names the move for a home on a drained node', async () => {
+  await loops.create('db', using(['data']));
+  await loops.api.drainNode({ ref: where(), withinMs: 0 }, CONTEXT);
+  await pass();
+  expect(await doctor()).toMatch(/note data: .*`skein volume move data NODE`/);
+});

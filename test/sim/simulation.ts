@@ -44,6 +44,8 @@ export interface SimulationOptions {
   readonly life?: boolean;
   /** Whether hosts are probed. By default as `life`. */
   readonly probes?: boolean;
+  /** Whether volumes move too. It needs `life`. */
+  readonly dataMoves?: boolean;
   readonly onLine?: (line: string) => void;
 }
 
@@ -102,6 +104,9 @@ export class Simulation implements FaultHost {
     this.operator = new Operator({ world: this.world, scope: this.harness, fleet: this.fleet });
     this.world.hasFeatures = options.life ?? options.seed % 2 === 0;
     this.world.hasProbes = options.probes ?? this.world.hasFeatures;
+    this.world.hasDataMoves = options.dataMoves ?? false;
+    this.storeChecks.homes.machineOf = (id) =>
+      this.fleet.hosts.find(({ nodeId }) => nodeId === id)?.containers;
     this.life = this.world.hasFeatures
       ? new LifeUser({ world: this.world, scope: this.harness, fleet: this.fleet })
       : undefined;

@@ -54,6 +54,7 @@ export type Rule =
   // Checked by `home_checks.ts`.
   | 'starts-at-home'
   | 'one-writer'
+  | 'moves-whole'
   // Checked by `life_checks.ts`.
   | 'job-once'
   | 'one-run-a-time'
@@ -90,6 +91,8 @@ export class World {
   hasFeatures = false;
   /** Whether managers probe hosts and agents follow elections. Otherwise only heartbeats show a dead host. */
   hasProbes = false;
+  /** Whether the user moves volumes. */
+  hasDataMoves = false;
   events = 0;
   /** Called after each event, when all promises have settled. */
   afterEvent: (scope: Scope) => void = () => undefined;

@@ -51,6 +51,7 @@ async function step(moves: VolumeMoves, round: Round, asked: Fields, signal: Abo
     name: asked.string('name'),
     since: asked.unsigned('since'),
     isFinal: asked.boolean('isFinal'),
+    isReceipt: asked.boolean('isReceipt'),
   };
   switch (asked.word('step', STEPS)) {
     case 'offer':
@@ -67,7 +68,7 @@ async function step(moves: VolumeMoves, round: Round, asked: Fields, signal: Abo
     case 'send':
       return { isWhole: await source.send(round, pass, signal) };
     case 'receive':
-      return target.receive(round, pass.name, signal);
+      return target.receive(round, pass, signal);
     case 'flush':
       return target.flush(round, pass.isFinal, signal);
     case 'install':

@@ -1,12 +1,14 @@
-// Checks two rules of data, from the containers on the machines and without the records of homes. First: no stateful task
+// Checks three rules of data, from the containers on the machines and without the records of homes. First: no stateful task
 // starts away from where its data was last written, unless a person named the node or removed the old one. Second: no slot
-// has two writers of one copy.
+// has two writers of one copy. Third: when a move is committed, the target has every write, and nobody writes the source.
 import type { Commit } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import { Violation, type World } from '../world.ts';
+import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import type { Machine } from '../machine/executor.ts';
 
 interface Whereabouts {
   /** Where the data was last written, and the nodes that a person has named since. */
@@ -18,6 +20,8 @@ interface Whereabouts {
 export class HomeChecks {
   /** Starts that found data from before. */
   readonly counts = { homecomings: 0 };
+  moved = 0;
+  machineOf: (nodeId: Id) => Machine | undefined = () => undefined;
   private readonly world: World;
   private readonly data = new Map<string, Whereabouts>();
   private readonly removed = new Set<Id>();
@@ -37,6 +41,13 @@ export class HomeChecks {
         change.previous.nodeId !== change.object.nodeId
       ) {
         this.noteAssigned(change.object);
+      } else if (
+        change.table === 'volume' &&
+        change.action === 'update' &&
+        change.object.move?.phase === 'done' &&
+        change.previous.move?.phase !== 'done'
+      ) {
+        this.checkMove(change.object.move);
       }
     }
   }
@@ -54,6 +65,19 @@ export class HomeChecks {
           new Violation('one-writer', `${writers.map((one) => one.name).join(' and ')} write ${name}`),
         );
       }
+    }
+  }
+
+  private checkMove({ names, from, to }: DataMove): void {
+    const [source, target] = [this.machineOf(from.nodeId), this.machineOf(to.nodeId)];
+    for (const name of names) {
+      if (source && target && (source.writes(name) || source.read(name) !== target.read(name))) {
+        this.world.violate(
+          new Violation('moves-whole', `${name} on ${to.nodeId} lacks writes of ${from.nodeId}`),
+        );
+      }
+      this.data.set(name, { nodeIds: [to.nodeId], since: 0 });
+      this.moved += 1;
     }
   }
 

@@ -17,6 +17,7 @@ import {
   type TaskMachine,
 } from '../../../worker/agent/task_machine.ts';
 import { step } from '../../../worker/agent/task_step.ts';
+import { Grants } from '../../../worker/volume/move/grants.ts';
 
 /** What a machine keeps of a task: its container, if there is one, and the file with its last state. */
 interface Kept {
@@ -29,6 +30,10 @@ interface Kept {
 export class Machine {
   readonly kept = new Map<string, Kept>();
   readonly volumes = new Set<string>();
+  /** Counts the writes to each volume. */
+  readonly files = new Map<string, number>();
+  /** The files that each move has brought. */
+  readonly staged = new Map<string, Map<string, number>>();
   /** The share of preparations and starts that fail. */
   failures = 0;
   private readonly onStart: (task: Task) => void;
@@ -40,7 +45,21 @@ export class Machine {
 
   start(kept: Kept): void {
     kept.alive = true;
+    for (const { name } of dataUses(kept.task)) {
+      this.files.set(name, (this.files.get(name) ?? 0) + 1);
+    }
     this.onStart(kept.task);
+  }
+
+  writes(name: string): boolean {
+    return this.running().some((task) => dataUses(task).some((use) => use.name === name));
+  }
+
+  /** A container that runs writes again right after. */
+  read(name: string): number {
+    const files = this.files.get(name) ?? 0;
+    this.files.set(name, files + Number(this.writes(name)));
+    return files;
   }
 
   powerLoss(): void {
@@ -62,7 +81,8 @@ const TERMS = { hasAddresses: true, graceMs: GRACE_MS };
 export class Executor {
   private readonly clock: Clock;
   private readonly random: Random;
-  private readonly machine: Machine;
+  readonly machine: Machine;
+  readonly grants = new Grants();
   private readonly listeners = new Set<(update: StatusUpdate) => void>();
   private onVolume = (): void => undefined;
 
@@ -117,6 +137,12 @@ export class Executor {
   onChange(listener: () => void): () => void {
     this.onVolume = listener;
     return () => undefined;
+  }
+
+  install(name: string, files: number): void {
+    this.machine.files.set(name, files);
+    this.machine.volumes.add(name);
+    this.onVolume();
   }
 
   /** Lets a container end by itself. */

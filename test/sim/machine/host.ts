@@ -16,7 +16,7 @@ import { ClaimsOnMachine } from './claim_file.ts';
 import { PlainContainers } from './plain_containers.ts';
 import { DatagramTransport } from '../network/datagram_transport.ts';
 import { SimDisk } from './disk.ts';
-import { Machine } from './executor.ts';
+import { type Executor, Machine } from './executor.ts';
 import { managerClock } from './manager_clock.ts';
 import { addressOf, ManagerProcess, type MemberRecord } from './manager_process.ts';
 import type { Place } from '../network/network.ts';
@@ -24,6 +24,7 @@ import { probesFrom } from '../network/probes.ts';
 import type { Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
 import { HostTime, Scope, SimClock, Violation, type World } from '../world.ts';
+import { simulatedSteps } from './move_steps.ts';
 
 export interface HostOptions {
   /** The name in printed lines. Each machine of a history has its own. */
@@ -207,6 +208,10 @@ export class Host {
       disk: this.disk,
       rpc,
       ...(world.hasProbes && { sendProbe }),
+      ...(world.hasDataMoves && {
+        moveSteps: (...move) =>
+          simulatedSteps({ clock, random, reach: (nodeId) => this.reach(nodeId) }, ...move),
+      }),
       place: this.place,
       nodeId: this.nodeId,
       clusterId: this.options.clusterId,
@@ -220,6 +225,15 @@ export class Host {
     this.manager = manager;
     this.dependencies.onManager(this, manager);
     this.enter(manager, scope, forceNewCluster).catch((error: unknown) => this.fatal(scope, error));
+  }
+
+  private reach(nodeId: string): Executor | undefined {
+    const { world, rpc, hostOfNode } = this.dependencies;
+    const { place = this.place, agent } = hostOfNode(nodeId) ?? {};
+    const isOpen = rpc.network.isOpen(this.place, place) && rpc.network.isOpen(place, this.place);
+    return isOpen && agent?.scope.dead === false && agent.scope.pausedUntil <= world.now
+      ? agent.executor
+      : undefined;
   }
 
   /**

@@ -43,6 +43,7 @@ import type { Place } from '../network/network.ts';
 import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
 import type { Scope } from '../world.ts';
+import type { MoverDependencies } from '../../../manager/data_moves/mover.ts';
 
 /** So the switch comes in the middle of a history, if its nodes list their features. */
 const COMPACT_LOG_TASKS = 6;
@@ -67,6 +68,8 @@ export interface ManagerDependencies {
   readonly hostLives: (place: Place) => Promise<boolean>;
   /** Absent: this manager watches no hosts. */
   readonly sendProbe?: SendProbe;
+  /** Absent: this manager moves no volumes. */
+  readonly moveSteps?: MoverDependencies['steps'];
   readonly makeTransport: () => Transport;
   readonly transfers: Transfers;
   readonly wrap: (store: StateMachine) => StateMachine;
@@ -103,6 +106,7 @@ export class ManagerProcess {
       raft,
       // Half of the managers plan every service as a large one.
       wholePlanReplicas: random.next() < 0.5 ? 0 : undefined,
+      moveSteps: dependencies.moveSteps,
       compactLogTasks: COMPACT_LOG_TASKS,
       defer: (callback) => void clock.after(0, callback),
       leaderAddress: () => this.leader()?.address ?? '',

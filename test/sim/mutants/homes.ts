@@ -1,4 +1,5 @@
-// Defects that lose data: a forgotten home, and a second writer.
+// Defects that lose data: a forgotten home, a second writer, and half a move.
+import { Attempt } from '../../../manager/data_moves/attempt.ts';
 import { ServiceLoop } from '../../../manager/orchestrator/loops/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
 import { Transaction } from '../../../manager/store/commit/transaction.ts';
@@ -29,6 +30,18 @@ export const HOME_MUTANTS: readonly Mutant[] = [
           const byName = (table: 'volume', name: string) =>
             view.byName(table, name).map((one) => ({ ...one, copy: { ...one.copy, storage: 'none' } }));
           return Reflect.apply(original, this, [id, Object.create(view, { byName: { value: byName } }), now]);
+        } as Method;
+      }),
+  },
+  {
+    name: 'moves a volume without a pass after the stop',
+    rules: ['moves-whole'],
+    seed: 1,
+    histories: { life: true, dataMoves: true, size: { managers: 3, workers: 1 } },
+    breakIt: () =>
+      patch(Attempt.prototype, 'pass', (original) => {
+        return function pass(this: Attempt, isFinal: boolean, bytes: number) {
+          return isFinal ? Promise.resolve(1) : Reflect.apply(original, this, [isFinal, bytes]);
         } as Method;
       }),
   },

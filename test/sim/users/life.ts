@@ -10,7 +10,7 @@ import { serviceSpec, taskSpec } from '../../support/objects.ts';
 import { localContext } from '../machine/agent_process.ts';
 import { Violation, within } from '../world.ts';
 import type { OperatorDependencies } from './operator.ts';
-import { statefulCall } from './stateful.ts';
+import { moveCall, statefulCall } from './stateful.ts';
 import { versionCall } from './versions.ts';
 
 const TURN_MS = 300;
@@ -60,7 +60,7 @@ export class LifeUser {
     const { world, scope } = this.dependencies;
     world.schedule(scope, TURN_MS, () => {
       this.endContainers();
-      for (const call of [this.call(), this.changeVersions(), this.useData()]) {
+      for (const call of [this.call(), this.changeVersions(), this.useData(), this.moveData()]) {
         if (call !== undefined) {
           void this.watch(call);
         }
@@ -104,6 +104,12 @@ export class LifeUser {
   private useData(): Promise<unknown> | undefined {
     const leader = this.dependencies.fleet.leader()?.manager;
     return leader && statefulCall(leader.control, leader.parts.store.view, this.random, this.stopped);
+  }
+
+  private moveData(): Promise<unknown> | undefined {
+    const { world, fleet } = this.dependencies;
+    const leader = world.hasDataMoves && !this.stopped ? fleet.leader()?.manager : undefined;
+    return leader && moveCall(leader.control, leader.parts.store.view, this.random);
   }
 
   private call(): Promise<unknown> | undefined {

@@ -66,3 +66,16 @@ export function statefulCall(
   }
   return dice < 0.4 ? update(name === MOVED && dice < 0.2 ? anyNode : undefined) : undefined;
 }
+
+export function moveCall(control: ControlService, view: ReadView, random: Random): Promise<unknown> {
+  const pick = (items: readonly string[]) => items[randomInt(random, 0, items.length - 1)] ?? '';
+  const name = pick(['rows', 'shard-1', 'shard-2']);
+  const node = pick(Array.from(view.all('node'), ({ id }) => id));
+  const dice = random.next();
+  if (dice < 0.05) {
+    return control.cancelDataMove({ ref: name }, localContext());
+  }
+  const request =
+    dice < 0.1 ? { name: '', from: node, to: '', drainMs: 8_000 } : { name, from: '', to: node };
+  return control.moveData(request, localContext());
+}

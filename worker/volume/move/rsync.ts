@@ -1,6 +1,7 @@
 // Runs rsync at one end of a stream. The receiver is rsync's daemon in a chroot, so the sender reaches no other file.
 import { writeFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
+import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { inBatches } from '../../../shared/async/batches.ts';
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
@@ -10,6 +11,7 @@ import type { Pass } from '../../../shared/protocol/move_steps.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { killWhenAborted } from '../../kernel/process/child_result.ts';
 import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../../kernel/process/spawn.ts';
+import { RECEIPT_FILE } from '../shipped/receive.ts';
 import { moveInterrupted, moveRefused } from './errors.ts';
 
 /** Both ends give up after so many seconds of silence. */
@@ -58,9 +60,13 @@ export function changedAfter(epochMs: number): readonly string[] {
 }
 
 /** @returns false if some files did not arrive, which only a pass beside the writers may do */
-export function send({ folder, stream, signal }: RsyncEnd, { since, isFinal }: Pass): Promise<boolean> {
+export function send(
+  { folder, stream, signal }: RsyncEnd,
+  { since, isFinal, isReceipt }: Pass,
+): Promise<boolean> {
   return withChildren(signal, async (start) => {
-    const args = [...SEND, ...(since === 0 ? ['--delete'] : LISTED), './', 'target::volume/'];
+    const files = isReceipt ? ['--ignore-times', join(folder, '..', RECEIPT_FILE)] : ['./'];
+    const args = [...SEND, ...(since === 0 ? ['--delete'] : LISTED), ...files, 'target::volume/'];
     const rsync = start({ file: 'rsync', args, cwd: folder, readFrom: [2, 4], writeTo: [0, 3] });
     const changed = [
       '.',

@@ -1,10 +1,13 @@
 // The steps of the node that a volume leaves. They only read it. `MoveSteps` says what each is for.
+import { existsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { join } from 'node:path';
 import { poll } from '../../../shared/async/poll.ts';
 import { shortId } from '../../../shared/formats/units.ts';
 import { isContainerId } from '../../../shared/ids.ts';
 import type { Offer, Pass, Round } from '../../../shared/protocol/move_steps.ts';
 import { syncFileSystem } from '../../../shared/system_calls/files.ts';
+import { RECEIPT_FILE } from '../shipped/receive.ts';
 import { runTool } from '../tool.ts';
 import { moveRefused } from './errors.ts';
 import type { Grants } from './grants.ts';
@@ -44,6 +47,9 @@ export class MoveSource {
       const folders = found.map(({ mountpoint }) => mountpoint);
       return {
         volumes: found.map(({ name, labels, options, createdAt }) => ({ name, labels, options, createdAt })),
+        shipped: found
+          .filter(({ mountpoint }) => existsSync(join(mountpoint, '..', RECEIPT_FILE)))
+          .map(({ name }) => name),
         bytes: await usedBytes(clock, ['--apparent-size', ...folders], signal),
         diskBytes: await usedBytes(clock, folders, signal),
       };

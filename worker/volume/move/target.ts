@@ -1,10 +1,11 @@
 // The steps of the node that gets a volume. `MoveSteps` says what each is for.
-import { access } from 'node:fs/promises';
-import { join } from 'node:path';
+import { access, lstat, mkdtemp, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { isSystemPath } from '../../../shared/model/volumes/storage.ts';
-import type { Offer, Round } from '../../../shared/protocol/move_steps.ts';
-import { moveRefused } from './errors.ts';
+import type { Offer, Pass, Round } from '../../../shared/protocol/move_steps.ts';
+import { RECEIPT_FILE } from '../shipped/receive.ts';
+import { moveInterrupted, moveRefused } from './errors.ts';
 import type { Grants } from './grants.ts';
 import { requireRoom, usedBytes, watchRoom } from './room.ts';
 import { receive, requireRsync } from './rsync.ts';
@@ -46,18 +47,22 @@ export class MoveTarget {
     });
   }
 
-  receive(round: Round, name: string, asked: AbortSignal): Promise<void> {
+  receive(
+    round: Round,
+    { name, isReceipt }: Pick<Pass, 'name' | 'isReceipt'>,
+    asked: AbortSignal,
+  ): Promise<void> {
     const { clock } = this.dependencies;
     const staging = new Staging(this.dependencies, round.id);
     return this.grants.run(round, 'target', asked, (signal) =>
-      staging.fill(name, async (folder, lock) => {
+      staging.fill(name, async (data, lock) => {
         const stream = this.grants.streamFor(round, name);
         const ending = new ChildAbort(signal);
         watchRoom(clock, staging.directory, ending.signal).catch((error: unknown) => ending.abort(error));
         const config = join(staging.directory, '.rsyncd.conf');
-        await receive({ clock, folder, stream, signal: ending.signal }, config, lock).finally(() =>
-          ending.abort(),
-        );
+        const into = (folder: string) =>
+          receive({ clock, folder, stream, signal: ending.signal }, config, lock);
+        await (isReceipt ? takeReceipt(dirname(data), into) : into(data)).finally(() => ending.abort());
       }),
     );
   }
@@ -79,4 +84,15 @@ export class MoveTarget {
       return setAside.filter((name) => name !== '');
     });
   }
+}
+
+/** The receipt comes through a folder of its own, so that the source cannot reach the volume's record. */
+async function takeReceipt(volume: string, into: (folder: string) => Promise<void>): Promise<void> {
+  const folder = await mkdtemp(join(volume, '..', '.receipt-'));
+  await into(folder);
+  const receipt = join(folder, RECEIPT_FILE);
+  if (!(await lstat(receipt).catch(() => undefined))?.isFile()) {
+    throw moveInterrupted('the receipt of the shipped files did not arrive');
+  }
+  await rename(receipt, join(volume, RECEIPT_FILE));
 }

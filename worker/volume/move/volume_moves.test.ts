@@ -69,7 +69,7 @@ describe.runIf(able)('the steps of a move', () => {
     await attach(round);
     await Promise.all([
       from.moves.source.send(round, { name: 'data', since, isFinal: true }, signal),
-      to.moves.target.receive(round, 'data', signal),
+      to.moves.target.receive(round, { name: 'data' }, signal),
     ]);
   }
 
@@ -141,7 +141,7 @@ describe.runIf(able)('the steps of a move', () => {
   it('end the rsync of an earlier round, and refuse that round also after a restart', async () => {
     await begin();
     await attach();
-    const late = expect(to.moves.target.receive(FIRST, 'data', signal)).rejects.toThrow('is over');
+    const late = expect(to.moves.target.receive(FIRST, { name: 'data' }, signal)).rejects.toThrow('is over');
     await begin(SECOND);
     await late;
     await expect(begin()).rejects.toThrow('is over');
@@ -150,6 +150,20 @@ describe.runIf(able)('the steps of a move', () => {
     [from, to] = [nodeAt(from.root), nodeAt(to.root)];
     await expect(begin()).rejects.toThrow('is over');
     await expect(to.moves.target.install(FIRST)).rejects.toThrow('is over');
+  });
+
+  it('bring the receipt of shipped files', async () => {
+    from.sh('printf receipt > ../shipped.json');
+    expect((await from.moves.source.offer(FIRST, signal)).shipped).toEqual(['data']);
+    await begin();
+    await attach();
+    const pass = { name: 'data', since: 0, isFinal: true, isReceipt: true };
+    await Promise.all([
+      from.moves.source.send(FIRST, pass, signal),
+      to.moves.target.receive(FIRST, pass, signal),
+    ]);
+    await finish();
+    expect(to.sh('ls; cat ../shipped.json')).toBe('row\nreceipt');
   });
 
   it('trust no unsealed file after a reboot', async () => {
@@ -169,8 +183,8 @@ describe.runIf(able)('the steps of a move', () => {
     await expect(
       from.moves.source.send(FIRST, { name: 'other', since: 0, isFinal: true }, signal),
     ).rejects.toThrow('is over');
-    await expect(to.moves.target.receive(FIRST, 'other', signal)).rejects.toThrow('is over');
-    await expect(from.moves.target.receive(FIRST, 'data', signal)).rejects.toThrow('is over');
+    await expect(to.moves.target.receive(FIRST, { name: 'other' }, signal)).rejects.toThrow('is over');
+    await expect(from.moves.target.receive(FIRST, { name: 'data' }, signal)).rejects.toThrow('is over');
     await expect(from.volumes.remove('data')).rejects.toThrow('in use');
     await Promise.all([from.moves.end(FIRST), to.moves.end(FIRST)]);
     await expect(begin(SECOND)).rejects.toThrow('is over');

@@ -11,6 +11,9 @@ import { badVolume } from '../errors.ts';
 import { below, FILES_AT_ONCE, type FileState, statesBelow } from './file_states.ts';
 import { inVolume, mergeFiles, setAccess } from './merge.ts';
 
+/** Beside the volume's data. */
+export const RECEIPT_FILE = 'shipped.json';
+
 export interface Shipment {
   /** Changes with the content. */
   readonly name: string;
@@ -34,7 +37,7 @@ export async function receive(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { name, manner } = shipment;
-  const receiptFile = join(dirname(mountpoint), 'shipped.json');
+  const receiptFile = join(dirname(mountpoint), RECEIPT_FILE);
   const receipt = await readReceipt(receiptFile);
   const isFirst = receipt === undefined ? (await readdir(mountpoint)).length === 0 : receipt.name === '';
   if (receipt?.name === name || (manner !== 'merge' && !isFirst)) {
