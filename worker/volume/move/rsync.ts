@@ -33,7 +33,8 @@ const SEND = [
   // By default, rsync misses a write of equal size within the same second.
   '--modify-window=-1',
   `--timeout=${TIMEOUT_S}`,
-  `--rsh=sh -c 'cat <&3 4>&- 2>&- & exec cat >&4 2>&-'`,
+  // The stream is on descriptors 3 and 4. rsync waits for this program, so it must end when the other side does.
+  `--rsh=sh -c 'exec 2>/dev/null 5<&0; cat <&5 >&4 & exec cat <&3 4>&- 5<&-'`,
 ];
 const LISTED = ['--files-from=-', '--from0', '--ignore-times', '--ignore-missing-args', '--force'];
 

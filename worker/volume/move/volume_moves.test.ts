@@ -139,11 +139,13 @@ describe.runIf(able)('the steps of a move', () => {
   );
 
   it('end the rsync of an earlier round, and refuse that round also after a restart', async () => {
+    const offer = await from.moves.source.offer(FIRST, signal);
     await begin();
     await attach();
     const late = expect(to.moves.target.receive(FIRST, { name: 'data' }, signal)).rejects.toThrow('is over');
-    await begin(SECOND);
+    await to.moves.target.accept(SECOND, offer, [], signal);
     await late;
+    await begin(SECOND);
     await expect(begin()).rejects.toThrow('is over');
     await expect(to.moves.target.install(SECOND)).rejects.toThrow('is over');
     await finish(SECOND);
