@@ -43,6 +43,7 @@ export async function createApiBackend(
     execs: parts.runtime.execs,
     builder: parts.builder,
     living: parts.runtime.living,
+    outlets: parts.runtime.outlets,
     files: parts.files,
     directChannels: parts.directChannels,
     measures: parts.measures,

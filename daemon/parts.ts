@@ -30,6 +30,7 @@ import { chooseBalancer } from '../worker/network/balance/balancer_choice.ts';
 import { readHostNetworks } from '../worker/network/host/host_networks.ts';
 import { EventBus } from '../worker/events/event_bus.ts';
 import { Containers } from '../worker/plain_container/containers.ts';
+import { makeFirstFiles } from '../worker/plain_container/files/first_files.ts';
 import { checkContainer } from '../worker/runtime/container_check.ts';
 import { DockerPaths } from '../worker/runtime/host/docker_paths.ts';
 import { describeHost } from '../worker/runtime/host/host_facts.ts';
@@ -174,6 +175,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       network: () => network.started(),
       taskContainer: (reference) => taskContainers.find(reference)?.view(),
       check: (plan) => checkContainer(confinement, plan),
+      makeFirstFiles,
     },
     { root },
   );

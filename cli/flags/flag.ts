@@ -122,6 +122,11 @@ export function bytes(usage: string): Flag<number | undefined> {
   return scalar('bytes', usage, undefined, parseBytes);
 }
 
+/** Bytes, or -1 for no limit. */
+export function bytesOrUnlimited(usage: string): Flag<number | undefined> {
+  return scalar('bytes', usage, undefined, (value) => (value === '-1' ? -1 : parseBytes(value)));
+}
+
 /** CPUs in billionths, written as a decimal: `1.5`. */
 export function cpus(usage: string): Flag<number | undefined> {
   return scalar('decimal', usage, undefined, (value) => {

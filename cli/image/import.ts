@@ -1,6 +1,6 @@
 // skein image import: a file system archive becomes an image of one layer.
 import { defineCommand } from '../command.ts';
-import { list, text, unserved } from '../flags/flag.ts';
+import { list, text } from '../flags/flag.ts';
 import { openArchive } from './archive.ts';
 import { showMessages } from './messages.ts';
 import { splitReference } from './reference.ts';
@@ -18,7 +18,7 @@ export const command = defineCommand({
   flags: {
     change: list('Apply Dockerfile instruction to the created image', 'c'),
     message: text('Set commit message for imported image', 'm'),
-    platform: unserved(text('Set platform if server is multi-platform capable')),
+    platform: text('Platform of the files, such as linux/arm64'),
   },
   args: { min: 1, max: 2 },
   async run(context, { flags, args: [source = '-', reference = ''] }) {

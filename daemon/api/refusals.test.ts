@@ -33,7 +33,7 @@ describe('wrong requests', () => {
     [
       'GET /v1.99/version',
       undefined,
-      /^400 client version 1\.99 is too new\. Maximum supported API version is 1\.50/,
+      /^400 client version 1\.99 is too new\. Maximum supported API version is 1\.54/,
     ],
     ['GET /v2.0/version', undefined, /^400 client version 2\.0 is too new/],
     [
@@ -60,8 +60,8 @@ describe('wrong requests', () => {
     ['POST /containers/create', '{"Image":"nowhere:1"}', /^404 No such image: nowhere:1$/],
     [
       'POST /containers/create',
-      '{"Image":"a","HostConfig":{"KernelMemory":5}}',
-      /^501 .*HostConfig.KernelMemory$/,
+      '{"Image":"a","HostConfig":{"VolumeDriver":"x"}}',
+      /^501 .*HostConfig.VolumeDriver "x"$/,
     ],
     ['POST /containers/create?name=a/b', '{"Image":"nowhere:1"}', /^400 Invalid container name \(a\/b\)/],
     ['POST /containers/a/attach', undefined, /^404 No such container: a$/],
@@ -293,7 +293,7 @@ describe('headers', () => {
   it('every answer tells version, system and server', async () => {
     for (const url of ['/version', '/nowhere', '/v1.99/x', '/services/x']) {
       expect((await bed.app.inject(url)).headers, url).toMatchObject({
-        'api-version': '1.50',
+        'api-version': '1.54',
         'docker-experimental': 'false',
         ostype: 'linux',
         server: 'Docker/0.1.0 (linux) skein',

@@ -49,7 +49,7 @@ describe('over a socket', () => {
   it('events: headers at once, then each event as it happens, until the client goes', async () => {
     const answer = await call(socket, { path: '/v1.41/events?filters={"type":["secret"]}' });
     expect(answer.statusCode).toBe(200);
-    expect(answer.headers).toMatchObject({ 'content-type': 'application/json', 'api-version': '1.50' });
+    expect(answer.headers).toMatchObject({ 'content-type': 'application/json', 'api-version': '1.54' });
     const arrives = next(answer);
     await bed.app.inject({
       method: 'POST',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { stripVersion } from './version.ts';
+import { askedVersion, stripVersion, VERSION_HEADER } from './version.ts';
 
 describe('versions in paths', () => {
   it.each([
@@ -13,4 +13,9 @@ describe('versions in paths', () => {
   ])('%s is %s', (url, path) => {
     expect(stripVersion(url)).toBe(path);
   });
+});
+
+it('a request without a version counts as 1.50, unless a manager forwards a later one', () => {
+  expect(askedVersion({ originalUrl: '/info', headers: {} })).toBe('1.50');
+  expect(askedVersion({ originalUrl: '/info', headers: { [VERSION_HEADER]: '1.54' } })).toBe('1.54');
 });

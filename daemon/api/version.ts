@@ -1,8 +1,13 @@
 // The Engine API's versions: what is advertised, what is accepted, and the path prefix that asks for one.
+import type { FastifyRequest } from 'fastify';
 import { SkeinError } from '../../shared/errors.ts';
 
-/** The newest description the answers are checked against (Docker 28.1-28.2). */
-export const API_VERSION = '1.50';
+/** That of Docker 29.5. */
+export const API_VERSION = '1.54';
+/** A request without a version gets the answers that it got from release 1.0.0. */
+const USUAL_VERSION = '1.50';
+/** Carries the client's version to another node. In the path, an earlier release would refuse it as too new. */
+export const VERSION_HEADER = 'skein-api-version';
 /** As Docker 20 to 28 have it: Traefik asks for this one, whatever the daemon offers. */
 export const MIN_API_VERSION = '1.24';
 /** What clients see as the engine's version; skein's own stands in the platform's name. */
@@ -34,10 +39,15 @@ export function stripVersion(url: string): string {
   return url.slice(match[0].length) || '/';
 }
 
-/** True when the client asked for an older version than this one: `isOlderApi(request.originalUrl, '1.43')`. */
-export function isOlderApi(originalUrl: string, version: string): boolean {
-  const asked = PREFIX.exec(originalUrl)?.[2];
-  return asked !== undefined && Number(asked) < minor(version);
+type VersionedRequest = Pick<FastifyRequest, 'originalUrl' | 'headers'>;
+
+export function askedVersion({ originalUrl, headers }: VersionedRequest): string {
+  const asked = PREFIX.exec(originalUrl) ?? PREFIX.exec(`/v${headers[VERSION_HEADER]}`);
+  return asked === null ? USUAL_VERSION : `${asked[1]}.${asked[2]}`;
+}
+
+export function isOlderApi(request: VersionedRequest, version: string): boolean {
+  return minor(askedVersion(request)) < minor(version);
 }
 
 function minor(version: string): number {

@@ -9,7 +9,7 @@ import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import { type ContainerTask, isReplicaName } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
-import { hostOptionsOf, taskLabels } from '../../worker/agent/task_container.ts';
+import { hostOptionsOf, swapOf, taskLabels } from '../../worker/agent/task_container.ts';
 import type { ContainerView, WaitCondition } from '../../worker/plain_container/api.ts';
 import { Consoles } from '../../worker/plain_container/consoles.ts';
 import { readContainerLog } from '../../worker/plain_container/container_log.ts';
@@ -236,6 +236,7 @@ function viewOf(
         spec: { ...container, labels: { ...container.labels, ...taskLabels(task) } },
         resources,
         host: hostOptionsOf(task),
+        ...swapOf(task),
         stdinOnce: false,
         attach: { stdin: false, stdout: false, stderr: false },
         networking: networks.length === 0 ? { kind: 'bridge' } : { kind: 'overlay', networks },

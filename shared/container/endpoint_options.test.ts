@@ -12,7 +12,6 @@ it.each([
   [[on('ifname', 'a'.repeat(16))], /invalid/],
   [[on('ifname', 'a'), on('ifname', 'a')], /the same/],
   [[on('sysctls', 'net.ipv4.conf.eth0.forwarding=1')], /IFNAME/],
-  [[on('colour', 'red')], /unknown/],
 ])('refuses %j', (networks, problem) => {
   expect(endpointProblems(networks).join()).toMatch(problem);
 });

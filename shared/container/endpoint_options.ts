@@ -47,6 +47,16 @@ export function endpointProblems(
   ];
 }
 
+/** As in Docker, an unknown option has no effect. */
+export function endpointWarnings(
+  networks: readonly { readonly driverOptions?: EndpointOptions }[],
+): readonly string[] {
+  return networks
+    .flatMap(({ driverOptions = {} }) => Object.keys(driverOptions))
+    .filter((key) => key !== NAME && key !== SYSCTLS)
+    .map((key) => `unknown driver option ${key} of an endpoint is ignored: known are ${NAME} and ${SYSCTLS}`);
+}
+
 function optionProblem(network: string, key: string, value: string): string | undefined {
   if (network === 'host' || network === 'none') {
     return `network ${network} makes no interface: leave out the driver option ${key}`;
@@ -63,6 +73,6 @@ function optionProblem(network: string, key: string, value: string): string | un
         : `invalid ${key}: write up to ${MAX_SYSCTLS} settings like net.ipv4.conf.IFNAME.log_martians=1, with commas`;
     }
     default:
-      return `unknown driver option ${key} of an endpoint: use ${NAME} or ${SYSCTLS}`;
+      return undefined;
   }
 }

@@ -16,7 +16,7 @@ export function subpathProblem(subpath = ''): string | undefined {
     : undefined;
 }
 
-function targetProblem(target: string): string | undefined {
+export function targetProblem(target: string): string | undefined {
   if (target === '') {
     return 'field Target must not be empty';
   }

@@ -34,16 +34,38 @@ const FUNCTIONS: Functions = {
   join: (texts, separator) => [texts].flat().map(textOf).join(textOf(separator)),
   truncate: (text, length) => textOf(text).slice(0, numberOf(length)),
 };
+const DETAIL_FIELDS: typeof FIELDS = {
+  ...FIELDS,
+  ContainerEntrypoint: 'text',
+  ContainerArgs: 'unknown',
+  ContainerEnv: 'unknown',
+  Config: { kind: 'map', values: 'text' },
+  ExtraAttributes: { kind: 'map', values: 'text' },
+};
+const DETAIL_FUNCTIONS: Functions = {
+  ...FUNCTIONS,
+  title: (text) => textOf(text).replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
+};
 /** Characters that filling a tag may handle. */
 const MAX_FILLED_LENGTH = 1024 * 1024;
 
 export type LogTagData = Readonly<Record<(typeof BASIC_FIELDS)[number], string>>;
 
+interface LogTagDetails {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly env: readonly string[];
+  readonly command?: readonly string[];
+  /** Of the log driver. */
+  readonly options: Readonly<Record<string, string>>;
+  /** The labels and variables that the options choose. */
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
 /** @throws TemplateError */
 export function fillLogTag(
   template: string,
   data: LogTagData,
-  labels: Readonly<Record<string, string>>,
+  { labels, env, command = [], options, attributes }: LogTagDetails,
 ): string {
   const all = {
     ...data,
@@ -52,12 +74,22 @@ export function fillLogTag(
     ContainerImageID: data.ImageFullID,
     ContainerImageName: data.ImageName,
     ContainerLabels: labels,
+    ContainerEntrypoint: command[0] ?? '',
+    ContainerArgs: command.slice(1),
+    ContainerEnv: env,
+    Config: options,
+    ExtraAttributes: () => attributes,
   };
-  return evaluate(parseTemplate(template), all, FUNCTIONS, undefined, MAX_FILLED_LENGTH);
+  return evaluate(parseTemplate(template), all, DETAIL_FUNCTIONS, undefined, MAX_FILLED_LENGTH);
 }
 
 export function logTagMistake(template: string): string | undefined {
-  return mistakeWith(template, FIELDS, FUNCTIONS);
+  return mistakeWith(template, DETAIL_FIELDS, DETAIL_FUNCTIONS);
+}
+
+/** Whether only nodes with the feature `log-tag-details` can fill it. */
+export function hasLogTagDetails(template: string): boolean {
+  return mistakeWith(template, FIELDS, FUNCTIONS) !== undefined && logTagMistake(template) === undefined;
 }
 
 /** Whether a node without the feature `log-drivers` can fill it. */

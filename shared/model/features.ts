@@ -33,6 +33,10 @@ const FEATURES = [
   'named-resources',
   // Driver options of a service's networks.
   'endpoint-options',
+  // Swap and swappiness of a service.
+  'swap',
+  // Attributes, variables and the parts of the command in a log tag.
+  'log-tag-details',
   // Rotation of the root certificate.
   'root-rotation',
   // Log entries and snapshots that have each spec once. Only managers need it.

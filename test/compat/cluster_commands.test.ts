@@ -20,7 +20,7 @@ describe.each(dockerClients())('docker $version', (client) => {
     it('version', async () => {
       const printed = await face.docker.ok(['version']);
       expect(printed).toMatch(
-        /Server: skein 0\.1\.0\n Engine:\n {2}Version: +0\.1\.0\n {2}API version: +1\.50 \(minimum version 1\.24\)/,
+        /Server: skein 0\.1\.0\n Engine:\n {2}Version: +0\.1\.0\n {2}API version: +1\.54 \(minimum version 1\.24\)/,
       );
       expect(await face.docker.ok(['version', '--format', '{{.Server.Os}}/{{.Server.Arch}}'])).toMatch(
         /^linux\/\w+$/,

@@ -26,7 +26,7 @@ describe('dockerode', () => {
 
   it('asks for ping, version, info and nodes', async () => {
     expect(String(await docker.ping())).toBe('OK');
-    expect((await docker.version()).ApiVersion).toBe('1.50');
+    expect((await docker.version()).ApiVersion).toBe('1.54');
     expect((await docker.info()).Swarm.NodeID).toBe(SELF);
     expect((await docker.listNodes()).map((node) => node.ID)).toEqual([SELF]);
   });

@@ -6,7 +6,7 @@ import { OPERATIONS } from './operations.ts';
 
 const HEAD = `# Operations of the Engine API
 
-skein speaks the Docker Engine API, versions 1.24 to 1.50. A test asks it for every operation and writes this page. An operation
+skein speaks the Docker Engine API, versions 1.24 to 1.54. A test asks it for every operation and writes this page. An operation
 that is not built answers 501 and its name. So does a field or flag that skein cannot honour.
 
 | area | served | not built |

@@ -5,7 +5,7 @@ import { CLAIM_REFUSALS, type ClaimRefusal } from '../../shared/model/networks/a
 /** `not-in-a-swarm`: only a cluster has overlay networks. */
 export function notInASwarm(target: string): SkeinError {
   return new SkeinError(
-    'unavailable',
+    'not-found',
     'not-in-a-swarm',
     `network ${target} not found: this node is in no swarm whose networks it could join`,
     { retryable: false },

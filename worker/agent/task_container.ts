@@ -122,7 +122,18 @@ export function taskContainer(parts: {
     logDriver: withNodeDefault(task.logDriver ?? task.spec.logDriver, defaultLogDriver),
   });
   // No client is attached when it starts, and later ones come and go.
-  return { ...desired, leaveStdinOpen: true, host: hostOptionsOf(task) };
+  return { ...desired, leaveStdinOpen: true, host: hostOptionsOf(task), ...swapOf(task) };
+}
+
+/** The task's swap in the form that plain containers have, where it counts together with the memory. */
+export function swapOf({ spec }: ContainerTask): Pick<DesiredContainer, 'limits' | 'memorySwappiness'> {
+  const { limits, swapBytes, swappiness } = spec.resources ?? {};
+  const memoryBytes = limits?.memoryBytes ?? 0;
+  return {
+    ...(swapBytes !== undefined &&
+      memoryBytes > 0 && { limits: { memorySwapBytes: swapBytes < 0 ? -1 : memoryBytes + swapBytes } }),
+    ...(swappiness !== undefined && { memorySwappiness: swappiness }),
+  };
 }
 
 /** The task's privileges in the form that plain containers have. */

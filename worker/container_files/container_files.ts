@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { inBatches } from '../../shared/async/batches.ts';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { SkeinError } from '../../shared/errors.ts';
 import { decompressed } from '../image/layers/compression.ts';
 import type { ImageStore } from '../image/api.ts';
 import { imageNotFound } from '../image/errors.ts';
@@ -206,11 +207,18 @@ export class ContainerFiles {
         // An export has no volumes. They are not mounted in skeind's own namespace.
         const merged = join(runtime.bundleDirectory(id), 'merged');
         const isBare = task.kind === 'export';
-        await work(
-          isBare ? { kind: 'directory', path: merged, process: init } : { kind: 'running', process: init },
-          signal,
-        );
-        return;
+        try {
+          await work(
+            isBare ? { kind: 'directory', path: merged, process: init } : { kind: 'running', process: init },
+            signal,
+          );
+          return;
+        } catch (error) {
+          const isGone = error instanceof SkeinError && error.code === 'container-not-running';
+          if (!isGone || !(await runtime.living.endsSoon(id, init))) {
+            throw error;
+          }
+        }
       }
       const { plain } = owner;
       const isDone = await plain?.whileStopped(async (daemonEnds) => {

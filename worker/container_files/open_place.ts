@@ -30,11 +30,29 @@ export async function openPlace(place: FilePlace, container: string): Promise<Op
       return openRunning(place.process, container);
     case 'stopped':
       return openStopped(place);
-    default: {
-      const idMap = place.process && (await idsOf(place.process, container));
-      const root = openSync(place.path, O_PATH | constants.O_DIRECTORY);
-      return { root, idMap, close: () => closeSync(root) };
-    }
+    default:
+      return openDirectory(place.path, place.process, container);
+  }
+}
+
+async function openDirectory(
+  path: string,
+  init: ProcessIdentity | undefined,
+  container: string,
+): Promise<OpenPlace> {
+  let root: number;
+  try {
+    root = openSync(path, O_PATH | constants.O_DIRECTORY);
+  } catch (error) {
+    throw init !== undefined && hasErrno(error, 'ENOENT') ? notRunning(container) : error;
+  }
+  try {
+    // This fails if the container has ended. Its root may then have been unmounted before it was opened.
+    const idMap = init && (await idsOf(init, container));
+    return { root, idMap, close: () => closeSync(root) };
+  } catch (error) {
+    closeSync(root);
+    throw error;
   }
 }
 

@@ -2,8 +2,17 @@
 // resume the container if this one is killed meanwhile.
 import { access, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { SkeinError } from '../../shared/errors.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { PlainContainer } from '../plain_container/plain_container.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
+
+const OTHER_STATES = [
+  'container-not-running',
+  'container-restarting',
+  'container-paused',
+  'container-not-paused',
+];
 
 function markOf(runtime: ContainerRuntime, id: string): string {
   return join(runtime.runDirectory(id), 'paused-for-reading');
@@ -20,16 +29,28 @@ export async function* whilePaused(
     return;
   }
   const mark = markOf(runtime, plain.id);
-  await writeFile(mark, '', { mode: 0o600 });
+  let isPaused = false;
   try {
-    await plain.pause();
     try {
-      yield* files;
-    } finally {
-      await plain.resume();
+      await writeFile(mark, '', { mode: 0o600 });
+      await plain.pause();
+      isPaused = true;
+    } catch (error) {
+      ignoreOtherState(error);
     }
+    yield* files;
   } finally {
+    if (isPaused) {
+      await plain.resume().catch(ignoreOtherState);
+    }
     await rm(mark, { force: true });
+  }
+}
+
+/** The container may end at any moment, and other clients may pause or resume it. */
+function ignoreOtherState(error: unknown): void {
+  if (!hasErrno(error, 'ENOENT') && !(error instanceof SkeinError && OTHER_STATES.includes(error.code))) {
+    throw error;
   }
 }
 

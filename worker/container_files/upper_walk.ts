@@ -71,7 +71,7 @@ function* walk(
     const status = statusOf(directory, name);
     const path = `${above?.path ?? ''}/${name}`;
     const isOurs = isOfRuntime(path);
-    if (status === undefined || (isOurs && !status.isDirectory())) {
+    if (status === undefined || (isOurs && !status.isDirectory()) || isRuntimeMark(path, status)) {
       continue;
     }
     const attributes = attributesOf(inDirectory(directory, name));
@@ -157,6 +157,11 @@ function statusOfLayer(path: string): BigIntStats | undefined {
     }
     throw error;
   }
+}
+
+/** The runtime's file is empty and executable. One that a build touches is not. */
+function isRuntimeMark(path: string, { size, mode }: BigIntStats): boolean {
+  return path === '/.dockerenv' && size === 0n && (mode & 0o100n) !== 0n;
 }
 
 function isWhiteout(status: BigIntStats): boolean {

@@ -182,6 +182,7 @@ export interface ImageStore {
       readonly reference: string;
       readonly changes: readonly string[];
       readonly message: string;
+      readonly platform?: string;
       readonly signal: AbortSignal;
     },
   ): Promise<LocalImage>;
@@ -214,8 +215,6 @@ export interface ImageStore {
     readonly deleted: readonly string[];
     readonly reclaimedBytes: number;
   }>;
-  /** For each image id, the size of the layers that other images have too. */
-  sharedSizes(): Promise<ReadonlyMap<string, number>>;
   /** Newest step first. */
   history(reference: string): Promise<readonly HistoryStep[]>;
 }

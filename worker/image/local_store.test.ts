@@ -121,9 +121,9 @@ describe('images of a node', () => {
   it('have a shared size', async () => {
     const first = await importWeb();
     const second = await importWeb(['CMD true']);
-    const sizes = await store.sharedSizes();
-    expect(sizes.get(first.id)).toBe(sizes.get(second.id));
-    expect(sizes.get(first.id)).toBeGreaterThan(0);
+    const { images } = await store.diskUsage();
+    expect(images.get(first.id)?.sharedBytes).toBe(images.get(second.id)?.sharedBytes);
+    expect(images.get(first.id)?.sharedBytes).toBeGreaterThan(0);
   });
 
   it('are found by name, id, id prefix, and name with id', async () => {

@@ -183,10 +183,6 @@ export class LocalImageStore implements ImageStore {
     return removed;
   }
 
-  sharedSizes() {
-    return this.records.sharedSizes();
-  }
-
   /** What the images take on the disk. The first call counts the files of all layers, which can take a minute. */
   diskUsage() {
     return this.records.diskUsage();
@@ -313,6 +309,7 @@ export class LocalImageStore implements ImageStore {
       readonly reference: string;
       readonly changes: readonly string[];
       readonly message: string;
+      readonly platform?: string;
       readonly signal: AbortSignal;
     },
   ): Promise<LocalImage> {
@@ -321,6 +318,7 @@ export class LocalImageStore implements ImageStore {
       const parts = await this.assembler.fromRootfs(rootfs, {
         changes: options.changes,
         message: options.message,
+        platform: options.platform ?? '',
         createdAt: this.dependencies.clock.now(),
         signal: options.signal,
       });

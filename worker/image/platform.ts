@@ -123,6 +123,19 @@ export function isLocal(image: Platform): boolean {
   );
 }
 
+/** @param wanted a platform, a system or an architecture, as people type them */
+export function isFor(image: Platform, wanted: string): boolean {
+  const [have, want] = [normal(image), normal(parsePlatform(wanted))];
+  return wanted === image.os || (have.os === want.os && have.architecture === want.architecture);
+}
+
+/** The label of a new image. @param wanted empty or a system alone: this node's. @throws SkeinError `wrong-platform` */
+export function newPlatform(wanted: string): Platform {
+  const platform = wantedPlatform(wanted === 'linux' ? '' : wanted);
+  checkSystem(platform, 'the new image');
+  return { ...platform, architecture: normal(platform).architecture };
+}
+
 /** Docker's warning about an image that may not run here. */
 export function platformWarnings(image: Platform): readonly string[] {
   return isLocal(image)

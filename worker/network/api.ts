@@ -36,6 +36,8 @@ export interface HostNetworkView extends NetworkView {
 export interface HostPortConfig extends PortConfig {
   /** Addresses of the host that it is published on. Absent: all. */
   readonly hostAddresses?: readonly string[];
+  /** The user named all addresses, so the network's default address does not apply. */
+  readonly isEverywhere?: true;
   /** Any free port from `published` to this one is asked for. */
   readonly publishedLast?: number;
   /** The number by which it enters its network, because another port has the same number on other addresses. */
@@ -197,3 +199,6 @@ export interface NamespaceMaker {
   /** A new network namespace. The caller closes it. */
   createNetwork(): Promise<{ readonly fd: number; close(): Promise<void> }>;
 }
+
+/** Docker's option of a bridge network: the address of the host for ports that name none. */
+export const BINDING_OPTION = 'com.docker.network.bridge.host_binding_ipv4';

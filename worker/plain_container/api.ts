@@ -36,6 +36,14 @@ export type ContainerNetworking =
   /** The network of another container, by its name or id. */
   | { readonly kind: 'container'; readonly container: string };
 
+/** The files of an image, read-only. */
+export interface ImageMount {
+  readonly image: string;
+  readonly target: string;
+  /** Empty: all files. */
+  readonly subpath: string;
+}
+
 export interface ContainerConfig {
   readonly spec: ContainerSpec;
   readonly resources: ResourceRequirements | undefined;
@@ -72,6 +80,11 @@ export interface ContainerConfig {
   readonly volumesFrom?: readonly string[];
   /** Targets of those mounts in `spec.mounts`. */
   readonly inheritedTargets?: readonly string[];
+  readonly imageMounts?: readonly ImageMount[];
+  /** The image's entrypoint was cleared. `spec.command` is what clients know as `Cmd`. */
+  readonly hasNoEntrypoint?: boolean;
+  /** The client's `--cidfile`. It is only shown. */
+  readonly idFile?: string;
   /** It runs a step of a build. It gets none of the image's volumes, because what it writes there belongs into the layer. */
   readonly isBuildStep?: boolean;
 }
@@ -85,6 +98,8 @@ export interface ContainerRecord {
   readonly createdAt: number;
   /** `sha256:…`, held for as long as the container is there. */
   readonly imageId: string;
+  /** Of `config.imageMounts`, in their order. They are held too. */
+  readonly mountedImageIds?: readonly string[];
   readonly config: ContainerConfig;
   /** Somebody ended it: `unless-stopped` leaves it so, also when the daemon starts. */
   readonly stoppedByUser: boolean;

@@ -1,5 +1,6 @@
 // Connects a container with a network, or disconnects it, while it runs or not.
 import { errorMessage } from '../../shared/errors.ts';
+import { withHostname } from '../../shared/model/networks/address_claim.ts';
 import type { ContainerNetwork } from '../address_claim/api.ts';
 import { containerFiles } from '../runtime/bundle/container_files.ts';
 import { addHosts, removeHosts } from '../runtime/bundle/hosts_file.ts';
@@ -28,8 +29,9 @@ export async function connectNetwork(
     await written.change({ config });
     return;
   }
+  const aliases = withHostname(network.aliases, config.spec.hostname ?? '');
   const [given] = await on.addresses.attach(
-    { containerId: id, containerName: name, networks: [network] },
+    { containerId: id, containerName: name, networks: [{ ...network, aliases }] },
     signal,
   );
   if (given === undefined) {
@@ -38,13 +40,14 @@ export async function connectNetwork(
   const attachment = withInterface(given, network);
   try {
     const plane = await on.network();
-    const { bridgeAddresses = [], hostsLines } = await plane.connect(
-      attachRequest({ ...record, config }, [attachment], undefined),
-      signal,
-    );
+    const {
+      bridgeAddresses = [],
+      hostsLines,
+      ports,
+    } = await plane.connect(attachRequest({ ...record, config }, [attachment], undefined), signal);
     const addresses = attachment.networkId === 'bridge' ? bridgeAddresses : attachment.addresses;
     const attachments = [...run.attachments, { ...attachment, addresses }];
-    await written.change({ config, run: { ...run, attachments } });
+    await written.change({ config, run: { ...run, attachments, ports } });
     await changeHosts(on, id, (path) => addHosts(path, hostsLines));
   } catch (error) {
     await on.addresses.release(id, attachment.networkId);

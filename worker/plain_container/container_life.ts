@@ -8,7 +8,7 @@ import { ContainerConsole } from '../runtime/conmon/console.ts';
 import { signalNumber } from '../runtime/spec/signals.ts';
 import type { ContainerRecord, ContainerStatus, ContainerView, WaitCondition, WaitResult } from './api.ts';
 import { Consoles } from './consoles.ts';
-import { endRun, exitOf, mustEnd, type Seen, type StopWish } from './ending.ts';
+import { askToEnd, endRun, exitOf, mustEnd, type Seen, type StopWish } from './ending.ts';
 import { beingRemoved, cannotStartPaused, notRunning, stillRunning } from './errors.ts';
 import { HealthWatch } from './health_watch.ts';
 import { type LaunchDependencies, freeRun, giveBack, prepareRun } from './launch.ts';
@@ -121,9 +121,29 @@ export class ContainerLife {
     return this.work.run(() => this.startNow());
   }
 
-  /** @returns false when it did not run */
-  stop(wish: StopWish = {}, seen: Seen = 'now'): Promise<boolean> {
-    return this.work.run(() => this.stopNow(wish, seen));
+  /** Other operations go on during a client's grace period, also a second stop. @returns false when it did not run */
+  async stop(wish: StopWish = {}, seen: Seen = 'now'): Promise<boolean> {
+    const asked = await this.work.run(async () => {
+      if (seen !== 'now' || this.status !== 'running') {
+        return this.stopNow(wish, seen);
+      }
+      this.written.happened({ stoppedByUser: true });
+      this.health.stop();
+      const { ends } = await askToEnd(this.dependencies, this.record, wish, this.watching.signal);
+      return { ends, startedAt: this.record.startedAt };
+    });
+    if (typeof asked === 'boolean') {
+      return asked;
+    }
+    const hasEnded = await asked.ends;
+    await this.work.run(async () => {
+      if (this.record.startedAt === asked.startedAt) {
+        await (hasEnded ? undefined : this.killNow());
+        await this.awaitEnd();
+      }
+      this.emit('stop');
+    });
+    return true;
   }
 
   restart(wish: StopWish = {}): Promise<void> {
@@ -137,6 +157,10 @@ export class ContainerLife {
   /** Does not wait for a stop that is under way: the signal goes at once. SIGKILL is waited for. */
   async kill(signal: string): Promise<void> {
     const number = signalNumber(signal);
+    if (this.status === 'restarting' && number === SIGKILL) {
+      await this.stop({ stopSignal: signal });
+      return;
+    }
     if (this.status !== 'running') {
       throw notRunning(this.id);
     }
@@ -368,7 +392,7 @@ export class ContainerLife {
     const { id } = this;
     try {
       await this.dependencies.runtime.remove(id);
-      const discard = () => giveBack(this.dependencies, id, volumes, this.written.discard());
+      const discard = () => giveBack(this.dependencies, this.record, volumes, this.written.discard());
       await (volumes && this.record.mounts?.length !== 0
         ? this.dependencies.dropping(id, discard)
         : discard());

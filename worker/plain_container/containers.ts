@@ -11,7 +11,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ContainerAddresses } from '../address_claim/api.ts';
 import { imageNotFound } from '../image/errors.ts';
-import type { ImageStore } from '../image/api.ts';
+import type { ImageConfig, ImageStore, LocalImage } from '../image/api.ts';
 import { treeSize } from '../kernel/files/tree_size.ts';
 import type { AttachRequest } from '../network/api.ts';
 import type { DesiredContainer } from '../runtime/api.ts';
@@ -21,15 +21,17 @@ import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { freeProject } from '../volume/size_limit.ts';
 import { type ContainerConfig, type ContainerRecord, type ContainerView, isUp } from './api.ts';
 import { ambiguousContainer, badName, nameTaken, noSuchContainer, tooMany } from './errors.ts';
+import type { makeFirstFiles } from './files/first_files.ts';
+import { holdsOf, unmountImages } from './files/image_mounts.ts';
 import { joinedNames } from './joined_containers.ts';
-import { type ContainerPlane, giveBack } from './launch.ts';
+import { type ContainerPlane, giveBack, imageVolumes } from './launch.ts';
 import { defaultLinks } from './links.ts';
 import type { Seen } from './ending.ts';
 import type { PlainContainerDependencies } from './container_life.ts';
 import { PlainContainer } from './plain_container.ts';
 import { RecordStore } from './record_store.ts';
 import { limitRoot } from './root_limit.ts';
-import { planToCheck } from './run_plan.ts';
+import { planToCheck, withCommand } from './run_plan.ts';
 import { inheritMounts, type VolumeDonor } from './volumes_from.ts';
 import type { ContainerUpdate } from './update.ts';
 
@@ -53,12 +55,15 @@ export interface ContainersDependencies {
   readonly taskContainer?: (reference: string) => ContainerView | undefined;
   /** Whether this host could run it. @throws SkeinError with what to change */
   readonly check: (plan: DesiredContainer) => Promise<void>;
+  /** Absent: the first start makes them. */
+  readonly makeFirstFiles?: typeof makeFirstFiles;
 }
 
 export class Containers implements Startable {
   private readonly dependencies: ContainersDependencies;
   private readonly records: RecordStore;
   private readonly containers = new Map<string, PlainContainer>();
+  private readonly stopping = new AbortController();
   private stopHearingLosses: (() => void) | undefined;
   private stopListening: (() => void) | undefined;
 
@@ -72,6 +77,7 @@ export class Containers implements Startable {
     const { runtime, images, volumes, addresses } = this.dependencies;
     for (const record of await this.records.load()) {
       this.add(record);
+      await unmountImages(record, this.records.writable(record.id));
     }
     this.stopListening = runtime.onExit((id) => this.containers.get(id)?.noteExit());
     for (const { id } of runtime.list().filter((one) => isContainerId(one.id))) {
@@ -82,15 +88,18 @@ export class Containers implements Startable {
     const all = [...this.containers.values()];
     // The image index may lack holds. Take them before stale ones are dropped, because a removed image is deleted with its last hold.
     // A lost image fails the container's start.
-    await Promise.allSettled(all.map(({ id, record }) => images.hold(record.imageId, id)));
-    await images.retainHolders(new Set(this.containers.keys()), isContainerId);
+    const holds = all.flatMap(({ record }) => holdsOf(record));
+    await Promise.allSettled(holds.map((hold) => images.hold(...hold)));
+    await images.retainHolders(new Set(holds.map(([, holder]) => holder)), (holder) =>
+      isContainerId(holder.replace(/\/\d+$/, '')),
+    );
     await holdVolumes(
       volumes,
       all.map(({ id, record }) => ({ id, mounts: record.config.spec.mounts })),
     );
     await this.records.finishDropping(async (id) => {
       if (!this.containers.has(id)) {
-        await giveBack(this.dependencies, id, true);
+        await giveBack(this.dependencies, { id }, true);
       }
     });
     if (this.survivors().length > 0) {
@@ -113,6 +122,7 @@ export class Containers implements Startable {
 
   /** Containers run on. */
   async stop(): Promise<void> {
+    this.stopping.abort(new Error('the daemon stops'));
     this.stopListening?.();
     this.stopHearingLosses?.();
     await Promise.all([...this.containers.values()].map((container) => container.stopWatching()));
@@ -156,17 +166,16 @@ export class Containers implements Startable {
       throw badName(name);
     }
     this.requireRoom(name);
-    const image = this.dependencies.images.find(config.spec.image);
-    if (image === undefined) {
-      throw imageNotFound(config.spec.image);
-    }
+    const image = this.requireImage(config.spec.image);
+    const mountedImageIds = config.imageMounts?.map((mount) => this.requireImage(mount.image).id);
     const rootLimit = config.host?.rootLimit;
     const record: ContainerRecord = {
       id: Buffer.from(this.dependencies.random.bytes(ID_BYTES)).toString('hex'),
       name,
       createdAt: this.dependencies.clock.now(),
       imageId: image.id,
-      config: inheritMounts(config, (reference) => this.volumeDonor(reference)),
+      ...(mountedImageIds !== undefined && { mountedImageIds }),
+      config: inheritMounts(withCommand(config, image.config), (reference) => this.volumeDonor(reference)),
       stoppedByUser: false,
       restartCount: 0,
       startedAt: 0,
@@ -181,32 +190,36 @@ export class Containers implements Startable {
       this.requireNeighbour(reference);
     }
     await this.dependencies.check(planToCheck(record, image.config));
-    const volumes = config.isBuildStep === true ? [] : image.config.volumes;
-    const make = () => this.make(record, volumes);
-    const hasVolumes = volumes.length + record.config.spec.mounts.length > 0;
+    const make = () => this.make(record, image.config);
+    const hasVolumes = imageVolumes(config, image.config).length + record.config.spec.mounts.length > 0;
     return await (hasVolumes ? this.records.dropping(record.id, make) : make());
   }
 
-  /** @param volumes targets that the image declares as volumes */
-  private async make(record: ContainerRecord, volumes: readonly string[]): Promise<PlainContainer> {
+  private async make(record: ContainerRecord, image: ImageConfig): Promise<PlainContainer> {
+    const volumes = imageVolumes(record.config, image);
+    const writable = this.records.writable(record.id);
     const rootLimit = record.config.host?.rootLimit;
     try {
       const mounts = await foreseeMounts(this.dependencies.volumes, record.id, record.config.spec, volumes);
       if (rootLimit !== undefined && record.project !== undefined) {
-        await limitRoot(this.records.writable(record.id), record.project, rootLimit.bytes);
+        await limitRoot(writable, record.project, rootLimit.bytes);
+      }
+      if (record.config.isBuildStep !== true) {
+        const { signal } = this.stopping;
+        await this.dependencies.makeFirstFiles?.(this.dependencies, record, { image, writable, signal });
       }
       // Another container may have taken the name meanwhile.
       this.requireRoom(record.name);
       const container = this.add({ ...record, mounts });
       await allEnded([
-        this.dependencies.images.hold(record.imageId, record.id),
+        ...holdsOf(record).map((hold) => this.dependencies.images.hold(...hold)),
         this.records.save(container.record),
       ]);
       this.dependencies.runtime.emit(container.id, 'create');
       return container;
     } catch (error) {
       this.containers.delete(record.id);
-      await giveBack(this.dependencies, record.id, true);
+      await giveBack(this.dependencies, record, true);
       await this.records.remove(record.id);
       throw error;
     }
@@ -215,6 +228,9 @@ export class Containers implements Startable {
   async rename(container: PlainContainer, name: string): Promise<void> {
     if (!NAME.test(name)) {
       throw badName(name);
+    }
+    if (name === container.record.name) {
+      throw new SkeinError('invalid', 'bad-container-name', `the container has the name ${name} already`);
     }
     await container.rename(name, () => this.requireFree(name));
   }
@@ -282,6 +298,14 @@ export class Containers implements Startable {
     if (isUpdating === true) {
       await this.update(container, { limits: {} });
     }
+  }
+
+  private requireImage(reference: string): LocalImage {
+    const image = this.dependencies.images.find(reference);
+    if (image === undefined) {
+      throw imageNotFound(reference);
+    }
+    return image;
   }
 
   private freeProject(): number {

@@ -45,10 +45,24 @@ export function exitOf(on: EndingDependencies, id: string): ContainerExit {
  */
 export async function endRun(
   on: EndingDependencies,
-  { id, config }: Pick<ContainerRecord, 'id' | 'config'>,
+  record: Pick<ContainerRecord, 'id' | 'config'>,
   options: StopWish & { readonly onKill: () => void; readonly signal: AbortSignal },
 ): Promise<void> {
-  const { graceSeconds, stopSignal, onKill, signal } = options;
+  const { ends } = await askToEnd(on, record, options, options.signal);
+  if (!(await ends)) {
+    await on.runtime.kill(record.id, 'KILL');
+    options.onKill();
+    await mustEnd(on, record.id, options.signal);
+  }
+}
+
+/** Sends the stop signal. `ends` says whether the container has ended within its grace period. */
+export async function askToEnd(
+  on: EndingDependencies,
+  { id, config }: Pick<ContainerRecord, 'id' | 'config'>,
+  { graceSeconds, stopSignal }: StopWish,
+  signal: AbortSignal,
+): Promise<{ readonly ends: Promise<boolean> }> {
   const own = config.spec.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS;
   const asked = graceSeconds === undefined ? own : graceSeconds * 1000;
   if (stopSignal === undefined) {
@@ -59,11 +73,7 @@ export async function endRun(
     await on.runtime.living.resume(id);
   }
   const limitMs = asked < 0 ? LONGEST_GRACE_MS : Math.min(asked, LONGEST_GRACE_MS);
-  if (!(await endsWithin(on, id, limitMs, signal))) {
-    await on.runtime.kill(id, 'KILL');
-    onKill();
-    await mustEnd(on, id, signal);
-  }
+  return { ends: endsWithin(on, id, limitMs, signal) };
 }
 
 /** After SIGKILL. */

@@ -12,7 +12,7 @@ const PORT_MAX = 65_535;
 
 /** Reads `80` or `80/tcp`; undefined when it is no port. */
 export function parsePort(text: string): ExposedPort | undefined {
-  const [, digits = '', name = 'tcp'] = /^(\d{1,5})(?:\/([a-z]+))?$/.exec(text) ?? [];
+  const [, digits = '', name = 'tcp'] = /^(\d{1,5})(?:\/([a-z]+))?$/.exec(text.toLowerCase()) ?? [];
   const target = Number(digits);
   const protocol = (['tcp', 'udp', 'sctp'] as const).find((one) => one === name);
   return target < 1 || target > PORT_MAX || protocol === undefined ? undefined : { target, protocol };

@@ -5,6 +5,7 @@ import type { Logger } from '../../shared/log.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { withHostname } from '../../shared/model/networks/address_claim.ts';
 import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
+import { cleanTarget } from '../../shared/mount_target.ts';
 import type { ContainerAddresses, ContainerNetwork } from '../address_claim/api.ts';
 import type { ImageConfig, ImageStore } from '../image/api.ts';
 import type { AttachRequest, HostPortConfig, NetworkPlane, SandboxAttachment } from '../network/api.ts';
@@ -14,6 +15,7 @@ import { removeAnonymousVolumes, resolveMounts } from '../runtime/spec_mounts.ts
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import type { ContainerConfig, ContainerRecord, ContainerRun } from './api.ts';
 import { exposedPorts } from './exposed_ports.ts';
+import { mountHolds, mountImages, unmountImages } from './files/image_mounts.ts';
 import { type JoinDependencies, joinContainers } from './joined_containers.ts';
 import { linksByName, withLinks } from './links.ts';
 import { hostnameOf, planOfRun } from './run_plan.ts';
@@ -63,7 +65,7 @@ export async function prepareRun(
   const sandbox =
     joined.sandbox ??
     (await (await on.network()).attach(attachRequest(record, attachments, image.config), options.signal));
-  const volumes = record.config.isBuildStep === true ? [] : image.config.volumes;
+  const volumes = imageVolumes(config, image.config);
   const mounts = await resolveMounts(on.volumes, id, spec, volumes, options.signal);
   options.signal.throwIfAborted();
   const parts = { image: image.config, lowerDirs, sandbox, mounts, joined, writable: options.writable };
@@ -73,7 +75,9 @@ export async function prepareRun(
     one.networkId === BRIDGE.networkId ? { ...one, addresses: bridgeAddresses } : one,
   );
   const [warnings] = await allEnded([
-    on.runtime.create(planOfRun(linked, parts)),
+    mountImages(on.images, record, options.writable)
+      .then((more) => on.runtime.create(planOfRun(linked, { ...parts, mounts: [...mounts, ...more] })))
+      .finally(() => unmountImages(record, options.writable)),
     options.record({ ports, attachments: complete, mounts }),
   ]);
   for (const warning of warnings) {
@@ -114,15 +118,26 @@ export async function freeRun(
  */
 export async function giveBack(
   on: Pick<LaunchDependencies, 'images' | 'volumes'>,
-  id: string,
+  record: Pick<ContainerRecord, 'id' | 'mountedImageIds'>,
   volumes: boolean,
   discarded?: Promise<void>,
 ): Promise<void> {
-  await allEnded([on.images.release(id), discarded]);
+  const { id } = record;
+  const holders = [id, ...mountHolds(record).map(([, holder]) => holder)];
+  await allEnded([...holders.map((holder) => on.images.release(holder)), discarded]);
   await on.volumes.release(id);
   if (volumes) {
     await removeAnonymousVolumes(on.volumes, id);
   }
+}
+
+/** The targets that get a volume because the image declares one. */
+export function imageVolumes(
+  { isBuildStep, imageMounts = [] }: ContainerConfig,
+  image: ImageConfig,
+): readonly string[] {
+  const covered = imageMounts.map(({ target }) => cleanTarget(target));
+  return isBuildStep === true ? [] : image.volumes.filter((target) => !covered.includes(cleanTarget(target)));
 }
 
 /** Whether the network plane knows the container. */

@@ -17,6 +17,9 @@ export function withNetwork(networking: ContainerNetworking, network: ContainerN
 
 /** @throws SkeinError `not-connected`, `no-own-network` */
 export function withoutNetwork(networking: ContainerNetworking, target: string): NamedNetworks {
+  if (networking.kind === 'none' && target === 'none') {
+    return { kind: 'overlay', mode: 'none', networks: [] };
+  }
   const { mode, networks } = named(networking);
   const left = networks.filter((one) => one.target !== target);
   if (left.length === networks.length) {

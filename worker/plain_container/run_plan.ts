@@ -4,6 +4,7 @@ import type { ImageConfig } from '../image/api.ts';
 import type { Sandbox } from '../network/api.ts';
 import type { DesiredContainer, HostMount } from '../runtime/api.ts';
 import { desiredContainer, shortId } from '../runtime/desired_container.ts';
+import { badSpec } from '../runtime/errors.ts';
 import { bindMount } from '../runtime/spec_mounts.ts';
 import { UNCONFINED } from '../runtime/host/apparmor_profile.ts';
 import type { ContainerConfig, ContainerRecord } from './api.ts';
@@ -45,6 +46,7 @@ export function planOfRun(
     hostsLines: plan.hostsLines.map((line) => withDomain(line, hostname, host?.domainname)),
     writable,
     isThrowaway: config.autoRemove || config.isBuildStep === true,
+    isBuildStep: config.isBuildStep === true,
     joined: namespaces,
     leaveStdinOpen: !stdinOnce,
     ...(appArmorProfile !== undefined && { appArmorProfile }),
@@ -53,6 +55,17 @@ export function planOfRun(
     ...(host !== undefined && { host }),
     ...(limits !== undefined && { limits }),
   };
+}
+
+/** Without an entrypoint and a command of its own, a container runs the image's command alone. */
+export function withCommand(config: ContainerConfig, image: ImageConfig): ContainerConfig {
+  if (config.hasNoEntrypoint !== true || config.spec.command.length > 0) {
+    return config;
+  }
+  if (image.cmd.length === 0) {
+    throw badSpec('no command specified: name one, because the entrypoint is cleared');
+  }
+  return { ...config, spec: { ...config.spec, command: image.cmd } };
 }
 
 /** The plan as far as it is known before a start: without networks and volumes. */

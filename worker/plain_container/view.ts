@@ -18,6 +18,7 @@ export function viewOf({ runtime, ...container }: OperationContext): ContainerVi
       }),
     ...(health !== undefined && { health }),
     ...(record.startedAt > 0 &&
+      status !== 'removing' &&
       record.config.logDriver?.name !== 'none' && {
         logPath: join(runtime.bundleDirectory(record.id), LOG_FILE),
       }),

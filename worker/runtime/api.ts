@@ -85,8 +85,10 @@ export interface DesiredContainer {
   /** The AppArmor profile that the user named. Absent: the default one. */
   readonly appArmorProfile?: string;
   readonly host?: HostOptions;
-  /** Absent for tasks, as the next one. */
   readonly limits?: HostLimits;
+  /** It gets no /.dockerenv, as in BuildKit. */
+  readonly isBuildStep?: boolean;
+  /** Absent for tasks. */
   readonly joined?: JoinedContainers;
   /** How readily the kernel swaps out its memory, 0 to 100. Absent: the host's setting. */
   readonly memorySwappiness?: number;

@@ -68,6 +68,7 @@ function logSubject(
   return {
     labels: { ...image.labels, ...labels },
     env: environmentOf({ spec, image, hostname }, ''),
+    command: commandOf({ spec, image }),
     tag: {
       ID: shortId(id),
       FullID: id,

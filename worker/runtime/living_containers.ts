@@ -14,6 +14,7 @@ import { freeze, isFrozen, thaw } from './host/freezer.ts';
 import type { HostFacts } from './host/host_facts.ts';
 import { listProcesses, type ProcessList } from './host/process_list.ts';
 import { buildResources } from './spec/resource_limits.ts';
+import { type Limited, type Supported, supportedLimits } from './spec/supported_limits.ts';
 import type { ContainerStates } from './state/container_states.ts';
 
 export interface LivingContainersDependencies {
@@ -30,6 +31,8 @@ const COUNTING = ['cpu', 'cpuacct', 'memory', 'pids', 'blkio', 'io'] as const;
 
 /** A prepared task waits for its restart delay, or until the task before it has stopped: 10 s by default. */
 const START_WAIT = { everyMs: 100, limitMs: 15_000 } as const;
+
+const END_WAIT = { everyMs: 10, limitMs: 2_000 } as const;
 
 /** See `CounterPlaces` of worker/measures. */
 export interface CountedContainer {
@@ -53,8 +56,9 @@ export class LivingContainers {
 
   async pause(id: string): Promise<void> {
     const { states } = this.dependencies;
-    await freeze(this.dependencies, states.require(id).cgroupsPath);
-    states.notePaused(id, true);
+    await this.unlessEnded(id, () => freeze(this.dependencies, states.require(id).cgroupsPath));
+    // It may have ended meanwhile, and its next run must not count as paused.
+    states.notePaused(id, states.get(id)?.phase === 'running');
   }
 
   /** Does nothing if the container is not paused. */
@@ -73,6 +77,11 @@ export class LivingContainers {
       { clock, ...START_WAIT },
       () => (states.get(id)?.phase ?? 'exited') === 'exited' || isRunning() || undefined,
     );
+  }
+
+  /** Without the limits that this host lacks. */
+  supported<T extends Limited>(asked: T): Supported<T> {
+    return supportedLimits(asked, this.dependencies.host);
   }
 
   isKnown(id: string): boolean {
@@ -110,12 +119,14 @@ export class LivingContainers {
     const { host, oci, run } = this.dependencies;
     checkProcessors(plan, host);
     const found = await findDevices({}, plan.limits);
-    const { devices: _fixed, ...resources } = buildResources(plan, host, found);
+    const { devices: _fixed, ...resources } = buildResources(this.supported(plan).kept, host, found);
     if (isApplied) {
       const path = join(run(id), 'limits.json');
       await writeFile(path, JSON.stringify(resources), { mode: 0o600 });
-      await oci.update(id, path);
-      await this.allowProcesses(id, plan);
+      await this.unlessEnded(id, async () => {
+        await oci.update(id, path);
+        await this.allowProcesses(id, plan);
+      });
     }
   }
 
@@ -133,6 +144,23 @@ export class LivingContainers {
   initOf(id: string): ProcessIdentity | undefined {
     const state = this.dependencies.states.get(id);
     return state?.phase === 'running' ? state.init : undefined;
+  }
+
+  /** After a failure: whether this run's end explains it. conmon reports an end a moment after it happened. */
+  async endsSoon(id: string, init: ProcessIdentity | undefined): Promise<boolean> {
+    const hasEnded = () => init === undefined || this.initOf(id)?.pid !== init.pid || undefined;
+    return (await poll({ clock: this.dependencies.clock, ...END_WAIT }, hasEnded)) === true;
+  }
+
+  private async unlessEnded(id: string, work: () => Promise<void>): Promise<void> {
+    const init = this.initOf(id);
+    try {
+      await work();
+    } catch (error) {
+      if (!(await this.endsSoon(id, init))) {
+        throw error;
+      }
+    }
   }
 
   /** The OCI runtimes cannot take this limit away. */

@@ -43,6 +43,10 @@ export class Outlets implements Startable {
     await Promise.all([this.servers.remove(id), this.folder.remove(id)]);
   }
 
+  jsonLogPath(id: string): Promise<string | undefined> {
+    return this.folder.jsonLogPath(id);
+  }
+
   warnings(): readonly string[] {
     return [...this.servers.warnings(), ...this.folder.copies.warnings()];
   }

@@ -88,6 +88,7 @@ export class ContainerRuntime implements Startable {
       ...dependencies,
       oci: this.oci,
       emit: this.emit,
+      pidOf: (id) => this.get(id)?.pid ?? 0,
       bundle: (id) => this.bundles.bundle(id),
       run: (id) => this.bundles.run(id),
     });

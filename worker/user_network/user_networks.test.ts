@@ -210,7 +210,7 @@ it('refuses options that skein cannot honour', () => {
   const unserved = (driver: string, driverOptions: Readonly<Record<string, string>>) =>
     unservedOption({ ...spec('x'), driver, driverOptions });
   expect(unserved('bridge', { 'com.docker.network.driver.mtu': '1400' })).toBeUndefined();
-  expect(unserved('bridge', { 'com.docker.network.bridge.name': 'br9' })).toContain('bridge.name=br9');
+  expect(unserved('bridge', { 'com.docker.network.bridge.inhibit_ipv4': '1' })).toContain('inhibit_ipv4=1');
   expect(() => unserved('bridge', { 'com.docker.network.driver.mtu': 'x' })).toThrow('invalid option');
   expect(unserved('macvlan', { parent: 'eth0', macvlan_mode: 'vepa' })).toBeUndefined();
   expect(unserved('ipvlan', { parent: 'eth0', ipvlan_mode: 'l4' })).toBe('ipvlan_mode=l4');

@@ -62,7 +62,7 @@ async function makeRoom(target: string, source: string, copy: string): Promise<b
   return true;
 }
 
-async function isEmpty(directory: string): Promise<boolean> {
+export async function isEmpty(directory: string): Promise<boolean> {
   return (await readdir(directory)).every((name) => name.startsWith(COPYING));
 }
 

@@ -63,7 +63,7 @@ const LIMITS = {
   'device-read-iops': list('Limit read rate (IO per second) from a device'),
   'device-write-bps': list('Limit write rate (bytes per second) to a device'),
   'device-write-iops': list('Limit write rate (IO per second) to a device'),
-  'kernel-memory': unserved(bytes('Kernel memory limit')),
+  'kernel-memory': bytes('Kernel memory limit (ignored, as in Docker)'),
   memory: { ...bytes('Memory limit'), short: 'm' },
   'memory-reservation': bytes('Memory soft limit'),
   'memory-swap': text(

@@ -1,5 +1,16 @@
 // The flags that service create and service update share: each is one value of the spec, set when given.
-import { bytes, cpus, duration, float, integer, text, toggle, unserved, unsigned } from '../../flags/flag.ts';
+import {
+  bytes,
+  bytesOrUnlimited,
+  cpus,
+  duration,
+  float,
+  integer,
+  text,
+  toggle,
+  unserved,
+  unsigned,
+} from '../../flags/flag.ts';
 import { DRY_RUN } from './dry_run_flag.ts';
 import { CONTAINER_FLAGS, POLICY_FLAGS } from './policy_labels.ts';
 import { AUTOSCALE_FLAGS } from './autoscale.ts';
@@ -52,6 +63,8 @@ export const SHARED_FLAGS = {
   'max-concurrent': unsigned('Number of job tasks to run concurrently (default equal to --replicas)'),
   'no-healthcheck': toggle('Disable any container-specified HEALTHCHECK'),
   'no-resolve-image': toggle('Do not query the registry to resolve image digest and supported platforms'),
+  'memory-swap': bytesOrUnlimited('Swap beside the memory limit (-1 for unlimited)'),
+  'memory-swappiness': integer('Tune memory swappiness (0 to 100, -1 for the default)'),
   'oom-score-adj': integer("Tune host's OOM preferences (-1000 to 1000)"),
   quiet: toggle('Suppress progress output', 'q'),
   'read-only': toggle("Mount the container's root filesystem as read only"),

@@ -25,6 +25,8 @@ const PATHS: Readonly<Record<string, string>> = {
   'limit-memory': `${LIMITS}.MemoryBytes`,
   'limit-pids': `${LIMITS}.Pids`,
   'log-driver': 'TaskTemplate.LogDriver.Name',
+  'memory-swap': 'TaskTemplate.Resources.SwapBytes',
+  'memory-swappiness': 'TaskTemplate.Resources.MemorySwappiness',
   'oom-score-adj': `${CONTAINER}.OomScoreAdj`,
   'read-only': `${CONTAINER}.ReadOnly`,
   'replicas-max-per-node': 'TaskTemplate.Placement.MaxReplicas',

@@ -8,7 +8,7 @@ import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from './find_container.ts';
-import { pausedBefore } from '../../../worker/plain_container/errors.ts';
+import { isRestarting, pausedBefore } from '../../../worker/plain_container/errors.ts';
 import { parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { serveClient, type Wishes } from '../streams/attached_client.ts';
@@ -61,6 +61,9 @@ export function attachRoutes(
 function wishes(container: Attachable, query: Query, isWebsocket: boolean): Wishes {
   if (container.view().status === 'paused') {
     throw pausedBefore(container.record.id, 'attach');
+  }
+  if (container.view().status === 'restarting') {
+    throw isRestarting(container.record.id);
   }
   const detachKeys = requireDetachKeys(query.string('detachKeys'));
   // A websocket that chooses no stream gets all of them, as in Docker before API 1.42.

@@ -4,6 +4,8 @@ import { systemClock } from '../../../shared/clock.ts';
 import { type ContainerView, isUp } from '../../../worker/plain_container/api.ts';
 import { pruneEvent } from '../../../worker/events/prune_event.ts';
 import type { ImageStore } from '../../../worker/image/api.ts';
+import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
+import { isOlderApi } from '../version.ts';
 import { containerSize, type ImageUsageSource } from './container_size.ts';
 import { containerFilter, pruneFilter } from './container_filter.ts';
 import { type ContainerSource, findContainer } from './find_container.ts';
@@ -14,11 +16,13 @@ import type { EventBackend } from '../system/events.ts';
 
 export interface ContainerListBackend extends ContainerSource, EventBackend, ImageUsageSource {
   readonly images: ImageStore;
+  readonly userNetworks: UserNetworks;
 }
 
 export function containerListRoutes(app: FastifyInstance, backend: ContainerListBackend): void {
   const { containers, taskContainers, images } = backend;
   const imageOf = ({ record }: ContainerView) => images.find(record.imageId);
+  const subnetsOf = (networkId: string) => backend.userNetworks.get(networkId)?.subnets ?? [];
   const context = {
     imageOf: (view: ContainerView) => imageOf(view)?.config,
     imageId: (reference: string) => images.find(reference)?.id,
@@ -36,6 +40,7 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
       .sort((one, other) => other.record.createdAt - one.record.createdAt)
       .filter((view) => (all || isUp(view.status) || view.status === 'restarting') && passes(view));
     const usage = query.boolean('size') ? await backend.imageUsage() : undefined;
+    const hasHealth = !isOlderApi(request, '1.52');
     const shown: unknown[] = [];
     const now = systemClock.now();
     // Most containers share their image and its name with others.
@@ -54,7 +59,16 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
     for (const view of limit > 0 ? views.slice(0, limit) : views) {
       const { image, name } = describeImage(view);
       const size = usage === undefined ? undefined : await containerSize(backend, view, usage);
-      shown.push(Object.assign(writeContainerSummary(view, image?.config, now), { Image: name }, size));
+      const { status = 'none', failingStreak = 0 } = view.health ?? {};
+      const health = hasHealth && { Health: { Status: status, FailingStreak: failingStreak } };
+      shown.push(
+        Object.assign(
+          writeContainerSummary(view, image?.config, now, subnetsOf),
+          { Image: name },
+          size,
+          health,
+        ),
+      );
     }
     return shown;
   });

@@ -34,6 +34,6 @@ export async function* logFrames(
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
   for await (const line of container.log(options, signal)) {
-    yield formatLogLine(line, container.logDetails, format);
+    yield formatLogLine(line.isUnended ? { ...line, isOpen: true } : line, container.logDetails, format);
   }
 }

@@ -7,6 +7,7 @@ import type { ContainerSample } from '../../../worker/measures/api.ts';
 import type { ContainerMeasures } from '../../../worker/measures/container_measures.ts';
 import { isUp } from '../../../worker/plain_container/api.ts';
 import type { LivingContainers } from '../../../worker/runtime/living_containers.ts';
+import { isOlderApi } from '../version.ts';
 import { type ContainerSource, findContainer } from './find_container.ts';
 import { writeStats } from './json/container_stats.ts';
 import { callContext, parameter, Query } from '../request.ts';
@@ -35,7 +36,12 @@ export function containerStatsRoutes(
     }
     const { record, taskId, status } = container.view();
     const runtimeId = taskId ?? record.id;
-    const subject = { id: record.id, name: record.name, memoryBytes: totalmem() };
+    const subject = {
+      id: record.id,
+      name: record.name,
+      memoryBytes: totalmem(),
+      ...(!isOlderApi(request, '1.52') && { system: 'linux' }),
+    };
     const { signal } = callContext(reply);
     if (isStream) {
       return sendStream(reply, 'application/json', lines(), log);

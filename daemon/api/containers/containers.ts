@@ -5,17 +5,21 @@ import type { Random } from '../../../shared/random.ts';
 import type { WaitCondition } from '../../../worker/plain_container/api.ts';
 import type { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
 import type { ExecSessions } from '../../../worker/runtime/exec/exec_sessions.ts';
+import type { Outlets } from '../../../worker/runtime/outlets.ts';
+import { signalNumber } from '../../../worker/runtime/spec/signals.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { StopWish } from '../../../worker/plain_container/ending.ts';
 import type { ImageStore } from '../../../worker/image/api.ts';
 import { imageNotFound } from '../../../worker/image/errors.ts';
-import { platformWarnings } from '../../../worker/image/platform.ts';
+import { isFor, platformWarnings } from '../../../worker/image/platform.ts';
 import type { TaskContainer } from '../../workload/task_containers.ts';
-import type { HostFacts } from '../backend.ts';
+import type { ClusterBackend, HostFacts } from '../backend.ts';
+import { taskFields } from '../swarm/task_fields.ts';
 import { type ContainerSource, findContainer, findPlainContainer } from './find_container.ts';
 import { containerSize, type ImageUsageSource } from './container_size.ts';
 import { readContainerConfig } from './json/container_config.ts';
 import { withNetworkNames } from './json/container_network.ts';
+import { createWarnings } from './json/container_unserved.ts';
 import { writeContainer } from './json/container_view.ts';
 import { randomName } from './random_name.ts';
 import type { LivingContainers } from '../../../worker/runtime/living_containers.ts';
@@ -29,11 +33,12 @@ const NAME_ATTEMPTS = 20;
 const GO_LIBRARY = /^(Go-http-client|moby-client)\//;
 const CONDITIONS: readonly WaitCondition[] = ['not-running', 'next-exit', 'removed'];
 
-export interface ContainerBackend extends ContainerSource, ImageUsageSource {
+export interface ContainerBackend extends ClusterBackend, ContainerSource, ImageUsageSource {
   readonly userNetworks: UserNetworks;
   readonly images: ImageStore;
   readonly execs: ExecSessions;
   readonly living: LivingContainers;
+  readonly outlets: Pick<Outlets, 'jsonLogPath'>;
   host(): HostFacts;
 }
 
@@ -50,7 +55,10 @@ export function containerRoutes(
 
   app.post('/containers/create', async (request, reply) => {
     const query = new Query(request);
-    const asked = readContainerConfig(body(request, 'ContainerConfig'), backend.host().logDriver);
+    const json = body(request, 'ContainerConfig');
+    const { kept: asked, warnings: dropped } = backend.living.supported(
+      readContainerConfig(json, backend.host().logDriver),
+    );
     const nameOf = (target: string) => backend.userNetworks.find(target)?.spec.name;
     const config = { ...asked, networking: withNetworkNames(asked.networking, nameOf) };
     const platform = query.string('platform');
@@ -58,17 +66,24 @@ export function containerRoutes(
     const name = query.string('name').replace(/^\//, '') || freeName(backend, random);
     const container = await containers.create(config, name);
     const image = platform === '' ? images.find(config.spec.image) : undefined;
-    const warnings = image === undefined ? [] : platformWarnings(image);
+    const warnings = [
+      ...dropped,
+      ...createWarnings(json.section('HostConfig'), config),
+      ...(image === undefined ? [] : platformWarnings(image)),
+    ];
     return reply.code(201).send({ Id: container.id, Warnings: warnings });
   });
 
-  app.get('/containers/:id/json', async (request) => {
+  app.get('/containers/:id/json', async (request, reply) => {
     await awaitStart(backend, request);
     const view = shown(request).view();
     const { securityOptions, cgroupVersion, runtime } = backend.host();
     const image = images.find(view.record.imageId);
     const execs = backend.execs.of(view.taskId ?? view.record.id).filter(({ state }) => state !== 'exited');
+    const reference = parameter(request, 'id');
+    const logPath = view.logPath && (await backend.outlets.jsonLogPath(view.record.id));
     return {
+      ...(view.taskId?.startsWith(reference) === true && (await taskFields(backend, reference, reply))),
       ...writeContainer(view, image?.config, {
         appArmor: securityOptions.includes('name=apparmor'),
         runtime,
@@ -76,6 +91,7 @@ export function containerRoutes(
         subnetsOf: (networkId) =>
           (backend.userNetworks.get(networkId) ?? backend.userNetworks.find(networkId))?.subnets ?? [],
       }),
+      ...(logPath !== undefined && { LogPath: logPath }),
       ...(execs.length > 0 && { ExecIDs: execs.map(({ id }) => id) }),
       ...(new Query(request).boolean('size') &&
         (await containerSize(backend, view, await backend.imageUsage()))),
@@ -191,11 +207,8 @@ function freeName({ containers }: ContainerBackend, random: Random): string {
 
 function refusePlatform({ images }: ContainerBackend, reference: string, platform: string): void {
   const image = images.find(reference);
-  if (platform !== '' && image !== undefined) {
-    const [os = '', architecture = ''] = platform.split('/');
-    if (os !== image.os || (architecture !== '' && architecture !== image.architecture)) {
-      throw imageNotFound(`${reference} for platform ${platform}`);
-    }
+  if (platform !== '' && image !== undefined && !isFor(image, platform)) {
+    throw imageNotFound(`${reference} for platform ${platform}`);
   }
 }
 
@@ -203,6 +216,8 @@ function refusePlatform({ images }: ContainerBackend, reference: string, platfor
 function stopWish(query: Query): StopWish {
   const [time, stopSignal] = [query.string('t'), query.string('signal')];
   const graceSeconds = Number(time);
+  // A wrong signal must fail before the container counts as stopped.
+  signalNumber(stopSignal || 'TERM');
   if (!Number.isSafeInteger(graceSeconds)) {
     throw new SkeinError('invalid', 'bad-time', `invalid time '${time}': it takes whole seconds`);
   }

@@ -3,6 +3,8 @@
 import type { Duplex } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
+import type { ImageStore } from '../../../worker/image/api.ts';
+import type { ContainerRecord } from '../../../worker/plain_container/api.ts';
 import { requireGoing } from '../../../worker/plain_container/pausing.ts';
 import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from './find_container.ts';
@@ -21,6 +23,7 @@ const MAX_CHARACTERS = 0xffff;
 export interface ExecBackend extends ContainerSource {
   /** Commands in containers of both kinds. */
   readonly execs: ExecSessions;
+  readonly images: ImageStore;
 }
 
 export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, upgrades }: RouteTools): void {
@@ -33,7 +36,7 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
     requireGoing(view, 'exec');
     const spec = readExec(json);
     requireDetachKeys(spec.detachKeys);
-    const id = execs.create(taskId ?? record.id, spec);
+    const id = execs.create(taskId ?? record.id, { ...spec, container: inherited(record, backend.images) });
     const {
       command: [program],
       user,
@@ -134,6 +137,15 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
       closeConnection(connection);
     }
   }
+}
+
+function inherited({ imageId, config: { spec, appArmorProfile } }: ContainerRecord, images: ImageStore) {
+  const env = [...(images.find(imageId)?.config.env ?? []), ...spec.env];
+  return {
+    groups: spec.groups,
+    setsHome: env.some((line) => line.startsWith('HOME=')),
+    hasOwnProfile: appArmorProfile !== undefined || spec.privileges?.seccomp?.mode === 'custom',
+  };
 }
 
 interface StartOptions {

@@ -125,9 +125,6 @@ function importImage(
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
-  if (query.string('platform') !== '') {
-    throw notImplemented('image import for another platform (--platform)');
-  }
   const reference = readTarget(query);
   return withUpload(request, (rootfs) =>
     answerWithProgress(reply, log, async (send) => {
@@ -135,6 +132,7 @@ function importImage(
         reference,
         changes: query.strings('changes'),
         message: query.string('message'),
+        platform: query.string('platform'),
         signal: callContext(reply).signal,
       });
       send({ status: image.id });

@@ -5,6 +5,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { ImageStore, LocalImage } from '../../../worker/image/api.ts';
 import type { ClusterImages } from '../../../worker/image/cluster/cluster_images.ts';
 import { imageNotFound } from '../../../worker/image/errors.ts';
+import type { ImageUsageSource } from '../containers/container_size.ts';
 import type { ContainerSource } from '../containers/find_container.ts';
 import { type FilterContext, filterImages, pruneTest } from './image_filter.ts';
 import { requireLocalPlatform, requirePlatform } from './image_platform.ts';
@@ -20,7 +21,7 @@ import { createImage, type ImageTools, readTarget } from './image_create.ts';
 import { pushImages } from './image_push.ts';
 import { searchImages } from './image_search.ts';
 
-export interface ImageBackend extends ContainerSource {
+export interface ImageBackend extends ContainerSource, ImageUsageSource {
   readonly images: ImageStore;
   readonly clusterImages: ClusterImages;
 }
@@ -29,8 +30,8 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
   const { images } = backend;
   const tools = { images, log };
   app.get('/images/json', async (request) => {
-    const listed = await listImages(images, new Query(request));
-    return isOlderApi(request.originalUrl, '1.43') ? listed.map(withNoneNames) : listed;
+    const listed = await listImages(backend, request);
+    return isOlderApi(request, '1.43') ? listed.map(withNoneNames) : listed;
   });
   app.post('/images/create', (request, reply) => createImage(tools, request, reply));
   app.post('/images/load', (request, reply) => loadImages(tools, request, reply));
@@ -104,13 +105,36 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
   });
 }
 
-async function listImages(images: ImageStore, query: Query): Promise<Record<string, unknown>[]> {
+async function listImages(
+  backend: ImageBackend,
+  request: FastifyRequest,
+): Promise<Record<string, unknown>[]> {
+  const { images } = backend;
+  const query = new Query(request);
   const hidden = query.boolean('all') ? new Map() : images.cachedSteps();
   const shown = images.list().filter(({ id }) => !hidden.has(id));
-  const chosen = filterImages(shown, query.filters(), filterContext(images));
+  const name = isOlderApi(request, '1.41') ? query.string('filter') : '';
+  const filters = { ...(name !== '' && { reference: [name] }), ...query.filters() };
+  const chosen = filterImages(shown, filters, filterContext(images));
+  const usage = await backend.imageUsage();
+  const users = isOlderApi(request, '1.51') ? undefined : countContainers(backend);
   // `digests` needs no work: every answer has them.
-  const sharedSizes = query.boolean('shared-size') ? await images.sharedSizes() : undefined;
-  return chosen.map((image) => writeImageSummary(image, sharedSizes?.get(image.id)));
+  return chosen.map((image) => {
+    const { sizeBytes = image.sizeBytes, sharedBytes = 0 } = usage.images.get(image.id) ?? {};
+    return {
+      ...writeImageSummary({ ...image, sizeBytes }, query.boolean('shared-size') ? sharedBytes : undefined),
+      ...(users !== undefined && { Containers: users.get(image.id) ?? 0 }),
+    };
+  });
+}
+
+/** By the id of their image. */
+function countContainers({ containers, taskContainers }: ImageBackend): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const { record } of [...containers.list(), ...taskContainers.list()]) {
+    counts.set(record.imageId, (counts.get(record.imageId) ?? 0) + 1);
+  }
+  return counts;
 }
 
 function inspectImage(images: ImageStore, name: string, query: Query): unknown {
@@ -137,7 +161,7 @@ function mustFind(images: ImageStore, reference: string): LocalImage {
 }
 
 function isRunning({ containers, taskContainers }: ImageBackend, holder: string): boolean {
-  const container = containers.list().find(({ record }) => record.id === holder);
+  const container = containers.list().find(({ record }) => holder.startsWith(record.id));
   return container === undefined ? taskContainers.isRunning(holder) : container.view().pid > 0;
 }
 

@@ -1,5 +1,6 @@
 // /networks: the cluster's overlays, and the node-local ones that services may name.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { endpointWarnings } from '../../../shared/container/endpoint_options.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -17,8 +18,11 @@ import {
   networkNotFound,
   notOfSwarm,
 } from '../../../worker/user_network/errors.ts';
+import { optionWarnings } from '../../../worker/user_network/options.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { ClusterBackend } from '../backend.ts';
+import type { RouteTools } from '../route_group.ts';
+import { isOlderApi } from '../version.ts';
 import { networkListTest, type NetworkWords } from './network_filter.ts';
 import { type ContainerSource, findPlainContainer } from '../containers/find_container.ts';
 import { readEndpoint } from '../containers/json/container_network.ts';
@@ -34,7 +38,7 @@ import { BRIDGE, writeBridge } from './json/bridge_network.ts';
 import { withChosenMacs } from '../containers/json/chosen_macs.ts';
 import { writeNetworkContainers } from './json/network_containers.ts';
 import { writeNetworkView } from './json/network_view.ts';
-import { writeNetworkStatus } from './json/network_status.ts';
+import { writeLocalStatus, writeNetworkStatus } from './json/network_status.ts';
 import { isForSwarm, swarmSpec, swarmWarning } from './json/network_scope.ts';
 import { readConfigUse, refuseUnservedNetwork, writeUserNetwork } from './json/user_network.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
@@ -52,7 +56,7 @@ export interface NetworkBackend extends ClusterBackend, ContainerSource {
   localNetworks(): readonly NetworkView[];
 }
 
-export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): void {
+export function networkRoutes(app: FastifyInstance, backend: NetworkBackend, { log }: RouteTools): void {
   const { userNetworks } = backend;
 
   app.get('/networks', async (request, reply) => {
@@ -117,9 +121,14 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
       ...(query.boolean('verbose') && { Services: writeNetworkServices(network.id, services, tasks) }),
     };
   };
-  app.get('/networks/:id', async (request, reply) =>
-    withChosenMacs(await inspect(request, reply), (id) => backend.containers.find(id)?.view()),
-  );
+  app.get('/networks/:id', async (request, reply) => {
+    const network = withChosenMacs(await inspect(request, reply), (id) =>
+      backend.containers.find(id)?.view(),
+    );
+    return isOlderApi(request, '1.52') || network['Driver'] === 'overlay'
+      ? network
+      : { ...network, Status: writeLocalStatus(network) };
+  });
 
   app.post('/networks/create', async (request, reply) => {
     const json = body(request, 'NetworkCreateRequest');
@@ -130,16 +139,28 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
         throw networkNameTaken(spec.name);
       }
       const network = await backend.node.control().createNetwork({ spec: swarmSpec(spec, use) }, context);
-      return reply.code(201).send({ Id: network.id, Warning: swarmWarning(network.spec) });
+      return reply.code(201).send({
+        Id: network.id,
+        Warning: [swarmWarning(network.spec), ...optionWarnings(spec)].filter(Boolean).join('. '),
+      });
     }
     if (spec.name.trim() === '') {
       throw badNetwork('the network needs a name');
     }
-    if (isPredefined(spec.name) || (await hasClusterNetwork(backend, spec.name, context))) {
+    if (isPredefined(spec.name) || spec.name === 'default') {
+      throw new SkeinError(
+        'denied',
+        'predefined-network',
+        `${spec.name} is a pre-defined network and already exists`,
+      );
+    }
+    if (await hasClusterNetwork(backend, spec.name, context)) {
       throw networkNameTaken(spec.name);
     }
     const network = await createUserNetwork(userNetworks, spec, use);
-    return reply.code(201).send({ Id: network.id, Warning: '' });
+    return reply
+      .code(201)
+      .send({ Id: network.id, Warning: (use.configOnly === true ? [] : optionWarnings(spec)).join('. ') });
   });
 
   app.delete('/networks/:id', async (request, reply) => {
@@ -169,6 +190,10 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend): vo
     const target = await requireNetwork(backend, parameter(request, 'id'), callContext(reply));
     const network = readEndpoint(target, json.section('EndpointConfig'));
     await container.connect(network);
+    // The answer has no place for a warning.
+    for (const warning of endpointWarnings([network])) {
+      log.warn({ container: container.id }, warning);
+    }
     return reply.code(200).send();
   });
 

@@ -13,8 +13,10 @@ import { clientName, headersWithClient } from '../client_name.ts';
 import { callContext } from '../request.ts';
 import { readUpgradeBody, takeConnection, takeUpgraded } from '../streams/hijack.ts';
 import { frame } from '../streams/log_stream.ts';
+import { taskFields } from '../swarm/task_fields.ts';
 import type { ForwardableUpgrade } from '../upgrades.ts';
 import { drain } from '../streams/upload.ts';
+import { askedVersion, VERSION_HEADER } from '../version.ts';
 import { ChannelPool } from './channel_pool.ts';
 import { type RemoteBackend, RemoteContainers } from './remote_containers.ts';
 
@@ -24,6 +26,7 @@ const COMMAND_CALL = /^\/exec\/([^/?]+)/;
 /** The list of another node's containers, its figures, a stack's volumes, or a prune of its images. `node` is skein's own parameter. */
 const LIST_CALL =
   /^\/(?:containers\/json|skein\/figures\/history|skein\/images\/prune|skein\/volumes\/of-stack)\?(?:.*&)?node=([^&]+)/;
+const INSPECTS = /^\/containers\/([^/?]+)\/json(?:\?|$)/;
 const MAKES_COMMAND = /^\/containers\/[^/?]+\/exec(?:\?|$)/;
 /** Calls whose connection leaves HTTP, also when the client did not ask for an upgrade. */
 const TAKES_CONNECTION = /^\/(?:containers\/[^/?]+\/attach|exec\/[^/?]+\/start)(?:\?|$)/;
@@ -31,6 +34,8 @@ const TAKES_CONNECTION = /^\/(?:containers\/[^/?]+\/attach|exec\/[^/?]+\/start)(
 const COPIES = /^(?:GET|PUT) \/containers\/[^/?]+\/(?:archive|export)(?:\?|$)/;
 /** Largest body that is read whole. Requests that start a command and answers with its id are much shorter. */
 const BODY_MAX_BYTES = 64 * 1024;
+/** Several times the largest spec of a service. */
+const INSPECT_MAX_BYTES = 16 * 1024 * 1024;
 /** Status line and headers of an answer to an upgrade. */
 const ANSWER_HEAD_BYTES = 1_024;
 /** Headers of one connection, not of the request. */
@@ -45,14 +50,14 @@ interface TakenConnection {
 export class Forwarder {
   private readonly remote: RemoteContainers;
   private readonly channels: ChannelPool;
-  private readonly directChannels: RemoteBackend['directChannels'];
+  private readonly backend: RemoteBackend;
   private readonly log: Logger;
 
   constructor(dependencies: { readonly backend: RemoteBackend; readonly log: Logger }, app: FastifyInstance) {
     const open = (nodeId: Id): Duplex => dependencies.backend.node.openChannel(nodeId);
     this.channels = new ChannelPool({ clock: systemClock, open });
     app.addHook('onClose', async () => this.channels.stop());
-    this.directChannels = dependencies.backend.directChannels;
+    this.backend = dependencies.backend;
     this.log = dependencies.log;
     this.remote = new RemoteContainers(dependencies.backend);
     app.addHook('onRequest', async (request, reply) => {
@@ -121,7 +126,13 @@ export class Forwarder {
       await this.forwardDownload(direct, request, reply);
       return;
     }
+    const [, inspected = ''] = INSPECTS.exec(request.url) ?? [];
+    const task = await taskFields(this.backend, inspected, reply);
     const answer = await this.ask(nodeId, request, direct);
+    if (task !== undefined && answer.statusCode === 200) {
+      await reply.send({ ...task, ...JSON.parse(String(await bodyOf(answer, INSPECT_MAX_BYTES))) });
+      return;
+    }
     reply.hijack();
     const { statusCode = 502 } = answer;
     const headers = without(answer.rawHeaders, HOP_HEADERS);
@@ -149,7 +160,7 @@ export class Forwarder {
 
   /** Undefined if there is none. An ordinary channel then does the work, or tells the client what is wrong. */
   private openDirect(nodeId: Id): Promise<Duplex | undefined> {
-    return this.directChannels.open(nodeId).catch((error: unknown) => {
+    return this.backend.directChannels.open(nodeId).catch((error: unknown) => {
       this.log.info({ node: nodeId, error: errorMessage(error) }, 'a copy gets no direct channel');
       return undefined;
     });
@@ -173,7 +184,8 @@ export class Forwarder {
   }
 
   /** Resolves when the headers of the answer are here. The body of the request is sent meanwhile. */
-  private ask(nodeId: Id, { raw, url }: FastifyRequest, direct?: Duplex): Promise<IncomingMessage> {
+  private ask(nodeId: Id, request: FastifyRequest, direct?: Duplex): Promise<IncomingMessage> {
+    const { raw, url } = request;
     const channel = direct ?? this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
       const headers = without(headersWithClient(raw), HOP_HEADERS);
@@ -182,7 +194,7 @@ export class Forwarder {
         method: raw.method,
         path: url,
         setDefaultHeaders: false,
-        headers: [...headers, 'Connection', 'keep-alive'],
+        headers: [...headers, VERSION_HEADER, askedVersion(request), 'Connection', 'keep-alive'],
         createConnection: () => channel,
       };
       const there = httpRequest(options);
@@ -286,14 +298,14 @@ function refusal(error: unknown): string {
   );
 }
 
-async function bodyOf(message: IncomingMessage): Promise<Buffer> {
+async function bodyOf(message: IncomingMessage, maxBytes = BODY_MAX_BYTES): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of message) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > BODY_MAX_BYTES) {
-      throw new SkeinError('invalid', 'bad-body', `the request has more than ${BODY_MAX_BYTES} bytes`);
+    if (bytes > maxBytes) {
+      throw new SkeinError('invalid', 'bad-body', `the request has more than ${maxBytes} bytes`);
     }
   }
   return Buffer.concat(chunks);

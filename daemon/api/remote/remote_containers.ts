@@ -25,7 +25,7 @@ const PLACES_MAX = 1_000;
 /** Least digits of a shortened id. A shorter text is more likely a name. */
 const ID_PREFIX_MIN = 6;
 /** A task's id, whole or as `service ps` shortens it. */
-const TASK_ID = /^(?:[0-9a-z]{12}|[0-9a-z]{25})$/;
+export const TASK_ID = /^(?:[0-9a-z]{12}|[0-9a-z]{25})$/;
 
 export interface RemoteBackend extends ContainerSource {
   readonly node: NodeBackend;

@@ -154,7 +154,7 @@ function forProgress(task: Task): Task {
 }
 
 /** The writer returns the JSON of the tasks, with commas between them. */
-function taskWriter(backend: ClusterBackend, context: CallContext) {
+export function taskWriter(backend: ClusterBackend, context: CallContext) {
   let byId: ReadonlyMap<string, string> | undefined;
   return async (tasks: readonly Task[], before?: string): Promise<Buffer> => {
     if (byId === undefined && tasks.some((task) => task.networks.length > 0)) {

@@ -55,7 +55,7 @@ it('images that share a layer, an unused container, and volumes with their users
   const pruned = await ask('POST', `/images/prune?filters=${JSON.stringify({ dangling: ['false'] })}`);
   expect(pruned.SpaceReclaimed).toBe(two.Size - two.SharedSize);
   const { LayersSize, Containers } = await ask('GET', '/system/df?type=image');
-  expect([LayersSize, Containers]).toEqual([one.Size, undefined]);
+  expect([LayersSize, Containers]).toEqual([one.Size, null]);
 });
 
 it('prune of containers goes by label and age', async () => {

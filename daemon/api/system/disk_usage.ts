@@ -10,9 +10,11 @@ import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { containerSize, type ImageUsageSource } from '../containers/container_size.ts';
 import type { ContainerSource } from '../containers/find_container.ts';
 import { writeContainerSummary } from '../containers/json/container_summary.ts';
+import { isOlderApi } from '../version.ts';
 import { writeCacheUsage, writeImageUsage, writeVolumeUsage } from './json/disk_usage.ts';
 import { shownImage } from '../images/json/shown_image.ts';
 import { Query } from '../request.ts';
+import { writeUsageSums } from './json/usage_sums.ts';
 
 const TYPES = ['container', 'image', 'volume', 'build-cache'] as const;
 
@@ -33,7 +35,12 @@ export function diskUsageRoutes(app: FastifyInstance, backend: DiskUsageBackend)
       ? await backend.imageUsage()
       : { totalBytes: 0, images: new Map(), steps: new Map() };
     const imageIds = views.map(({ record }) => record.imageId);
-    return {
+    const lists = {
+      LayersSize: 0,
+      Images: null,
+      Containers: null,
+      Volumes: null,
+      BuildCache: null,
       ...(wanted.has('image') &&
         writeImageUsage(
           images.list().filter(({ id }) => !usage.steps.has(id)),
@@ -46,6 +53,11 @@ export function diskUsageRoutes(app: FastifyInstance, backend: DiskUsageBackend)
         BuildCache: (await backend.builder.usage(usage.steps)).map(writeCacheUsage),
       }),
     };
+    if (isOlderApi(request, '1.52')) {
+      return lists;
+    }
+    const isVerbose = new Query(request).boolean('verbose');
+    return { ...(isOlderApi(request, '1.53') && !isVerbose && lists), ...writeUsageSums(lists, isVerbose) };
   });
 
   async function containerUsage(views: readonly ContainerView[], usage: DiskUsage): Promise<unknown[]> {

@@ -1,15 +1,20 @@
 // GET /events: what happens on this node, and on a manager what happens in the cluster. One JSON object a line.
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { DatedEvent } from '../../../worker/events/api.ts';
 import type { EventBus, EventSpan } from '../../../worker/events/event_bus.ts';
+import { isOlderApi } from '../version.ts';
 import { eventFilter } from './event_filter.ts';
 import { writeEvent } from './json/event.ts';
 import { limited } from '../limited.ts';
 import { callContext, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
+
+/** RFC 7464: a record separator begins each line. */
+const SEQUENCE = 'application/json-seq';
+const TYPES = ['application/jsonl', 'application/x-ndjson', SEQUENCE];
 
 export interface EventBackend {
   readonly events: EventBus;
@@ -20,14 +25,23 @@ export function eventRoutes(app: FastifyInstance, { events }: EventBackend, { lo
     const query = new Query(request);
     const passes = eventFilter(query.filters());
     const span = readSpan(query);
+    const type = contentType(request);
     const leftMs = (span.untilMicros ?? Infinity) / 1000 - systemClock.now();
     if (leftMs <= 0) {
-      return sendStream(reply, 'application/json', lines(events.past(span), passes), log);
+      return sendStream(reply, type, lines(events.past(span), passes, type), log);
     }
     const context = callContext(reply);
     const { signal } = leftMs === Infinity ? context : limited(systemClock, context, Math.ceil(leftMs));
-    return sendStream(reply, 'application/json', lines(events.read(span, signal), passes), log);
+    return sendStream(reply, type, lines(events.read(span, signal), passes, type), log);
   });
+}
+
+function contentType(request: FastifyRequest): string {
+  if (isOlderApi(request, '1.52')) {
+    return 'application/json';
+  }
+  const accepted = (request.headers.accept ?? '').split(/[,;]/).map((one) => one.trim());
+  return accepted.find((one) => TYPES.includes(one)) ?? 'application/jsonl';
 }
 
 function readSpan(query: Query): EventSpan {
@@ -48,10 +62,11 @@ function readSpan(query: Query): EventSpan {
 async function* lines(
   events: Iterable<DatedEvent> | AsyncIterable<DatedEvent>,
   passes: (event: DatedEvent) => boolean,
+  type: string,
 ): AsyncGenerator<string> {
   for await (const event of events) {
     if (passes(event)) {
-      yield `${JSON.stringify(writeEvent(event))}\n`;
+      yield `${type === SEQUENCE ? '\x1e' : ''}${JSON.stringify(writeEvent(event))}\n`;
     }
   }
 }

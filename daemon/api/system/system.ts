@@ -4,6 +4,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { CDI_FOLDERS } from '../../../worker/runtime/host/cdi.ts';
 import type { ClusterBackend, ContainerCounts, HostFacts, LocalNode, RegistryBackend } from '../backend.ts';
 import { timestamp } from '../fields.ts';
 import { writeRegistries } from './json/registries.ts';
@@ -149,6 +150,7 @@ async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<
     ContainerdCommit: { ID: '' },
     RuncCommit: { ID: '' },
     InitCommit: { ID: '' },
+    CDISpecDirs: CDI_FOLDERS,
     SecurityOptions: host.securityOptions,
     Warnings: host.warnings(),
   };

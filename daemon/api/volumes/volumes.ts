@@ -32,7 +32,7 @@ export function volumeRoutes(
     return reply.code(201).send(writeVolume(await volumes.create(asked)));
   });
   app.post('/volumes/prune', async (request, reply) => {
-    const takesAll = isOlderApi(request.originalUrl, '1.42');
+    const takesAll = isOlderApi(request, '1.42');
     const isChosen = pruneTest(new Query(request).filters(), takesAll);
     const { names, reclaimedBytes } = await volumes.prune(isChosen, callContext(reply).signal);
     return { VolumesDeleted: names, SpaceReclaimed: reclaimedBytes };

@@ -1,12 +1,13 @@
 // Refuses values of a service that no node could use. The user then gets the error from the command, not from a rejected
 // task.
-import { endpointProblems } from '../../../shared/container/endpoint_options.ts';
+import { endpointProblems, endpointWarnings } from '../../../shared/container/endpoint_options.ts';
 import { labelSetsOf, labelsProblem } from '../../../shared/container/labels.ts';
 import { subpathProblem } from '../../../shared/container/mounts.ts';
 import { valueProblems } from '../../../shared/container/values.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import { isImageId, parseReference } from '../../../shared/image_reference.ts';
 import { logOptionMistake, logOptionsConflict, newerLogParts } from '../../../shared/logging/log_driver.ts';
+import { hasLogTagDetails } from '../../../shared/logging/log_tag.ts';
 import type { ClusterSpec, LogDriver } from '../../../shared/model/cluster.ts';
 import { NODE_PROPERTIES, nodeProperty } from '../../../shared/model/placement/constraint.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
@@ -26,6 +27,7 @@ import { dependencyCheck } from './start_order.ts';
 import { rolloutCheck } from '../calls/rollouts.ts';
 import { containerLabelChecks } from './container_labels.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
+import { swapChecks } from './swap.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -43,6 +45,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...containerLabelChecks(view),
     privilegeCheck(view),
     cpuLimit(view),
+    ...swapChecks(view),
     ...autoscaleChecks(view),
     mountDepth(view),
     ...addressChecks(view),
@@ -119,6 +122,10 @@ const CHECKS: readonly ServiceCheck[] = [
     (problem) => problem,
   ),
   adviseOnParts(
+    ({ task }) => endpointWarnings(task.networks),
+    (warning) => warning,
+  ),
+  adviseOnParts(
     ({ task }) => task.placement?.preferences ?? [],
     ({ spreadDescriptor }) =>
       nodeProperty(spreadDescriptor) === undefined
@@ -146,6 +153,11 @@ function logChecks<Spec>(
     checkParts(
       (spec) => newerLogParts(driverOf(spec)),
       (part) => upgradeProblem(view.all('node'), 'log-drivers', part),
+      notSupported,
+    ),
+    checkParts(
+      (spec) => [driverOf(spec)?.options['tag'] ?? ''].filter(hasLogTagDetails),
+      (tag) => upgradeProblem(view.all('node'), 'log-tag-details', `log opt tag=${tag}`),
       notSupported,
     ),
   ];

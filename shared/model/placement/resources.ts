@@ -17,4 +17,8 @@ export interface ResourceRequirements {
   /** 0 means no limit. */
   readonly limits: { readonly nanoCpus: number; readonly memoryBytes: number; readonly pids: number };
   readonly reservations: ResourceSet;
+  /** Swap beside the memory limit. -1: no limit. Absent: as much as the memory limit. */
+  readonly swapBytes?: number;
+  /** 0 to 100. Absent: the host's setting. */
+  readonly swappiness?: number;
 }

@@ -186,7 +186,7 @@ export const MESSAGES = {
   ReplicatedJobMode: {"fields":{"maxConcurrent":{"type":"int64","id":1},"totalCompletions":{"type":"int64","id":2}}},
   ReplicatedMode: {"fields":{"replicas":{"type":"int64","id":1}}},
   ResourceLimits: {"fields":{"nanoCpus":{"type":"int64","id":1},"memoryBytes":{"type":"int64","id":2},"pids":{"type":"int64","id":3}}},
-  ResourceRequirements: {"fields":{"limits":{"type":"ResourceLimits","id":1},"reservations":{"type":"ResourceSet","id":2}}},
+  ResourceRequirements: {"oneofs":{"_swapBytes":{"oneof":["swapBytes"]},"_swappiness":{"oneof":["swappiness"]}},"fields":{"limits":{"type":"ResourceLimits","id":1},"reservations":{"type":"ResourceSet","id":2},"swapBytes":{"type":"int64","id":3,"options":{"proto3_optional":true}},"swappiness":{"type":"int64","id":4,"options":{"proto3_optional":true}}}},
   ResourceSet: {"fields":{"nanoCpus":{"type":"int64","id":1},"memoryBytes":{"type":"int64","id":2},"generic":{"rule":"repeated","type":"GenericResource","id":3}}},
   RestartPolicy: {"oneofs":{"_windowNs":{"oneof":["windowNs"]}},"fields":{"condition":{"type":"RestartCondition","id":1},"delayNs":{"type":"int64","id":2},"maxAttempts":{"type":"int64","id":3},"windowNs":{"type":"int64","id":4,"options":{"proto3_optional":true}}}},
   RevokedNode: {"fields":{"nodeId":{"type":"string","id":1},"expiresAtUs":{"type":"int64","id":2}}},

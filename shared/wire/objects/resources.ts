@@ -41,10 +41,14 @@ export function decodeResourceSet(wire: ResourceSet__Output): ResourceSet {
 export function encodeResourceRequirements({
   limits,
   reservations,
+  swapBytes,
+  swappiness,
 }: ResourceRequirements): Encoded<ResourceRequirements__Output> {
   return {
     limits: { nanoCpus: limits.nanoCpus, memoryBytes: limits.memoryBytes, pids: limits.pids },
     reservations: encodeResourceSet(reservations),
+    swapBytes,
+    swappiness,
   };
 }
 
@@ -57,5 +61,11 @@ export function decodeResourceRequirements(wire: ResourceRequirements__Output): 
       pids: integer(limits.pids, 'ResourceLimits.pids'),
     },
     reservations: decodeResourceSet(required(wire.reservations, 'ResourceRequirements.reservations')),
+    ...(wire.swapBytes !== undefined && {
+      swapBytes: integer(wire.swapBytes, 'ResourceRequirements.swap_bytes'),
+    }),
+    ...(wire.swappiness !== undefined && {
+      swappiness: integer(wire.swappiness, 'ResourceRequirements.swappiness'),
+    }),
   };
 }

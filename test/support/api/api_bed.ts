@@ -330,6 +330,7 @@ function backendOf(
     containers,
     execs: runtime.execs,
     living: runtime.living,
+    outlets: runtime.outlets,
     measures: new ContainerMeasures({
       clock: systemClock,
       placesOf: (id) => runtime.living.countersOf(id),

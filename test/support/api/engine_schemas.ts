@@ -16,6 +16,9 @@ const DOCKER_DIFFERS: readonly RegExp[] = [
   // Absent maps and objects are null.
   /\/Privileges\/(?:CredentialSpec|SELinuxContext): must be object$/,
   /\/IPAM\/Options: must be object$/,
+  /\/Config\/Volumes: must be object$/,
+  /\/HostConfig\/(?:CapAdd|CapDrop|ExtraHosts|GroupAdd|Links|SecurityOpt|MemorySwappiness): must be (?:array|integer)$/,
+  /\/Networks\/[^/]+\/(?:Links|Aliases|DNSNames): must be array$/,
   /\/networks \/\d+\/Containers: must be object$/,
   // `?verbose=true` tells the services, which the description forgot.
   /\/networks\/\{id\} : .*"Services"/,

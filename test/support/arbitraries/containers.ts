@@ -28,10 +28,15 @@ export const resourceSet: Arbitrary<ResourceSet> = record<ResourceSet>({
   generic: list(fc.record({ kind: text, value: fc.oneof(amount, text) }, { noNullPrototype: true })),
 });
 
-export const resourceRequirements: Arbitrary<ResourceRequirements> = record<ResourceRequirements>({
-  limits: record<ResourceRequirements['limits']>({ nanoCpus: amount, memoryBytes: amount, pids: amount }),
-  reservations: resourceSet,
-});
+export const resourceRequirements: Arbitrary<ResourceRequirements> = record<ResourceRequirements>(
+  {
+    limits: record<ResourceRequirements['limits']>({ nanoCpus: amount, memoryBytes: amount, pids: amount }),
+    reservations: resourceSet,
+    swapBytes: fc.oneof(amount, fc.constant(-1)),
+    swappiness: fc.nat(100),
+  },
+  ['swapBytes', 'swappiness'],
+);
 
 const driver = fc.record({ name: text, options: labels }, { noNullPrototype: true });
 

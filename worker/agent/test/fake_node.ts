@@ -59,7 +59,6 @@ export function fakeImages(
     tag: unused,
     remove: unused,
     prune: unused,
-    sharedSizes: unused,
     history: unused,
   };
 }

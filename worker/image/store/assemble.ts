@@ -14,7 +14,7 @@ import { MEDIA, type ParsedConfig, parseImageConfig } from '../documents.ts';
 import { damaged } from '../errors.ts';
 import type { ImageRecord, LayerRecord } from './index_file.ts';
 import type { LayerStore } from '../layers/layers.ts';
-import { checkSystem, localPlatform } from '../platform.ts';
+import { checkSystem, newPlatform } from '../platform.ts';
 
 export interface ArchivedParts {
   readonly record: ImageRecord;
@@ -47,6 +47,7 @@ export const LAYER_TYPES: ReadonlyMap<Compression | undefined, string> = new Map
 export interface ImportOptions {
   readonly changes: readonly string[];
   readonly message: string;
+  readonly platform?: string;
   readonly createdAt: number;
   readonly signal: AbortSignal;
 }
@@ -122,11 +123,13 @@ export class Assembler {
   /** Makes an image of one layer from a root file system. */
   async fromRootfs(rootfs: Readable, options: ImportOptions): Promise<ArchivedParts> {
     const run = applyChanges(options.changes);
+    const platform = newPlatform(options.platform ?? '');
     const { layer, diffId } = await this.newLayer(rootfs, 'the root file system', options.signal);
     const created = new Date(options.createdAt).toISOString();
     const document = {
-      ...localPlatform(),
+      ...platform,
       created,
+      ...(options.message !== '' && { comment: options.message }),
       config: run,
       rootfs: { type: 'layers', diff_ids: [diffId] },
       history: [{ created, comment: options.message === '' ? 'Imported from -' : options.message }],

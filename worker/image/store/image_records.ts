@@ -21,7 +21,7 @@ import { historyOf } from './history.ts';
 import { EMPTY_INDEX, type ImageIndex, type ImageRecord, readIndex, type LayerRecord } from './index_file.ts';
 import { LayerSizes } from '../layers/layer_sizes.ts';
 import type { LayerStore } from '../layers/layers.ts';
-import { type DiskUsage, diskUsage, ownSize, type SizeSources, sharedSizes } from './sizes.ts';
+import { type DiskUsage, diskUsage, ownSize, type SizeSources } from './sizes.ts';
 import { cachedSteps, imagesInUse, namesToRemove, type RemovalOptions, sparedImages } from './removal.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { KeptImage } from '../../../shared/model/image.ts';
@@ -277,10 +277,6 @@ export class ImageRecords {
       await this.deleteImages(ids);
       return { untagged: names.map(familiar), deleted: [...ids], reclaimedBytes };
     });
-  }
-
-  sharedSizes(): Promise<ReadonlyMap<string, number>> {
-    return sharedSizes(Object.values(this.index.images), this.content);
   }
 
   diskUsage(): Promise<DiskUsage> {

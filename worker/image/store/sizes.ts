@@ -107,24 +107,6 @@ async function addedSizes(
   );
 }
 
-/** For each image id, the size of the layers that other images have too. */
-export async function sharedSizes(
-  records: readonly ImageRecord[],
-  content: Pick<ContentStore, 'size'>,
-): Promise<ReadonlyMap<string, number>> {
-  const users = countUsers(records.flatMap(layerBlobs));
-  const shared = await sizesOf(
-    [...users].filter(([, count]) => count > 1).map(([blob]) => blob),
-    content,
-  );
-  return new Map(
-    records.map((record) => [
-      record.id,
-      layerBlobs(record).reduce((sum, blob) => sum + (shared.get(blob) ?? 0), 0),
-    ]),
-  );
-}
-
 /** What the disk gets back when these images go: the blobs and layers that only they have. */
 export async function ownSize(
   going: readonly ImageRecord[],
@@ -166,9 +148,4 @@ function countUsers(parts: readonly string[]): ReadonlyMap<string, number> {
     users.set(part, (users.get(part) ?? 0) + 1);
   }
   return users;
-}
-
-/** Counts a layer once, even if the config lists it twice. */
-function layerBlobs(record: ImageRecord): string[] {
-  return [...new Set(record.layers.map((layer) => layer.blob))];
 }

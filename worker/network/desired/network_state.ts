@@ -35,7 +35,7 @@ import { fitsIpv6 } from './underlay.ts';
 
 /** Docker's driver option for whether containers of a bridge network reach each other. */
 const BETWEEN_OPTION = 'com.docker.network.bridge.enable_icc';
-const FALSE_VALUES: ReadonlySet<string> = new Set(['false', '0']);
+const FALSE_VALUES: ReadonlySet<string> = new Set(['false', 'False', 'FALSE', 'f', 'F', '0']);
 
 /** A task of this node on the network. */
 export interface LocalAttachment {

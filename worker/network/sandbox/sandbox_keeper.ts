@@ -14,11 +14,12 @@ import { linkedViews } from '../dns/linked_views.ts';
 import { listeningPort } from '../dns/port_translation.ts';
 import { Resolver } from '../dns/resolver.ts';
 import type { Upstream } from '../dns/upstream.ts';
-import { hostPortDirect, hostPortInternal } from '../errors.ts';
+import { hostPortDirect } from '../errors.ts';
 import { HostPorts, type HostPortsDependencies } from '../host/host_ports.ts';
 import type { HostResolvConf } from '../host/host_resolv_conf.ts';
 import type { HostSide } from '../host/host_side.ts';
 import { type SandboxInterface, cidrsOf, sandboxSysctls, withAdded, withDefaults } from './interfaces.ts';
+import { portsToPublish } from './published_ports.ts';
 import { RESOLVER_ADDRESS, resolvConf, upstreamServers } from './resolv_conf.ts';
 import { type SandboxRecord, SandboxRecords } from './sandbox_records.ts';
 import { TaskInterfaces, type TaskInterfacesDependencies } from './task_interfaces.ts';
@@ -138,7 +139,8 @@ export class SandboxKeeper {
     if (ports.length > 0 && added.some(({ isDefault, direct }) => isDefault && direct !== undefined)) {
       throw hostPortDirect(taskId);
     }
-    const record = { ports, interfaces: withAdded(interfaces, added) };
+    const all = withAdded(interfaces, added);
+    const record = { ports: ports.length > 0 ? ports : this.claimPorts(held.request, all), interfaces: all };
     const hadIpv6 = interfaces.some(({ six }) => six !== undefined);
     if (!hadIpv6 && added.some(({ six }) => six !== undefined)) {
       writeSysctls(
@@ -158,6 +160,9 @@ export class SandboxKeeper {
     } catch (error) {
       this.interfaces.remove(taskId, networkIdsOf({ ports, interfaces: added }), true);
       this.interfaces.configure(taskId, interfaces);
+      if (ports.length === 0) {
+        this.hostPorts.release(taskId);
+      }
       await this.replace(held, held.record);
       throw error;
     }
@@ -271,13 +276,7 @@ export class SandboxKeeper {
     const path = this.pathOf(taskId);
     const interfaces = isolated ? [] : this.interfaces.choose(request, () => this.addresses());
     const way = interfaces.find(({ isDefault }) => isDefault);
-    if (request.hostPorts.length > 0 && way === undefined) {
-      throw hostPortInternal(taskId);
-    }
-    if (request.hostPorts.length > 0 && way?.direct !== undefined) {
-      throw hostPortDirect(taskId);
-    }
-    const record: SandboxRecord = { ports: this.hostPorts.claim(taskId, request.hostPorts), interfaces };
+    const record: SandboxRecord = { ports: this.claimPorts(request, interfaces), interfaces };
     try {
       removeNamespace(path);
       createNamespace(path, namespace);
@@ -303,6 +302,15 @@ export class SandboxKeeper {
       this.discard(taskId);
       throw error;
     }
+  }
+
+  private claimPorts(
+    request: AttachRequest,
+    interfaces: readonly SandboxInterface[],
+  ): SandboxRecord['ports'] {
+    const way = interfaces.find(({ isDefault }) => isDefault);
+    const view = way && this.dependencies.network(way.networkId)?.view;
+    return this.hostPorts.claim(request.taskId, portsToPublish(request, way, view));
   }
 
   private hold(request: AttachRequest, record: SandboxRecord): Held {

@@ -26,7 +26,7 @@ import type { OciRuntime } from '../conmon/oci_runtime.ts';
 import { identifyProcess } from '../host/process_identity.ts';
 import { startError } from '../conmon/start_error.ts';
 import { ImageAccounts } from './image_accounts.ts';
-import { ensureDirectory, mountRoot, resolveInRoot, unmountIfMounted } from './rootfs.ts';
+import { ensureDirectory, markAsContainer, mountRoot, resolveInRoot, unmountIfMounted } from './rootfs.ts';
 import type { UserRemap } from '../remap/user_remap.ts';
 import { writeSmallFile } from '../../kernel/files/small_file.ts';
 
@@ -137,7 +137,10 @@ export class ContainerBundles {
     // A remapped root is mounted again before the container writes to it.
     const isThrowaway = this.remap?.appliesTo(desired) === true || desired.isThrowaway;
     const rootPath = await mountRoot(bundle, desired.lowerDirs, desired.writable, isThrowaway);
-    await ensureDirectory(rootPath, workingDirectory(desired));
+    await Promise.all([
+      ensureDirectory(rootPath, workingDirectory(desired)),
+      desired.isBuildStep === true ? undefined : markAsContainer(rootPath),
+    ]);
     for (const { target, fill } of state.renewed === true ? [] : desired.mounts) {
       await fill?.(await resolveInRoot(rootPath, target));
     }

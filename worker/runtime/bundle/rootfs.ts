@@ -1,7 +1,7 @@
 // A container's root file system: an overlay of the image's layers and a writable directory. Symbolic links of an image never
 // lead out of it.
 import { constants } from 'node:fs';
-import { lstat, mkdir, open, readlink, rm, symlink } from 'node:fs/promises';
+import { lstat, mkdir, open, readlink, rm, symlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { MNT, mount, unmountAside } from '../../kernel/mounts/mount.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
@@ -148,6 +148,11 @@ export async function ensureDirectory(root: string, path: string): Promise<void>
   if (path !== '/') {
     await mkdir(await resolveInRoot(root, path), { recursive: true, mode: 0o755 });
   }
+}
+
+/** Programs tell by this file that they run in a container. It may be there already, and the disk may be full. */
+export async function markAsContainer(root: string): Promise<void> {
+  await writeFile(join(root, '.dockerenv'), '', { flag: 'wx', mode: 0o755 }).catch(() => undefined);
 }
 
 async function linkLayers(bundle: string, lowerDirs: readonly string[]): Promise<readonly string[]> {

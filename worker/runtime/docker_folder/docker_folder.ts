@@ -1,7 +1,8 @@
 // Keeps the files by which monitoring tools know Docker's containers, in `<root>/docker`. Containers see that folder as
 // /var/lib/docker. skein never reads these files, and a failure here never fails a container.
-import { access, mkdir, rm, symlink } from 'node:fs/promises';
+import { access, appendFile, mkdir, rm, symlink } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
+import { poll } from '../../../shared/async/poll.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import { isContainerId, shownContainerId } from '../../../shared/ids.ts';
 import { DEFAULT_LOG_DRIVER } from '../../../shared/logging/log_driver.ts';
@@ -22,6 +23,10 @@ const MOUNTS = `${LAYER_RECORDS}/layerdb/mounts`;
 const SHARED_LAYER = 'skein';
 const MARK_TARGET = relative(`/${MOUNTS}`, `/${LAYERS}/${SHARED_LAYER}`);
 const POSITION_FILE = 'copied';
+/** Beside a log whose `LogPath` a client has seen. */
+const ASKED_FILE = 'path-asked';
+/** An inspection waits this long for a new copy. A long log is completed afterwards. */
+const COPY_WAIT = { everyMs: 2, limitMs: 500 } as const;
 /** Only dockerd writes these. */
 const DOCKERD_FILES = ['engine-id', 'network/files/local-kv.db', `${LAYER_RECORDS}/repositories.json`];
 
@@ -39,6 +44,8 @@ export class DockerFolder {
   private isOurs = false;
   /** Logs are copied only once a container mounts them, because each line is then written twice. */
   private hasReader = false;
+  /** Containers whose log is copied in any case, because a client has seen its path. */
+  private readonly asked = new Set<string>();
 
   constructor(dependencies: DockerFolderDependencies, { root }: { readonly root: string }) {
     this.dependencies = dependencies;
@@ -66,8 +73,15 @@ export class DockerFolder {
       for (const id of marked) {
         await this.unmark(id);
       }
-      for (const id of copied.filter((one) => !this.hasReader || !known.has(one))) {
+      for (const id of copied) {
         const container = known.get(id);
+        if (container !== undefined && (await entriesOf(filesOf(container).directory)).includes(ASKED_FILE)) {
+          this.asked.add(container.id);
+          this.copies.follow(container);
+        }
+        if (container !== undefined && (this.hasReader || this.asked.has(container.id))) {
+          continue;
+        }
         await (container && rm(join(filesOf(container).directory, POSITION_FILE), { force: true }));
         await this.delete(LOGS, id);
       }
@@ -82,7 +96,29 @@ export class DockerFolder {
     );
   }
 
+  /** The container's log as JSON lines. The first call begins the copy. Undefined if it has none. */
+  async jsonLogPath(id: string): Promise<string | undefined> {
+    const { clock, containers, filesOf } = this.dependencies;
+    const container = containers().find((one) => one.id === id);
+    if (!this.isOurs || container === undefined || !isJsonFile(container)) {
+      return undefined;
+    }
+    const path = this.pathOf(shownContainerId(id));
+    if (!this.asked.has(id) && container.phase !== 'creating') {
+      this.asked.add(id);
+      this.copies.follow(container);
+      await this.try(async () => {
+        await mkdir(dirname(path), { recursive: true, mode: 0o710 });
+        await appendFile(path, '', { mode: 0o640 });
+        await appendFile(join(filesOf(container).directory, ASKED_FILE), '');
+        await poll({ clock, ...COPY_WAIT }, () => this.copies.hasCaughtUp(id) || undefined);
+      });
+    }
+    return path;
+  }
+
   async remove(id: string): Promise<void> {
+    this.asked.delete(id);
     await this.try(() => Promise.all([this.copies.remove(id), this.unmark(shownContainerId(id))]));
   }
 
@@ -121,16 +157,17 @@ export class DockerFolder {
     }
   }
 
-  private routeOf({ id: runtimeId, log, logDriver, logDetails = '' }: ContainerState): LogRoute | undefined {
-    if (
-      !this.hasReader ||
-      log.maxFiles === 0 ||
-      (logDriver?.name || DEFAULT_LOG_DRIVER) !== DEFAULT_LOG_DRIVER
-    ) {
+  private pathOf(id: string): string {
+    return join(this.folder, LOGS, id, `${id}-json.log`);
+  }
+
+  private routeOf(container: ContainerState): LogRoute | undefined {
+    const { id: runtimeId, log, logDetails = '' } = container;
+    if (!(this.hasReader || this.asked.has(runtimeId)) || !isJsonFile(container)) {
       return undefined;
     }
     const id = shownContainerId(runtimeId);
-    const path = join(this.folder, LOGS, id, `${id}-json.log`);
+    const path = this.pathOf(id);
     return {
       positionFile: POSITION_FILE,
       openSink: async () => new JsonLogFile({ path, maxBytes: log.fileBytes, details: logDetails }),
@@ -155,6 +192,10 @@ export class DockerFolder {
       );
     }
   }
+}
+
+function isJsonFile({ log, logDriver }: ContainerState): boolean {
+  return log.maxFiles > 0 && (logDriver?.name || DEFAULT_LOG_DRIVER) === DEFAULT_LOG_DRIVER;
 }
 
 async function ensureLink(target: string, link: string): Promise<void> {

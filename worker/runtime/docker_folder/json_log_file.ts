@@ -22,7 +22,8 @@ export class JsonLogFile implements LogSink {
   constructor({ path, maxBytes, details }: JsonLogOptions) {
     this.target = path;
     this.maxBytes = maxBytes;
-    this.attrs = details === '' ? undefined : Object.fromEntries(new URLSearchParams(details));
+    this.attrs =
+      details === '' ? undefined : Object.fromEntries(new URLSearchParams(details.replaceAll(',', '&')));
   }
 
   async send(messages: readonly LogMessage[]): Promise<void> {

@@ -22,6 +22,14 @@ export interface ExecSpec {
   readonly privileged: boolean;
   /** By which the attached client detaches, as it wrote them; empty: the default ones. */
   readonly detachKeys: string;
+  /** What the container was made with, as far as its config.json does not tell. */
+  readonly container?: {
+    readonly groups: readonly string[];
+    /** HOME was set, so it does not follow the user. */
+    readonly setsHome: boolean;
+    /** A profile of seccomp or AppArmor, which may forbid any call. */
+    readonly hasOwnProfile: boolean;
+  };
 }
 
 /** The contents of the container's own files. */
@@ -48,7 +56,7 @@ export function execProcess(
   if (spec.workingDir !== '' && !spec.workingDir.startsWith('/')) {
     throw badSpec(`the working directory "${spec.workingDir}" is invalid: it needs to be an absolute path`);
   }
-  const { user, home } = userOf(own, spec.user, accounts);
+  const { user, home } = userOf(own, spec, accounts);
   const { consoleSize: _own, ...rest } = own;
   const allowed = spec.privileged
     ? CAPABILITIES.filter((name) => hostCapabilities.has(name))
@@ -67,14 +75,14 @@ export function execProcess(
 
 function userOf(
   own: OciProcess,
-  asked: string,
+  { user: asked, container }: ExecSpec,
   { passwd, group }: AccountFiles,
 ): { readonly user: OciUser; readonly home: string | undefined } {
   if (asked === '') {
     return { user: own.user, home: undefined };
   }
-  const { uid, gid, additionalGids, home } = resolveUser(asked, [], passwd, group);
-  return { user: { uid, gid, additionalGids }, home };
+  const { uid, gid, additionalGids, home } = resolveUser(asked, container?.groups ?? [], passwd, group);
+  return { user: { uid, gid, additionalGids }, home: container?.setsHome === true ? undefined : home };
 }
 
 function capabilities(allowed: readonly string[], hasThem: boolean): OciCapabilities {

@@ -21,6 +21,7 @@ import type { OciProcess } from '../spec/oci_spec.ts';
 import { EXIT_KILLED } from '../state/new_state.ts';
 import { discardUnstarted, isMonitored, readExitCode, startExec } from './exec_monitor.ts';
 import { execProcess, type ExecSpec } from './exec_process.ts';
+import { inOwnSession } from './own_session.ts';
 
 /** Commands of one container, also those that ended a moment ago. Each running one costs a monitor process. */
 const EXECS_MAX = 1_000;
@@ -67,6 +68,8 @@ export interface ExecSessionsDependencies {
   readonly programs: RuntimePrograms;
   readonly oci: OciRuntime;
   readonly emit: EmitContainerEvent;
+  /** Of the container's first process. */
+  readonly pidOf: (containerId: string) => number;
   /** The container's directory on disk: config.json and the mounted root. */
   readonly bundle: (containerId: string) => string;
   /** The container's directory for run-time files. */
@@ -284,7 +287,7 @@ export class ExecSessions {
   }
 
   private async writeProcess(session: Session, directory: string, size?: TerminalSize): Promise<void> {
-    const { bundle, host } = this.dependencies;
+    const { bundle, host, oci, pidOf } = this.dependencies;
     const path = bundle(session.containerId);
     const root = join(path, 'merged');
     const config: unknown = parseLongJson(await readFile(join(path, 'config.json'), 'utf8'));
@@ -293,7 +296,14 @@ export class ExecSessions {
       session.spec.user === ''
         ? ['', '']
         : await Promise.all([readAccountFile(root, '/etc/passwd'), readAccountFile(root, '/etc/group')]);
-    const process = execProcess(own, session.spec, { passwd, group }, host.capabilities, size);
+    const plain = execProcess(own, session.spec, { passwd, group }, host.capabilities, size);
+    const needsSession =
+      oci.abilitiesFor(session.containerId).lacksExecSessions === true &&
+      !plain.terminal &&
+      session.spec.container?.hasOwnProfile === false;
+    const process = needsSession
+      ? await inOwnSession(plain, `/proc/${pidOf(session.containerId)}/root`)
+      : plain;
     await writeFile(join(directory, 'process.json'), writeLongJson(process), { mode: 0o600 });
   }
 

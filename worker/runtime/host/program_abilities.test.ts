@@ -22,7 +22,7 @@ it.each([
   ['runc version 1.1.5+ds1', true, false],
   ['runc version 2.0.0', true, false],
 ])('%s: rro %s, compiled filters %s', async (text, recursiveReadOnly, compiledFilters) => {
-  expect(await askRuntime(await programSaying(text))).toEqual({ recursiveReadOnly, compiledFilters });
+  expect(await askRuntime(await programSaying(text))).toMatchObject({ recursiveReadOnly, compiledFilters });
 });
 
 it('an old conmon is refused with the options that it lacks', async () => {

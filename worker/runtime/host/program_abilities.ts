@@ -11,6 +11,8 @@ export interface RuntimeAbilities {
   readonly recursiveReadOnly: boolean;
   /** It takes a compiled system call filter in place of the rules. */
   readonly compiledFilters: boolean;
+  /** A command without a terminal gets no session and no process group. */
+  readonly lacksExecSessions?: true;
 }
 
 /** The options of conmon that skein uses and early versions lack. */
@@ -35,6 +37,7 @@ export async function askRuntime(path: string): Promise<RuntimeAbilities> {
     recursiveReadOnly: isFrom('runc', 1, 1) || isFrom('crun', 1, 4),
     // The oldest version with which this was tried.
     compiledFilters: isFrom('crun', 1, 8),
+    ...(name === 'crun' && !isFrom('crun', 1, 20) && { lacksExecSessions: true }),
   };
 }
 

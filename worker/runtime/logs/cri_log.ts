@@ -13,6 +13,8 @@ export interface LogLine {
   readonly data: Uint8Array;
   /** More of this line follows. Lines over MAX_LOG_LINE_BYTES come in parts. */
   readonly isOpen?: true;
+  /** The container ended without a line feed after it. */
+  readonly isUnended?: true;
   /** Continues the last part of the same stream. */
   readonly continues?: true;
 }
@@ -241,7 +243,7 @@ class LineJoiner {
   }
 
   end(): readonly LogLine[] {
-    const lines = [...this.open.values()].map(lineOf);
+    const lines = [...this.open.values()].map((line): LogLine => ({ ...lineOf(line), isUnended: true }));
     this.open.clear();
     return lines;
   }

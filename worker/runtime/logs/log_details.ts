@@ -16,6 +16,7 @@ export interface LogSubject {
   readonly labels: Readonly<Record<string, string>>;
   /** `NAME=value` each. */
   readonly env: readonly string[];
+  readonly command?: readonly string[];
   readonly tag: LogTagData;
 }
 
@@ -30,7 +31,10 @@ export function logDetails(driver: LogDriver | undefined, subject: LogSubject): 
     return '';
   }
   const { tag = '' } = options;
-  const details = { ...logAttributes(options, subject), ...(tag !== '' && { tag: logTag(tag, subject) }) };
+  const details = {
+    ...logAttributes(options, subject),
+    ...(tag !== '' && { tag: logTag(tag, options, subject) }),
+  };
   return joinDetails(Object.entries(details));
 }
 
@@ -66,9 +70,13 @@ function chosen(
 }
 
 /** @throws SkeinError `bad-container-spec` */
-export function logTag(template: string, { tag, labels }: LogSubject): string {
+export function logTag(template: string, options: LogDriver['options'], subject: LogSubject): string {
   try {
-    return fillLogTag(template, tag, labels);
+    return fillLogTag(template, subject.tag, {
+      ...subject,
+      options,
+      attributes: logAttributes(options, subject),
+    });
   } catch (error) {
     throw error instanceof TemplateError
       ? badSpec(`invalid log opt tag=${template}: ${error.message}`)

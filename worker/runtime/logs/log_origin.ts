@@ -46,7 +46,7 @@ export function logOrigin(
     command: data.Command.slice(0, MAX_TEXT_LENGTH),
     hostname: data.Hostname,
     createdAt,
-    tag: logTag(driver.options['tag'] || DEFAULT_TAG, subject).slice(0, MAX_TEXT_LENGTH),
+    tag: logTag(driver.options['tag'] || DEFAULT_TAG, driver.options, subject).slice(0, MAX_TEXT_LENGTH),
     attributes: logAttributes(driver.options, subject),
   };
 }

@@ -170,7 +170,7 @@ export class UserRemap {
 
   /**
    * Gives the container what skein made for it. Files of the host keep their owners, also those that a volume mounts. So do
-   * the overlays of `RUN --mount`, which cannot be id-mapped.
+   * the overlays of `RUN --mount` and of mounted images, which cannot be id-mapped.
    * @returns where the runtime finds the source
    */
   private async offer(given: string, point: string): Promise<string> {
@@ -195,9 +195,12 @@ export class UserRemap {
         const { uid, gid } = idsOnHost(map, owner);
         await chown(source, uid, gid);
       }
-    } else if (!isIn(root, 'volumes', 'build')) {
+    } else if (!isIn(root, 'volumes', 'build', 'standalone')) {
       return undefined;
-    } else if (!(await isOnMount(path, join(root, isIn(root, 'build') ? 'build' : 'volumes')))) {
+    } else if (
+      !isIn(root, 'standalone') &&
+      !(await isOnMount(path, join(root, isIn(root, 'build') ? 'build' : 'volumes')))
+    ) {
       return this.mountMapped(source, point);
     }
     mount(source, await mountPoint(source, point), '', MS.BIND);

@@ -18,6 +18,7 @@ import type { HostFacts } from '../host/host_facts.ts';
 import { buildResources, buildRlimits } from './resource_limits.ts';
 import { namespacesOf, sharedSysctlProblem } from './namespaces.ts';
 import type { OciSpec } from './oci_spec.ts';
+import { supportedLimits } from './supported_limits.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
@@ -75,7 +76,8 @@ export function buildConfig(input: ConfigInput): BuiltConfig {
   const { spec, host: options = {} } = desired;
   const { privileged = false } = options;
   const { edits } = devices;
-  const warnings: string[] = [];
+  const limited = supportedLimits(desired, host);
+  const warnings = [...limited.warnings];
   const capabilities = privileged
     ? [...host.capabilities].sort()
     : resolveCapabilities(spec.capabilityAdd, spec.capabilityDrop, host.capabilities);
@@ -113,7 +115,7 @@ export function buildConfig(input: ConfigInput): BuiltConfig {
     ...(Object.keys(edits.hooks).length > 0 && { hooks: edits.hooks }),
     linux: {
       namespaces: namespacesOf(desired, host),
-      resources: buildResources(desired, host, devices),
+      resources: buildResources(limited.kept, host, devices),
       ...(devices.nodes.length > 0 && { devices: devices.nodes }),
       cgroupsPath: input.cgroupsPath,
       maskedPaths: privileged ? [] : (options.maskedPaths ?? MASKED_PATHS),

@@ -12,7 +12,7 @@ const RESERVATION_MIN_BYTES = 6 * 1024 * 1024;
 const PERIOD_US = { min: 1000, max: 1_000_000 } as const;
 const WEIGHT = { min: 10, max: 1000 } as const;
 
-type LimitHost = Pick<HostFacts, 'cgroupMode' | 'controllers' | 'memorySwapLimit' | 'limitSupport'>;
+export type LimitHost = Pick<HostFacts, 'cgroupMode' | 'controllers' | 'memorySwapLimit' | 'limitSupport'>;
 
 /** @param nanoCpus `--cpus`, which sets quota and period by itself */
 export function cpuOptions(limits: HostLimits, nanoCpus: number, host: LimitHost): Partial<OciCpu> {
@@ -110,13 +110,11 @@ export function blockIoOptions(
   host: LimitHost,
   { limited }: Pick<FoundDevices, 'limited'>,
 ): OciBlockIo | undefined {
-  const { files } = host.limitSupport;
   for (const weight of [ioWeight, ...ioWeights.map(({ value }) => value)].filter((one) => one !== 0)) {
     if (weight < WEIGHT.min || weight > WEIGHT.max) {
       throw badSpec(`Range of blkio weight is from ${WEIGHT.min} to ${WEIGHT.max}`);
     }
-    const names = ['blkio.weight', 'blkio.bfq.weight', 'io.weight', 'io.bfq.weight'];
-    if (!names.some((name) => files.has(name))) {
+    if (!hasIoWeights(host)) {
       throw badSpec('Your kernel does not support Block I/O weight or the cgroup is not mounted');
     }
   }
@@ -133,6 +131,12 @@ export function blockIoOptions(
   const set = Object.entries(all).filter(([, value]) => typeof value === 'number' || value.length > 0);
   need(host, 'the disk limit', host.cgroupMode === 'v2' ? 'io' : 'blkio', set.length > 0);
   return set.length === 0 ? undefined : Object.fromEntries(set);
+}
+
+export function hasIoWeights({ limitSupport }: LimitHost): boolean {
+  return ['blkio.weight', 'blkio.bfq.weight', 'io.weight', 'io.bfq.weight'].some((name) =>
+    limitSupport.files.has(name),
+  );
 }
 
 function numbersOf(path: string, devices: FoundDevices['limited']) {

@@ -3,7 +3,16 @@ import { SkeinError } from '../../../../shared/errors.ts';
 import type { Mount } from '../../../../shared/model/container.ts';
 
 const PROPAGATIONS = ['private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave'] as const;
-const UNITS: Readonly<Record<string, number>> = { '': 1, b: 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
+/** Defaults, labels of SELinux, and hints for Docker on a Mac. */
+const WITHOUT_EFFECT = ['', 'rw', 'rbind', 'z', 'Z', 'cached', 'delegated', 'consistent', 'default'];
+const UNITS: Readonly<Record<string, number>> = {
+  '': 1,
+  b: 1,
+  k: 1024,
+  m: 1024 ** 2,
+  g: 1024 ** 3,
+  t: 1024 ** 4,
+};
 
 function badBind(text: string): SkeinError {
   return new SkeinError('invalid', 'bad-bind', `invalid volume specification: '${text}'`);
@@ -11,6 +20,9 @@ function badBind(text: string): SkeinError {
 
 /** A missing directory of the host is created, as Docker does for this form. */
 export function bindMount(text: string): Mount {
+  if (/^\/[^:]*$/.test(text)) {
+    return { type: 'volume', source: '', target: text, readOnly: false };
+  }
   const [source = '', target = '', options = '', ...more] = text.split(':');
   if (source === '' || !target.startsWith('/') || more.length > 0) {
     throw badBind(text);
@@ -25,7 +37,7 @@ export function bindMount(text: string): Mount {
       noCopy ||= option === 'nocopy';
     } else if (asPropagation !== undefined) {
       propagation = asPropagation;
-    } else if (!['', 'rw', 'z', 'Z', 'rbind'].includes(option)) {
+    } else if (!WITHOUT_EFFECT.includes(option)) {
       throw badBind(text);
     }
   }
@@ -50,15 +62,15 @@ export function tmpfsMount(target: string, options: string): Mount {
         throw new SkeinError('invalid', 'bad-tmpfs', `invalid tmpfs option "${option}": write it as 1777`);
       }
       mode = Number.parseInt(value, 8);
-    } else if (key === 'ro') {
-      readOnly = true;
+    } else if (key === 'ro' || key === 'rw') {
+      readOnly = key === 'ro';
     }
   }
   return { type: 'tmpfs', source: '', target, readOnly, tmpfs: { sizeBytes, mode } };
 }
 
 function sizeOf(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,15})([bkmg]?)$/i.exec(text) ?? [];
+  const [, digits = '', unit = ''] = /^(\d{1,15})([bkmgt]?)$/i.exec(text) ?? [];
   const bytes = Number(digits) * (UNITS[unit.toLowerCase()] ?? 1);
   if (digits === '' || !Number.isSafeInteger(bytes)) {
     throw new SkeinError('invalid', 'bad-tmpfs', `invalid size '${text}' of a tmpfs mount`);

@@ -144,7 +144,6 @@ describe('a container’s configuration', () => {
   });
 
   it.each<[Readonly<Record<string, unknown>>, RegExp]>([
-    [{ KernelMemory: 5_000_000 }, /^not implemented: HostConfig.KernelMemory$/],
     [{ PidMode: 'own' }, /^invalid PID mode: own$/],
     [{ IpcMode: 'container:' }, /^invalid IPC mode: container:$/],
     [{ UTSMode: 'private' }, /^invalid UTS mode: private$/],

@@ -5,7 +5,7 @@ import { labelSetsOf, limitedLabels } from '../../../../shared/container/labels.
 import { mountProblem, subpathProblem } from '../../../../shared/container/mounts.ts';
 import { valueProblems } from '../../../../shared/container/values.ts';
 import { SkeinError } from '../../../../shared/errors.ts';
-import { logDriverMistake, withNodeDefault } from '../../../../shared/logging/log_driver.ts';
+import { logDriverMistake, parseLogFlag, withNodeDefault } from '../../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../../shared/model/cluster.ts';
 import type { ContainerSpec, Mount, Privileges } from '../../../../shared/model/container.ts';
 import type { ResourceRequirements } from '../../../../shared/model/placement/resources.ts';
@@ -18,8 +18,9 @@ import type {
 } from '../../../../worker/plain_container/api.ts';
 import { readHealthcheck, readMount } from '../../swarm/json/container.ts';
 import { bindMount, tmpfsMount } from './container_binds.ts';
+import { isImageMount, readImageMount } from './container_mounts.ts';
 import { readExposedPorts, readNetworking, readPorts } from './container_network.ts';
-import { refuseUnservedConfig } from './container_unserved.ts';
+import { ignoredLogOptions, refuseUnservedConfig } from './container_unserved.ts';
 import { type Fields, textOrNothing } from '../../fields.ts';
 import { readHostLimits } from './host_limits.ts';
 import { readHostOptions, refuseConflicts, WRITABLE_CGROUPS } from './host_options.ts';
@@ -50,6 +51,8 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
   const options = readHostOptions(json, host);
   const limits = readHostLimits(host);
   const volumesFrom = host.strings('VolumesFrom');
+  const imageMounts = host.objects('Mounts').filter(isImageMount).map(readImageMount);
+  const idFile = host.string('ContainerIDFile');
   const config: ContainerConfig = {
     spec,
     resources: readResources(host),
@@ -75,6 +78,9 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
     ...(options !== undefined && { host: options }),
     ...(limits !== undefined && { limits }),
     ...(volumesFrom.length > 0 && { volumesFrom }),
+    ...(imageMounts.length > 0 && { imageMounts }),
+    ...(idFile !== '' && { idFile }),
+    ...(clearsEntrypoint(json) && { hasNoEntrypoint: true }),
   };
   refuseConflicts(config, options);
   return config;
@@ -92,11 +98,15 @@ function isCharacters(value: unknown): value is number {
 
 function readLogDriver(json: Fields, ofNode: LogDriver | undefined): LogDriver {
   const driver = withNodeDefault({ name: json.string('Type'), options: json.stringMap('Config') }, ofNode);
-  const mistake = logDriverMistake(driver);
+  const ignored = ignoredLogOptions(driver);
+  const options = Object.fromEntries(
+    Object.entries(driver.options).filter(([name]) => !ignored.includes(name)),
+  );
+  const mistake = logDriverMistake({ ...driver, options });
   if (mistake !== undefined) {
     throw badConfig(mistake);
   }
-  return driver;
+  return { ...driver, options };
 }
 
 /** Refuses values that no host could run. The worker checks what depends on this host. */
@@ -188,24 +198,32 @@ function requiredImage(json: Fields): string {
   return image;
 }
 
-/** `--entrypoint ""` clears the image's entrypoint: what is left is the command alone. */
+/** By `--entrypoint ""`, or by Compose's `entrypoint: []`. */
+function clearsEntrypoint(json: Fields): boolean {
+  const [first = '', ...more] = json.stringOrStrings('Entrypoint');
+  return (json.anything('Entrypoint') ?? null) !== null && first === '' && more.length === 0;
+}
+
 function readCommand(json: Fields): Pick<ContainerSpec, 'command' | 'args'> {
-  const entrypoint = json.stringOrStrings('Entrypoint');
   const cmd = json.stringOrStrings('Cmd');
-  return entrypoint.length === 1 && entrypoint[0] === ''
+  return clearsEntrypoint(json)
     ? { command: cmd, args: [] }
-    : { command: entrypoint, args: cmd };
+    : { command: json.stringOrStrings('Entrypoint'), args: cmd };
 }
 
 function readMounts(json: Fields, host: Fields): readonly Mount[] {
-  const asked = host.objects('Mounts').map((mount) => readMount(mount, true));
+  const asked = host
+    .objects('Mounts')
+    .filter((mount) => !isImageMount(mount))
+    .map((mount) => readMount(mount, true));
+  const images = host.objects('Mounts').filter(isImageMount).map(readImageMount);
   const binds = host.strings('Binds').map(bindMount);
   const tmpfs = Object.entries(host.stringMap('Tmpfs')).map(([target, options]) =>
     tmpfsMount(target, options),
   );
   const all = [...asked, ...binds, ...tmpfs];
   const taken = new Set<string>();
-  for (const target of all.map((mount) => cleanTarget(mount.target))) {
+  for (const target of [...all, ...images].map((mount) => cleanTarget(mount.target))) {
     if (taken.has(target)) {
       throw badConfig(`Duplicate mount point: ${target}`);
     }
@@ -262,8 +280,8 @@ function readPrivileges(options: readonly string[]): Privileges | undefined {
   let privileges: Privileges | undefined;
   for (const option of options) {
     const [, key = option, value = ''] = SECURITY_OPTION.exec(option) ?? [];
-    if (key === 'no-new-privileges' && ['', 'true', 'false'].includes(value)) {
-      privileges = { ...privileges, noNewPrivileges: value !== 'false' };
+    if (key === 'no-new-privileges' && parseLogFlag(value || 'true') !== undefined) {
+      privileges = { ...privileges, noNewPrivileges: parseLogFlag(value) !== false };
     } else if (key === 'seccomp') {
       privileges = {
         ...privileges,

@@ -14,11 +14,11 @@ import { compact, listOrNothing } from '../../fields.ts';
 /** Of a network of this node, by its id or name. Empty for others. */
 export type SubnetsOf = (network: string) => readonly Subnet[];
 
-export function writeNetworkSettings(
-  { record, status, pid }: ContainerView,
-  image: ImageConfig | undefined,
+/** By the name of the network. */
+export function writeEndpoints(
+  { record, status }: ContainerView,
   subnetsOf: SubnetsOf,
-): Record<string, unknown> {
+): Record<string, Record<string, unknown>> {
   const { networking } = record.config;
   const run = isUp(status) ? record.run : undefined;
   const networks =
@@ -41,39 +41,56 @@ export function writeNetworkSettings(
     const endpoint: Record<string, unknown> = {
       ...writeEndpoint(network, attachment, subnets),
       EndpointID: attachment === undefined ? '' : record.id,
-      ...(hasNames && { DNSNames: [...new Set(names)].filter((name) => name !== '') }),
+      DNSNames: hasNames ? [...new Set(names)].filter((name) => name !== '') : null,
     };
     return [network.target, endpoint] as const;
   });
+  return Object.fromEntries(endpoints);
+}
+
+export function writeNetworkSettings(
+  view: ContainerView,
+  image: ImageConfig | undefined,
+  subnetsOf: SubnetsOf,
+): Record<string, unknown> {
+  const { record, status, pid } = view;
+  const run = isUp(status) ? record.run : undefined;
+  const endpoints = writeEndpoints(view, subnetsOf);
   return {
     Bridge: '',
-    SandboxID: '',
+    HairpinMode: false,
+    LinkLocalIPv6Address: '',
+    LinkLocalIPv6PrefixLen: 0,
+    SecondaryIPAddresses: null,
+    SecondaryIPv6Addresses: null,
+    SandboxID: pid > 0 ? record.id : '',
     SandboxKey: pid > 0 ? `/proc/${pid}/ns/net` : '',
-    ...defaultEndpoint(Object.fromEntries(endpoints)[BRIDGE] ?? NOWHERE),
+    ...defaultEndpoint(endpoints[BRIDGE] ?? NOWHERE),
     Ports: {
       // Exposed and not published.
       ...(run !== undefined &&
         Object.fromEntries(exposedPorts(record.config, image).map((port) => [portKey(port), null]))),
       ...portBindings(run?.ports ?? [], (port) => String(port.published)),
     },
-    Networks: Object.fromEntries(endpoints),
+    Networks: endpoints,
   };
 }
 
 /** Of a container that is not on the default network. */
 const NOWHERE = {
+  EndpointID: '',
   Gateway: '',
   IPAddress: '',
   IPPrefixLen: 0,
   IPv6Gateway: '',
   GlobalIPv6Address: '',
+  GlobalIPv6PrefixLen: 0,
   MacAddress: '',
 };
 
 /** Older programs look for the address on the default network here. */
 function defaultEndpoint(endpoint: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  const names = ['Gateway', 'IPAddress', 'IPPrefixLen', 'IPv6Gateway', 'GlobalIPv6Address', 'MacAddress'];
-  return Object.fromEntries(names.map((name) => [name, endpoint[name]]));
+  return Object.fromEntries(Object.keys(NOWHERE).map((name) => [name, endpoint[name]]));
 }
 
 function writeEndpoint(
@@ -99,8 +116,8 @@ function writeEndpoint(
   const isWished = wished !== undefined || wished6 !== undefined;
   return compact({
     IPAMConfig: isWished ? compact({ IPv4Address: wished, IPv6Address: wished6 }) : null,
-    Links: listOrNothing(links),
-    Aliases: listOrNothing(aliases),
+    Links: listOrNothing(links) ?? null,
+    Aliases: listOrNothing(aliases) ?? null,
     NetworkID: attachment?.networkId ?? '',
     Gateway: four.gateway,
     IPAddress: four.address,
@@ -114,14 +131,16 @@ function writeEndpoint(
   });
 }
 
+/** @param unnamed stands for the address of a port that names none */
 export function portBindings(
   ports: readonly HostPortConfig[],
   hostPort: (port: HostPortConfig) => string,
+  unnamed = '0.0.0.0',
 ): Record<string, readonly unknown[]> {
   const bindings: Record<string, readonly unknown[]> = {};
   for (const port of ports) {
     const key = portKey(port);
-    const { hostAddresses = ['0.0.0.0'] } = port;
+    const { hostAddresses = [port.isEverywhere === true ? '0.0.0.0' : unnamed] } = port;
     const own = hostAddresses.map((address) => ({ HostIp: address, HostPort: hostPort(port) }));
     bindings[key] = [...(bindings[key] ?? []), ...own];
   }

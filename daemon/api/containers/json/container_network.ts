@@ -167,6 +167,7 @@ export function readPorts(bindings: Fields): readonly HostPortConfig[] {
         mode: 'host',
         ...range,
         ...(hostAddresses !== undefined && { hostAddresses }),
+        ...(hostAddresses === undefined && binding.string('HostIp') !== '' && { isEverywhere: true }),
       });
     }
   }

@@ -15,6 +15,7 @@ const NEVER = '0001-01-01T00:00:00Z';
 export interface StatsSubject {
   readonly id: string;
   readonly name: string;
+  readonly system?: string;
   /** Of the host: the limit of a container that has none. */
   readonly memoryBytes: number;
 }
@@ -24,7 +25,7 @@ export interface StatsSubject {
  * @param before the measurement before, from which clients see how busy the container was
  */
 export function writeStats(
-  { id, name, memoryBytes }: StatsSubject,
+  { id, name, system, memoryBytes }: StatsSubject,
   sample: ContainerSample | undefined,
   before: ContainerSample | undefined,
 ): Record<string, unknown> {
@@ -32,6 +33,7 @@ export function writeStats(
   return compact({
     id,
     name: `/${name}`,
+    os_type: system,
     read: sample === undefined ? NEVER : timestamp(sample.at),
     preread: before === undefined ? NEVER : timestamp(before.at),
     pids_stats: compact({

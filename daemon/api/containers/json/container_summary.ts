@@ -1,22 +1,24 @@
 // A container as one line of `docker ps`: GET /containers/json.
 import type { HostPortConfig } from '../../../../worker/network/api.ts';
-import { type ContainerView, isUp, networkNames } from '../../../../worker/plain_container/api.ts';
+import { type ContainerView, isUp } from '../../../../worker/plain_container/api.ts';
 import { networkMode } from '../../../../worker/plain_container/network_change.ts';
 import { type ExposedPort, exposedPorts, portKey } from '../../../../worker/plain_container/exposed_ports.ts';
 import type { ImageConfig } from '../../../../worker/image/api.ts';
 import { commandOf } from '../../../../worker/runtime/spec/config_json.ts';
+import { compact } from '../../fields.ts';
+import { type SubnetsOf, writeEndpoints } from './container_endpoints.ts';
 import { writeMountPoints } from './container_mounts.ts';
 
 export function writeContainerSummary(
   view: ContainerView,
   image: ImageConfig | undefined,
   now: number,
+  subnetsOf: SubnetsOf = () => [],
 ): Record<string, unknown> {
   const { record, status } = view;
   const { config } = record;
-  const { networking, spec } = config;
+  const { spec } = config;
   const run = isUp(status) ? record.run : undefined;
-  const names = networkNames(networking);
   return {
     Id: record.id,
     Names: [`/${record.name}`],
@@ -28,18 +30,11 @@ export function writeContainerSummary(
     Labels: { ...image?.labels, ...spec.labels },
     State: status,
     Status: statusText(view, now),
-    HostConfig: { NetworkMode: networkMode(record.config.networking) },
-    NetworkSettings: {
-      Networks: Object.fromEntries(
-        (networking.kind === 'container' ? [] : names).map((name, at) => [
-          name,
-          {
-            NetworkID: run?.attachments[at]?.networkId ?? '',
-            IPAddress: run?.attachments[at]?.addresses[0]?.split('/')[0] ?? '',
-          },
-        ]),
-      ),
-    },
+    HostConfig: compact({
+      NetworkMode: networkMode(config.networking),
+      Annotations: config.host?.annotations,
+    }),
+    NetworkSettings: { Networks: writeEndpoints(view, subnetsOf) },
     Mounts: writeMountPoints(view),
   };
 }

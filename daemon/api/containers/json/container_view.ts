@@ -1,4 +1,5 @@
 // A plain container in the Engine API's JSON: GET /containers/{id}/json.
+import type { Healthcheck } from '../../../../shared/model/container.ts';
 import { type ContainerConfig, type ContainerView, isUp } from '../../../../worker/plain_container/api.ts';
 import { exposedPorts, portKey } from '../../../../worker/plain_container/exposed_ports.ts';
 import type { ImageConfig } from '../../../../worker/image/api.ts';
@@ -9,7 +10,7 @@ import { shortId } from '../../../../worker/runtime/desired_container.ts';
 import type { HealthReport } from '../../../../worker/runtime/health/health_check.ts';
 import { networkMode } from '../../../../worker/plain_container/network_change.ts';
 import { writeHealthcheck } from '../../swarm/json/container.ts';
-import { writeMountPoints } from './container_mounts.ts';
+import { writeImageMount, writeMountPoints } from './container_mounts.ts';
 import { type SubnetsOf, askedPort, portBindings, writeNetworkSettings } from './container_endpoints.ts';
 import { compact, listOrNothing, timestamp } from '../../fields.ts';
 import { writeHostLimits } from './host_limits.ts';
@@ -63,7 +64,7 @@ export function writeContainer(
     ProcessLabel: '',
     AppArmorProfile: confinement.appArmor ? profileOf(config) : '',
     ExecIDs: null,
-    HostConfig: { ...writeHostConfig(config, confinement), Links: writeLinks(record) },
+    HostConfig: { ...writeHostConfig(config, confinement), Links: writeLinks(record) ?? null },
     GraphDriver: { Name: 'overlay2', Data: {} },
     Mounts: writeMountPoints(view),
     Config: writeConfig(view, image),
@@ -84,7 +85,9 @@ function writeState({ record, status, pid, health }: ContainerView): Record<stri
     Error: record.error,
     StartedAt: record.startedAt === 0 ? NEVER : timestamp(record.startedAt),
     FinishedAt: record.finishedAt === 0 ? NEVER : timestamp(record.finishedAt),
-    ...(health !== undefined && { Health: writeHealth(health) }),
+    ...(health !== undefined && {
+      Health: writeHealth(isUp(status) ? health : { ...health, status: 'unhealthy' }),
+    }),
   };
 }
 
@@ -106,7 +109,9 @@ function writeConfig({ record }: ContainerView, image: ImageConfig | undefined):
   const { spec, attach } = config;
   const hostname = spec.hostname ?? shortId(id);
   const env = image === undefined ? spec.env : environmentOf({ spec, image, hostname }, '');
-  const volumes = spec.mounts.filter(({ type, source }) => type === 'volume' && source === '');
+  const anonymous = spec.mounts.filter(({ type, source }) => type === 'volume' && source === '');
+  const volumes = [...(image?.volumes ?? []), ...anonymous.map(({ target }) => target)];
+  const given = [...(image?.env ?? []), ...spec.env];
   return compact({
     Hostname: hostname,
     Domainname: config.host?.domainname ?? '',
@@ -119,18 +124,15 @@ function writeConfig({ record }: ContainerView, image: ImageConfig | undefined):
     OpenStdin: spec.openStdin,
     StdinOnce: config.stdinOnce,
     Env: [
-      ...env.filter((line) => !/^(?:HOSTNAME|HOME|TERM)=/.test(line) || spec.env.includes(line)),
+      ...env.filter((line) => !/^(?:HOSTNAME|HOME|TERM)=/.test(line) || given.includes(line)),
       // A bare name takes a variable of the image away.
       ...(image === undefined ? [] : spec.env.filter((line) => !line.includes('='))),
     ],
-    Cmd:
-      listOrNothing(spec.args) ??
-      (spec.command.length > 0 ? null : (listOrNothing(image?.cmd ?? []) ?? null)),
-    Healthcheck: spec.healthcheck && writeHealthcheck(spec.healthcheck),
+    ...writeCommand(config, image),
+    Healthcheck: writeCheck(spec.healthcheck, image?.healthcheck),
     Image: spec.image,
-    Volumes: volumes.length === 0 ? undefined : Object.fromEntries(volumes.map(({ target }) => [target, {}])),
+    Volumes: volumes.length === 0 ? null : Object.fromEntries(volumes.map((target) => [target, {}])),
     WorkingDir: spec.dir ?? image?.workingDir ?? '',
-    Entrypoint: listOrNothing(spec.command) ?? listOrNothing(image?.entrypoint ?? []) ?? null,
     OnBuild: null,
     Labels: { ...image?.labels, ...spec.labels },
     StopSignal: spec.stopSignal ?? (image?.stopSignal || undefined),
@@ -138,6 +140,24 @@ function writeConfig({ record }: ContainerView, image: ImageConfig | undefined):
     StopTimeout: spec.stopGracePeriodMs === undefined ? undefined : Math.ceil(spec.stopGracePeriodMs / 1000),
     Shell: config.shell,
   });
+}
+
+function writeCommand({ spec, hasNoEntrypoint }: ContainerConfig, image: ImageConfig | undefined) {
+  if (hasNoEntrypoint === true) {
+    return { Entrypoint: [], Cmd: spec.command };
+  }
+  return {
+    Entrypoint: listOrNothing(spec.command) ?? listOrNothing(image?.entrypoint ?? []) ?? null,
+    Cmd:
+      listOrNothing(spec.args) ??
+      (spec.command.length > 0 ? null : (listOrNothing(image?.cmd ?? []) ?? null)),
+  };
+}
+
+/** The image's check fills what the container's own leaves out. */
+function writeCheck(own: Healthcheck | undefined, ofImage: ImageConfig['healthcheck']) {
+  const inherited = ofImage && writeHealthcheck({ startIntervalMs: 0, ...ofImage });
+  return own === undefined ? inherited : { ...inherited, ...writeHealthcheck(own) };
 }
 
 function writeExposedPorts(config: ContainerConfig, image: ImageConfig | undefined) {
@@ -164,38 +184,43 @@ function writeHostConfig(
   ]);
   return compact({
     Binds: config.binds.length === 0 ? null : config.binds,
-    ContainerIDFile: '',
+    ContainerIDFile: config.idFile ?? '',
     LogConfig: { Type: config.logDriver?.name ?? 'json-file', Config: config.logDriver?.options ?? {} },
     NetworkMode: networkMode(networking),
-    PortBindings: portBindings(config.ports, askedPort),
+    PortBindings: portBindings(config.ports, askedPort, ''),
     RestartPolicy: { Name: restart.name, MaximumRetryCount: restart.maximumRetryCount },
     AutoRemove: config.autoRemove,
     VolumeDriver: '',
     ConsoleSize: [config.consoleSize?.height ?? 0, config.consoleSize?.width ?? 0],
-    CapAdd: listOrNothing(spec.capabilityAdd),
-    CapDrop: listOrNothing(spec.capabilityDrop),
+    CapAdd: listOrNothing(spec.capabilityAdd) ?? null,
+    CapDrop: listOrNothing(spec.capabilityDrop) ?? null,
     Dns: spec.dnsConfig?.nameservers ?? [],
     DnsOptions: spec.dnsConfig?.options ?? [],
     DnsSearch: spec.dnsConfig?.search ?? [],
-    ExtraHosts: listOrNothing(spec.hosts.map((line) => line.split(' ').reverse().join(':'))),
-    GroupAdd: listOrNothing(spec.groups),
+    ExtraHosts: listOrNothing(spec.hosts.map((line) => line.split(' ').reverse().join(':'))) ?? null,
+    GroupAdd: listOrNothing(spec.groups) ?? null,
     OomScoreAdj: spec.oomScoreAdj ?? 0,
     PublishAllPorts: config.publishAll,
     ReadonlyRootfs: spec.readOnly,
-    SecurityOpt: securityOptions(config),
+    SecurityOpt: securityOptions(config) ?? null,
     Tmpfs: tmpfs,
     Isolation: '',
+    CpuCount: 0,
+    CpuPercent: 0,
+    IOMaximumIOps: 0,
+    IOMaximumBandwidth: 0,
     ...writeHostOptions(config, ownCgroups),
     Runtime: config.host?.runtime ?? runtime,
     ...writeHostLimits(config),
     Memory: limits?.memoryBytes ?? 0,
-    MemorySwappiness: config.memorySwappiness,
+    MemorySwappiness: config.memorySwappiness ?? null,
     NanoCpus: limits?.nanoCpus ?? 0,
     PidsLimit: (limits?.pids ?? 0) === 0 ? null : limits?.pids,
     Ulimits: spec.ulimits.map(({ name, soft, hard }) => ({ Name: name, Soft: soft, Hard: hard })),
     Mounts: spec.mounts
       .filter(({ type, source, target }) => !short.has(target) && !(type === 'volume' && source === ''))
-      .map((mount) => writeMountWithOptions(mount, config)),
+      .map((mount) => writeMountWithOptions(mount, config))
+      .concat((config.imageMounts ?? []).map(writeImageMount)),
     VolumesFrom: config.volumesFrom ?? [],
     Sysctls: spec.sysctls,
     ...(spec.init !== undefined && { Init: spec.init }),

@@ -34,7 +34,17 @@ const VALUES: Readonly<Record<string, RegExp>> = {
   mpol: /^[a-z=]+(?::[\d,-]+)?$/,
 };
 /** Set on every tmpfs in any case. */
-const GIVEN: ReadonlySet<string> = new Set(['', 'rw', 'noexec', 'nosuid', 'nodev', 'defaults']);
+const GIVEN: ReadonlySet<string> = new Set([
+  '',
+  'rw',
+  'noexec',
+  'nosuid',
+  'nodev',
+  'defaults',
+  'nomand',
+  'private',
+  'rprivate',
+]);
 
 /** The option as mount(8) takes it. Undefined if it changes nothing. @throws SkeinError `bad-tmpfs` */
 export function tmpfsOption(option: string): string | undefined {

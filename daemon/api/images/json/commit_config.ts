@@ -15,10 +15,7 @@ const MAPS = ['ExposedPorts', 'Volumes', 'Labels'] as const;
 
 /** @param body Docker's ContainerConfig. Empty for the docker command */
 export function commitConfig(view: ContainerView, image: ImageConfig | undefined, body: Fields): Section {
-  const own: Section = {
-    ...section(writeContainer(view, image)['Config']),
-    Volumes: volumesOf(view, image),
-  };
+  const own = section(writeContainer(view, image)['Config']);
   const asked = {
     ...Object.fromEntries(TEXTS.map((name) => [name, body.string(name)])),
     ...Object.fromEntries(LISTS.map((name) => [name, body.stringOrStrings(name)])),
@@ -33,12 +30,6 @@ export function commitConfig(view: ContainerView, image: ImageConfig | undefined
     ...(healthcheck !== undefined && healthcheck !== null && { Healthcheck: healthcheck }),
     Env: mergeEnvironment(own['Env'], body.strings('Env')),
   };
-}
-
-function volumesOf({ record }: ContainerView, image: ImageConfig | undefined): Section {
-  const own = record.config.spec.mounts.filter(({ type, source }) => type === 'volume' && source === '');
-  const targets = [...(image?.volumes ?? []), ...own.map(({ target }) => target)];
-  return Object.fromEntries(targets.map((target) => [target, {}]));
 }
 
 /** Without the bare names, which take a variable of the image away. */

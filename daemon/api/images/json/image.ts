@@ -60,7 +60,7 @@ export function writeImage(image: LocalImage): Record<string, unknown> {
           StartInterval: nanoseconds(config.healthcheck.startIntervalMs ?? 0) || undefined,
           Retries: config.healthcheck.retries,
         }),
-      Volumes: asSet(config.volumes),
+      Volumes: asSet(config.volumes) ?? null,
       WorkingDir: config.workingDir,
       Entrypoint: listOrNothing(config.entrypoint) ?? null,
       Labels: config.labels,

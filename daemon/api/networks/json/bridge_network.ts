@@ -1,5 +1,5 @@
 // `docker network inspect bridge`: the network of this node that plain containers are on unless they join another.
-import type { ContainerView } from '../../../../worker/plain_container/api.ts';
+import { type ContainerView, isUp } from '../../../../worker/plain_container/api.ts';
 import { taskMac } from '../../../../worker/network/desired/addressing.ts';
 import { LOCAL_NETWORK } from '../../../../worker/network/desired/local_network.ts';
 import { writePredefined } from './network.ts';
@@ -17,12 +17,17 @@ export function writeBridge(views: readonly ContainerView[], created: number): R
       Config: LOCAL_NETWORK.map(({ subnet, gateway }) => ({ Subnet: subnet, Gateway: gateway })),
     },
     Containers: Object.fromEntries(views.flatMap(entryOf)),
-    Options: { 'com.docker.network.bridge.default_bridge': 'true' },
+    Options: {
+      'com.docker.network.bridge.default_bridge': 'true',
+      'com.docker.network.bridge.enable_icc': 'true',
+      'com.docker.network.bridge.enable_ip_masquerade': 'true',
+      'com.docker.network.bridge.host_binding_ipv4': '0.0.0.0',
+    },
   };
 }
 
 function entryOf({ record, status }: ContainerView): readonly (readonly [string, unknown])[] {
-  const addresses = status === 'running' ? bridgeAddresses(record) : [];
+  const addresses = isUp(status) ? bridgeAddresses(record) : [];
   const [four = '', six = ''] = addresses;
   return four === ''
     ? []

@@ -11,6 +11,7 @@ import {
 import type { Network, Subnet } from '../../../../shared/model/networks/network.ts';
 import type { Service } from '../../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../../shared/model/task.ts';
+import { Fields } from '../../fields.ts';
 
 export function writeNetworkStatus(
   network: Network,
@@ -25,8 +26,32 @@ export function writeNetworkStatus(
       .filter((task) => !isTerminal(task.status.state))
       .flatMap((task) => task.networks.filter(({ networkId }) => networkId === network.id))
       .flatMap(({ addresses }) => addresses),
-  ].flatMap((address) => parseIp(hostOf(address)) ?? []);
-  const entries = network.subnets.flatMap((subnet) => {
+  ];
+  return {
+    IPAM: writeUse(network.subnets, held, auxiliaryOf(network)),
+    ...(network.allocationError !== undefined && { AllocationError: network.allocationError }),
+  };
+}
+
+/** @param network the JSON of a network of this node, which lists all its members */
+export function writeLocalStatus(network: object): Record<string, unknown> {
+  const json = new Fields(network, 'Network');
+  const [configs, members] = [json.section('IPAM').objects('Config'), json.section('Containers')];
+  const subnets = configs.map((one) => ({
+    subnet: one.string('Subnet'),
+    gateway: one.string('Gateway'),
+    range: one.string('IPRange') || one.string('Subnet'),
+  }));
+  const held = members
+    .names()
+    .flatMap((id) => ['IPv4Address', 'IPv6Address'].map((name) => members.section(id).string(name)));
+  const auxiliary = configs.flatMap((one) => Object.values(one.stringMap('AuxiliaryAddresses')));
+  return { IPAM: writeUse(subnets, held, auxiliary) };
+}
+
+function writeUse(subnets: readonly Subnet[], addresses: readonly string[], auxiliary: readonly string[]) {
+  const held = addresses.flatMap((address) => parseIp(hostOf(address)) ?? []);
+  const entries = subnets.flatMap((subnet) => {
     const cidr = parseCidr(subnet.subnet);
     const range = subnet.range === undefined ? cidr : parseCidr(subnet.range);
     if (cidr === undefined || range === undefined) {
@@ -36,7 +61,7 @@ export function writeNetworkStatus(
       part: Cidr,
       among: readonly { readonly family: 4 | 6; readonly value: bigint }[],
     ): bigint => BigInt(among.filter((address) => cidrHasIp(part, address)).length);
-    const reserved = reservedIn(cidr, subnet, auxiliaryOf(network));
+    const reserved = reservedIn(cidr, subnet, auxiliary);
     const free = cidrSize(range) - count(range, [...held, ...reserved]);
     const status = {
       IPsInUse: Number(count(cidr, [...held, ...reserved])),
@@ -45,10 +70,7 @@ export function writeNetworkStatus(
     };
     return [[subnet.subnet, status] as const];
   });
-  return {
-    IPAM: { Subnets: Object.fromEntries(entries) },
-    ...(network.allocationError !== undefined && { AllocationError: network.allocationError }),
-  };
+  return { Subnets: Object.fromEntries(entries) };
 }
 
 function auxiliaryOf({ spec }: Network): string[] {

@@ -30,10 +30,6 @@ export function refuseUnservedNetwork(spec: NetworkSpec): void {
   if (spec.ipam.driver !== 'default') {
     throw notImplemented(`IPAM driver '${spec.ipam.driver}'`);
   }
-  const [ipamOption] = Object.keys(spec.ipam.options);
-  if (ipamOption !== undefined) {
-    throw notImplemented(`IPAM option '${ipamOption}'`);
-  }
   const option = spec.configFrom === undefined ? unservedOption(spec) : undefined;
   if (option !== undefined) {
     throw notImplemented(`network option ${option}`);

@@ -111,7 +111,7 @@ export function readMount(json: Fields, hasTmpfsOptions = false): Mount {
 function refuseUnservedMount(json: Fields, hasTmpfsOptions: boolean): void {
   const type = json.string('Type').toLowerCase();
   if (['image', 'cluster', 'npipe'].includes(type)) {
-    throw notImplemented(`mounts of type ${type}`);
+    throw notImplemented(`mounts of type ${type}${type === 'image' ? ' in a service' : ''}`);
   }
   if (!hasTmpfsOptions && json.section('TmpfsOptions').has('Options')) {
     throw notImplemented('TmpfsOptions.Options');

@@ -100,7 +100,11 @@ function readNetworks(json: Fields): NetworkAttachmentConfig[] {
 function readResources(json: Fields): ResourceRequirements {
   const limits = json.section('Limits');
   const reservations = json.section('Reservations');
+  const swapBytes = json.optionalNumber('SwapBytes');
+  const swappiness = json.optionalNumber('MemorySwappiness') ?? -1;
   return {
+    ...(swapBytes !== undefined && { swapBytes }),
+    ...(swappiness !== -1 && { swappiness }),
     limits: {
       nanoCpus: limits.number('NanoCPUs'),
       memoryBytes: limits.number('MemoryBytes'),
@@ -223,6 +227,8 @@ function writeResources(resources: ResourceRequirements): Record<string, unknown
       Pids: numberOrNothing(resources.limits.pids),
     }),
     Reservations: section(writeResourceSet(resources.reservations)),
+    SwapBytes: resources.swapBytes,
+    MemorySwappiness: resources.swappiness,
   });
 }
 

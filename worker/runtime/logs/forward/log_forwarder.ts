@@ -35,6 +35,8 @@ export interface LogRoute {
 
 export class LogForwarder {
   readonly route: LogRoute;
+  /** True once it has sent the lines that it found at its start. */
+  hasCaughtUp = false;
   private readonly dependencies: ForwarderDependencies;
   private readonly positionPath: string;
   private readonly backlog: LogBacklog;
@@ -119,6 +121,7 @@ export class LogForwarder {
         await this.release();
       }
     }
+    this.hasCaughtUp = true;
   }
 
   private async send(lines: readonly LogLine[]): Promise<void> {

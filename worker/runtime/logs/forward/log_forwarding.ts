@@ -60,6 +60,10 @@ export class LogForwarding {
       .catch((error: unknown) => this.end(forwarder, errorMessage(error)));
   }
 
+  hasCaughtUp(id: string): boolean {
+    return this.forwarders.get(id)?.hasCaughtUp ?? true;
+  }
+
   /** For `docker info`: one line for each server that takes no lines. */
   warnings(): readonly string[] {
     const all = [...this.forwarders.values(), ...this.lingering.keys()];
