@@ -26,6 +26,7 @@ const LONGER = files([
   'test/install/npm.test.ts',
   'test/compat/compose.test.ts',
   'test/compat/buildx.test.ts',
+  'test/compat/dockerd.test.ts',
   'test/compat/build_judge.test.ts',
 );
 /** These mostly wait and make no load. So two run at a time, each on a lab of its own. */
