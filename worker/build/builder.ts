@@ -10,6 +10,7 @@ import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { LocalImage } from '../image/api.ts';
 import { explainFullDisk } from '../image/disk_space.ts';
+import { BUILDING } from '../image/store/removal.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { unmountIfMounted } from '../runtime/bundle/rootfs.ts';
 import { AgentSockets } from './agent_sockets.ts';
@@ -29,8 +30,6 @@ const STEPS_MAX = 1000;
 const FOLDERS_MAX = 32;
 /** With less on the disk, the next build or pull needs the room more than old steps do. */
 const FREE_MIN_BYTES = 2 * 1024 ** 3;
-/** Holds images while a build uses them. */
-const BUILDING = 'build:';
 
 type Work<T> = (place: SpaceOptions & { readonly signal: AbortSignal }) => Promise<T>;
 

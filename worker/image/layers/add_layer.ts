@@ -21,10 +21,14 @@ export async function addLayer(
   const config = applyChanges(options.changes, { ...runSection(document), ...options.config });
   const added = archive && (await assembler.newLayer(archive, 'the layer of the container', signal));
   const isEmpty = added === undefined || added.diffId === EMPTY_LAYER;
-  const stored: StoredLayer[] = [];
-  for (const { blob, mediaType } of base.layers) {
-    stored.push({ blob, mediaType, sizeBytes: (await content.size(blob)) ?? 0 });
-  }
+  const stored: readonly StoredLayer[] = await Promise.all(
+    base.layers.map(async ({ blob, mediaType }) => ({
+      blob,
+      mediaType,
+      sizeBytes: (await content.size(blob)) ?? 0,
+      isUnpacked: true,
+    })),
+  );
   const created = new Date(options.createdAt).toISOString();
   const step = {
     created,

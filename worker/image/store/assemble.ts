@@ -33,6 +33,8 @@ export interface StoredLayer {
   readonly blob: string;
   readonly mediaType: string;
   readonly sizeBytes: number;
+  /** An image of this node has it already. */
+  readonly isUnpacked?: boolean;
 }
 
 /** Layers unpacked at a time. Two keep the processors busy while the disk writes a third one. */
@@ -200,7 +202,8 @@ export class Assembler {
       blob,
       mediaType,
     }));
-    await eachOf(records.entries(), PARALLEL_LAYERS, signal, ([index, { diffId, blob }], ending) =>
+    const packed = [...records.entries()].filter(([index]) => stored[index]?.isUnpacked !== true);
+    await eachOf(packed, PARALLEL_LAYERS, signal, ([index, { diffId, blob }], ending) =>
       naming(stored[index]?.name ?? blob, layers.ensure(diffId, content.path(blob), ending)),
     );
     const sizeBytes = stored.reduce((sum, layer) => sum + layer.sizeBytes, configBytes);

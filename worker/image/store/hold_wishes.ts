@@ -2,6 +2,7 @@
 // containers that start together would otherwise write it a hundred times.
 import { isContainerId } from '../../../shared/ids.ts';
 import type { ImageIndex } from './index_file.ts';
+import { BUILDING } from './removal.ts';
 
 export interface HoldWish {
   readonly holder: string;
@@ -14,7 +15,7 @@ const LAST_USE_SLACK_MS = 60_000;
 
 /**
  * Whether the index must be written now. Plain containers can wait for its next write, because each start of the daemon
- * takes their holds again from their records.
+ * takes their holds again from their records. So can builds, which end with the daemon.
  * @param released the images that lose a hold
  */
 export function needsWrite(
@@ -23,7 +24,7 @@ export function needsWrite(
   now: number,
 ): boolean {
   return (
-    wishes.some(({ holder }) => !isContainerId(holder)) ||
+    wishes.some(({ holder }) => !isContainerId(holder) && !holder.startsWith(BUILDING)) ||
     released.some((id) => now - (imageNotes[id]?.at ?? 0) > LAST_USE_SLACK_MS)
   );
 }

@@ -17,6 +17,9 @@ export const CACHED_STEP = 'build-cache:';
 /** With the id behind it: a build ended with this image. It is listed and removed as any other, also without a name. */
 export const BUILD_RESULT = `${CACHED_STEP}result:`;
 
+/** Holds images while a build uses them. Each start of the daemon releases these. */
+export const BUILDING = 'build:';
+
 export function isCachedStep(holder: string): boolean {
   return holder.startsWith(CACHED_STEP);
 }
