@@ -9,7 +9,7 @@ import type { Fields } from '../../shared/json_fields.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { DataMove, MoveEnd } from '../../shared/model/volumes/data_move.ts';
 import { readOffer } from '../../shared/move_offer.ts';
-import { MOVE_STEPS_PATH, type MoveSteps, type Offer, type Pass } from '../../shared/protocol/move_steps.ts';
+import type { MoveSteps, Offer, Pass } from '../../shared/protocol/move_steps.ts';
 import { postToNode, upgradeAtNode } from '../channels/node_calls.ts';
 
 /** A step may walk through millions of files. */
@@ -35,7 +35,7 @@ export class NodeSteps implements MoveSteps {
 
   constructor(dependencies: NodeStepsDependencies, id: Id, move: DataMove, signal: AbortSignal) {
     this.dependencies = dependencies;
-    this.path = `${MOVE_STEPS_PATH}/${id}`;
+    this.path = `/skein/volumes/steps/${id}`;
     this.move = move;
     this.signal = signal;
   }

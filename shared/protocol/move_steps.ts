@@ -2,8 +2,6 @@
 import type { Id, Labels } from '../model/meta.ts';
 import type { VolumeOptions } from '../model/volumes/volume_options.ts';
 
-export const MOVE_STEPS_PATH = '/skein/volumes/steps';
-
 export interface MovedVolume {
   readonly name: string;
   readonly labels: Labels;

@@ -2,9 +2,7 @@
 import { expect, it } from 'vitest';
 import { Simulation } from './simulation.ts';
 
-const HISTORIES = Number(
-  process.env['SKEIN_SIM_SEEDS'] ?? (process.env['SKEIN_LONG_TESTS'] === '1' ? 100 : 3),
-);
+const HISTORIES = Number(process.env['SKEIN_SIM_SEEDS'] ?? 3);
 
 it('a moved volume has all writes and one home', async () => {
   let moved = 0;

@@ -5,7 +5,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Fields } from '../../../shared/json_fields.ts';
 import { readOffer } from '../../../shared/move_offer.ts';
-import { MOVE_STEPS_PATH, type Round } from '../../../shared/protocol/move_steps.ts';
+import type { Round } from '../../../shared/protocol/move_steps.ts';
 import { badVolume } from '../../../worker/volume/errors.ts';
 import type { VolumeMoves } from '../../../worker/volume/move/volume_moves.ts';
 import { VOLUME_NAME } from '../../../worker/volume/volume_records.ts';
@@ -24,7 +24,7 @@ export function moveStepRoutes(
   { volumeMoves }: MoveStepBackend,
   { upgrades }: RouteTools,
 ): void {
-  app.post(`${MOVE_STEPS_PATH}/:id`, async (request, reply) => {
+  app.post('/skein/volumes/steps/:id', async (request, reply) => {
     requireManager(request.raw);
     const asked = body(request, 'Step');
     const round = {
@@ -38,7 +38,7 @@ export function moveStepRoutes(
     return (await step(volumeMoves, round, asked, callContext(reply).signal)) ?? {};
   });
 
-  upgrades.add('GET', `${MOVE_STEPS_PATH}/:id/pipe`, ({ request, socket, id, query }) => {
+  upgrades.add('GET', '/skein/volumes/steps/:id/pipe', ({ request, socket, id, query }) => {
     requireManager(request);
     volumeMoves.grants.attach({ id, round: Number(query.string('round')) }, socket);
     socket.write('HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n');
