@@ -6,7 +6,7 @@ import type { Context } from '../context.ts';
 import { imagePath } from '../image/reference.ts';
 import { pinImage } from '../service/spec/resolve.ts';
 import type { Project } from './compose/project.ts';
-import { groupBy, IMAGE_ID_LABEL, IMAGE_LABEL, serviceName } from './model.ts';
+import { groupBy, IMAGE_ID_LABEL, IMAGE_LABEL, SILENT, serviceName } from './model.ts';
 import { accepting, callEach } from './read_cluster.ts';
 
 export interface ChosenImage {
@@ -14,6 +14,8 @@ export interface ChosenImage {
   /** Of an image that a node has made under a tag that may move. */
   readonly id?: string | undefined;
   readonly platforms?: Placement['Platforms'];
+  /** Neither its registry nor a node that made it has answered for it. */
+  readonly isUnknown?: boolean;
   /** Paths that it declares as volumes, if this manager has it. */
   readonly volumes?: readonly string[];
 }
@@ -55,14 +57,14 @@ export async function resolveImages(
     readonly policy: string;
   },
 ): Promise<ReadonlyMap<string, ChosenImage>> {
-  const { api, env, stderr } = context;
+  const { api, env } = context;
   const chosen = new Map<string, ChosenImage>();
   await callEach(
     groupBy(keys, (key) => project.services[key]?.image ?? ''),
     async ([name, users]) => {
       const id = await madeImageId(api, name);
       const local = await api.get<LocalImage>(`/images/${imagePath(name)}/json`).catch(accepting(400, 404));
-      const lookUp = once(() => pinImage(api, name, env, stderr));
+      const lookUp = once(() => pinImage(api, name, env, SILENT));
       for (const key of users) {
         const spec = stored.get(serviceName(project.name, key));
         const before =
@@ -80,7 +82,12 @@ export async function resolveImages(
         // A registry or a node that does not answer today changes nothing.
         const stays = id === undefined || id === before?.id || before?.reference === `${name}:latest`;
         const usual = before && stays ? { ...before, id: id ?? before.id } : { reference: name, id };
-        chosen.set(key, { ...(found ?? usual), volumes: Object.keys(local?.Config?.Volumes ?? {}) });
+        const isUnknown = !isSettled && (found ?? before ?? id ?? local) === undefined;
+        chosen.set(key, {
+          ...(found ?? usual),
+          isUnknown,
+          volumes: Object.keys(local?.Config?.Volumes ?? {}),
+        });
       }
     },
   );

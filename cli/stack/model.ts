@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { DataCopy } from '../client/cluster_data.ts';
 import type { DataObject, Mount, Network, Service, ServiceSpec, SwarmNode, Task } from '../client/types.ts';
+import type { Output } from '../context.ts';
 
 export const STACK_LABEL = 'com.docker.stack.namespace';
 /** The image as the file names it. */
@@ -15,6 +16,8 @@ export const PATHS_LABEL = 'skein.stack.paths';
 export const DEPENDS_ON_LABEL = 'skein.depends-on';
 /** By ssh each is a login, and sshd refuses more than ten at once. */
 export const CALLS_AT_ONCE = 4;
+
+export const SILENT: Output = { write: () => true, once: () => undefined };
 
 export type Labels = Readonly<Record<string, string>>;
 export type DataKind = 'secret' | 'config';
@@ -139,6 +142,10 @@ export function dataMounts(spec: ServiceSpec): readonly (Mount & { readonly Sour
     .filter(
       ({ Source }) => !/^\/?$|^\/(?:dev|proc|sys|run|tmp|etc|var\/(?:log|run|lock))(?:\/|$)/.test(Source),
     );
+}
+
+export function ofFirstSlot(source: string): string {
+  return source.replace(/\{\{ ?\.Task\.Slot ?\}\}/, '1');
 }
 
 export function groupBy<T>(

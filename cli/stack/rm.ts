@@ -8,7 +8,7 @@ import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
-import { DATA_KINDS, dataMounts, STACK_LABEL } from './model.ts';
+import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL } from './model.ts';
 import { accepting, callEach, nothingFound, ofStack, stackServices } from './read_cluster.ts';
 import { readReleases, specsOf } from './releases.ts';
 import { awaitTaskEnds } from './rollout/apply.ts';
@@ -103,7 +103,7 @@ async function remove(
     const deleted = new Set(volumes?.map(({ Name }) => Name));
     const kept = services
       .flatMap(({ Spec }) => dataMounts(Spec))
-      .filter((one) => !one.ReadOnly && !deleted.has(one.Source));
+      .filter((one) => !one.ReadOnly && !deleted.has(ofFirstSlot(one.Source)));
     for (const name of new Set(kept.map(({ Source }) => Source))) {
       stdout.write(`Keeping the data of ${name}\n`);
     }

@@ -71,6 +71,9 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       folder.write({ '.env': 'DB_PASSWORD=hush-hush\n' });
       const first = await folder.skein('stack deploy book');
       expect(first).toMatch(/\.\/data \(volume .*\) of db: on h\d/);
+      await eventually('the published port', WAIT_MS, () =>
+        lab.exec('client', ['curl', '-fsSm2', `http://${addressOf('h2')}:8080/health`]),
+      );
       await sign('Guest book, visit');
       expect(await folder.skein('stack deploy book')).toContain('nothing to change');
 
@@ -205,6 +208,10 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     );
     await folder.skein('stack deploy --prune wrong');
     expect(await folder.skein('stack services --format {{.Name}} wrong')).toBe('wrong_bad\n');
+    folder.write(compose({ bad: { image: '127.0.0.1:1/typo' } }));
+    expect((await folder.attempt('stack deploy wrong')).stderr).toMatch(
+      /finds no image.*Nothing was changed/s,
+    );
     expect(await folder.skein('stack rm --volumes --yes wrong')).toContain('Keeping the data of outer');
   });
 

@@ -25,9 +25,6 @@ export interface LoadOptions extends Wishes {
 export interface LoadedProject {
   /** The services of the active profiles, and what they use. An optional dependency may name an inactive service. */
   readonly project: Project;
-  /** The same with the networks, volumes, secrets and configs that no service uses. */
-  readonly declared: Project;
-  readonly inactiveServices: readonly string[];
   readonly directory: string;
   /** Each begins with its file and line. */
   readonly warnings: readonly string[];
@@ -46,11 +43,8 @@ export async function loadProject(options: LoadOptions): Promise<LoadedProject> 
   const { tree, files, scope, name } = await mergeFiles(options, { keepsVariables: false });
   const profiles = options.profiles?.length ? options.profiles : listIn(scope.variables('COMPOSE_PROFILES'));
   const declared = completeProject(tree, files, name, profiles);
-  const services = entriesOf(find(tree, 'services')).map(([key]) => key);
   return {
     project: withoutUnused(declared),
-    declared,
-    inactiveServices: services.filter((key) => !Object.hasOwn(declared.services, key)),
     directory: scope.directory,
     warnings: scope.tally.warnings,
     locate(path) {

@@ -2,7 +2,7 @@
 import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
-import { dataMounts, groupBy, volumeLabels } from '../model.ts';
+import { dataMounts, groupBy, ofFirstSlot, volumeLabels } from '../model.ts';
 
 export interface DataPlace {
   /** Of a volume, or a path on a node. */
@@ -30,7 +30,7 @@ export function dataPlaces(
   );
   return [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
-    const all = known.get(name.replace('{{.Task.Slot}}', '1')) ?? [];
+    const all = known.get(ofFirstSlot(name)) ?? [];
     const homes = all.filter(({ State }) => State === 'home');
     const nodes = (homes.length > 0 ? homes : all).map(({ Hostname, NodeState }) =>
       NodeState === 'active' ? Hostname : `${Hostname} (${NodeState})`,

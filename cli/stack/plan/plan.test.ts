@@ -105,3 +105,17 @@ it.each([
     }).state,
   ).toBe(state);
 });
+
+it.each([
+  ['keep', 'paused', [crash]],
+  ['resume', 'paused', [crash, inState('running')]],
+  ['retry', '', [crash]],
+  ['keep', '', [crash, inState('running')]],
+])('chooses to %s an unchanged service after a crash, with the update "%s"', async (action, State, tasks) => {
+  const wanted = await wantedOf({ a: {} });
+  const cluster = deployed(wanted);
+  const services = cluster.services.map((one) => ({ ...one, ID: web.ID, UpdateStatus: { State } }));
+  expect(makePlan(wanted, { ...cluster, services, tasks }, { prune: false }).steps).toMatchObject([
+    { action },
+  ]);
+});

@@ -22,10 +22,10 @@ import {
 import { type DataPlace, dataPlaces, dataWarnings } from './data.ts';
 import { differences, modeOf } from './difference.ts';
 import { inOrder, portProblems, rivalsOf } from './order.ts';
-import { hasGivenUp } from './standing.ts';
+import { hasGivenUp, isDown } from './standing.ts';
 
-/** `replace`: the mode changes, which an update cannot do. `retry`: the spec is the same, but its last try has failed. */
-export type Action = 'create' | 'update' | 'replace' | 'retry' | 'keep';
+/** `replace`: the mode changes, which an update cannot do. `retry` starts failed tasks anew, and `resume` continues a paused update. */
+export type Action = 'create' | 'update' | 'replace' | 'retry' | 'resume' | 'keep';
 
 export interface Step {
   readonly action: Action;
@@ -139,11 +139,19 @@ function stepOf(spec: ServiceSpec, stored: Service | undefined, tasks: readonly 
   if (changes.length > 0) {
     return { action: modeOf(spec) === modeOf(stored.Spec) ? 'update' : 'replace', spec, stored, changes };
   }
-  const { UpdateStatus: update, JobStatus: job } = stored;
-  const hasFailed = isJob(spec)
-    ? job?.Runs?.[0]?.State === 'failed'
-    : (update?.State?.endsWith('paused') && !update.AwaitsPromotion) || hasGivenUp(spec, tasks);
-  return { action: hasFailed && !isScheduled(spec) ? 'retry' : 'keep', spec, stored, changes };
+  return { action: isScheduled(spec) ? 'keep' : remedyFor(stored, tasks), spec, stored, changes };
+}
+
+/** For a service whose spec stays the same. */
+function remedyFor({ Spec, UpdateStatus: update, JobStatus: job }: Service, tasks: readonly Task[]): Action {
+  if (isJob(Spec)) {
+    return job?.Runs?.[0]?.State === 'failed' ? 'retry' : 'keep';
+  }
+  if (update?.State?.endsWith('paused') && !hasGivenUp(Spec, tasks)) {
+    // While the new tasks fail, each try would take one more old replica away.
+    return update.AwaitsPromotion || isDown(tasks) ? 'keep' : 'resume';
+  }
+  return hasGivenUp(Spec, tasks) || isDown(tasks) ? 'retry' : 'keep';
 }
 
 /** The present number stays if the managers set it, or if the file has none and had none. */

@@ -58,6 +58,13 @@ export function hasGivenUp(
   );
 }
 
+/** True if tasks have failed, and none has done better since. */
+export function isDown(tasks: readonly Task[]): boolean {
+  const isAlive = ({ Status, WaitsForData }: Task) =>
+    WaitsForData || ['preparing', 'starting', 'running', 'complete'].includes(Status.State);
+  return tasks.some(hasFailed) && !tasks.some(isAlive);
+}
+
 export function standingOf(sight: Sight): Standing {
   const { service, stored } = sight;
   const { State = '', StartedAt, Message = '', AwaitsPromotion } = service.UpdateStatus ?? {};

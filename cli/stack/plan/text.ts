@@ -7,7 +7,7 @@ import type { DataPlace } from './data.ts';
 import { imageText, portText } from './difference.ts';
 import { changesNothing, type Plan } from './plan.ts';
 
-const SIGNS = { create: '+', update: '~', replace: '~', retry: '~', remove: '-', keep: '=' };
+const SIGNS = { create: '+', update: '~', replace: '~', retry: '~', resume: '~', remove: '-', keep: '=' };
 
 interface Entry {
   readonly Action: keyof typeof SIGNS;

@@ -9,18 +9,11 @@ import type { DataObject, Network, Service, ServiceSpec, Task } from '../../clie
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { madeImageId } from '../images.ts';
-import {
-  type ClusterState,
-  IMAGE_ID_LABEL,
-  type LargeArchive,
-  mountsOf,
-  type Payload,
-  volumeLabels,
-} from '../model.ts';
+import { type ClusterState, type LargeArchive, mountsOf, type Payload, volumeLabels } from '../model.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { accepting, callEach, isOutOfSequence, ofStack } from '../read_cluster.ts';
 import { checkInterrupt, type Lease, rest } from './lease.ts';
-import { type Ids, idsIn, requestOf } from './request.ts';
+import { hasNewImage, type Ids, idsIn, requestOf } from './request.ts';
 
 /** The managers also write services, for example their status. */
 const VERSION_TRIES = 10;
@@ -151,7 +144,7 @@ async function send(
     await api.post('/services/create', call);
     return;
   }
-  const resolveImage = body.Labels?.[IMAGE_ID_LABEL] !== stored.Spec.Labels?.[IMAGE_ID_LABEL];
+  const resolveImage = hasNewImage(body, stored);
   await atNewestVersion(api, stored, async (version) => {
     await lease.confirm();
     await api.post(`/services/${stored.ID}/update`, { ...call, query: { version, resolveImage } });

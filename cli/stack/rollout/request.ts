@@ -1,8 +1,8 @@
 // Turns a step of a plan into the body of its call: with ids, and with what must stay as it is stored. Pure.
 import { ALL_ADDRESSES, addressesOf, withAddresses } from '../../../shared/api/port_address.ts';
 import { FILES_IMAGE_LABEL, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
-import type { Mount, ServiceSpec } from '../../client/types.ts';
-import { type ClusterState, DATA_KINDS, isJob, mountsOf, volumeLabels } from '../model.ts';
+import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
+import { type ClusterState, DATA_KINDS, IMAGE_ID_LABEL, isJob, mountsOf, volumeLabels } from '../model.ts';
 import { isEquivalent } from '../plan/difference.ts';
 import type { Step } from '../plan/plan.ts';
 
@@ -48,12 +48,17 @@ export function requestOf({ action, spec, stored }: Step, ids: Ids): ServiceSpec
       ? { ...port, Name: withAddresses(port.Name ?? '', [ALL_ADDRESSES]) }
       : port,
   );
-  const isForced = action === 'retry' && !isJob(spec) && !stored?.UpdateStatus?.State?.endsWith('paused');
+  const isForced = action === 'retry' && !isJob(spec);
   return {
     ...spec,
     TaskTemplate: { ...task, ForceUpdate: (before?.TaskTemplate.ForceUpdate ?? 0) + Number(isForced) },
     EndpointSpec: { ...endpoint, Ports },
   };
+}
+
+/** True if the daemon must look up the image's name again, because it means another image now. */
+export function hasNewImage(spec: ServiceSpec, stored: Service): boolean {
+  return spec.Labels?.[IMAGE_ID_LABEL] !== stored.Spec.Labels?.[IMAGE_ID_LABEL];
 }
 
 function withCarrier(mount: Mount, ids: Ids): Mount {

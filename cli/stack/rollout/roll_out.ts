@@ -4,7 +4,7 @@ import type { Context, Output } from '../../context.ts';
 import { CliError, EXIT_INTERRUPTED, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
 import { readTyped } from '../../typed_line.ts';
-import { type ClusterState, dependenciesOf, isJob, type WantedStack } from '../model.ts';
+import { type ClusterState, dependenciesOf, isJob, SILENT, type WantedStack } from '../model.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { changesNothing, makePlan, namedServices, type Plan, type PlanOptions } from '../plan/plan.ts';
 import { dataLines, planJson, planLines, planSummary, remarkLines } from '../plan/text.ts';
@@ -200,7 +200,7 @@ async function report({ api, stdout }: Context, plan: Plan, result: string): Pro
 }
 
 function progressOutput({ stdout, stderr }: Context, { quiet, format }: Flags): Output {
-  return quiet ? { write: () => true, once: () => undefined } : format === undefined ? stdout : stderr;
+  return quiet ? SILENT : format === undefined ? stdout : stderr;
 }
 
 function timeoutOf({ timeout = DEFAULT_TIMEOUT_NS }: Flags): number {

@@ -7,7 +7,7 @@ import { fixedPorts, portKey } from '../plan/order.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { callEach } from '../read_cluster.ts';
 import { atNewestVersion } from './apply.ts';
-import { idsIn, requestOf } from './request.ts';
+import { hasNewImage, idsIn, requestOf } from './request.ts';
 
 interface Forecast {
   readonly Warnings: readonly string[];
@@ -79,6 +79,9 @@ function forecast(api: Client, body: ServiceSpec, stored: Service | undefined): 
   return stored === undefined
     ? api.post('/skein/dry-run/services/create', { body })
     : atNewestVersion(api, stored, (version) =>
-        api.post(`/skein/dry-run/services/${stored.ID}/update`, { query: { version }, body }),
+        api.post(`/skein/dry-run/services/${stored.ID}/update`, {
+          query: { version, resolveImage: hasNewImage(body, stored) },
+          body,
+        }),
       );
 }

@@ -1,7 +1,7 @@
 // Translates how a service is run: its mode, restarts, resources, placement and updates. Pure.
 import type { Placement, ServiceMode, TaskSpec, UpdateConfig } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
-import { defined, nanoseconds, type Subject } from './subject.ts';
+import { defined, nanoseconds, oneOf, type Subject } from './subject.ts';
 
 /** Docker's default for a restart's delay and an update's monitor time. */
 const FIVE_SECONDS = 5e9;
@@ -98,20 +98,24 @@ export function placementOf({ key, service, sources }: Subject, nodeIds: readonl
 }
 
 export function updateOf(
-  { service, warn }: Subject,
+  subject: Subject,
   key: 'update_config' | 'rollback_config',
   isJob: boolean,
 ): UpdateConfig | undefined {
-  const config = service.deploy?.[key];
+  const config = subject.service.deploy?.[key];
   if (config !== undefined && isJob) {
-    warn(['deploy', key], 'ignored: an update runs a job again');
+    subject.warn(['deploy', key], 'ignored: an update runs a job again');
     return undefined;
   }
   return (
     config && {
       Parallelism: config.parallelism ?? 1,
       Delay: nanoseconds(config.delay) ?? 0,
-      FailureAction: config.failure_action ?? 'pause',
+      FailureAction: oneOf(subject, ['deploy', key, 'failure_action'], config.failure_action, [
+        'pause',
+        'continue',
+        'rollback',
+      ]),
       Monitor: nanoseconds(config.monitor) || FIVE_SECONDS,
       MaxFailureRatio: config.max_failure_ratio ?? 0,
       Order: config.order ?? 'stop-first',

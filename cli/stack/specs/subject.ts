@@ -56,6 +56,20 @@ export class Notes implements Remarks {
   }
 }
 
+/** @param words the first is the default */
+export function oneOf(
+  { refuse }: Subject,
+  path: KeyPath,
+  written: string | undefined,
+  words: readonly [string, ...string[]],
+): string {
+  const word = written?.toLowerCase() || words[0];
+  if (!words.includes(word)) {
+    refuse(path, `write one of ${words.join(', ')}`);
+  }
+  return word;
+}
+
 export function defined<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as ReturnType<
     typeof defined<T>

@@ -35,6 +35,8 @@ it.each([
   ['warnings', 'cpu_shares', 2],
   ['problems', 'post_start', [{ command: 'ls' }]],
   ['problems', 'network_mode', 'container:x'],
+  ['problems', 'deploy', { endpoint_mode: 'dns' }],
+  ['problems', 'deploy', { update_config: { failure_action: 'stop' } }],
   ['problems', 'restart', 'sometimes'],
   ['problems', 'volumes', ['./nginx.conf:/etc/nginx.conf']],
 ] as const)('has %s that name the place of %s', async (kind, key, value) => {

@@ -19,7 +19,7 @@ import { Mounts, type Storage } from './mounts.ts';
 import { attachmentsOf, fixedAddresses, networksOf, portsOf } from './networks.ts';
 import { modeOf, placementOf, resourcesOf, restartOf, updateOf } from './policies.ts';
 import { Relations, withDataGroups } from './relations.ts';
-import { defined, Notes, type Sources, type Subject } from './subject.ts';
+import { defined, Notes, oneOf, type Sources, type Subject } from './subject.ts';
 import { judgeKeys } from './verdicts.ts';
 
 export function translate(sources: Sources): WantedStack {
@@ -73,14 +73,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
     stored !== undefined &&
     !isJob &&
     !(stored.TaskTemplate.RestartPolicy ?? service.restart ?? service.deploy?.restart_policy);
-  for (const path of image?.volumes ?? []) {
-    if (!storage.mounts.some(({ Target = '' }) => `${Target}/`.startsWith(path.replace(/\/?$/, '/')))) {
-      subject.warn(
-        [],
-        `its image keeps data in ${path}, which ends with each task: add it under "volumes" to keep it`,
-      );
-    }
-  }
+  checkImage(subject, storage, stored !== undefined);
   return {
     Name,
     Labels: {
@@ -114,12 +107,32 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
       }),
     },
     Mode,
-    EndpointSpec: { Mode: service.deploy?.endpoint_mode ?? 'vip', Ports: portsOf(subject) },
+    EndpointSpec: {
+      Mode: oneOf(subject, ['deploy', 'endpoint_mode'], service.deploy?.endpoint_mode, ['vip', 'dnsrr']),
+      Ports: portsOf(subject),
+    },
     ...defined({
       UpdateConfig: updateOf(subject, 'update_config', isJob),
       RollbackConfig: updateOf(subject, 'rollback_config', isJob),
     }),
   };
+}
+
+function checkImage(subject: Subject, storage: Storage, isUpdate: boolean): void {
+  const image = subject.sources.images.get(subject.key);
+  if (image?.isUnknown) {
+    const text = `the manager finds no image ${image.reference}: check the name and \`skein login\`. If the nodes can get it, add --resolve-image never`;
+    // An update would stop tasks that run, and then find no image.
+    subject[isUpdate ? 'refuse' : 'warn'](['image'], text);
+  }
+  for (const path of image?.volumes ?? []) {
+    if (!storage.mounts.some(({ Target = '' }) => `${Target}/`.startsWith(path.replace(/\/?$/, '/')))) {
+      subject.warn(
+        [],
+        `its image keeps data in ${path}, which ends with each task: add it under "volumes" to keep it`,
+      );
+    }
+  }
 }
 
 /** Clients know such a service by its node's address. If nothing else keeps it there, an empty volume does. */
