@@ -250,6 +250,19 @@ const CONTAINER: Group = {
   },
 };
 
+const BACKUP: Group = {
+  summary: 'Manage backups of data, images and state',
+  entries: {
+    ls: leaf('List the backups in the repository', () => import('./backup/ls.ts'), 'list'),
+    now: leaf('Back up the state, the data and the images', () => import('./backup/now.ts')),
+    off: leaf('Stop making backups, and forget the target', () => import('./backup/off.ts')),
+    restore: leaf('Bring a whole cluster back from its backups', () => import('./backup/restore.ts')),
+    resume: leaf('Let a restored cluster make backups again', () => import('./backup/resume.ts')),
+    set: leaf('Set where backups go, when, and how many are kept', () => import('./backup/set.ts')),
+    status: leaf('Show the settings, and which data has a backup', () => import('./backup/status.ts')),
+  },
+};
+
 const VOLUME: Group = {
   summary: 'Manage volumes',
   entries: {
@@ -260,6 +273,7 @@ const VOLUME: Group = {
     moves: leaf('List the moves of volumes', () => import('./volume/moves.ts')),
     prune: leaf('Remove unused local volumes', () => import('./volume/prune.ts')),
     release: leaf('Let tasks start without their data', () => import('./volume/release.ts')),
+    restore: leaf('Bring data back from a backup', () => import('./volume/restore.ts')),
     rm: leaf('Remove one or more volumes', () => import('./volume/rm.ts'), 'remove'),
   },
 };
@@ -284,6 +298,7 @@ const SYSTEM: Group = {
 export const ROOT: Group = {
   summary: 'A Swarm-style cluster orchestrator',
   entries: {
+    backup: BACKUP,
     builder: BUILDER,
     cluster: CLUSTER,
     config: CONFIG,

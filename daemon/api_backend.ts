@@ -42,6 +42,7 @@ export async function createApiBackend(
     events: parts.events,
     execs: parts.runtime.execs,
     builder: parts.builder,
+    backups: () => parts.backups,
     living: parts.runtime.living,
     outlets: parts.runtime.outlets,
     files: parts.files,

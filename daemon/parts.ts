@@ -42,6 +42,7 @@ import { UserNetworks } from '../worker/user_network/user_networks.ts';
 import { LocalVolumes } from '../worker/volume/local_volumes.ts';
 import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
+import { Backups } from './backup/backups.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import type { Host } from './host/host.ts';
 import { withClusterEvents } from './node/cluster_events.ts';
@@ -88,6 +89,7 @@ export interface DaemonParts {
   readonly taskContainers: TaskContainers;
   readonly files: ContainerFiles;
   readonly builder: Builder;
+  readonly backups: Backups;
   readonly node: SwarmNode;
   readonly directChannels: DirectChannels;
   /** The program that balances virtual addresses. */
@@ -216,6 +218,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   });
   const files = new ContainerFiles({ clock, runtime, images, volumes });
   const builder = new Builder({ clock, random, log, images, containers }, { root, execRoot });
+  const backups = new Backups(
+    { clock, random, log: log.child({ part: 'backup' }), node, runtime, volumes, images },
+    options,
+  );
   return {
     events,
     images,
@@ -236,6 +242,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     clusterImages,
     files,
     builder,
+    backups,
     beforeApi: [
       counting,
       sampler,
@@ -249,6 +256,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       containers,
       builder,
       node,
+      backups,
     ],
     afterApi: [layerRepair(images, log), diskKeeper, startOnly(async () => claims.settle())],
   };

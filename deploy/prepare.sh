@@ -75,11 +75,12 @@ if [ "${1:-}" = --test ] && [ ! -x "$client" ]; then
 fi
 if [ "${1:-}" = --test ]; then
   ensure_packages docker-compose || say "docker-compose cannot be installed: its tests will be skipped"
+  ensure_packages restic rclone || say "restic and rclone cannot be installed: the tests of backups will be skipped"
   deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
   deploy/postgres-image.sh || say "the image of PostgreSQL cannot be made: its test will be skipped"
   deploy/redis-image.sh || say "the image of Redis cannot be made: its test will be skipped"
   deploy/firewall-root.sh || say "ufw and firewalld cannot be unpacked: their tests will be skipped"
-  for tool in docker-29:docker-cli=29 buildx:docker-buildx=0.34 compose-5:docker-compose=5 traefik-3:traefik=3 node-18:nodejs=18 node-26:nodejs=26; do
+  for tool in docker-29:docker-cli=29 buildx:docker-buildx=0.34 compose-5:docker-compose=5 traefik-3:traefik=3 rclone-1:rclone=1 restic-18:restic=0.18 node-18:nodejs=18 node-26:nodejs=26; do
     deploy/conda-tool.sh "${tool%:*}" "${tool#*:}" || say "micromamba is missing or cannot install ${tool#*:}: its tests will be skipped"
   done
 fi

@@ -128,7 +128,7 @@ export class Manager implements Startable {
     await seedRaft({ random }, { directory, lock: this.lock(), member: self }, restored);
     await running.startRaft(member, start.kind);
     await waitToLead(this.dependencies.clock, running);
-    await replaceManagers(running.store, node);
+    await replaceManagers(running.store, node, start.loss);
     await running.keeper.start();
     await running.local.start();
   }

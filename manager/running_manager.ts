@@ -209,7 +209,7 @@ export class RunningManager {
       imageRelayMethods,
       new ImageRelay({ catalog, sources, spools: new Spools({ clock }, config) }),
     );
-    this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random }));
+    this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random, images: this.images }));
     this.local.serve(
       overviewMethods,
       new Overview({ store, clock, hasLeader: () => this.state().hasQuorum }),

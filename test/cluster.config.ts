@@ -3,6 +3,8 @@ import { defineConfig } from 'vitest/config';
 const files = (names: readonly string[]): string[] => names.map((name) => `test/cluster/${name}.test.ts`);
 /** Short in the usual run, and minutes each in `test/run.sh long`. */
 const LONGER = files([
+  'backup_disaster',
+  'backup_volumes',
   'database',
   'figures',
   'force',
@@ -34,7 +36,9 @@ const PAIRED = files([
   'attachable',
   'autolock',
   'backup',
+  'backup_disaster',
   'backup_locked',
+  'backup_volumes',
   'client_address',
   'compose_patterns',
   'container',

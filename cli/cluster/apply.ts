@@ -1,5 +1,6 @@
 // Carries out a plan: packages for new hosts, upgrades one at a time, then the entries into the swarm. It keeps no record,
 // because the next run plans from what the hosts say.
+import { restoreLostData, restoreState } from '../backup/restore_steps.ts';
 import type { Client } from '../client/client.ts';
 import type { Swarm } from '../client/types.ts';
 import type { Context } from '../context.ts';
@@ -22,15 +23,25 @@ interface Run {
   readonly hosts: readonly Host[];
   /** The API of a manager, or of the host that becomes the first. */
   readonly guide: Client;
+  /** The request that makes the swarm from a backup. */
+  readonly restore: object | undefined;
 }
 
 export async function applyPlan(run: Run): Promise<void> {
   const newcomers = run.hosts.filter(({ entry }) => entry !== 'member');
   await onEach(newcomers, (host) => install(run, host));
   await upgradeMembers(run);
+  const atGuide = { ...run.context, api: run.guide };
+  const founder = run.hosts.find(({ entry }) => entry === 'init');
+  const backup =
+    run.restore &&
+    (await restoreState(atGuide, { ...run.restore, ...(founder && addressesOf(run, founder)) }));
   // Managers stand first. Raft takes one new member at a time, and sshd allows a connection only ten sessions.
   for (const host of newcomers) {
     await onHost(host, () => enter(run, host));
+  }
+  if (backup !== undefined) {
+    await restoreLostData(atGuide, { Backup: backup });
   }
 }
 
@@ -68,16 +79,20 @@ async function upgrade(run: Run, host: Host): Promise<void> {
   await untilReady(run, host, unlockKey);
 }
 
-async function enter(run: Run, host: Host): Promise<void> {
-  const { listenPort, dataPathPort } = run.plan;
-  const addresses = {
+function addressesOf({ plan: { listenPort } }: Run, host: Host) {
+  return {
     ListenAddr: withPort(host.address.includes(':') ? '::' : '0.0.0.0', listenPort),
     AdvertiseAddr: withPort(host.address, listenPort),
   };
-  if (host.entry === 'init') {
+}
+
+async function enter(run: Run, host: Host): Promise<void> {
+  const { dataPathPort } = run.plan;
+  const addresses = addressesOf(run, host);
+  if (host.entry === 'init' && run.restore === undefined) {
     say(run, host, 'making the swarm');
     await host.login.api.post('/swarm/init', { body: { ...addresses, DataPathPort: dataPathPort } });
-  } else {
+  } else if (host.entry === 'join') {
     say(run, host, `joining as a ${host.role}`);
     const { JoinTokens } = await run.guide.get<Swarm>('/swarm');
     const nodes = await askNodes(run.guide);

@@ -16,7 +16,7 @@ import type { Wishes } from './facts.ts';
 import { Login } from './login.ts';
 import { tryPaths } from './paths.ts';
 import { type HostPlan, isUpgrade, type Plan, planCluster } from './plan.ts';
-import { readHost, readWishes, UP_FLAGS } from './wishes.ts';
+import { readHost, readRestore, readWishes, UP_FLAGS } from './wishes.ts';
 
 /** Each host takes up to three ssh processes on this machine. */
 const MAX_HOSTS = 200;
@@ -38,6 +38,7 @@ export const command = defineCommand({
     const context = print === undefined ? given : { ...given, stdout: given.stderr };
     const targets = args.map((name) => ({ name, target: readHost(name) }));
     const wishes = await readWishes(flags, args);
+    const restore = await readRestore(flags, context.now());
     const folder = await mkdtemp(join(tmpdir(), 'skein-'));
     const configFile = flags['ssh-config'];
     const logins = targets.map(
@@ -46,6 +47,9 @@ export const command = defineCommand({
     try {
       const run = await prepare(context, logins, wishes).catch(failWith(UNCHANGED));
       context.stdout.write(planText(run.plan));
+      if (restore !== undefined) {
+        context.stdout.write('The swarm, its images and its data come from the backup.\n');
+      }
       print?.(planJson(run.plan));
       if (flags['dry-run']) {
         return 0;
@@ -55,7 +59,7 @@ export const command = defineCommand({
       if (asks && !/^y(es)?$/i.test(await readTyped(context, 'Go on? [y/N] '))) {
         throw new CliError(UNCHANGED);
       }
-      await applyPlan(run).catch(failWith('Mend that, then run the same command again.'));
+      await applyPlan({ ...run, restore }).catch(failWith('Mend that, then run the same command again.'));
       return (await doctor.execute({ ...context, api: run.guide }, [])) < DOCTOR_CRITICAL ? 0 : EXIT_FAILURE;
     } finally {
       await onEach(logins, (login) => login.stop());

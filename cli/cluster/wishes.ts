@@ -1,5 +1,6 @@
 // The command line of `cluster up`: its flags and hosts, checked before any host is called.
 import { isIP } from 'node:net';
+import { KEY_FLAGS, MOMENT_FLAGS, readAccess, readMoment } from '../backup/flags.ts';
 import { parseSshTarget } from '../client/host.ts';
 import type { SshTarget } from '../client/ssh.ts';
 import { UsageError } from '../errors.ts';
@@ -9,6 +10,8 @@ import type { Wishes } from './facts.ts';
 import { findPackages } from './package_file.ts';
 
 export const UP_FLAGS = {
+  ...KEY_FLAGS,
+  ...MOMENT_FLAGS,
   'advertise-addr': list('How nodes reach new hosts (format: "<interface>" or "HOST=<ip|interface>")'),
   'data-path-port': unsigned('UDP port for the tunnels of a new cluster (default 4789)'),
   'dry-run': toggle('Check the hosts and show the plan, but change nothing'),
@@ -16,6 +19,7 @@ export const UP_FLAGS = {
   'listen-port': unsigned("TCP port of new managers (default: the cluster's, or 2377)"),
   managers: unsigned('New hosts become managers until there are so many (default 3)'),
   package: list('Debian package, one for each kind of processor (default: ./skein_VERSION_ARCH.deb)'),
+  restore: text('Bring back the cluster whose backups are at this target'),
   'ssh-config': text('Configuration file for ssh', 'F'),
   yes: toggle('Do not ask before the plan is carried out', 'y'),
 };
@@ -39,6 +43,15 @@ export async function readWishes(flags: Values<typeof UP_FLAGS>, names: readonly
     dataPathPort: within('data-path-port', flags['data-path-port'], 1_024, 49_151),
     packages: await findPackages(flags.package),
   };
+}
+
+/** The request for the first host. Undefined without --restore. */
+export async function readRestore(flags: Values<typeof UP_FLAGS>, now: number): Promise<object | undefined> {
+  const access = await readAccess(flags.restore, flags);
+  if (access === undefined && (flags.at ?? flags.backup) !== undefined) {
+    throw new UsageError('--at and --backup need --restore');
+  }
+  return access && { ...access, ...readMoment(flags, now) };
 }
 
 function within(flag: string, port: number | undefined, min: number, max: number): number | undefined {

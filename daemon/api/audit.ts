@@ -14,7 +14,7 @@ declare module 'fastify' {
   }
 }
 
-const CHANGES_NOTHING = /^\/skein\/(?:doctor|dry-run|network\/check)|\/(?:wait|resize)$/;
+const CHANGES_NOTHING = /^\/skein\/(?:backups\/list|doctor|dry-run|network\/check)|\/(?:wait|resize)$/;
 const HAS_OWN_LINE = /^\/exec\/|^\/containers\/:id\/(?:exec|attach|archive)$/;
 const QUERY_NAMES = ['name', 'container', 'fromImage', 'repo', 'tag', 't'];
 const BODY_NAMES = ['Name', 'Container'];

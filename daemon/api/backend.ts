@@ -12,6 +12,7 @@ import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import type { ProxySettings } from '../../worker/image/registry/proxy.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
+import type { Loss } from '../../shared/model/volumes/backup.ts';
 
 /** As `docker info` tells it: `Swarm.LocalNodeState`. */
 export type LocalNodeState = 'inactive' | 'pending' | 'active' | 'error' | 'locked';
@@ -51,6 +52,8 @@ export interface RestoreRequest {
   readonly dataPathAddr: string;
   readonly backup: Readable;
   readonly secret: { readonly kind: 'passphrase' | 'unlock-key'; readonly text: string };
+  /** Absent: the former managers may join again with their data. */
+  readonly loss?: Loss;
 }
 
 export interface JoinRequest {
@@ -86,7 +89,7 @@ export interface NodeBackend {
   /** The managers' control service. @throws SkeinError `not-a-manager` (unavailable), `not-in-swarm`, `locked` */
   control(): ControlService;
   logs(): LogService;
-  backup(): BackupService;
+  backup(): Pick<BackupService, 'create'>;
   overview(): OverviewService;
   managerState(): Promise<ManagerState>;
   /** A stream of bytes to the API of another node. @throws SkeinError `not-a-manager` */

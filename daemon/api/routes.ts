@@ -6,6 +6,7 @@ import { archiveRoutes } from './containers/archive.ts';
 import { attachRoutes } from './containers/attach.ts';
 import { authRoutes } from './images/auth.ts';
 import { backupRoutes } from './swarm/backup.ts';
+import { type BackupBackend, resticRoutes } from './backups/backups.ts';
 import { clusterImageRoutes } from './images/cluster_images.ts';
 import { clusterVolumeRoutes } from './volumes/cluster_volumes.ts';
 import type { RemoteBackend } from './remote/remote_containers.ts';
@@ -55,6 +56,7 @@ export interface Backend
     ContainerStatsBackend,
     FigureBackend,
     BuildBackend,
+    BackupBackend,
     ExecBackend,
     RemoteBackend,
     CommitBackend {}
@@ -68,6 +70,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   absentPartRoutes,
   swarmRoutes,
   backupRoutes,
+  resticRoutes,
   moveRoutes,
   rolloutRoutes,
   nodeRoutes,

@@ -15,6 +15,8 @@ import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding } from './finding.ts';
 import { checkServices } from './service_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
+import type { BackupStatus } from '../../shared/api/backups.ts';
+import { checkBackups } from './backup_checks.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
 const ABSENT_NOTICE_MS = 14 * DAY_MS;
@@ -26,6 +28,7 @@ export interface ClusterState {
   readonly tasks: readonly Task[];
   /** Absent under a leader of an earlier release. */
   readonly copies?: readonly DataCopy[] | undefined;
+  readonly backups?: BackupStatus;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -37,6 +40,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkManagers(cluster.nodes),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...checkData(cluster.copies ?? []),
+    ...checkBackups(cluster.backups ?? { Data: [] }, now),
     ...checkMemory(cluster),
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now),
     ...cluster.services.flatMap(checkTraefik),

@@ -26,7 +26,10 @@ const CONNECT_MS = 2_000;
 
 export interface ExamineDependencies {
   readonly clock: Clock;
-  readonly node: Pick<SwarmNode, 'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel'>;
+  readonly node: Pick<
+    SwarmNode,
+    'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel' | 'backup'
+  >;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];
   readonly dockerSettings: () => Promise<DockerSettings>;

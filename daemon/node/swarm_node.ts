@@ -177,11 +177,11 @@ export class SwarmNode implements NodeBackend, Startable {
     return this.changes.run(() => this.joinCluster(request));
   }
 
-  async restore({ backup, secret, ...addresses }: RestoreRequest): Promise<Id> {
+  async restore({ backup, secret, loss, ...addresses }: RestoreRequest): Promise<Id> {
     // Checked before the backup is stored, because it could fill the disk of a manager's log.
     this.refuseInSwarm();
     return withBackupFile(this.dependencies, this.options, backup, (file) => {
-      const start = { kind: 'restore', file, secret, availability: 'active' } as const;
+      const start = { kind: 'restore', file, secret, availability: 'active', ...(loss && { loss }) } as const;
       return this.changes.run(() => this.foundCluster(addresses, start));
     });
   }

@@ -8,10 +8,9 @@ import { ExactReader } from '../../shared/async/exact_reader.ts';
 import { parseUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { Random } from '../../shared/random.ts';
 import { backupDamaged, backupNeeds, backupNewer, backupSecretWrong, passphraseTooShort } from './errors.ts';
+import { MIN_PASSPHRASE_CHARACTERS } from '../../shared/model/volumes/backup.ts';
 
 export const BACKUP_VERSION = 1;
-/** A shorter passphrase can be guessed, even though scrypt makes that slow. */
-export const MIN_PASSPHRASE_CHARACTERS = 8;
 
 const MAGIC = Buffer.from('SKEINBAK', 'latin1');
 const SALT_BYTES = 32;

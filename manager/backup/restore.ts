@@ -22,6 +22,8 @@ import type { State } from '../store/tables/state.ts';
 import { VolumePlaces } from '../store/volume_places.ts';
 import { backupDamaged } from './errors.ts';
 import { type BackupMeta, type BackupSecret, openBackup } from './format.ts';
+import type { Loss } from '../../shared/model/volumes/backup.ts';
+import { noteRestore } from './records.ts';
 
 export interface RestoredCluster {
   readonly meta: BackupMeta;
@@ -68,13 +70,15 @@ export async function seedRaft(
  * Replaces the former managers with this node. Their certificates are refused and their tasks are placed anew.
  * Tasks whose data is on one of them wait until that host joins again.
  * Workers stay. They count as down until they reach a manager.
+ * @param loss the nodes that never come back with their data. With `all`, the workers go too
  */
-export async function replaceManagers(store: Store, node: Node): Promise<void> {
+export async function replaceManagers(store: Store, node: Node, loss?: Loss): Promise<void> {
   const gone = [...store.view.all('node')].filter(
-    (old) => old.spec.desiredRole === 'manager' || old.role === 'manager',
+    (old) => loss === 'all' || old.spec.desiredRole === 'manager' || old.role === 'manager',
   );
   const isStateful = (task: Task) =>
     isOnNode(task) && !isTerminal(task.desiredState) && tieOf(store.view, task)?.hasHome;
+  await store.update((tx) => noteRestore(tx, node.id, loss === undefined ? [] : gone));
   await store.update((tx) => tx.create('node', node));
   for (const { id } of gone) {
     for (const task of store.view.tasksByNode(id).filter(isStateful)) {

@@ -1,19 +1,40 @@
 // Makes a backup of the running cluster, on any manager. It has everything that was committed before the call. That
 // includes the CA's key, join tokens and network keys, because they are in the store.
+// It also plans and records the backups and restores that the daemon makes with restic.
+import type { BackupStatus } from '../../shared/api/backups.ts';
+import { poll } from '../../shared/async/poll.ts';
+import { newId } from '../../shared/ids.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import type { BackupPart, BackupRequest, BackupService } from '../../shared/protocol/backup.ts';
+import type {
+  BackupChange,
+  BackupJob,
+  BackupPart,
+  BackupReport,
+  BackupRequest,
+  BackupService,
+  RestoreGroup,
+  RestoreWish,
+} from '../../shared/protocol/backup.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Random } from '../../shared/random.ts';
 import type { RaftNode } from '../raft/api.ts';
-import type { ReadView } from '../store/api.ts';
+import type { Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { type BackupSecret, sealBackup } from './format.ts';
+import { backupStatus } from '../homes/backups.ts';
+import { dataJobs, type ImageCopy, imageJobs } from './backup_plan.ts';
+import { changeBackups, inheritLabels, recordBackup } from './records.ts';
+import { commitRestore, planRestore } from './restore_plan.ts';
+
+/** After an election, nodes need a moment to call in and to list their images. */
+const REPORTS = { everyMs: 100, limitMs: 30_000 };
 
 export interface BackupMakerDependencies {
   /** `snapshot` captures the state, and `version` is its raft index. */
-  readonly store: { readonly view: ReadView; readonly version: number; snapshot(): Iterable<Uint8Array> };
+  readonly store: Store & { readonly version: number; snapshot(): Iterable<Uint8Array> };
   readonly raft: Pick<RaftNode, 'readBarrier' | 'status'>;
+  readonly images: { readonly isComplete: boolean; copies(): readonly ImageCopy[] };
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -50,6 +71,47 @@ export class BackupMaker implements BackupService {
       context.signal.throwIfAborted();
       yield { data };
     }
+  }
+
+  async getSettings() {
+    const backups = clusterOf(this.dependencies.store.view)?.backups;
+    return backups === undefined ? {} : { backups };
+  }
+
+  async getStatus({ signal }: CallContext): Promise<BackupStatus> {
+    const { store, raft } = this.dependencies;
+    await raft.readBarrier(signal);
+    return backupStatus(store.view);
+  }
+
+  change(change: BackupChange): Promise<void> {
+    return changeBackups(this.dependencies.store, change, newId(this.dependencies.random));
+  }
+
+  async plan({ signal }: CallContext): Promise<readonly BackupJob[]> {
+    const { store, raft, images, clock } = this.dependencies;
+    await poll({ ...REPORTS, clock, signal }, () => images.isComplete || undefined);
+    await raft.readBarrier(signal);
+    const { raftId, leaderId } = raft.status();
+    if (raftId !== leaderId) {
+      throw new SkeinError('unavailable', 'leader-changed', 'another manager leads now: try again');
+    }
+    return [...dataJobs(store.view), ...imageJobs(store.view, images.copies())];
+  }
+
+  record(report: BackupReport): Promise<void> {
+    return recordBackup(this.dependencies.store, report);
+  }
+
+  async prepareRestore(wish: RestoreWish, { signal }: CallContext): Promise<readonly RestoreGroup[]> {
+    const { store, raft } = this.dependencies;
+    await raft.readBarrier(signal);
+    await inheritLabels(store);
+    return planRestore(store.view, wish);
+  }
+
+  commitRestore(group: RestoreGroup): Promise<void> {
+    return this.dependencies.store.update((tx) => commitRestore(tx, group));
   }
 }
 

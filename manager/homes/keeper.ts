@@ -25,6 +25,7 @@ import {
 } from './records.ts';
 import { recordsOn, shutDown } from './release.ts';
 import { adoptRunning, type HomeWriter, isAstray, weightWithHomes } from './settle.ts';
+import { isLostNode } from './backups.ts';
 
 /** After this time, a node has reported the empty volume that a rejected task may have made. */
 const PLAN_KEPT_MS = 60_000;
@@ -136,7 +137,8 @@ function formerHomes(view: ReadView, node: Node): readonly CopyRecord[] {
   return view
     .volumesByHostname(node.description?.hostname ?? '')
     .filter(isCopyRecord)
-    .filter(({ copy }) => copy.state === 'home' && view.get('node', copy.nodeId) === undefined);
+    .filter(({ copy }) => copy.state === 'home' && view.get('node', copy.nodeId) === undefined)
+    .filter(({ copy }) => !isLostNode(view, copy.nodeId));
 }
 
 function affectedBy(view: ReadView, change: StoreChange): readonly Id[] {

@@ -54,6 +54,14 @@ export function changeHome(
   if (old !== undefined) {
     putCopy(tx, name, { ...old, state: 'left' });
   }
-  const { writers = [], apart = [] } = old ?? {};
-  putCopy(tx, name, { nodeId, hostname, state: 'home', storage: 'local', writers, apart });
+  const { writers = [], apart = [], backup } = old ?? {};
+  putCopy(tx, name, {
+    nodeId,
+    hostname,
+    state: 'home',
+    storage: 'local',
+    writers,
+    apart,
+    ...(backup && { backup }),
+  });
 }

@@ -1,6 +1,7 @@
 // Tells the person who creates or updates a service what that does to its data. Pure.
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
@@ -28,7 +29,7 @@ export function dataWarnings(sources: HomeSources, service: Service): readonly s
 function labelWarnings({ spec }: Service): readonly string[] {
   const { labels, mounts } = spec.task.container;
   const sets = [spec.labels, labels, ...mounts.map(({ volume }) => volume?.labels)];
-  return [WAIT_LABEL, SHARED_WRITES_LABEL]
+  return [WAIT_LABEL, SHARED_WRITES_LABEL, BACKUP_LABEL]
     .filter((key) => sets.some((set) => set?.[key] !== undefined && labelFlag(key, set) === undefined))
     .map((key) => `the label ${key} is ignored: its value must be true or false`);
 }

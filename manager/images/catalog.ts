@@ -134,7 +134,7 @@ export class ImageCatalog implements ImageCatalogService {
     return {
       id,
       sources: keepers.map((node) => this.source(node, nodeId, relays)),
-      isComplete: this.facts().unreported.size === 0,
+      isComplete: this.isComplete,
     };
   }
 
@@ -154,6 +154,18 @@ export class ImageCatalog implements ImageCatalogService {
       silentManager: silent === undefined ? '' : hostnameOf(silent),
       upgradeProblem: problem ?? '',
     };
+  }
+
+  /** False while nodes that are up have not told this leader of their images. */
+  get isComplete(): boolean {
+    return this.facts().unreported.size === 0;
+  }
+
+  /** Each image of each node. */
+  copies(): readonly { readonly nodeId: Id; readonly image: KeptImage }[] {
+    return [...this.keepers]
+      .filter(([key]) => key.startsWith('sha256:'))
+      .flatMap(([, nodes]) => Array.from(nodes, ([nodeId, image]) => ({ nodeId, image })));
   }
 
   private facts(): NodeFacts {

@@ -12,6 +12,7 @@ import type { RaftStatus } from '../raft/api.ts';
 import type { Commit } from '../store/api.ts';
 import type { ReplicatedStore } from '../store/store.ts';
 import { clusterMetrics } from './cluster_metrics.ts';
+import { backupMetrics } from './backup_metrics.ts';
 
 const TABLES = ['node', 'service', 'task', 'network', 'secret', 'config'] as const;
 
@@ -65,6 +66,7 @@ export class ManagerMetrics implements ManagerMetricsService {
       metric('skein_dispatcher_queued_messages', 'Messages that wait to be sent to nodes.', queued),
       metric('skein_dispatcher_lost_nodes_total', 'Times that a node was marked as down.', lostNodes),
       isLeader() ? await inSlices(clock, clusterMetrics(store, this.failures)) : '',
+      isLeader() ? await inSlices(clock, backupMetrics(store.view, clock.now())) : '',
     ].join('');
   }
 

@@ -105,7 +105,7 @@ export class Overview implements OverviewService {
       Services,
       Tasks: present('task')
         .filter(isContainerTask)
-        .map((task) => summarizeTask(view, task)),
+        .map((task) => summarizeTask(view, task, now)),
       Networks: present('network').map(summarizeNetwork),
       Removed: removed,
       Moments: this.timeline.after(serial, now),

@@ -18,6 +18,7 @@ import { countTasks } from '../control/calls/services.ts';
 import { isUpToDate } from '../control/calls/tasks.ts';
 import { dataWaitOf } from '../homes/waiters.ts';
 import type { ReadView } from '../store/api.ts';
+import { backupsOfService, restoreAdvice } from '../homes/backups.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */
@@ -61,6 +62,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
   const { spec, previousSpec, updateStatus, endpoint } = service;
   const counts = countTasks(view, service);
   const { policy } = readPolicy(spec);
+  const backups = backupsOfService(view, service);
   const addresses = new Map([
     ...spec.task.networks.map(({ target }) => [target, ''] as const),
     ...(endpoint?.virtualIps ?? [])
@@ -88,13 +90,14 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     Ports: (endpoint?.ports ?? []).map(summarizePort),
     Networks: [...addresses].map(([ID, cidr]) => ({ ID, VirtualIP: cidr.replace(/\/.*$/, '') })),
     Constraints: spec.task.placement?.constraints ?? [],
+    ...(backups.length > 0 && { Backups: backups }),
   };
 }
 
-export function summarizeTask(view: ReadView, task: ContainerTask): TaskSummary {
+export function summarizeTask(view: ReadView, task: ContainerTask, now: number): TaskSummary {
   const { status } = task;
   const wait = dataWaitOf(view, task);
-  const error = wait?.text ?? status.error;
+  const error = wait === undefined ? status.error : wait.text + restoreAdvice(view, task, now);
   const hasEnded = isTerminal(status.state);
   const { nanoCpus = 0, memoryBytes = 0 } = task.spec.resources?.reservations ?? {};
   return {

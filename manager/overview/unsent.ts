@@ -43,6 +43,11 @@ export class Unsent {
           this.changed.set(task.id, 'task');
         }
       }
+      for (const writer of (change.table === 'volume' && change.object.copy?.writers) || []) {
+        for (const service of this.store.view.byName('service', writer.service)) {
+          this.changed.set(service.id, 'service');
+        }
+      }
       // A service counts its tasks, and a task says whether it has its service's spec.
       if (change.table === 'task' && change.object.serviceId !== '') {
         this.changed.set(change.object.serviceId, 'service');

@@ -19,6 +19,7 @@ import { HomePlacement } from './home_placement.ts';
 import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
 import { objections } from './objections.ts';
 import { ServiceLoads } from './service_loads.ts';
+import { restoreAdvice } from '../homes/backups.ts';
 
 /** Nodes in one answer. The others have more against them. */
 export const MAX_EXPLAINED_NODES = 200;
@@ -60,7 +61,7 @@ export function explainTask(task: Task, sources: DataSources, now: number): Task
   }
   const silence = silenceText(sources.view, task);
   if (silence !== undefined) {
-    return { ...brief, state: 'waiting', summary: `It ${silence}.` };
+    return { ...brief, state: 'waiting', summary: `It ${silence}${restoreAdvice(sources.view, task, now)}.` };
   }
   // The scheduler's own bookings must not change.
   const freed = own?.copy(new ServiceLoads());

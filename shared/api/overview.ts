@@ -1,6 +1,7 @@
 // The JSON of `GET /skein/overview`: the cluster in short, and then its changes. The manager writes it and the web page reads it.
 // It leaves out environments, arguments, labels of services and credentials, because they may hold secrets.
 // Times are epoch milliseconds.
+import type { DataBackup } from './backups.ts';
 
 export interface Amounts {
   readonly NanoCPUs: number;
@@ -53,6 +54,8 @@ export interface ServiceSummary {
   readonly Ports: readonly PortSummary[];
   readonly Networks: readonly { readonly ID: string; readonly VirtualIP: string }[];
   readonly Constraints: readonly string[];
+  /** Of the homes that it writes. */
+  readonly Backups?: readonly DataBackup[];
 }
 
 export interface TaskSummary {

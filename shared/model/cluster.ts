@@ -2,6 +2,7 @@
 import { memo } from '../memo.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
 import type { NetworkKeyring } from './networks/network_keys.ts';
+import type { ClusterBackups, LostNode } from './volumes/backup.ts';
 
 export interface ClusterSpec extends Annotations {
   readonly orchestration: { readonly taskHistoryRetentionLimit: number };
@@ -108,4 +109,8 @@ export interface Cluster {
   readonly networkKeys?: NetworkKeyring;
   /** Log entries and snapshots may have tasks in the form `Sibling`, which releases before 1.0.0 cannot read. */
   readonly hasCompactLog?: true;
+  /** With passwords, so no answer of the API has it. */
+  readonly backups?: ClusterBackups;
+  /** Absent when there are none. */
+  readonly lostNodes?: readonly LostNode[];
 }

@@ -47,6 +47,8 @@ const FEATURES = [
   'data-moves',
   // Ports on some addresses, updates that wait for their dependencies, fixed virtual IPs, and questions about paths.
   'stacks',
+  // The settings and outcomes of backups. A node that lists it runs restic for the leader.
+  'backups',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -1,4 +1,8 @@
-// Backups of the cluster: asked for by the local daemon, answered by its own manager, never passed on.
+// Backups of the cluster: asked for by the local daemon, answered by its own manager, never passed on. So calls that
+// write work only on the leader, whose daemon drives backups and restores.
+import type { BackupStatus } from '../api/backups.ts';
+import type { Id, Labels } from '../model/meta.ts';
+import type { BackupSettings, ClusterBackups } from '../model/volumes/backup.ts';
 import type { CallContext } from './peer.ts';
 
 export interface BackupRequest {
@@ -12,7 +16,69 @@ export interface BackupPart {
   readonly data: Uint8Array;
 }
 
+export type BackupChange =
+  | { readonly kind: 'set'; readonly settings: BackupSettings }
+  | { readonly kind: 'resume' | 'off' };
+
+/** What one node saves as one snapshot. */
+export interface BackupJob {
+  readonly kind: 'files' | 'dump' | 'image';
+  /** Volumes and folders. Of an image: its id, then its names. */
+  readonly names: readonly string[];
+  readonly nodeId: Id;
+  readonly hostname: string;
+  readonly dump?: { readonly taskId: Id; readonly command: string };
+  /** Why it cannot be done. Empty if it can. */
+  readonly obstacle: string;
+}
+
+export interface BackupReport {
+  readonly startedAt: number;
+  /** Empty for a complete backup. */
+  readonly error: string;
+  readonly pruneError: string;
+  readonly data: readonly { readonly name: string; readonly nodeId: Id; readonly error: string }[];
+}
+
+export interface RestoreWish {
+  /** None: all data whose home is no longer in the cluster. */
+  readonly names: readonly string[];
+  /** A reference, or empty. */
+  readonly node: string;
+  /** Another name for the only one of `names`, or empty. */
+  readonly as: string;
+}
+
+export interface RestoredData {
+  readonly name: string;
+  /** The present home. Empty: none. */
+  readonly from: Id;
+  /** Services that run apart have other data under the same name. */
+  readonly otherHomes: readonly Id[];
+  /** Of the volume, as its services define it. */
+  readonly labels: Labels;
+  readonly options: Readonly<Record<string, string>>;
+}
+
+/** Data that gets one new home together. */
+export interface RestoreGroup {
+  readonly data: readonly RestoredData[];
+  readonly nodeId: Id;
+  readonly hostname: string;
+  /** Why it cannot be restored. Empty if it can. */
+  readonly obstacle: string;
+}
+
 export interface BackupService {
   /** The sealed file from beginning to end. */
   create(request: BackupRequest, context: CallContext): AsyncIterable<BackupPart>;
+  /** With the passwords. */
+  getSettings(context: CallContext): Promise<{ readonly backups?: ClusterBackups }>;
+  getStatus(context: CallContext): Promise<BackupStatus>;
+  change(change: BackupChange, context: CallContext): Promise<void>;
+  plan(context: CallContext): Promise<readonly BackupJob[]>;
+  record(report: BackupReport, context: CallContext): Promise<void>;
+  /** First gives new machines the labels of lost nodes of their names, because constraints may ask for them. */
+  prepareRestore(wish: RestoreWish, context: CallContext): Promise<readonly RestoreGroup[]>;
+  commitRestore(group: RestoreGroup, context: CallContext): Promise<void>;
 }

@@ -5,6 +5,7 @@ import type { ExternalCa, SigningCa } from '../model/cluster.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeAvailability, NodeDescription } from '../model/node.ts';
 import type { LogLevel } from '../log.ts';
+import type { Loss } from '../model/volumes/backup.ts';
 
 /** A manager's heap beyond this is a leak: 100,000 tasks need about a tenth of it. */
 const MAX_OLD_SPACE_MIB = 4096;
@@ -50,6 +51,7 @@ export type ManagerStart =
       /** The sealed file. */
       readonly file: string;
       readonly secret: { readonly kind: 'passphrase' | 'unlock-key'; readonly text: string };
+      readonly loss?: Loss;
       readonly availability: NodeAvailability;
     }
   /** Into a cluster that runs: one of these managers is asked. */

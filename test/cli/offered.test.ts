@@ -82,6 +82,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'volume create': ['v2'],
   'volume move': ['v2', 'h2'],
   'volume release': ['v2'],
+  'volume restore': ['v2'],
   commit: ['c1'],
   cp: ['c1:/etc', '-'],
   diff: ['c1'],

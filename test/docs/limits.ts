@@ -176,7 +176,7 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
     [
       'Characters of a backup passphrase, at least',
-      'manager/backup',
+      'shared/model/volumes',
       'MIN_PASSPHRASE_CHARACTERS',
       'count',
       'A shorter one is refused.',

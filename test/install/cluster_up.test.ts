@@ -2,7 +2,7 @@
 // They take minutes, so only the long run has them.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -176,6 +176,44 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('cluster up', { timeout:
     expect(await nodes('{{.EngineVersion}}')).toEqual([1, 2, 3, 4].map((number) => `h${number} ${NEWER}`));
     expect(await onAll('pgrep -x sleep')).toEqual(before);
     expect(await fails(...THREE)).toContain('the package is older');
+  });
+
+  it.runIf(existsSync('/usr/bin/restic'))('brings a cluster back from its backups', async () => {
+    const keys = join(folder, 'backup.env');
+    const two = ['--package', newer, 'root@h1', 'admin@h2'];
+    const wipe = () =>
+      onAll('skein swarm leave --force && skein system prune -af && skein volume prune -af || true');
+    writeFileSync(keys, 'RESTIC_PASSWORD=of-restic\nSKEIN_PASSPHRASE=of-the-managers\n');
+    await run(`${projectRoot}deploy/web-image.sh`, [join(folder, 'web.tar')]);
+    await servers.put(
+      1,
+      keys,
+      join(folder, 'key'),
+      servers.knownHosts,
+      '/usr/bin/restic',
+      join(folder, 'web.tar'),
+    );
+    await wipe();
+    await succeeds(...two);
+    const target =
+      'sftp:root@10.0.0.3:backups --keys-file backup.env --ssh-key key --known-hosts known_hosts';
+    const set = `skein backup set ${target}`;
+    await expect(servers.sh(1, set)).rejects.toThrow('apt-get install restic');
+    await servers.sh(
+      1,
+      `install restic /usr/bin
+      skein image import web.tar web:1
+      skein service create --name db --init --constraint node.role==manager --mount src=data,dst=/data web:1 /bin/sleep 9999
+      echo kept >/var/lib/skein/volumes/data/_data/file
+      ${set}
+      skein backup now`,
+    );
+    await wipe();
+    expect(await servers.sh(1, 'skein volume ls -q; skein images -q')).toBe('');
+    const restore = () => succeeds('--restore', ...target.split(' '), ...two);
+    expect(await restore()).toContain('Restored volume data on h1');
+    await expect.poll(() => servers.sh(1, 'skein exec db.1 /bin/busybox cat /data/file')).toBe('kept');
+    expect(await restore()).not.toContain('Restored volume');
   });
 
   it('has put no token or key into arguments, and leaves no package behind', async () => {

@@ -91,7 +91,7 @@ it.each([
     .tasks('db')
     .filter(isContainerTask)
     .filter(({ id }) => resent.includes(id))
-    .map((task) => summarizeTask(loops.store.view, task));
+    .map((task) => summarizeTask(loops.store.view, task, loops.store.now()));
   expect(shown.filter(({ WaitsForData }) => WaitsForData)).toMatchObject([{ Error: text }]);
   const metrics = await inSlices(systemClock, clusterMetrics(loops.store, new Map()));
   expect(metrics).toContain(`skein_task_waits_for_data{service="db",slot="1",home="${host(home)}"} 1\n`);

@@ -6,6 +6,8 @@ const PROGRAMS = {
   buildx: 'docker-buildx',
   'compose-5': 'docker-compose',
   'traefik-3': 'traefik',
+  'rclone-1': 'rclone',
+  'restic-18': 'restic',
   'node-18': 'node',
 };
 

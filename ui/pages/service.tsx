@@ -24,6 +24,7 @@ import { LastHour } from '../parts/moments.tsx';
 import { PortTable } from '../parts/port_table.tsx';
 import { TaskTable } from '../parts/task_table.tsx';
 import { cpuOf, memoryOf } from '../parts/usage.tsx';
+import { BackupTable } from '../parts/backups.tsx';
 
 const ENDS_AT_FIRST = 5;
 
@@ -88,6 +89,7 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
           <Ends ends={lastEnds(tasks)} />
         </div>
         <div>
+          <BackupTable service={service} />
           <Settings service={service} />
           <LastHour of={ID} />
         </div>

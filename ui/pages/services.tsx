@@ -11,6 +11,7 @@ import { useFilter } from '../parts/filter.tsx';
 import { Empty, Heading, Section, Table } from '../parts/layout.tsx';
 import { ServiceLink, Status } from '../parts/marks.tsx';
 import { cpuOf, memoryOf } from '../parts/usage.tsx';
+import { BackupMark } from '../parts/backups.tsx';
 
 function useServices() {
   const { cluster } = useWorld();
@@ -85,7 +86,15 @@ function ServiceTable({ services }: { readonly services: readonly ServiceSummary
               </>
             ),
           ],
-          ['State', (service) => <Status health={serviceHealth(cluster, service, now)} />],
+          [
+            'State',
+            (service) => (
+              <>
+                <Status health={serviceHealth(cluster, service, now)} />
+                <BackupMark service={service} />
+              </>
+            ),
+          ],
           [
             'Replicas',
             (service) =>

@@ -10,12 +10,13 @@ import type { OciRuntime } from './conmon/oci_runtime.ts';
 import { checkProcessors } from './container_check.ts';
 import { cgroupDirectory, processesIn } from './host/cgroups.ts';
 import { findDevices } from './host/device_nodes.ts';
-import { freeze, isFrozen, thaw } from './host/freezer.ts';
+import { freeze, freezerOf, isFrozen, thaw } from './host/freezer.ts';
 import type { HostFacts } from './host/host_facts.ts';
 import { listProcesses, type ProcessList } from './host/process_list.ts';
 import { buildResources } from './spec/resource_limits.ts';
 import { type Limited, type Supported, supportedLimits } from './spec/supported_limits.ts';
 import type { ContainerStates } from './state/container_states.ts';
+import { guardPause, removeMark } from './held_pause.ts';
 
 export interface LivingContainersDependencies {
   readonly clock: Clock;
@@ -41,6 +42,12 @@ export interface CountedContainer {
   readonly pid: number;
 }
 
+export interface HeldContainer {
+  /** False if it has run or ended since it was held. */
+  isUnbroken(): Promise<boolean>;
+  release(): Promise<void>;
+}
+
 export class LivingContainers {
   private readonly dependencies: LivingContainersDependencies;
 
@@ -50,8 +57,38 @@ export class LivingContainers {
 
   /** After a restart of skeind: the container may be paused. */
   async takeUp(id: string): Promise<void> {
-    const { host, states } = this.dependencies;
-    states.notePaused(id, await isFrozen(host, states.require(id).cgroupsPath));
+    const { host, states, run } = this.dependencies;
+    const { cgroupsPath } = states.require(id);
+    if (await removeMark(run(id))) {
+      await thaw(host, cgroupsPath);
+    }
+    states.notePaused(id, await isFrozen(host, cgroupsPath));
+  }
+
+  /** A pause that also ends after the limit, and when skeind dies. A container that a person has paused stays paused. */
+  async hold(id: string, limitMs: number): Promise<HeldContainer> {
+    const { host, states, run } = this.dependencies;
+    const { cgroupsPath } = states.require(id);
+    let release = async (): Promise<void> => undefined;
+    if (states.infoOf(id)?.isPaused !== true) {
+      const freezer = freezerOf(host, cgroupsPath);
+      const endGuard = freezer && (await guardPause(run(id), freezer, limitMs));
+      release = () => this.resume(id).finally(endGuard);
+      await this.pause(id).catch(async (error: unknown) => {
+        await release();
+        throw error;
+      });
+    }
+    const pauses = this.pausesOf(id);
+    return {
+      release,
+      isUnbroken: async () => (await isFrozen(host, cgroupsPath)) && this.pausesOf(id) === pauses,
+    };
+  }
+
+  /** How often it was paused since skeind started. */
+  pausesOf(id: string): number {
+    return this.dependencies.states.pausesOf(id);
   }
 
   async pause(id: string): Promise<void> {

@@ -14,6 +14,8 @@ const META = 'volume.json';
 const REMOVED = '.removed-';
 /** Begins the name of a directory in which volumes arrive. It has the layout of the directory of volumes. */
 const STAGING = '.arriving-';
+/** Ends the id of an arrival that a restart of skeind gives up. */
+export const NEVER_RESUMED = '.once';
 /** No move takes so long, so nobody will end this one: the node has left its cluster, or that was restored. */
 const ABANDONED_MS = 30 * 86_400_000;
 
@@ -121,7 +123,7 @@ export class VolumeRecords {
 
   async removeAbandoned(now: number): Promise<void> {
     for (const path of await this.stagingPaths()) {
-      if ((await stat(path)).mtimeMs < now - ABANDONED_MS) {
+      if (path.endsWith(NEVER_RESUMED) || (await stat(path)).mtimeMs < now - ABANDONED_MS) {
         await rename(path, join(this.directory, `${REMOVED}${basename(path)}`));
       }
     }

@@ -5,7 +5,8 @@ import type { Id } from '../../../shared/model/meta.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.ts';
 import { absence, dataVolumes, ranWithData } from '../../../shared/task_volumes.ts';
-import { silenceText } from '../../homes/waits.ts';
+import { restoreAdvice } from '../../homes/backups.ts';
+import { dataWaitOf } from '../../homes/waiters.ts';
 import type { ReadView } from '../../store/api.ts';
 import { SplitMap } from '../../store/tables/split_map.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
@@ -14,7 +15,7 @@ import type { VolumePlaces } from '../../store/volume_places.ts';
 const SKEW_MS = 60_000;
 
 /** For one request. It searches the nodes once for each volume, because thousands of replicas may use the same name. */
-export function dataNoter(view: ReadView, places: VolumePlaces): (task: Task) => Task {
+export function dataNoter(view: ReadView, places: VolumePlaces, now: number): (task: Task) => Task {
   const searches = new SplitMap<{ readonly nodeId: Id | undefined }>();
   const absentWith = (name: string): Id | undefined => {
     const search = searches.get(name) ?? { nodeId: absentNodeWith(name, view, places) };
@@ -22,7 +23,8 @@ export function dataNoter(view: ReadView, places: VolumePlaces): (task: Task) =>
     return search.nodeId;
   };
   return (task) => {
-    const error = silenceText(view, task);
+    const wait = dataWaitOf(view, task);
+    const error = wait && wait.text + restoreAdvice(view, task, now);
     return error === undefined
       ? withDataNote(task, view, places, absentWith)
       : { ...task, status: { ...task.status, error, errorCode: WAITS_FOR_DATA } };

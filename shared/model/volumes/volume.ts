@@ -3,6 +3,7 @@ import type { Annotations, Id, Meta } from '../meta.ts';
 import type { Storage } from './storage.ts';
 import { isTerminal, type Task } from '../task.ts';
 import type { DataMove } from './data_move.ts';
+import type { BackupOutcome } from './backup.ts';
 
 /** Of a volume in a spec, a service or the cluster. `false`: replicas may start without their data. */
 export const WAIT_LABEL = 'skein.wait-for-data';
@@ -33,6 +34,7 @@ export interface Copy {
   readonly writers: readonly Writer[];
   /** Names of services that read a copy of their own before this one became a home. They do not follow it. */
   readonly apart: readonly string[];
+  readonly backup?: BackupOutcome;
 }
 
 export interface Writer {

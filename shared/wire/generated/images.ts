@@ -14,6 +14,8 @@ import type { Attachments as _skein_v1_Attachments, Attachments__Output as _skei
 import type { AttachmentsRefused as _skein_v1_AttachmentsRefused, AttachmentsRefused__Output as _skein_v1_AttachmentsRefused__Output } from './skein/v1/AttachmentsRefused.ts';
 import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
+import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from './skein/v1/BackupOutcome.ts';
+import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
 import type { ChannelAnnouncement as _skein_v1_ChannelAnnouncement, ChannelAnnouncement__Output as _skein_v1_ChannelAnnouncement__Output } from './skein/v1/ChannelAnnouncement.ts';
@@ -21,6 +23,7 @@ import type { ChannelAnnouncerClient as _skein_v1_ChannelAnnouncerClient, Channe
 import type { ChannelMessage as _skein_v1_ChannelMessage, ChannelMessage__Output as _skein_v1_ChannelMessage__Output } from './skein/v1/ChannelMessage.ts';
 import type { ChannelsClient as _skein_v1_ChannelsClient, ChannelsDefinition as _skein_v1_ChannelsDefinition } from './skein/v1/Channels.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
+import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
 import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skein_v1_ClusterSpec__Output } from './skein/v1/ClusterSpec.ts';
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from './skein/v1/Config.ts';
 import type { ConfigReference as _skein_v1_ConfigReference, ConfigReference__Output as _skein_v1_ConfigReference__Output } from './skein/v1/ConfigReference.ts';
@@ -70,6 +73,7 @@ import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v
 import type { KeptImage as _skein_v1_KeptImage, KeptImage__Output as _skein_v1_KeptImage__Output } from './skein/v1/KeptImage.ts';
 import type { KeptImages as _skein_v1_KeptImages, KeptImages__Output as _skein_v1_KeptImages__Output } from './skein/v1/KeptImages.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
+import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
@@ -175,6 +179,8 @@ export interface ProtoGrpcType {
       AttachmentsRefused: MessageTypeDefinition<_skein_v1_AttachmentsRefused, _skein_v1_AttachmentsRefused__Output>
       AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
       AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
+      BackupOutcome: MessageTypeDefinition<_skein_v1_BackupOutcome, _skein_v1_BackupOutcome__Output>
+      BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
       ChannelAnnouncement: MessageTypeDefinition<_skein_v1_ChannelAnnouncement, _skein_v1_ChannelAnnouncement__Output>
@@ -182,6 +188,7 @@ export interface ProtoGrpcType {
       ChannelMessage: MessageTypeDefinition<_skein_v1_ChannelMessage, _skein_v1_ChannelMessage__Output>
       Channels: SubtypeConstructor<typeof grpc.Client, _skein_v1_ChannelsClient> & { service: _skein_v1_ChannelsDefinition }
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
+      ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
       ClusterSpec: MessageTypeDefinition<_skein_v1_ClusterSpec, _skein_v1_ClusterSpec__Output>
       Config: MessageTypeDefinition<_skein_v1_Config, _skein_v1_Config__Output>
       ConfigReference: MessageTypeDefinition<_skein_v1_ConfigReference, _skein_v1_ConfigReference__Output>
@@ -235,6 +242,7 @@ export interface ProtoGrpcType {
       KeptImage: MessageTypeDefinition<_skein_v1_KeptImage, _skein_v1_KeptImage__Output>
       KeptImages: MessageTypeDefinition<_skein_v1_KeptImages, _skein_v1_KeptImages__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
+      LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>
       ManagerStatus: MessageTypeDefinition<_skein_v1_ManagerStatus, _skein_v1_ManagerStatus__Output>
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>

@@ -5,9 +5,12 @@ import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Out
 import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Output as _skein_v1_AttachmentClaim__Output } from './skein/v1/AttachmentClaim.ts';
 import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
+import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from './skein/v1/BackupOutcome.ts';
+import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
+import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
 import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skein_v1_ClusterSpec__Output } from './skein/v1/ClusterSpec.ts';
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from './skein/v1/Config.ts';
 import type { ConfigReference as _skein_v1_ConfigReference, ConfigReference__Output as _skein_v1_ConfigReference__Output } from './skein/v1/ConfigReference.ts';
@@ -36,6 +39,7 @@ import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skei
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
+import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
@@ -113,9 +117,12 @@ export interface ProtoGrpcType {
       AttachmentClaim: MessageTypeDefinition<_skein_v1_AttachmentClaim, _skein_v1_AttachmentClaim__Output>
       AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
       AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
+      BackupOutcome: MessageTypeDefinition<_skein_v1_BackupOutcome, _skein_v1_BackupOutcome__Output>
+      BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
+      ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
       ClusterSpec: MessageTypeDefinition<_skein_v1_ClusterSpec, _skein_v1_ClusterSpec__Output>
       Config: MessageTypeDefinition<_skein_v1_Config, _skein_v1_Config__Output>
       ConfigReference: MessageTypeDefinition<_skein_v1_ConfigReference, _skein_v1_ConfigReference__Output>
@@ -147,6 +154,7 @@ export interface ProtoGrpcType {
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
+      LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       ManagerStatus: MessageTypeDefinition<_skein_v1_ManagerStatus, _skein_v1_ManagerStatus__Output>
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>

@@ -23,6 +23,7 @@ import {
 } from './meta.ts';
 import { decodeKeyring, encodeKeyring } from './network_keys.ts';
 import type { Encoded } from '../schema.ts';
+import { decodeBackups, encodeBackups } from './backup.ts';
 
 export function encodeClusterSpec(spec: ClusterSpec): Encoded<ClusterSpec__Output> {
   const { orchestration, raft, dispatcher, ca, encryption, taskDefaults } = spec;
@@ -131,6 +132,8 @@ export function encodeCluster(cluster: Cluster): Encoded<Cluster__Output> {
     unlockKey: cluster.unlockKey,
     networkKeys: cluster.networkKeys && encodeKeyring(cluster.networkKeys),
     hasCompactLog: cluster.hasCompactLog,
+    backups: cluster.backups && encodeBackups(cluster.backups),
+    lostNodes: cluster.lostNodes ?? [],
   };
 }
 
@@ -150,5 +153,9 @@ export function decodeCluster(wire: Cluster__Output): Cluster {
     unlockKey: wire.unlockKey,
     ...(wire.networkKeys ? { networkKeys: decodeKeyring(wire.networkKeys) } : {}),
     ...(wire.hasCompactLog === true && { hasCompactLog: true }),
+    ...(wire.backups && { backups: decodeBackups(wire.backups) }),
+    ...(wire.lostNodes.length > 0 && {
+      lostNodes: wire.lostNodes.map(({ nodeId, hostname, labels }) => ({ nodeId, hostname, labels })),
+    }),
   };
 }

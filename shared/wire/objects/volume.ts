@@ -10,6 +10,7 @@ import type { VolumeSpec__Output } from '../generated/skein/v1/VolumeSpec.ts';
 import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
 import type { Encoded } from '../schema.ts';
 import { decodeDataMove, encodeDataMove } from './data_move.ts';
+import { decodeOutcome, encodeOutcome } from './backup.ts';
 
 export const storageCodec = enumCodec<Storage__Output, Storage>()({
   STORAGE_LOCAL: 'local',
@@ -25,7 +26,12 @@ const copyState = enumCodec<CopyState__Output, Copy['state']>()({
 });
 
 function encodeCopy(copy: Copy): Encoded<VolumeCopy__Output> {
-  return { ...copy, state: copyState.encode(copy.state), storage: storageCodec.encode(copy.storage) };
+  return {
+    ...copy,
+    state: copyState.encode(copy.state),
+    storage: storageCodec.encode(copy.storage),
+    backup: copy.backup && encodeOutcome(copy.backup),
+  };
 }
 
 function decodeCopy(wire: VolumeCopy__Output): Copy {
@@ -40,6 +46,7 @@ function decodeCopy(wire: VolumeCopy__Output): Copy {
       constraints,
     })),
     apart: wire.apart,
+    ...(wire.backup && { backup: decodeOutcome(wire.backup) }),
   };
 }
 

@@ -22,6 +22,10 @@ export class RowClient {
     await Promise.all(this.writers);
   }
 
+  rows(host: Host): Promise<readonly number[]> {
+    return eventually('the rows are served', RECOVERY_MS, () => ask(host, ''));
+  }
+
   /** Waits until the stack takes new rows. Returns the acknowledged rows that it does not serve. */
   async lostRows(host: Host): Promise<readonly number[]> {
     const { sent } = this;

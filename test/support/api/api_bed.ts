@@ -113,7 +113,7 @@ export class SimulatedNode implements NodeBackend {
     throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
   }
 
-  backup(): BackupService {
+  backup(): Pick<BackupService, 'create'> {
     this.mustManage();
     return {
       create: async function* () {
@@ -325,6 +325,9 @@ function backendOf(
       debug: false,
       warnings: () => [],
     }),
+    backups: () => {
+      throw new SkeinError('unavailable', 'not-a-manager', 'backups need a real node');
+    },
     doctor: () => Promise.reject(new Error('the doctor needs a real node')),
     userNetworks: idleNetworks(),
     containers,

@@ -54,6 +54,13 @@ import {
 } from './values.ts';
 import type { Arbitrary } from './values.ts';
 import { historyOf, rebalance, runs, schedule, serviceMode, updateStatus } from './jobs.ts';
+import type {
+  BackupOutcome,
+  BackupSettings,
+  BackupTarget,
+  ClusterBackups,
+  LostNode,
+} from '../../../shared/model/volumes/backup.ts';
 
 export const meta: Arbitrary<Meta> = record<Meta>({ version: count, createdAt: time, updatedAt: time });
 
@@ -276,6 +283,29 @@ export const nodeEncryption: Arbitrary<NodeEncryption> = record<NodeEncryption>(
   epoch: count,
 });
 
+const backupOutcome = record<BackupOutcome>({ goodAt: time, oldAt: time, error: text });
+
+const backups = record<ClusterBackups>({
+  settings: record<BackupSettings>({
+    target: record<BackupTarget>({
+      repository: text,
+      environment: annotations.labels,
+      sshKey: text,
+      knownHosts: text,
+      caCert: text,
+    }),
+    passphrase: text,
+    schedule: text,
+    keep: amount,
+    maxPauseMs: fc.nat(),
+  }),
+  series: id,
+  isPaused: fc.boolean(),
+  dueAt: time,
+  outcome: backupOutcome,
+  pruneError: text,
+});
+
 export const cluster: Arbitrary<Cluster> = record<Cluster>(
   {
     id,
@@ -298,8 +328,12 @@ export const cluster: Arbitrary<Cluster> = record<Cluster>(
     unlockKey: fc.string(),
     networkKeys: keyring,
     hasCompactLog: fc.constant(true),
+    backups,
+    lostNodes: fc.array(record<LostNode>({ nodeId: id, hostname: text, labels: annotations.labels }), {
+      minLength: 1,
+    }),
   },
-  ['networkKeys', 'hasCompactLog'],
+  ['networkKeys', 'hasCompactLog', 'backups', 'lostNodes'],
 );
 
 const nodeRole = fc.constantFrom('worker' as const, 'manager' as const);
@@ -404,14 +438,18 @@ export const volume: Arbitrary<Volume> = record<Volume>(
     meta,
     spec: record<Volume['spec']>({ ...annotations, driver: text }),
     move: dataMove,
-    copy: record<Copy>({
-      nodeId: id,
-      hostname: text,
-      state: fc.constantFrom('planned', 'home', 'left'),
-      storage: fc.constantFrom('local', 'shared', 'none'),
-      writers: fc.array(record<Writer>({ service: text, slot: fc.nat(), constraints: fc.array(text) })),
-      apart: fc.array(text),
-    }),
+    copy: record<Copy>(
+      {
+        nodeId: id,
+        hostname: text,
+        state: fc.constantFrom('planned', 'home', 'left'),
+        storage: fc.constantFrom('local', 'shared', 'none'),
+        writers: fc.array(record<Writer>({ service: text, slot: fc.nat(), constraints: fc.array(text) })),
+        apart: fc.array(text),
+        backup: backupOutcome,
+      },
+      ['backup'],
+    ),
   },
   ['copy', 'move'],
 );

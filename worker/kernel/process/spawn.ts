@@ -2,6 +2,7 @@
 // whole process. That takes 2 to 20 ms, and grows with the heap.
 import { closeSync } from 'node:fs';
 import { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
 import { assert } from '../../../shared/errors.ts';
 import { once } from '../../../shared/once.ts';
 import { kernelError } from '../../../shared/system_calls/errors.ts';
@@ -107,7 +108,7 @@ export function spawnProcess(request: SpawnRequest): SpawnedProcess {
 }
 
 /** Reads a pipe to its end. Beyond the limit it closes the pipe, which ends the child when it writes again. */
-export async function textOf(pipe: Socket | undefined, limitBytes: number): Promise<string> {
+export async function textOf(pipe: Readable | undefined, limitBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of pipe ?? []) {

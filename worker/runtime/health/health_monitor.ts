@@ -67,6 +67,7 @@ export async function monitorHealth(
       continue;
     }
     const began = clock.now();
+    const pauses = runtime.living.pausesOf(id);
     let exitCode = -1;
     let output = '';
     let tail: string | undefined;
@@ -89,7 +90,7 @@ export async function monitorHealth(
     if (signal.aborted) {
       return;
     }
-    if (runtime.get(id)?.isPaused === true) {
+    if (runtime.living.pausesOf(id) !== pauses) {
       // It was paused while the probe ran.
       continue;
     }

@@ -57,7 +57,7 @@ export async function isFrozen(host: CgroupHost, cgroupsPath: string): Promise<b
   return freezer !== undefined && (await read(freezer));
 }
 
-function freezerOf(host: CgroupHost, cgroupsPath: string): Freezer | undefined {
+export function freezerOf(host: CgroupHost, cgroupsPath: string): Freezer | undefined {
   const directory = cgroupDirectory(host, 'freezer', cgroupsPath);
   if (directory === undefined) {
     return undefined;

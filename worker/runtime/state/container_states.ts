@@ -10,6 +10,7 @@ export class ContainerStates {
   private readonly states = new Map<string, ContainerState>();
   private readonly health = new Map<string, HealthReport>();
   private readonly paused = new Set<string>();
+  private readonly pauses = new Map<string, number>();
   private readonly writes = new Turns();
 
   /** @param bundle directory of a container's state file */
@@ -56,9 +57,14 @@ export class ContainerStates {
   notePaused(id: string, isPaused: boolean): void {
     if (isPaused) {
       this.paused.add(id);
+      this.pauses.set(id, this.pausesOf(id) + 1);
     } else {
       this.paused.delete(id);
     }
+  }
+
+  pausesOf(id: string): number {
+    return this.pauses.get(id) ?? 0;
   }
 
   noteHealth(id: string, report: HealthReport): void {
@@ -75,6 +81,7 @@ export class ContainerStates {
   forget(id: string): void {
     this.states.delete(id);
     this.health.delete(id);
+    this.pauses.delete(id);
     this.paused.delete(id);
   }
 

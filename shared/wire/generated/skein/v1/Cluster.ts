@@ -5,6 +5,8 @@ import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skei
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from '../../skein/v1/RootCa.ts';
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from '../../skein/v1/RevokedNode.ts';
 import type { NetworkKeyring as _skein_v1_NetworkKeyring, NetworkKeyring__Output as _skein_v1_NetworkKeyring__Output } from '../../skein/v1/NetworkKeyring.ts';
+import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from '../../skein/v1/ClusterBackups.ts';
+import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from '../../skein/v1/LostNode.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Cluster {
@@ -19,8 +21,11 @@ export interface Cluster {
   'unlockKey'?: (string);
   'networkKeys'?: (_skein_v1_NetworkKeyring | null);
   'hasCompactLog'?: (boolean);
+  'backups'?: (_skein_v1_ClusterBackups | null);
+  'lostNodes'?: (_skein_v1_LostNode)[];
   '_networkKeys'?: "networkKeys";
   '_hasCompactLog'?: "hasCompactLog";
+  '_backups'?: "backups";
 }
 
 export interface Cluster__Output {
@@ -35,6 +40,9 @@ export interface Cluster__Output {
   'unlockKey': (string);
   'networkKeys'?: (_skein_v1_NetworkKeyring__Output | null);
   'hasCompactLog'?: (boolean);
+  'backups'?: (_skein_v1_ClusterBackups__Output | null);
+  'lostNodes': (_skein_v1_LostNode__Output)[];
   '_networkKeys'?: "networkKeys";
   '_hasCompactLog'?: "hasCompactLog";
+  '_backups'?: "backups";
 }

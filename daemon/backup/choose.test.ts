@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import type { Backup } from '../../worker/backup/catalog.ts';
+import { backupsUpTo, lastPart } from './choose.ts';
+
+function backup(clusterId: string, time: number, ...nodes: readonly string[]): Backup {
+  const paths = new Map([['data', '/data']]);
+  const parts = nodes.map((nodeId) => ({ snapshotId: '', key: '', kind: 'files', nodeId, paths }) as const);
+  return {
+    snapshotId: `${clusterId}${time}`,
+    clusterId,
+    series: '',
+    number: 0,
+    time,
+    isComplete: true,
+    parts,
+  };
+}
+
+const ALL = [backup('new', 3500, 'n3'), backup('old', 2500, 'n1'), backup('old', 1500, 'n1', 'n2')];
+const NOW = { backup: '', at: undefined };
+
+it("another cluster's backup is restored only by its id", () => {
+  expect(backupsUpTo(ALL, NOW, 'old')).toEqual(ALL.slice(1));
+  expect(() => backupsUpTo(ALL, NOW, '')).toThrow('several clusters');
+  expect(backupsUpTo(ALL, { ...NOW, backup: 'old1' }, 'new')).toEqual(ALL.slice(2));
+});
+
+it('a time chooses the backup that is listed with it, and no later one', () => {
+  expect(backupsUpTo(ALL, { ...NOW, at: 1000 }, 'old')).toEqual(ALL.slice(2));
+  expect(() => backupsUpTo(ALL, { ...NOW, at: 0 }, 'old')).toThrow('no backup');
+});
+
+it('a lost home does not get the data of another home of that name', () => {
+  const found = lastPart(ALL.slice(1), { name: 'data', from: 'n2', otherHomes: ['n1'] });
+  expect(found).toMatchObject({ backup: { time: 1500 }, part: { nodeId: 'n2' } });
+});

@@ -1,0 +1,76 @@
+// Chooses the backup and the snapshots that a restore reads. Pure.
+import type { RestoredData } from '../../shared/protocol/backup.ts';
+import type { Backup, Part } from '../../worker/backup/catalog.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
+
+export interface Moment {
+  /** The beginning of a backup's id, or empty. */
+  readonly backup: string;
+  /** Epoch ms. Undefined: now. */
+  readonly at: number | undefined;
+}
+
+export function idOf({ snapshotId }: Backup): string {
+  return snapshotId.slice(0, 8);
+}
+
+export function timeOf({ time }: Backup): string {
+  return new Date(time).toISOString().replace(/\.\d+/, '');
+}
+
+/**
+ * The backups of one cluster up to the moment, newest first.
+ * @param clusterId empty: the only cluster of the repository
+ */
+export function backupsUpTo(
+  all: readonly Backup[],
+  { backup, at }: Moment,
+  clusterId: string,
+): readonly [Backup, ...Backup[]] {
+  const [named, twin] = backup === '' ? [] : all.filter(({ snapshotId }) => snapshotId.startsWith(backup));
+  if (backup !== '' && (named === undefined || twin !== undefined)) {
+    throw backupFailed(`not exactly one backup has the id ${backup}: see \`skein backup ls\``);
+  }
+  const cluster = named?.clusterId ?? clusterId;
+  // People copy times that have whole seconds.
+  const isEarly = ({ time }: Backup) =>
+    time <= (named?.time ?? Infinity) && time - (time % 1_000) <= (at ?? Infinity);
+  const [last, ...before] = all.filter(
+    (one) => (cluster === '' || one.clusterId === cluster) && isEarly(one),
+  );
+  if (last === undefined) {
+    throw backupFailed(
+      `the repository has no backup${cluster && ' of this cluster'}${at === undefined ? '' : ' from that time or before'}`,
+    );
+  }
+  const other = before.find((one) => one.clusterId !== last.clusterId);
+  if (other !== undefined) {
+    const newest = [last, other].map((one) => `${idOf(one)} of ${timeOf(one)}`).join(' or ');
+    throw backupFailed(
+      `the repository has backups of several clusters: choose one with --backup, such as ${newest}`,
+    );
+  }
+  return [last, ...before];
+}
+
+/** The newest good snapshot of the data. Data of the same name with another home is other data. */
+export function lastPart(
+  backups: readonly Backup[],
+  { name, from, otherHomes }: Pick<RestoredData, 'name' | 'from' | 'otherHomes'>,
+): { readonly backup: Backup; readonly part: Part } | undefined {
+  for (const backup of backups) {
+    const parts = backup.parts.filter(
+      ({ kind, paths, nodeId }) => kind !== 'image' && paths.has(name) && !otherHomes.includes(nodeId),
+    );
+    const part = parts.length > 1 ? parts.find(({ nodeId }) => nodeId === from) : parts[0];
+    if (parts.length > 0) {
+      if (part === undefined) {
+        throw backupFailed(
+          `backup ${idOf(backup)} has ${name} from several nodes: choose its snapshot with restic itself`,
+        );
+      }
+      return { backup, part };
+    }
+  }
+  return undefined;
+}

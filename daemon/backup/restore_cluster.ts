@@ -1,0 +1,62 @@
+// Makes this host the first manager of the cluster in a repository, with its images. The data follows when the other hosts
+// have joined.
+import { same } from '../../shared/model/same.ts';
+import type { BackupTarget, Loss } from '../../shared/model/volumes/backup.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import { type Backup, FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
+import type { Restic } from '../../worker/backup/restic.ts';
+import type { LocalImageStore } from '../../worker/image/local_store.ts';
+import type { RestoreRequest } from '../api/backend.ts';
+import type { Followed } from '../api/remote/follow_node.ts';
+import { backupsUpTo, idOf, type Moment, timeOf } from './choose.ts';
+import type { BackupNode } from './run.ts';
+
+export interface ClusterRestore {
+  readonly target: BackupTarget;
+  readonly passphrase: string;
+  readonly moment: Moment;
+  readonly loss: Loss;
+  readonly addresses: Pick<RestoreRequest, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'>;
+}
+
+/** It may be repeated until backups are resumed. */
+export async function restoreCluster(
+  {
+    node,
+    images,
+    restic,
+  }: { readonly node: BackupNode; readonly images: LocalImageStore; readonly restic: Restic },
+  { target, passphrase, moment, loss, addresses }: ClusterRestore,
+  { signal, tell }: Followed,
+): Promise<Backup> {
+  const context: CallContext = { peer: { kind: 'local' }, signal };
+  const stored = async () => (await node.backup().getSettings(context)).backups;
+  const { state, clusterId } = node.status();
+  if (state !== 'inactive' && (await stored())?.isPaused !== true) {
+    throw backupFailed(
+      'this node is part of a swarm: restore a cluster on a new machine, or data with `skein volume restore`',
+    );
+  }
+  const [backup] = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, clusterId);
+  if (state === 'inactive') {
+    const warning = backup.isComplete ? '' : '. It is incomplete, so some data comes from earlier ones';
+    tell({ Note: `Restoring backup ${idOf(backup)} of ${timeOf(backup)}${warning}` });
+    // Images go first, because a task without its image uses up its restarts.
+    const archives = backup.parts.filter(({ kind }) => kind === 'image');
+    for (const [index, { snapshotId }] of archives.entries()) {
+      tell({ Progress: `image ${index + 1} of ${archives.length}` });
+      await restic.read(snapshotId, FILENAMES.image, signal, (file) => images.load(file, { signal }));
+    }
+    const secret = { kind: 'passphrase', text: passphrase } as const;
+    await restic.read(backup.snapshotId, FILENAMES.cluster, signal, (file) =>
+      node.restore({ ...addresses, backup: file, secret, loss }),
+    );
+  }
+  // The repository may have another address or other keys by now.
+  const settings = (await stored())?.settings;
+  if (settings !== undefined && !same(settings.target, target)) {
+    await node.backup().change({ kind: 'set', settings: { ...settings, target } }, context);
+  }
+  return backup;
+}

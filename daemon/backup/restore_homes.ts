@@ -1,0 +1,104 @@
+// Restores volumes and folders in a running cluster. A home changes only after its new node has all files on its disk, so
+// tasks wait until then, and a restore that fails can be repeated.
+import { eachOf } from '../../shared/async/each_of.ts';
+import { poll } from '../../shared/async/poll.ts';
+import { readableMessage } from '../../shared/errors.ts';
+import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
+import type { RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
+import { shellWord } from '../../shared/text.ts';
+import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
+import type { Fetch } from '../../worker/backup/restore_data.ts';
+import { backupsUpTo, idOf, lastPart, type Moment, timeOf } from './choose.ts';
+import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+
+const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
+
+/** Restores as much as it can. @throws SkeinError `backup-failed` with all that is left */
+export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment): Promise<void> {
+  const { node, restic, signal } = run;
+  const backups = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, node.status().clusterId);
+  const problems: string[] = [];
+  await eachOf(
+    byNode(await node.backup().prepareRestore(wish, run)),
+    NODES_AT_ONCE,
+    signal,
+    async (groups) => {
+      for (const group of groups) {
+        const left = await restoreGroup(run, wish, group, backups).catch((error: unknown) => [
+          `${group.data.map(({ name }) => dataText(name)).join(', ')} was not restored: ${readableMessage(error)}`,
+        ]);
+        signal.throwIfAborted();
+        problems.push(...left);
+      }
+    },
+  );
+  if (problems.length > 0) {
+    throw backupFailed(problems.join('\n'));
+  }
+}
+
+/** @returns a sentence for each piece of the group that the backups cannot bring back */
+async function restoreGroup(
+  run: Run,
+  wish: RestoreWish,
+  group: RestoreGroup,
+  backups: readonly Backup[],
+): Promise<readonly string[]> {
+  const isNew = wish.as !== '';
+  const lacks = new Map<string, string>();
+  const found = group.data.flatMap((data) => {
+    const last = lastPart(backups, data);
+    if (last !== undefined && (isNew || last.part.kind === 'files')) {
+      return { ...last, data };
+    }
+    lacks.set(data.name, lackText(data.name, last !== undefined, !wish.names.includes(data.name)));
+    return [];
+  });
+  if (found.length === 0 || wish.names.some((name) => lacks.has(name))) {
+    return [...lacks.values()];
+  }
+  if (group.obstacle !== '') {
+    throw backupFailed(group.obstacle);
+  }
+  const fetches = found.map(
+    ({ data, part }): Fetch => ({
+      ...(isNew ? { name: wish.as, labels: {}, options: {} } : data),
+      snapshotId: part.snapshotId,
+      path: part.paths.get(data.name) ?? '',
+      isNew,
+    }),
+  );
+  const answer = await orderFrom(run, group.nodeId, 'restore', `restoring on ${group.hostname}`, { fetches });
+  for (const name of answer.strings('Aside')) {
+    run.tell({ Note: `The copy that ${group.hostname} had is now ${dataText(name)}` });
+  }
+  if (!isNew) {
+    await untilReported(run, group.nodeId, fetches);
+    await run.node.backup().commitRestore({ ...group, data: found.map(({ data }) => data) }, run);
+  }
+  for (const { data, backup } of found) {
+    run.tell({
+      Note: `Restored ${dataText(wish.as || data.name)} on ${group.hostname} from backup ${idOf(backup)} of ${timeOf(backup)}`,
+    });
+  }
+  return [...lacks.values()];
+}
+
+/** An older report of the node may still be on its way. It lacks the volumes, which would end their new homes. */
+async function untilReported(run: Run, nodeId: string, fetches: readonly Fetch[]): Promise<void> {
+  await poll({ ...REPORT_WAIT, clock: run.clock, signal: run.signal }, async () => {
+    const { copies } = await run.node.control().listData({ node: nodeId }, run);
+    return (
+      fetches.every(({ name }) => isFolder(name) || copies.some((copy) => copy.name === name)) || undefined
+    );
+  });
+}
+
+function lackText(name: string, hasDump: boolean, isLost: boolean): string {
+  const word = shellWord(name);
+  if (hasDump) {
+    return `the backup of ${dataText(name)} is a dump, which only its program can load: get it with \`skein volume restore --as NEW ${word}\``;
+  }
+  return `no backup has ${dataText(name)}: ${isLost ? `its tasks wait until you run \`skein volume release ${word}\`` : 'see `skein backup ls`'}`;
+}

@@ -1,0 +1,51 @@
+// What the steps of a backup or a restore work with, on the leader's daemon.
+import type { Clock } from '../../shared/clock.ts';
+import { Fields } from '../../shared/json_fields.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import type { Restic } from '../../worker/backup/restic.ts';
+import { type Followed, followNode } from '../api/remote/follow_node.ts';
+import type { SwarmNode } from '../node/swarm_node.ts';
+
+/** More would only share the same line to the repository. */
+export const NODES_AT_ONCE = 4;
+
+export type BackupNode = Pick<
+  SwarmNode,
+  'backup' | 'control' | 'status' | 'managerState' | 'openChannel' | 'restore'
+>;
+
+/** It is also the context of calls to the manager. */
+export interface Run extends Followed, CallContext {
+  readonly clock: Clock;
+  readonly node: BackupNode;
+  readonly backups: ClusterBackups;
+  readonly restic: Restic;
+}
+
+/** @param title goes before each line of progress */
+export async function orderFrom(
+  run: Run,
+  nodeId: Id,
+  verb: 'save' | 'restore',
+  title: string,
+  order: object,
+): Promise<Fields> {
+  const { node, backups, signal } = run;
+  const tell: Followed['tell'] = ({ Progress }) => run.tell({ Progress: `${title}: ${Progress}` });
+  const body = { ...order, target: backups.settings.target };
+  run.tell({ Progress: title });
+  return new Fields(
+    await followNode(node.openChannel(nodeId), `/skein/backups/node/${verb}`, body, { signal, tell }),
+    'Result',
+  );
+}
+
+export function byNode<T extends { readonly nodeId: Id }>(items: readonly T[]): Iterable<readonly T[]> {
+  const lists = new Map<Id, T[]>(items.map(({ nodeId }) => [nodeId, []]));
+  for (const item of items) {
+    lists.get(item.nodeId)?.push(item);
+  }
+  return lists.values();
+}

@@ -1,0 +1,202 @@
+// Decides which data a restore brings to which node, and commits the new homes. It never touches a file.
+import { SkeinError } from '../../shared/errors.ts';
+import { isPerNode } from '../../shared/model/job.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
+import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
+import { absence } from '../../shared/task_volumes.ts';
+import { invalid, precondition } from '../control/errors.ts';
+import { resolve } from '../control/reference.ts';
+import { isNodeAway, localHomes, mountOf } from '../homes/backups.ts';
+import { isSingle } from '../homes/claims.ts';
+import { activeMoveOf } from '../homes/move_records.ts';
+import { changeHome, stopUsers } from '../homes/move_steps.ts';
+import { bindingCopies, type CopyRecord, copiesOf, forgetCopy, putCopy, usersOn } from '../homes/records.ts';
+import { hostsText, listed } from '../homes/waits.ts';
+import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
+import type { ReadView, WriteTransaction } from '../store/api.ts';
+import { obstacleOn } from './backup_plan.ts';
+import { groupHomes } from './groups.ts';
+
+interface Wanted {
+  readonly names: readonly string[];
+  readonly home: Site | undefined;
+}
+
+export function planRestore(view: ReadView, wish: RestoreWish): readonly RestoreGroup[] {
+  const asked = wish.node === '' ? undefined : siteOf(view, resolve(view, 'node', wish.node).id);
+  const homes = localHomes(view);
+  const load = new Map<Id, number>();
+  const count = ({ nodeId }: Site) => load.set(nodeId, (load.get(nodeId) ?? 0) + 1);
+  for (const { copy } of homes) {
+    count(copy);
+  }
+  const isCopy = wish.as !== '';
+  return (isCopy ? [wantedCopy(view, wish, asked)] : wantedBy(view, wish, homes, asked)).map((wanted) => {
+    const data = wanted.names.map((name) => describe(view, name, wanted.home));
+    const constraints = isCopy ? [] : constraintsOf(view, wanted);
+    const site = chooseSite(view, asked, wanted.home, constraints, load);
+    if (typeof site === 'string') {
+      return { data, nodeId: '', hostname: '', obstacle: site };
+    }
+    count(site);
+    const obstacle = obstacleOn(view, site) || (isCopy ? '' : useObstacle(view, wanted.names, site));
+    return { data, nodeId: site.nodeId, hostname: site.hostname, obstacle };
+  });
+}
+
+/** The node has the data by now. The old home becomes a left copy, and its tasks are replaced. */
+export function commitRestore(tx: WriteTransaction, { data, nodeId, hostname }: RestoreGroup): void {
+  for (const { name, from } of data) {
+    const homes = bindingCopies(tx, name).map((copy) => copy.nodeId);
+    const isUnchanged = from === '' ? homes.every((id) => id === nodeId) : homes.includes(from);
+    if (!isUnchanged || activeMoveOf(tx, name) !== undefined || tx.get('node', nodeId) === undefined) {
+      const message = `the home of ${dataText(name)} has changed meanwhile, so the restored copy on ${hostname} is not used: try again`;
+      throw new SkeinError('conflict', 'home-changed', message);
+    }
+    if (homes.length === 0) {
+      putCopy(tx, name, { nodeId, hostname, state: 'home', storage: 'local', writers: [], apart: [] });
+    } else if (from !== '' && from !== nodeId) {
+      stopUsers(tx, [name], from);
+      changeHome(tx, name, from, { nodeId, hostname });
+      if (tx.get('node', from) === undefined) {
+        forgetCopy(tx, name, from);
+      }
+    }
+  }
+}
+
+function wantedCopy(view: ReadView, { names, as }: RestoreWish, asked: Site | undefined): Wanted {
+  const [name, other] = names;
+  if (name === undefined || other !== undefined) {
+    throw invalid('--as takes one volume or folder');
+  }
+  if (copiesOf(view, as).length > 0) {
+    throw precondition(`${dataText(as)} exists: choose another name`);
+  }
+  const homes = bindingCopies(view, name);
+  return { names, home: homes.find(({ nodeId }) => nodeId === asked?.nodeId) ?? homes[0] };
+}
+
+function wantedBy(
+  view: ReadView,
+  { names }: RestoreWish,
+  homes: readonly CopyRecord[],
+  asked: Site | undefined,
+): readonly Wanted[] {
+  const groups = groupHomes(view, homes).map((group) => ({
+    names: group.map(({ spec }) => spec.name),
+    home: group[0].copy,
+  }));
+  if (names.length === 0) {
+    return groups.filter(({ home }) => view.get('node', home.nodeId) === undefined);
+  }
+  const named = new Set(names.flatMap((name) => onlyGroup(view, name, groups) ?? []));
+  const homeless = names.filter((name) => ![...named].some((group) => group.names.includes(name)));
+  const wanted = Array.from(named, ({ names: all, home }): Wanted => {
+    if (isNodeAway(view, home.nodeId)) {
+      return { names: all, home };
+    }
+    const rest = all.filter((name) => !names.includes(name));
+    if (rest.length > 0 && asked !== undefined && asked.nodeId !== home.nodeId) {
+      throw precondition(
+        `${listed(rest.map(dataText))} must be on the same node: name all of them, or leave out --node`,
+      );
+    }
+    return { names: all.filter((name) => names.includes(name)), home };
+  });
+  return homeless.length === 0 ? wanted : [...wanted, { names: homeless, home: undefined }];
+}
+
+/** Of several homes of one name, the lost one is meant. */
+function onlyGroup<G extends Wanted & { home: Site }>(
+  view: ReadView,
+  name: string,
+  groups: readonly G[],
+): G | undefined {
+  const all = groups.filter(({ names }) => names.includes(name));
+  const meant = all.length > 1 ? all.filter(({ home }) => isNodeAway(view, home.nodeId)) : all;
+  if (all.length > 1 && meant.length !== 1) {
+    throw invalid(
+      `${dataText(name)} has homes on ${hostsText(all.map(({ home }) => home))}: restore it with --as and --node`,
+    );
+  }
+  return meant[0];
+}
+
+function usersOf(view: ReadView, name: string, home: Site | undefined) {
+  const copies = copiesOf(view, name);
+  const own = copies.find(({ nodeId }) => nodeId === home?.nodeId);
+  const writers = (own?.writers ?? []).flatMap(({ service, slot }) =>
+    view.byName('service', service).map((found) => ({ service: found, slot })),
+  );
+  const others = view.servicesByData(name).filter(({ spec }) => !isPerNode(spec.mode) && isSingle(spec));
+  return writers.length > 0 ? writers : others.map((service) => ({ service, slot: 1 }));
+}
+
+function constraintsOf(view: ReadView, { names, home }: Wanted): readonly string[] {
+  const users = names.flatMap((name) => usersOf(view, name, home));
+  return [...new Set(users.flatMap(({ service }) => service.spec.task.placement?.constraints ?? []))];
+}
+
+function describe(view: ReadView, name: string, home: Site | undefined): RestoredData {
+  const [volume] = usersOf(view, name, home).flatMap(
+    ({ service, slot }) => mountOf(view, service, slot, name)?.volume ?? [],
+  );
+  const otherHomes = bindingCopies(view, name)
+    .map(({ nodeId }) => nodeId)
+    .filter((id) => id !== home?.nodeId);
+  return {
+    name,
+    from: home?.nodeId ?? '',
+    otherHomes,
+    labels: volume?.labels ?? {},
+    options: volume?.driver?.options ?? {},
+  };
+}
+
+/** The home itself, then a new machine of its name, then the node with the fewest homes. @returns the site, or why there is none */
+function chooseSite(
+  view: ReadView,
+  asked: Site | undefined,
+  home: Site | undefined,
+  constraints: readonly string[],
+  load: ReadonlyMap<Id, number>,
+): Site | string {
+  if (asked !== undefined) {
+    return asked;
+  }
+  if (home !== undefined && !isNodeAway(view, home.nodeId)) {
+    return home;
+  }
+  const rank = ({ nodeId, hostname }: Site) => (hostname === home?.hostname ? -1 : (load.get(nodeId) ?? 0));
+  const [best] = [...view.all('node')]
+    .filter((node) => absence(node) === undefined)
+    .map(({ id }) => siteOf(view, id))
+    .filter((site) => obstacleOn(view, site) === '' && allows(view, constraints, site))
+    .sort((a, b) => rank(a) - rank(b));
+  const need = constraints.length === 0 ? '' : ` and meets ${listed(constraints)}`;
+  return (
+    best ??
+    `no node is active${need}: add one, or choose one with \`skein volume restore --node\` and change the service afterwards`
+  );
+}
+
+function useObstacle(view: ReadView, names: readonly string[], site: Site): string {
+  if (names.some((name) => activeMoveOf(view, name) !== undefined)) {
+    return 'it is being moved: wait until the move has ended';
+  }
+  const isOtherHome = (name: string) => {
+    const homes = bindingCopies(view, name);
+    return homes.length > 1 && homes.some(({ nodeId }) => nodeId === site.nodeId);
+  };
+  if (names.some(isOtherHome)) {
+    return `${site.hostname} is the home of other data of that name: choose another node with --node`;
+  }
+  const users = [
+    ...new Set(names.flatMap((name) => usersOn(view, name, site.nodeId)).map((task) => task.serviceName)),
+  ];
+  return users.length === 0
+    ? ''
+    : `it is in use on ${site.hostname}: run \`skein service scale ${users.map((name) => `${name}=0`).join(' ')}\` first, or restore it beside the present copy with --as`;
+}

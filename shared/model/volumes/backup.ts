@@ -1,0 +1,65 @@
+// What the cluster stores about backups by restic. The repository alone says which backups exist. Times are epoch ms.
+import type { Id, Labels } from '../meta.ts';
+
+/** Of a volume in a spec, or a service. `false` leaves the data out, and `true` saves its files. */
+export const BACKUP_LABEL = 'skein.backup';
+/** A shell command in the container. Its output is saved instead of the files. */
+export const DUMP_LABEL = 'skein.backup.dump';
+/** A shorter passphrase can be guessed, even though scrypt makes that slow. */
+export const MIN_PASSPHRASE_CHARACTERS = 8;
+
+/** All that a node needs to open the repository. Everything but `repository` is secret. */
+export interface BackupTarget {
+  /** As restic writes it, without a password. */
+  readonly repository: string;
+  /** Variables for restic, such as RESTIC_PASSWORD. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** These three are contents of files, or empty. */
+  readonly sshKey: string;
+  readonly knownHosts: string;
+  readonly caCert: string;
+}
+
+export interface BackupSettings {
+  readonly target: BackupTarget;
+  /** Seals the cluster's state. No worker gets it. */
+  readonly passphrase: string;
+  readonly schedule: string;
+  /** Complete backups. */
+  readonly keep: number;
+  readonly maxPauseMs: number;
+}
+
+export interface BackupOutcome {
+  /** 0: never. */
+  readonly goodAt: number;
+  /** When the last good backup counts as old. */
+  readonly oldAt: number;
+  /** Why the last try failed. Empty if it did not. */
+  readonly error: string;
+}
+
+export interface ClusterBackups {
+  readonly settings: BackupSettings;
+  /** The cluster forgets only snapshots of its own series. A restored cluster begins a new one. */
+  readonly series: Id;
+  /** A restored cluster makes no backup until a person says so, because it may be a drill or may still lack data. */
+  readonly isPaused: boolean;
+  readonly dueAt: number;
+  readonly outcome: BackupOutcome;
+  /** Why old backups could not be removed after the last one. */
+  readonly pruneError: string;
+}
+
+/** A node that a restore has given up with its disk. A new machine of that name has none of its data. */
+export interface LostNode {
+  readonly nodeId: Id;
+  readonly hostname: string;
+  /** Emptied when a new machine has got them. */
+  readonly labels: Labels;
+}
+
+/** Which nodes of a backup are gone with their disks. */
+export type Loss = 'managers' | 'all';
+
+export const NO_OUTCOME: BackupOutcome = { goodAt: 0, oldAt: 0, error: '' };

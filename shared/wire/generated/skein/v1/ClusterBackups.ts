@@ -1,0 +1,31 @@
+// Original file: proto/objects.proto
+
+import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from '../../skein/v1/BackupTarget.ts';
+import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from '../../skein/v1/BackupOutcome.ts';
+import type { Long } from '@grpc/proto-loader';
+
+export interface ClusterBackups {
+  'target'?: (_skein_v1_BackupTarget | null);
+  'passphrase'?: (string);
+  'schedule'?: (string);
+  'keep'?: (number | string | Long);
+  'maxPauseNs'?: (number | string | Long);
+  'series'?: (string);
+  'isPaused'?: (boolean);
+  'dueAtUs'?: (number | string | Long);
+  'outcome'?: (_skein_v1_BackupOutcome | null);
+  'pruneError'?: (string);
+}
+
+export interface ClusterBackups__Output {
+  'target': (_skein_v1_BackupTarget__Output | null);
+  'passphrase': (string);
+  'schedule': (string);
+  'keep': (number);
+  'maxPauseNs': (number);
+  'series': (string);
+  'isPaused': (boolean);
+  'dueAtUs': (number);
+  'outcome': (_skein_v1_BackupOutcome__Output | null);
+  'pruneError': (string);
+}

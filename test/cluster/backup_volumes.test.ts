@@ -1,0 +1,237 @@
+// Restores of single volumes, dumps, the schedule and every kind of target. Only the long run has these tests. Each goes on
+// where the one before ended.
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { condaTool } from '../support/conda_tools.ts';
+import {
+  attempt,
+  byHand,
+  closeGate,
+  FOLDER,
+  HAS_TOOLS,
+  KEYS,
+  KEYS_FILE,
+  REST_TARGET,
+  RESTIC,
+  SECRET,
+  serve,
+  skein,
+  useBackupBed,
+  useRestic,
+  WAIT_MS,
+} from './backups/bed.ts';
+import { useBrowser } from './support/browser.ts';
+import { useCluster, WEB_IMAGE } from './support/cluster.ts';
+import { addressOf, clientAddress, type Host, lab, socketOf, stateOf } from './support/lab.ts';
+
+const SET = `backup set --keys-file ${KEYS_FILE}`;
+const WAIT = { timeout: WAIT_MS, interval: 1_000 };
+
+describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of volumes', () => {
+  const cluster = useBackupBed(() => useCluster({ managers: 1, workers: 1 }));
+  const browser = useBrowser();
+  const fileOf = (host: Host, volume: string, name = 'file') =>
+    `${stateOf(host)}/volumes/${volume}/_data/${name}`;
+  const read = (host: Host, volume: string) => readFileSync(fileOf(host, volume), 'utf8');
+  const write = (text: string) => writeFileSync(fileOf('h2', 'data'), text);
+  const states = () => skein('h1', 'backup ls --format {{.State}}');
+
+  async function expectRoundTrip(name: string, target: string): Promise<void> {
+    write(name);
+    await skein('h1', `${SET} ${target}`);
+    await skein('h1', 'backup now');
+    await skein('h1', `volume restore --node h1 --as ${name} data`);
+    expect(read('h1', name)).toBe(name);
+  }
+
+  beforeAll(async () => {
+    await skein('h1', 'node update --availability pause h1');
+    const mounts = '--mount src=data,dst=/data --mount src=cache,dst=/cache,volume-label=skein.backup=false';
+    await skein('h1', `service create -d --name db --stop-grace-period 0s ${mounts} ${WEB_IMAGE}`);
+    await cluster.whole('db', 1, WAIT_MS);
+    await skein('h1', 'node update --availability active h1');
+  });
+
+  test('a folder is a target', () =>
+    expectRoundTrip('folder', `--schedule @yearly --keep 2 ${FOLDER}/plain`));
+
+  test('an SFTP server is a target', async () => {
+    await byHand(
+      'h1',
+      `for key in user host; do ssh-keygen -qt ed25519 -N '' -f $key; done; echo "[${clientAddress}]:2022 $(cat host.pub)" >known`,
+    );
+    // rclone sends no exit status, which fails `init` of restic 0.14. The test of `cluster up` does that with OpenSSH.
+    await byHand('h1', 'restic -r sftp/shop init');
+    const server = await serve('sftp', 2022, [
+      `--key=${FOLDER}/host`,
+      `--authorized-keys=${FOLDER}/user.pub`,
+    ]);
+    onTestFinished(async () => void (await server.end()));
+    await expectRoundTrip(
+      'sftp',
+      `--ssh-key ${FOLDER}/user --known-hosts ${FOLDER}/known sftp://skein@${clientAddress}:2022//shop`,
+    );
+  });
+
+  test.runIf(condaTool('rclone-1'))('an S3 server is a target', async () => {
+    const server = await serve(
+      's3',
+      9000,
+      [`--auth-key=${KEYS.AWS_ACCESS_KEY_ID},${KEYS.AWS_SECRET_ACCESS_KEY}`],
+      condaTool('rclone-1'),
+    );
+    onTestFinished(async () => void (await server.end()));
+    await expectRoundTrip('bucket', `s3:http://${clientAddress}:9000/shop`);
+  });
+
+  test("a server's own certificate is trusted only when it is named", async () => {
+    const own = `-subj /CN=lab -addext subjectAltName=IP:${clientAddress} -keyout tls.key -out tls.pem`;
+    await byHand('h1', `openssl req -x509 -newkey rsa:2048 -nodes ${own}`);
+    const server = await serve('restic', 8443, [`--cert=${FOLDER}/tls.pem`, `--key=${FOLDER}/tls.key`]);
+    onTestFinished(async () => void (await server.end()));
+    const target = `rest:https://${clientAddress}:8443/tls`;
+    expect(await attempt('h1', `${SET} ${target}`)).toMatch(/^1 .*certificate/);
+    await skein('h1', `${SET} --ca-cert ${FOLDER}/tls.pem ${target}`);
+  });
+
+  test('a REST server is a target, also with restic 0.18', async () => {
+    useRestic(condaTool('restic-18') ?? RESTIC);
+    onTestFinished(() => useRestic(RESTIC));
+    await expectRoundTrip('first', REST_TARGET);
+  });
+
+  test('a wrong password or login changes no setting, and is not repeated', async () => {
+    for (const name of ['RESTIC_PASSWORD', 'RESTIC_REST_PASSWORD']) {
+      writeFileSync(`${FOLDER}/wrong`, `${readFileSync(KEYS_FILE)}${name}=${SECRET}-wrong\n`);
+      const said = await attempt('h1', `backup set --keys-file ${FOLDER}/wrong ${REST_TARGET}`);
+      expect(said).toMatch(/^1 .*(wrong password|401)/);
+      expect(said).not.toContain(SECRET);
+    }
+  });
+
+  test('a snapshot that lacks files is never restored, and the web page shows the failure', async () => {
+    write('partial');
+    writeFileSync(`${FOLDER}/partial`, '');
+    const said = await attempt('h1', 'backup now').finally(() => rmSync(`${FOLDER}/partial`));
+    expect(said).toMatch(/^1 .*unreadable file/s);
+    await skein('h1', 'volume restore --as good data');
+    expect(read('h2', 'good')).toBe('first');
+    const page = await browser.newPage();
+    await page.goto(await browser.serve(`unix://${socketOf('h1')}`));
+    await page.getByRole('link', { name: 'Services', exact: true }).click();
+    await page.getByText('backup failed').waitFor();
+    await page.getByRole('link', { name: 'db', exact: true }).click();
+    await page.getByText('unreadable file').waitFor();
+    await page.close();
+  });
+
+  test('a pause ends at its limit, and failed backups push out no good one', async () => {
+    await skein('h1', 'backup set --max-pause 1s');
+    closeGate('h2', 'files');
+    expect(await attempt('h1', 'backup now')).toMatch(/^1 .*raise --max-pause/s);
+    expect(await skein('h1', 'exec db.1 busybox echo runs')).toBe('runs\n');
+    expect(await states()).toBe('incomplete\nincomplete\ncomplete\n');
+    await skein('h1', 'backup set --max-pause 5m');
+  });
+
+  test('a restore sets the present copy aside, and only while nothing uses it', async () => {
+    const [at] = (await skein('h1', 'backup ls --format {{.Created}}')).split('\n');
+    write('second');
+    await skein('h1', 'backup now');
+    write('present');
+    expect(await attempt('h1', 'volume restore data')).toMatch(/^1 .*skein service scale db=0/);
+    expect(await attempt('h1', 'volume restore --as good data')).toMatch(/^1 .*volume good exists/);
+    await skein('h1', 'service scale db=0');
+    const [aside = ''] = /data\.before-\w+/.exec(await skein('h1', `volume restore --at ${at} data`)) ?? [];
+    expect([read('h2', 'data'), read('h2', aside)]).toEqual(['first', 'present']);
+    await skein('h1', 'service scale -d db=1');
+    await cluster.whole('db', 1, WAIT_MS);
+  });
+
+  test('the top of an empty disk takes a restore', async () => {
+    const disk = `${stateOf('h2')}/disk`;
+    mkdirSync(disk);
+    await byHand('h2', `mount -t tmpfs tmpfs ${disk}`);
+    await skein('h1', `volume restore --as ${disk} data`);
+    expect(await byHand('h2', `cd ${disk}; ls -A; stat -c %a .; cat file`)).toBe('file\n755\nsecond');
+  });
+
+  test('a dump arrives whole, and never takes the place of the files', async () => {
+    await skein(
+      'h1',
+      'service update -d db --label-add',
+      'skein.backup.dump=head -c 50000000 /dev/urandom | tee /data/sent',
+    );
+    expect(await skein('h1', 'backup now')).toContain('Saved the dump of volume data on h2\n');
+    expect(await attempt('h1', 'volume restore data')).toMatch(/^1 .*is a dump/);
+    await skein('h1', 'volume restore --as dumped data');
+    expect(statSync(fileOf('h2', 'dumped', 'dump')).size).toBe(50_000_000);
+    await byHand('h2', `cmp ${fileOf('h2', 'dumped', 'dump')} ${fileOf('h2', 'data', 'sent')}`);
+    await byHand(
+      'h2',
+      `restic dump latest --tag skein-dump,name=data /dump | cmp - ${fileOf('h2', 'data', 'sent')}`,
+    );
+    rmSync(fileOf('h2', 'data', 'sent'));
+    await skein('h1', 'service update -d db --label-rm skein.backup.dump');
+    expect(await states()).toBe('complete\ncomplete\n');
+  });
+
+  test('the schedule makes backups', async () => {
+    write('scheduled');
+    const since = Date.now();
+    await skein('h1', 'backup set --schedule', '@every 3s');
+    await expect
+      .poll(async () => JSON.parse(await skein('h1', 'backup status --format json')).Cluster.GoodAt, WAIT)
+      .toBeGreaterThan(since);
+    await skein('h1', 'backup set --schedule @yearly');
+  });
+
+  test('a task that waits for a lost node names the restore, which brings it back', async () => {
+    write('lost');
+    await lab.kill('h2');
+    await expect
+      .poll(() => skein('h1', 'service ps --no-trunc db'), WAIT)
+      .toMatch(/last backup is .* old: `skein volume restore data`/);
+    expect(await attempt('h1', 'volume restore data')).toMatch(
+      /Restored volume data on h1.*`skein volume release cache`/s,
+    );
+    await skein('h1', 'volume release --force cache');
+    await expect.poll(() => cluster.runsOn('h1', 'db'), WAIT).toBe(true);
+    expect([read('h1', 'data'), read('h2', 'data')]).toEqual(['scheduled', 'lost']);
+  });
+
+  test('restic alone restores the files, the images and the state', async () => {
+    await skein('h1', 'backup off');
+    await lab.kill('h1');
+    rmSync(stateOf('h1'), { recursive: true });
+    await lab.up(1);
+    await byHand(
+      'h1',
+      `restic snapshots --tag skein-cluster,complete
+      restic restore latest --tag skein-files,name=data --target restored
+      restic dump latest --tag skein-image /image.tar | skein load
+      restic dump latest --tag skein-cluster /swarm.skein >swarm.skein`,
+    );
+    expect(existsSync(`${FOLDER}/restored${fileOf('h2', 'data')}`)).toBe(true);
+    const restore = (variable: string) =>
+      byHand(
+        'h1',
+        `printenv ${variable} | skein swarm restore --advertise-addr ${addressOf('h1')} swarm.skein`,
+      );
+    await expect(restore('RESTIC_PASSWORD')).rejects.toThrow('does not open the backup');
+    await restore('SKEIN_PASSPHRASE');
+    expect(await skein('h1', 'images')).toContain('web');
+    expect(await skein('h1', 'backup status')).toMatch(/after 'skein backup resume'.*data +h2/s);
+  });
+
+  test('--keep-workers leaves a living worker its newer data', async () => {
+    await skein('h1', 'swarm leave --force');
+    await lab.boot('h2');
+    await skein(
+      'h1',
+      `backup restore --keep-workers --advertise-addr ${addressOf('h1')} --keys-file ${KEYS_FILE} ${REST_TARGET}`,
+    );
+    await expect.poll(() => skein('h2', 'ps'), WAIT).toContain('db.1');
+    expect(read('h2', 'data')).toBe('lost');
+  });
+});

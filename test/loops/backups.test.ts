@@ -1,0 +1,103 @@
+// What the leader plans for backups and restores, and what people see of them: the real loops, with simulated agents.
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { readSettings } from '../../daemon/api/backups/json.ts';
+import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
+import { dataJobs } from '../../manager/backup/backup_plan.ts';
+import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
+import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
+import { backupStatus } from '../../manager/homes/backups.ts';
+import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
+import { inSlices } from '../../shared/async/slices.ts';
+import { systemClock } from '../../shared/clock.ts';
+import { Fields } from '../../shared/json_fields.ts';
+import { taskSpec } from '../support/objects.ts';
+import { CONTEXT, OperatedLoops } from './operated.ts';
+
+const ASKED = {
+  Target: { Repository: '/backups', Environment: { RESTIC_PASSWORD: 'sesame-1' } },
+  Passphrase: 'sesame-2',
+};
+const settingsOf = (more: object) => readSettings(new Fields({ ...ASKED, ...more }, 'Backup'), undefined);
+
+let loops: OperatedLoops;
+beforeEach(async () => {
+  loops = new OperatedLoops();
+  await loops.start(3);
+  await changeBackups(
+    loops.store,
+    { kind: 'set', settings: settingsOf({ Schedule: '@every 1h' }) },
+    'series',
+  );
+});
+afterEach(() => loops.stop());
+
+function create(name: string, sources: readonly string[], labels = {}) {
+  const mounts = sources.map(
+    (source) => ({ type: 'volume', source, target: `/${source}`, readOnly: false }) as const,
+  );
+  const task = taskSpec({ container: { ...taskSpec().container, mounts } });
+  return loops.create(name, { mode: { kind: 'replicated', replicas: 1 }, labels, task });
+}
+
+const where = (name: string) =>
+  loops
+    .running(name)
+    .map(({ nodeId }) => nodeId)
+    .join();
+const record = (error: string) =>
+  recordBackup(loops.store, {
+    startedAt: loops.store.now(),
+    error,
+    pruneError: '',
+    data: [{ name: 'a', nodeId: where('db'), error }],
+  });
+
+it.each([
+  [{ Passphrase: 'sesame-1' }, 'must differ'],
+  [{ Passphrase: 'short' }, 'needs 8'],
+  [{ Keep: 0 }, 'keep between'],
+  [{ Schedule: 'nightly' }, 'invalid schedule'],
+])('the setting %j is refused', (more, message) => {
+  expect(() => settingsOf(more)).toThrow(message);
+});
+
+it('a group is one job, and labels choose a dump or nothing', async () => {
+  await create('db', ['a', 'b']);
+  await create('app', ['b', 'c', 'cache'], { 'skein.backup': 'false' });
+  await create('mail', ['c']);
+  await create('sql', ['d'], { 'skein.backup.dump': 'dump' });
+  const jobs = dataJobs(loops.store.view).map(({ kind, names }) => `${kind} ${names}`);
+  expect(jobs.sort()).toEqual(['dump d', 'files a,b,c']);
+});
+
+it('the doctor and the metric show no backup, an old one and a failed one', async () => {
+  const shown = async (hoursLater = 0) => {
+    const [{ view }, now] = [loops.store, loops.store.now() + hoursLater * 3_600_000];
+    const [, state] = /state="(\w+)"/.exec(await inSlices(systemClock, backupMetrics(view, now))) ?? [];
+    return [state, ...Array.from(checkBackups(backupStatus(view), now), ({ problem }) => problem)].join(': ');
+  };
+  await create('db', ['a']);
+  expect(await shown()).toBe('none: There is no backup of volume a.');
+  await record('');
+  expect(await shown(1)).toBe('good');
+  expect(await shown(3)).toBe('old: A backup is overdue. The last complete backup is 3 hours old.');
+  await record('no room');
+  expect(await shown()).toMatch(/^failed: The last backup has failed: no room/);
+});
+
+it('a lost group is restored together, and only once', async () => {
+  await create('db', ['a', 'b']);
+  await record('');
+  await loops.setNode(where('db'), { state: 'down' });
+  await loops.clock.advance(300_000);
+  const [task] = await loops.api.listTasks({ filters: {} }, CONTEXT);
+  expect(task?.status.error).toContain('last backup is 5 minutes old: `skein volume restore a`');
+  const group =
+    planRestore(loops.store.view, { names: ['a'], node: '', as: '' })[0] ?? expect.fail('no plan');
+  expect(group.data.map(({ name }) => name).sort()).toEqual(['a', 'b']);
+  await loops.store.update((tx) => commitRestore(tx, group));
+  await loops.clock.advance(60_000);
+  expect(where('db')).toBe(group.nodeId);
+  expect(backupStatus(loops.store.view).Data.some(({ GoodAt }) => GoodAt > 0)).toBe(true);
+  await expect(loops.store.update((tx) => commitRestore(tx, group))).rejects.toThrow('has changed');
+});

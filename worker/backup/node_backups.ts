@@ -1,0 +1,141 @@
+// This node's share of backups and restores, one piece at a time. The leader sends the target with each, and the node
+// stores none of it.
+import { realpath, stat } from 'node:fs/promises';
+import { WorkQueue } from '../../shared/async/work_queue.ts';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
+import type { Clock } from '../../shared/clock.ts';
+import { newId } from '../../shared/ids.ts';
+import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
+import { isFolder } from '../../shared/model/volumes/volume.ts';
+import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
+import type { BackupJob } from '../../shared/protocol/backup.ts';
+import type { Random } from '../../shared/random.ts';
+import { hasErrno } from '../../shared/system_calls/errors.ts';
+import type { LocalImageStore } from '../image/local_store.ts';
+import type { ContainerRuntime } from '../runtime/runtime.ts';
+import type { LocalVolumes } from '../volume/local_volumes.ts';
+import { draftTags, FILENAMES, partTags } from './catalog.ts';
+import { dumpOf } from './dump.ts';
+import { backupFailed } from './errors.ts';
+import { type Input, Restic, type ResticFolders, type Work } from './restic.ts';
+import { type Fetch, restoreData } from './restore_data.ts';
+import { saveFiles } from './save_files.ts';
+import { hasReceipt, receiptBeside } from './unpack.ts';
+import type { DataPath } from './writers.ts';
+
+const HOLDER = 'a backup';
+
+export interface NodeBackupsDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly runtime: ContainerRuntime;
+  readonly volumes: LocalVolumes;
+  readonly images: LocalImageStore;
+}
+
+export interface SaveOrder extends Pick<BackupJob, 'kind' | 'names' | 'nodeId' | 'dump'> {
+  readonly target: BackupTarget;
+  readonly series: string;
+  /** The last good snapshot of these files, or empty. */
+  readonly parent: string;
+  readonly maxPauseMs: number;
+}
+
+export interface Saved {
+  /** Of the part. */
+  readonly key: string;
+  readonly pausedMs: number;
+}
+
+export class NodeBackups {
+  private readonly dependencies: NodeBackupsDependencies;
+  private readonly folders: ResticFolders;
+  private readonly queue = new WorkQueue();
+
+  constructor(dependencies: NodeBackupsDependencies, folders: ResticFolders) {
+    this.dependencies = dependencies;
+    this.folders = folders;
+  }
+
+  open(target: BackupTarget): Restic {
+    return new Restic(this.dependencies, this.folders, target);
+  }
+
+  save(order: SaveOrder, work: Work): Promise<Saved> {
+    const restic = this.open(order.target);
+    const once = () =>
+      order.kind === 'files' ? this.saveData(restic, order, work) : this.saveStream(restic, order, work);
+    return this.queue.run(() => restic.whenUnlocked(work, once));
+  }
+
+  /** @returns the names under which present copies were set aside */
+  restore(target: BackupTarget, fetches: readonly Fetch[], work: Work): Promise<readonly string[]> {
+    return this.queue.run(() =>
+      restoreData({ ...this.dependencies, restic: this.open(target) }, fetches, work),
+    );
+  }
+
+  private async saveData(restic: Restic, order: SaveOrder, work: Work): Promise<Saved> {
+    const { random, volumes } = this.dependencies;
+    const { series, parent, maxPauseMs } = order;
+    try {
+      const paths = new Map<string, string>();
+      for (const name of order.names) {
+        paths.set(name, await untilAborted(this.pathOf(name, work.signal), work.signal));
+      }
+      const data = Array.from(paths, ([name, path]): DataPath => ({ path, isVolume: !isFolder(name) }));
+      for (const { path } of data.filter(({ isVolume }) => isVolume)) {
+        if (await hasReceipt(path)) {
+          data.push({ path: receiptBeside(path), isVolume: true });
+        }
+      }
+      let key = '';
+      const nextTags = () => {
+        key = newId(random);
+        return partTags(series, { ...order, key, paths });
+      };
+      const backup = { data, parent, draftTags: draftTags(series), nextTags, maxPauseMs };
+      const pausedMs = await saveFiles({ ...this.dependencies, restic }, backup, work);
+      return { key, pausedMs };
+    } finally {
+      await volumes.release(HOLDER);
+    }
+  }
+
+  /** Of a symbolic link, restic would save only the link. */
+  private async pathOf(name: string, signal: AbortSignal): Promise<string> {
+    const { volumes } = this.dependencies;
+    const volume = isFolder(name) ? undefined : await volumes.inspect(name);
+    if (volume !== undefined) {
+      volumes.hold(name, HOLDER);
+    }
+    if (volume !== undefined && readVolumeOptions(volume.options).fileSystem !== undefined) {
+      await volumes.mount(volume, HOLDER, signal);
+    }
+    const path = volume?.mountpoint ?? name;
+    const found = await stat(path).catch((error: unknown) =>
+      hasErrno(error, 'ENOENT') ? undefined : Promise.reject(error),
+    );
+    if (!found?.isDirectory()) {
+      throw backupFailed(
+        `there is no folder ${path}: restore it, or give it up with \`skein volume release\``,
+      );
+    }
+    return realpath(path);
+  }
+
+  private async saveStream(restic: Restic, order: SaveOrder, work: Work): Promise<Saved> {
+    const { random, runtime, images } = this.dependencies;
+    const { dump, names } = order;
+    const input: Input = (signal) =>
+      dump === undefined ? images.save(names) : dumpOf(runtime.execs, dump.taskId, dump.command, signal);
+    const key = newId(random);
+    const tags = partTags(order.series, { ...order, key, paths: new Map(names.map((name) => [name, ''])) });
+    await restic.backup(
+      { filename: dump === undefined ? FILENAMES.image : FILENAMES.dump, input },
+      tags,
+      work,
+    );
+    return { key, pausedMs: 0 };
+  }
+}

@@ -1,0 +1,80 @@
+// Saves folders as they are at one moment. A first pass runs beside their writers, and a second one while they are paused.
+import { withTimeLimit } from '../../shared/async/time_limit.ts';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
+import type { Clock } from '../../shared/clock.ts';
+import type { ContainerRuntime } from '../runtime/runtime.ts';
+import { runTool } from '../volume/tool.ts';
+import { backupFailed } from './errors.ts';
+import type { Restic, Work } from './restic.ts';
+import { type DataPath, isWithin, runningOf, withWritersPaused, writersAmong } from './writers.ts';
+
+/** A writer that restarts spoils a pause. */
+const MAX_PAUSES = 3;
+/** Some file systems keep whole seconds. */
+const TIME_STEP_MS = 1_000;
+const TOOL_MS = 3_600_000;
+
+export interface FileBackup {
+  readonly data: readonly DataPath[];
+  /** The last good snapshot of these folders, or empty. */
+  readonly parent: string;
+  readonly draftTags: readonly string[];
+  /** Each try has other tags, so that a spoilt one is never taken for the good one. */
+  readonly nextTags: () => readonly string[];
+  readonly maxPauseMs: number;
+}
+
+/** @returns how long writers were paused, ms */
+export async function saveFiles(
+  {
+    clock,
+    runtime,
+    restic,
+  }: { readonly clock: Clock; readonly runtime: ContainerRuntime; readonly restic: Restic },
+  { data, parent, draftTags, nextTags, maxPauseMs }: FileBackup,
+  work: Work,
+): Promise<number> {
+  const all = [...new Set(data.map(({ path }) => path))];
+  const paths = all.filter((path) => !all.some((other) => other !== path && isWithin(path, other)));
+  const since = clock.now() - TIME_STEP_MS;
+  // After this, the next write to a mapped page changes the times of its file.
+  await runTool(clock, ['sync', '--file-system', ...paths], { timeoutMs: TOOL_MS, signal: work.signal });
+  const draft = await restic.backup({ paths, parent, mayMissFiles: true }, draftTags, work);
+  const late = () =>
+    backupFailed(
+      `the second pass took more than ${maxPauseMs / 1_000} s: raise --max-pause, or use a dump command`,
+    );
+  for (let tries = 0; tries < MAX_PAUSES; tries += 1) {
+    const pausedAt = clock.monotonic();
+    const writers = await untilAborted(writersAmong(runningOf(runtime), data), work.signal);
+    const isStill = await withTimeLimit({ clock, limitMs: maxPauseMs, signal: work.signal, late }, (signal) =>
+      withWritersPaused(runtime, data, { limitMs: maxPauseMs, signal }, async () => {
+        const onProgress = (text: string) => work.onProgress(`second pass, ${text}`);
+        await markChanged(clock, paths, since, signal);
+        await restic.backup({ paths, parent: draft }, nextTags(), { signal, onProgress });
+        await markChanged(clock, paths, since, signal);
+      }),
+    );
+    if (isStill) {
+      return writers.length === 0 ? 0 : clock.monotonic() - pausedAt;
+    }
+  }
+  throw backupFailed(`a container that writes the data started or stopped in each of ${MAX_PAUSES} tries`);
+}
+
+/**
+ * restic skips a file whose size and times are as in the parent. But a second write within one tick of the kernel's clock, or
+ * to a mapped page that is still dirty, changes neither. So the files in use get a new access time, and with it a new ctime.
+ */
+async function markChanged(
+  clock: Clock,
+  paths: readonly string[],
+  since: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const inUse = ['-ignore_readdir_race', '-type', 'f', '-newerct', `@${since / 1_000}`];
+  await runTool(clock, ['find', ...paths, ...inUse, '-exec', 'touch', '-ach', '{}', '+'], {
+    timeoutMs: TOOL_MS,
+    signal,
+  });
+}

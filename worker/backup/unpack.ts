@@ -1,0 +1,74 @@
+// Has restic write one folder or dump of a snapshot into a scratch folder.
+import { chmod, lstat, mkdir, realpath, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { endsWithin } from '../../shared/async/time_limit.ts';
+import type { Clock } from '../../shared/clock.ts';
+import { RECEIPT_FILE } from '../volume/shipped/receive.ts';
+import { runTool } from '../volume/tool.ts';
+import { FILENAMES } from './catalog.ts';
+import { backupFailed } from './errors.ts';
+import type { Restic, Work } from './restic.ts';
+
+const TOOL_MS = 24 * 3_600_000;
+/** Each file costs three processes. Programs are left out, because they would lose their capabilities. */
+const WORTH_DIGGING = ['-type', 'f', '-size', '+16M', '!', '-perm', '/111'];
+/** A file system without holes is no failure. */
+const DIG =
+  'for file; do at=$(stat -c %y "$file"); fallocate --dig-holes "$file" 2>/dev/null; touch -md "$at" "$file"; done';
+
+export interface Packed {
+  readonly snapshotId: string;
+  /** In the snapshot. Empty for a dump. */
+  readonly path: string;
+}
+
+/** A volume with shipped files has one. Without it, a deploy cannot tell which files the application has changed. */
+export function receiptBeside(folder: string): string {
+  return join(dirname(folder), RECEIPT_FILE);
+}
+
+export async function hasReceipt(folder: string): Promise<boolean> {
+  return (await lstat(receiptBeside(folder)).catch(() => undefined))?.isFile() === true;
+}
+
+/** @returns a folder below `scratch`, with the owner and mode of the saved one */
+export async function unpack(
+  { clock, restic }: { readonly clock: Clock; readonly restic: Restic },
+  { snapshotId, path }: Packed,
+  scratch: string,
+  { signal, onProgress }: Work,
+): Promise<string> {
+  await rm(scratch, { recursive: true, force: true });
+  await mkdir(scratch, { mode: 0o700 });
+  const root = join(await realpath(scratch), 'root');
+  const began = clock.monotonic();
+  const restoring = restic.restore(
+    snapshotId,
+    path === '' ? [`/${FILENAMES.dump}`] : [path, receiptBeside(path)],
+    root,
+    signal,
+  );
+  // restic 0.14 tells nothing while it restores.
+  while (!(await endsWithin(clock, 1_000, restoring))) {
+    onProgress(`${Math.round((clock.monotonic() - began) / 1_000)} s`);
+  }
+  const keepsHoles = await restoring;
+  // The path comes from the repository, so it must not lead out of the scratch folder.
+  const folder = root + path;
+  if ((await realpath(folder).catch(() => '')) !== folder || !(await lstat(folder)).isDirectory()) {
+    throw backupFailed(`the snapshot ${snapshotId} lacks ${path || 'its dump'}`);
+  }
+  if (path === '') {
+    await chmod(folder, 0o755);
+  }
+  const options = { timeoutMs: TOOL_MS, signal };
+  if (!keepsHoles) {
+    await runTool(
+      clock,
+      ['find', folder, ...WORTH_DIGGING, '-exec', 'sh', '-c', DIG, 'sh', '{}', '+'],
+      options,
+    );
+  }
+  await runTool(clock, ['sync', '--file-system', folder], options);
+  return folder;
+}

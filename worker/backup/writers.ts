@@ -1,0 +1,65 @@
+// Finds the containers that write to some folders, and pauses them for a piece of work.
+import { realpath } from 'node:fs/promises';
+import { allEnded } from '../../shared/async/all_ended.ts';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
+import type { ContainerInfo } from '../runtime/api.ts';
+import type { HeldContainer } from '../runtime/living_containers.ts';
+import type { ContainerRuntime } from '../runtime/runtime.ts';
+
+export interface DataPath {
+  /** Without symbolic links. */
+  readonly path: string;
+  /** A container that binds a folder around a volume is a tool for the host, and no writer of the volume. */
+  readonly isVolume: boolean;
+}
+
+export function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}
+
+export async function writersAmong(
+  containers: readonly ContainerInfo[],
+  data: readonly DataPath[],
+): Promise<readonly ContainerInfo[]> {
+  const writers = new Set<ContainerInfo>();
+  for (const container of containers) {
+    for (const { source } of container.mounts.filter(({ readOnly }) => !readOnly)) {
+      const real = await realpath(source).catch(() => source);
+      if (data.some(({ path, isVolume }) => isWithin(real, path) || (!isVolume && isWithin(path, real)))) {
+        writers.add(container);
+      }
+    }
+  }
+  return [...writers];
+}
+
+export function runningOf(runtime: Pick<ContainerRuntime, 'list'>): readonly ContainerInfo[] {
+  return runtime.list().filter(({ phase }) => phase === 'running');
+}
+
+/** @returns false if a writer started, ended or resumed meanwhile. The work may then have seen files change. */
+export async function withWritersPaused(
+  runtime: Pick<ContainerRuntime, 'list' | 'get' | 'onExit' | 'living'>,
+  data: readonly DataPath[],
+  { limitMs, signal }: { readonly limitMs: number; readonly signal: AbortSignal },
+  work: () => Promise<void>,
+): Promise<boolean> {
+  const held = new Map<string, HeldContainer>();
+  const ended: ContainerInfo[] = [];
+  const stopListening = runtime.onExit((id) => ended.push(...[runtime.get(id) ?? []].flat()));
+  // A bind of a dead file server never answers, and that must not keep the pause up.
+  const among = (containers: readonly ContainerInfo[]) =>
+    untilAborted(writersAmong(containers, data), signal);
+  try {
+    for (const { id } of await among(runningOf(runtime))) {
+      held.set(id, await runtime.living.hold(id, limitMs));
+    }
+    await work();
+    const others = await among([...ended, ...runningOf(runtime).filter(({ id }) => !held.has(id))]);
+    const unbroken = await Promise.all(Array.from(held.values(), (one) => one.isUnbroken()));
+    return others.length === 0 && !unbroken.includes(false);
+  } finally {
+    stopListening();
+    await allEnded(Array.from(held.values(), (one) => one.release()));
+  }
+}
