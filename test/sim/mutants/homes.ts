@@ -9,7 +9,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'stores no home',
     rules: ['starts-at-home'],
-    seed: 3,
+    seed: 4,
     histories: { life: true },
     breakIt: () =>
       patch(Transaction.prototype, 'create', (original) => {
