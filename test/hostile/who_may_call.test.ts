@@ -23,7 +23,16 @@ const NOBODY: readonly Member[] = [];
 
 const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>>> = {
   Ca: { GetRootCertificate: EVERYBODY, IssueCertificate: EVERYBODY },
-  Backup: { Create: NOBODY },
+  Backup: {
+    Create: NOBODY,
+    GetSettings: NOBODY,
+    GetStatus: NOBODY,
+    Change: NOBODY,
+    Plan: NOBODY,
+    Record: NOBODY,
+    PrepareRestore: NOBODY,
+    CommitRestore: NOBODY,
+  },
   ChannelAnnouncer: { Announce: MANAGERS },
   Channels: { Open: MANAGERS, Join: NODES },
   Control: Object.fromEntries(

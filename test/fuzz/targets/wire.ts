@@ -5,6 +5,7 @@ import type { ServiceDefinition } from '@grpc/proto-loader';
 import { type ModelObjects, TABLE_NAMES } from '../../../shared/model/objects.ts';
 import type { Random } from '../../../shared/random.ts';
 import { forwardedPeer } from '../../../shared/rpc/forwarded_peer.ts';
+import { backupJson } from '../../../shared/wire/calls/backup.ts';
 import { decodeObject, encodeObject } from '../../../shared/wire/objects/objects.ts';
 import { storeCodec } from '../../../shared/wire/objects/store.ts';
 import { methodsOfAllTables } from '../../support/method_tables.ts';
@@ -15,6 +16,10 @@ import { check, type FuzzTarget } from '../target.ts';
 const SEEDS = 12;
 
 function seedsOf(protos: Protos, message: string) {
+  // Random text is never JSON.
+  if (message === 'BackupJson') {
+    return () => [backupJson().encode({ names: ['data'], node: '', as: '' })];
+  }
   return (random: Random) => Array.from({ length: SEEDS }, () => randomMessage(protos, message, random));
 }
 
