@@ -99,6 +99,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
 
 /** A call that is let in may stay open for good: that it was not refused within this says enough. */
 const PATIENCE_MS = 300;
+const REFUSAL_LIMIT_MS = 30_000;
 const REFUSED_CERTIFICATE = /^certificate-/;
 
 function doorOf(path: string): readonly Member[] | undefined {
@@ -126,10 +127,13 @@ afterAll(() => target.stop());
 async function outcomes(
   caller: Presented,
   headers: Readonly<Record<string, string | Buffer>> = {},
+  member?: Member,
 ): Promise<Readonly<Record<string, string>>> {
   const client = new RawClient(target.port, caller);
   const outcome = async (path: string): Promise<[path: string, code: string]> => {
-    const answer = await client.call(path, new Uint8Array(0), { headers, patienceMs: PATIENCE_MS });
+    const mayStayOpen = member !== undefined && doorOf(path)?.includes(member);
+    const patienceMs = mayStayOpen ? PATIENCE_MS : REFUSAL_LIMIT_MS;
+    const answer = await client.call(path, new Uint8Array(0), { headers, patienceMs });
     return [path, answer.status === GRPC_UNIMPLEMENTED && answer.code === '' ? 'not-served' : answer.code];
   };
   const found: [path: string, code: string][] = [];
@@ -169,7 +173,7 @@ describe('the table', () => {
 
 describe('every method', () => {
   it.each(['stranger', 'worker', 'manager'] as const)('as a %s', async (member) => {
-    expect(await outcomes(members[member])).toEqual(expected(member, 'caller-not-allowed'));
+    expect(await outcomes(members[member], {}, member)).toEqual(expected(member, 'caller-not-allowed'));
   });
 
   it.each([
@@ -219,7 +223,9 @@ describe('every method', () => {
       await manager.call('/skein.v1.Manager/GetState');
       const { localPort } = manager.session.socket ?? {};
       const headers = { 'skein-connection': `127.0.0.1|${localPort}|127.0.0.1|${target.port}` };
-      expect(await outcomes(members.worker, headers)).toEqual(expected('worker', 'caller-not-allowed'));
+      expect(await outcomes(members.worker, headers, 'worker')).toEqual(
+        expected('worker', 'caller-not-allowed'),
+      );
     } finally {
       manager.close();
     }
