@@ -1,6 +1,7 @@
 // Keeps the records true, one node at a time. It gives running tasks a home after an upgrade, finds a host again after a
 // restore, stores what nodes say of their file systems, and stops replicas that run away from their data.
 import type { Startable } from '../../shared/lifecycle.ts';
+import { hasFeature } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { immobility } from '../../shared/model/move.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -29,6 +30,7 @@ import { isLostNode } from './backups.ts';
 
 /** After this time, a node has reported the empty volume that a rejected task may have made. */
 const PLAN_KEPT_MS = 60_000;
+const ANSWER_WAIT_MS = 1_000;
 
 export interface HomeKeeperDependencies extends DueLoopDependencies {
   readonly volumes: VolumePlaces;
@@ -61,9 +63,16 @@ export class HomeKeeper implements Startable {
   private async handle(nodeId: Id): Promise<number | undefined> {
     const { store, volumes: places } = this.dependencies;
     const node = store.view.get('node', nodeId);
+    const former =
+      node === undefined
+        ? []
+        : formerHomes(store.view, node).map((record) => ({
+            record,
+            isThere: hasData(places, node, record, store.now()),
+          }));
     const records = [
       ...recordsOn(store.view, nodeId),
-      ...(node === undefined ? [] : formerHomes(store.view, node)),
+      ...former.flatMap(({ record, isThere }) => (isThere ? record : [])),
     ];
     for (const batch of inBatches(records, (record) => JSON.stringify(record).length)) {
       await store.update((tx) => {
@@ -73,6 +82,9 @@ export class HomeKeeper implements Startable {
       });
     }
     await keepTasks(store, places, nodeId);
+    if (former.some(({ isThere }) => isThere === undefined)) {
+      return store.now() + ANSWER_WAIT_MS;
+    }
     const hasPlans = records.some(({ copy }) => copy.state === 'planned');
     return hasPlans ? store.now() + PLAN_KEPT_MS : undefined;
   }
@@ -112,7 +124,7 @@ function keepRecord(
 ): void {
   const told = places.get(nodeId, name);
   if (copy.nodeId !== nodeId) {
-    if ((isFolder(name) || told !== undefined) && copyOn(tx, name, nodeId) === undefined) {
+    if (copyOn(tx, name, nodeId) === undefined) {
       forgetCopy(tx, name, copy.nodeId);
       putCopy(tx, name, { ...copy, nodeId });
     }
@@ -139,6 +151,24 @@ function formerHomes(view: ReadView, node: Node): readonly CopyRecord[] {
     .filter(isCopyRecord)
     .filter(({ copy }) => copy.state === 'home' && view.get('node', copy.nodeId) === undefined)
     .filter(({ copy }) => !isLostNode(view, copy.nodeId));
+}
+
+/** A new machine may have the name of the old one. Undefined until the node has answered. */
+function hasData(
+  places: VolumePlaces,
+  node: Node,
+  { spec: { name }, copy }: CopyRecord,
+  now: number,
+): boolean | undefined {
+  if (!isFolder(name)) {
+    return places.get(node.id, name) !== undefined;
+  }
+  // A node of 1.0.0 cannot be asked.
+  if (copy.storage !== 'local' || !hasFeature(node, 'stacks')) {
+    return true;
+  }
+  const finding = places.paths.ask(name, now)?.get(node.id);
+  return finding && finding.dataId !== '';
 }
 
 function affectedBy(view: ReadView, change: StoreChange): readonly Id[] {

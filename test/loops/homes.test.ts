@@ -136,17 +136,25 @@ describe.each([
     expect([where('other'), copies(name)]).toEqual(['', { [home]: 'home' }]);
   });
 
-  it('waits after a restore until its host has joined again', async () => {
+  it('waits after a restore until its host has joined again and has the data', async () => {
     const home = await database(using([mount]));
     const { description } = loops.store.view.get('node', home) ?? node({ id: home });
     await changeNode(home, { role: 'manager' });
     await replaceManagers(loops.store, node({ id: 'restored' }));
     await pass();
     expect([where(), await waits()]).toEqual(['', expect.stringContaining('(not in the cluster)')]);
-    tell('again');
+    let dataId = '';
+    loops.volumes.paths.connect((path) => {
+      loops.clock.after(1, () => loops.volumes.paths.answer('again', { path, exists: true, dataId }));
+      return ['again'];
+    });
     await loops.store.update((tx) =>
       tx.create('node', node({ id: 'again', ...(description && { description }) })),
     );
+    await pass();
+    expect([where(), copies(name)]).toEqual(['', { [home]: 'home' }]);
+    dataId = 'files';
+    tell('again');
     await pass();
     expect([where(), copies(name)]).toEqual(['again', { again: 'home' }]);
   });
