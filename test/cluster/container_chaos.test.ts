@@ -220,6 +220,8 @@ test('a killed daemon loses no answered change, and leaves nothing of the others
   for (const name of CONTAINERS) {
     await post(`/containers/create?name=${name}`, { Image: WEB_IMAGE })();
     await post(`/containers/${name}/start`)();
+    // The first inspection makes the file that `LogPath` names.
+    await inspect(name);
   }
   const clients = Object.entries(CYCLES).map(([name, cycle]) => new Client(name, cycle));
   await Promise.all(clients.map((client) => client.finishCycle()));
