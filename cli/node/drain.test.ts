@@ -39,3 +39,23 @@ it.each([
       .at(-1),
   ).toEqual(lastFilters);
 });
+
+it.each([
+  ['waits for a new task that starts after the old one has ended', '2999-01-01T00:00:00Z', 'moved'],
+  ['does not wait for it beyond the deadline', '2000-01-01T00:00:00Z', 'moving'],
+])('a drain %s', async (_, DrainDeadline, lastState) => {
+  const daemon = await FakeDaemon.start();
+  onTestFinished(() => daemon.stop());
+  const starting = [moved[0], { ...moved[1], Status: { State: 'starting' } }];
+  const answers = [[old], starting, starting];
+  daemon.answers = {
+    'GET /nodes': { json: [h1, node('h2')] },
+    'GET /nodes/h1': { json: h1 },
+    [`GET /nodes/${h1.ID}`]: { json: { ...h1, Spec: { ...h1.Spec, Availability: 'drain' } } },
+    [`POST /skein/nodes/${h1.ID}/drain`]: { json: { ...h1, DrainDeadline } },
+    'GET /services': { json: [web] },
+    'GET /tasks': () => ({ json: answers.shift() ?? moved }),
+  };
+  const { stdout } = await skein(['node', 'drain', 'h1'], { host: daemon.host });
+  expect(stdout.match(/web\.1: .*/g)?.at(-1)).toBe(`web.1: ${lastState} to h2`);
+});

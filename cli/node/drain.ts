@@ -1,4 +1,4 @@
-// skein node drain: asks the managers to empty a node in order, and follows its tasks until none runs there.
+// skein node drain: asks the managers to empty a node in order, and follows its tasks until they run elsewhere.
 import { copyText, homesOn } from '../client/cluster_data.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -8,7 +8,7 @@ import { duration, toggle } from '../flags/flag.ts';
 import { localTime, naturalOrder } from '../../shared/formats/units.ts';
 import { printable } from '../format/cells.ts';
 import { type DataMove, type DataMoves, followDataMoves, reportMoves } from '../progress/data_moves.ts';
-import { followMoves, hasEnded, hostNames, moveStates, tasksInSlots } from '../progress/moves.ts';
+import { followMoves, hasEnded, hostNames, isArriving, moveStates, tasksInSlots } from '../progress/moves.ts';
 import { getNode } from './self.ts';
 
 export const command = defineCommand({
@@ -120,11 +120,13 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
     const stateOf = moveStates(tasks, hostOf);
     const isEmpty =
       node.Status.State === 'down' || tasks.every((task) => task.NodeID !== node.ID || hasEnded(task));
+    const isStarting = tasks.some(isArriving) && context.now() < Date.parse(begun.DrainDeadline ?? '');
     return {
       node,
       tasks,
       states: leaving.map(({ name, task, note }) => [name, stateOf(task.ID) || note] as const),
-      isOver: node.DrainDeadline === undefined && (isEmpty || node.Spec.Availability !== 'drain'),
+      isOver:
+        node.DrainDeadline === undefined && ((isEmpty && !isStarting) || node.Spec.Availability !== 'drain'),
     };
   });
   if (last === undefined) {

@@ -53,6 +53,13 @@ export async function tasksInSlots(
   }
 }
 
+/** True for the new task of a move while it starts. With stop-first that lasts longer than the old task. */
+export function isArriving(task: Task): boolean {
+  const { Replaces, DesiredState, Status } = task;
+  const isWanted = DesiredState === 'ready' || DesiredState === 'running';
+  return Replaces !== undefined && isWanted && Status.State !== 'running' && !Status.Err && !hasEnded(task);
+}
+
 /** How far the task has come on its way off its node; empty while it waits for its turn. */
 export function moveStates(tasks: readonly Task[], hostOf: HostOf): (taskId: string) => string {
   const byId = new Map(tasks.map((task) => [task.ID, task]));
@@ -68,7 +75,9 @@ export function moveStates(tasks: readonly Task[], hostOf: HostOf): (taskId: str
       return `the new task ${hasEnded(next) ? 'failed' : 'waits'}: ${next.Status.Err}`;
     }
     const isDone = old?.DesiredState !== 'running' && next.Status.State === 'running';
-    return next.NodeID === undefined ? '' : `${isDone ? 'moved' : 'moving'} to ${hostOf(next.NodeID)}`;
+    return next.NodeID === undefined || hasEnded(next)
+      ? ''
+      : `${isDone ? 'moved' : 'moving'} to ${hostOf(next.NodeID)}`;
   };
 }
 

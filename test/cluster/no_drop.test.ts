@@ -318,8 +318,8 @@ describe('a constant load', { timeout: TEST_LIMIT_MS }, () => {
       // Three replicas on three nodes: one at least has to move.
       await skein('service', 'rebalance', 'web');
       const told = await Promise.all(drained.map((host) => skein('node', 'drain', host)));
-      expect(told.join('')).toMatch(/web\.\d: moved to h[12]/);
       await Promise.all(drained.map((host) => skein('node', 'drain', '--cancel', host)));
+      expect(told.join('')).toMatch(/web\.\d: moved to h[12]/);
       await cluster.whole('web', REPLICAS, 30_000);
       expect(await skein('service', 'rebalance', 'web')).toMatch(/web\.\d: moved to h[34]/);
       expect(await skein('service', 'rebalance', 'web')).toContain('nothing to move');
