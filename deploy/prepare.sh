@@ -18,7 +18,7 @@ node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.ex
 packages=(runc crun conmon nftables iproute2 busybox-static procps util-linux curl ca-certificates tini rsync libbz2-1.0 liblzma5 libzstd1)
 # Containers are confined by AppArmor where the kernel has it.
 grep -qsx Y /sys/module/apparmor/parameters/enabled && packages+=(apparmor)
-[ "${1:-}" != --test ] || packages+=(chromium git openssh-client docker-registry xz-utils bzip2 zstd apache2-utils iputils-ping wrk ethtool iptables)
+[ "${1:-}" != --test ] || packages+=(chromium git openssh-client docker-registry xz-utils bzip2 zstd apache2-utils iputils-ping wrk ethtool iptables pebble)
 
 # ensure_packages PACKAGE…: installs those that are missing. False when apt cannot give them.
 ensure_packages() {
@@ -44,6 +44,11 @@ ensure_packages() {
 own_policy=
 trap 'rm -rf .next; [ -z "$own_policy" ] || rm -f "$policy"' EXIT
 ensure_packages "${packages[@]}" || die "apt-get could not install every package: see above"
+# skeind runs its own HAProxy for domains. The package's service must not start at the next boot either.
+if ! PATH=$PATH:/usr/local/sbin:/usr/sbin command -v haproxy >/dev/null; then
+  ensure_packages haproxy || say "haproxy cannot be installed: this node will serve no domains"
+  systemctl disable haproxy.service >/dev/null 2>&1 || true
+fi
 # For the lab of virtual machines: 20 MB to fetch, 100 MB installed. Without qemu, test/run.sh skips its tests.
 if [ "${1:-}" = --test ]; then
   ensure_packages qemu-system-x86 mmdebstrap e2fsprogs || say "qemu cannot be installed: test/run.sh will skip the tests on virtual machines"
@@ -77,6 +82,7 @@ if [ "${1:-}" = --test ]; then
   ensure_packages docker-compose || say "docker-compose cannot be installed: its tests will be skipped"
   ensure_packages restic rclone || say "restic and rclone cannot be installed: the tests of backups will be skipped"
   deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
+  deploy/haproxy-3.sh || say "Debian 13's HAProxy cannot be fetched: the proxy will be tested with one version"
   deploy/postgres-image.sh || say "the image of PostgreSQL cannot be made: its test will be skipped"
   deploy/redis-image.sh || say "the image of Redis cannot be made: its test will be skipped"
   deploy/firewall-root.sh || say "ufw and firewalld cannot be unpacked: their tests will be skipped"

@@ -138,6 +138,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'worker/network/api.ts',
     'worker/volume',
   ],
+  'worker/proxy': ['shared', 'worker/kernel', 'worker/runtime/host'],
   'worker/address_claim': ['shared'],
   'worker/user_network': ['shared', 'worker/events', 'worker/network/api.ts', 'worker/address_claim/api.ts'],
   'worker/plain_container': [
