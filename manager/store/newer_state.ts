@@ -6,6 +6,7 @@ import { clusterOf } from './the_cluster.ts';
 export function excludesEarlierManagers(view: ReadView): boolean {
   return (
     view.count('volume') > 0 ||
+    view.count('issuers') > 0 ||
     clusterOf(view)?.backups !== undefined ||
     [...view.all('service')].some(
       ({ spec, previousSpec, hold }) =>

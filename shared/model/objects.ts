@@ -1,5 +1,6 @@
 // The kinds of object that the cluster replicates, by the name of their table. The store, the snapshot
 // and the wire all speak of tables by these names.
+import type { Certificate, Issuers } from './certificate.ts';
 import type { Cluster } from './cluster.ts';
 import type { Network } from './networks/network.ts';
 import type { Node } from './node.ts';
@@ -17,6 +18,8 @@ export interface ModelObjects {
   readonly secret: Secret;
   readonly config: Config;
   readonly volume: Volume;
+  readonly certificate: Certificate;
+  readonly issuers: Issuers;
 }
 
 export type TableName = keyof ModelObjects;
@@ -31,4 +34,6 @@ export const TABLE_NAMES = [
   'secret',
   'config',
   'volume',
+  'certificate',
+  'issuers',
 ] as const satisfies readonly TableName[];

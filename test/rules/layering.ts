@@ -70,6 +70,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/control': ['shared', 'manager/homes', 'manager/start_order', 'manager/store'],
   'manager/network_keys': ['shared', 'manager/store'],
   'manager/ca': ['shared', 'manager/store'],
+  'manager/certificates': ['shared', 'manager/store'],
   'manager/membership': ['shared', 'manager/store', 'manager/raft/api.ts'],
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
   'manager/backup': ['shared', 'manager/control', 'manager/homes', 'manager/raft', 'manager/store'],

@@ -104,6 +104,8 @@ function factOf(
     case 'task':
     case 'cluster':
     case 'volume':
+    case 'certificate':
+    case 'issuers':
       return undefined;
   }
 }

@@ -71,6 +71,8 @@ export const INDEXES: TableIndexes = {
     node: ({ copy }) => (copy === undefined ? [] : [copy.nodeId]),
     hostname: ({ copy }) => (copy === undefined ? [] : [copy.hostname]),
   },
+  certificate: {},
+  issuers: {},
 };
 
 /** False if the object's place in the index may differ. */

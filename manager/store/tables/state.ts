@@ -19,6 +19,8 @@ function emptyTables(): AllTables {
     secret: new Table('secret'),
     config: new Table('config'),
     volume: new Table('volume'),
+    certificate: new Table('certificate'),
+    issuers: new Table('issuers'),
   };
 }
 

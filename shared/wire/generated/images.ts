@@ -1,6 +1,8 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
+import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
 import type { AgentMessage as _skein_v1_AgentMessage, AgentMessage__Output as _skein_v1_AgentMessage__Output } from './skein/v1/AgentMessage.ts';
 import type { Annotations as _skein_v1_Annotations, Annotations__Output as _skein_v1_Annotations__Output } from './skein/v1/Annotations.ts';
 import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Output as _skein_v1_AppArmorOptions__Output } from './skein/v1/AppArmorOptions.ts';
@@ -18,6 +20,7 @@ import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
+import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { ChannelAnnouncement as _skein_v1_ChannelAnnouncement, ChannelAnnouncement__Output as _skein_v1_ChannelAnnouncement__Output } from './skein/v1/ChannelAnnouncement.ts';
 import type { ChannelAnnouncerClient as _skein_v1_ChannelAnnouncerClient, ChannelAnnouncerDefinition as _skein_v1_ChannelAnnouncerDefinition } from './skein/v1/ChannelAnnouncer.ts';
 import type { ChannelMessage as _skein_v1_ChannelMessage, ChannelMessage__Output as _skein_v1_ChannelMessage__Output } from './skein/v1/ChannelMessage.ts';
@@ -68,6 +71,8 @@ import type { ImageVerdict as _skein_v1_ImageVerdict, ImageVerdict__Output as _s
 import type { ImageVerdicts as _skein_v1_ImageVerdicts, ImageVerdicts__Output as _skein_v1_ImageVerdicts__Output } from './skein/v1/ImageVerdicts.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
+import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificate__Output as _skein_v1_IssuedCertificate__Output } from './skein/v1/IssuedCertificate.ts';
+import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from './skein/v1/Issuers.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { KeptImage as _skein_v1_KeptImage, KeptImage__Output as _skein_v1_KeptImage__Output } from './skein/v1/KeptImage.ts';
@@ -95,6 +100,7 @@ import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v
 import type { NodeVolume as _skein_v1_NodeVolume, NodeVolume__Output as _skein_v1_NodeVolume__Output } from './skein/v1/NodeVolume.ts';
 import type { NodeVolumes as _skein_v1_NodeVolumes, NodeVolumes__Output as _skein_v1_NodeVolumes__Output } from './skein/v1/NodeVolumes.ts';
 import type { OpenChannel as _skein_v1_OpenChannel, OpenChannel__Output as _skein_v1_OpenChannel__Output } from './skein/v1/OpenChannel.ts';
+import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { PathFinding as _skein_v1_PathFinding, PathFinding__Output as _skein_v1_PathFinding__Output } from './skein/v1/PathFinding.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
@@ -163,6 +169,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   skein: {
     v1: {
+      AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
+      AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>
       AgentMessage: MessageTypeDefinition<_skein_v1_AgentMessage, _skein_v1_AgentMessage__Output>
       Annotations: MessageTypeDefinition<_skein_v1_Annotations, _skein_v1_Annotations__Output>
       AppArmorMode: EnumTypeDefinition
@@ -183,6 +191,7 @@ export interface ProtoGrpcType {
       BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
+      Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       ChannelAnnouncement: MessageTypeDefinition<_skein_v1_ChannelAnnouncement, _skein_v1_ChannelAnnouncement__Output>
       ChannelAnnouncer: SubtypeConstructor<typeof grpc.Client, _skein_v1_ChannelAnnouncerClient> & { service: _skein_v1_ChannelAnnouncerDefinition }
       ChannelMessage: MessageTypeDefinition<_skein_v1_ChannelMessage, _skein_v1_ChannelMessage__Output>
@@ -237,6 +246,8 @@ export interface ProtoGrpcType {
       ImageVerdicts: MessageTypeDefinition<_skein_v1_ImageVerdicts, _skein_v1_ImageVerdicts__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
+      IssuedCertificate: MessageTypeDefinition<_skein_v1_IssuedCertificate, _skein_v1_IssuedCertificate__Output>
+      Issuers: MessageTypeDefinition<_skein_v1_Issuers, _skein_v1_Issuers__Output>
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       KeptImage: MessageTypeDefinition<_skein_v1_KeptImage, _skein_v1_KeptImage__Output>
@@ -271,6 +282,7 @@ export interface ProtoGrpcType {
       NodeVolume: MessageTypeDefinition<_skein_v1_NodeVolume, _skein_v1_NodeVolume__Output>
       NodeVolumes: MessageTypeDefinition<_skein_v1_NodeVolumes, _skein_v1_NodeVolumes__Output>
       OpenChannel: MessageTypeDefinition<_skein_v1_OpenChannel, _skein_v1_OpenChannel__Output>
+      OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       PathFinding: MessageTypeDefinition<_skein_v1_PathFinding, _skein_v1_PathFinding__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>

@@ -1,5 +1,7 @@
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
+import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
 import type { Annotations as _skein_v1_Annotations, Annotations__Output as _skein_v1_Annotations__Output } from './skein/v1/Annotations.ts';
 import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Output as _skein_v1_AppArmorOptions__Output } from './skein/v1/AppArmorOptions.ts';
 import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Output as _skein_v1_AttachmentClaim__Output } from './skein/v1/AttachmentClaim.ts';
@@ -9,6 +11,7 @@ import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
+import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
 import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skein_v1_ClusterSpec__Output } from './skein/v1/ClusterSpec.ts';
@@ -36,6 +39,8 @@ import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } f
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
+import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificate__Output as _skein_v1_IssuedCertificate__Output } from './skein/v1/IssuedCertificate.ts';
+import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from './skein/v1/Issuers.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
@@ -57,6 +62,7 @@ import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Out
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
+import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
@@ -114,6 +120,8 @@ import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _s
 export interface ProtoGrpcType {
   skein: {
     v1: {
+      AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
+      AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>
       Annotations: MessageTypeDefinition<_skein_v1_Annotations, _skein_v1_Annotations__Output>
       AppArmorMode: EnumTypeDefinition
       AppArmorOptions: MessageTypeDefinition<_skein_v1_AppArmorOptions, _skein_v1_AppArmorOptions__Output>
@@ -124,6 +132,7 @@ export interface ProtoGrpcType {
       BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
+      Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
       ClusterSpec: MessageTypeDefinition<_skein_v1_ClusterSpec, _skein_v1_ClusterSpec__Output>
@@ -154,6 +163,8 @@ export interface ProtoGrpcType {
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
+      IssuedCertificate: MessageTypeDefinition<_skein_v1_IssuedCertificate, _skein_v1_IssuedCertificate__Output>
+      Issuers: MessageTypeDefinition<_skein_v1_Issuers, _skein_v1_Issuers__Output>
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
@@ -182,6 +193,7 @@ export interface ProtoGrpcType {
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>
       NodeState: EnumTypeDefinition
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
+      OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>

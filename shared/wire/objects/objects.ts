@@ -2,6 +2,7 @@
 // worker's task database hold.
 import type { ModelObjects, TableName } from '../../model/objects.ts';
 import type { Task } from '../../model/task.ts';
+import { decodeCertificate, decodeIssuers, encodeCertificate, encodeIssuers } from './certificate.ts';
 import { decodeCluster, encodeCluster } from './cluster.ts';
 import { malformed } from '../fields.ts';
 import type { StoreObject__Output } from '../generated/skein/v1/StoreObject.ts';
@@ -30,6 +31,8 @@ const NONE: Encoded<StoreObject__Output> = {
   secret: undefined,
   config: undefined,
   volume: undefined,
+  certificate: undefined,
+  issuers: undefined,
   sibling: undefined,
 };
 
@@ -58,6 +61,13 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
   secret: objectCodec('secret', messages.message('Secret'), encodeSecret, decodeSecret),
   config: objectCodec('config', messages.message('Config'), encodeConfig, decodeConfig),
   volume: objectCodec('volume', messages.message('Volume'), encodeVolume, decodeVolume),
+  certificate: objectCodec(
+    'certificate',
+    messages.message('Certificate'),
+    encodeCertificate,
+    decodeCertificate,
+  ),
+  issuers: objectCodec('issuers', messages.message('Issuers'), encodeIssuers, decodeIssuers),
 };
 
 /** An object with the name of its table; `object` fits `table`. */

@@ -37,6 +37,8 @@ const storeTable = enumCodec<StoreTable__Output, TableName>()({
   STORE_TABLE_SECRET: 'secret',
   STORE_TABLE_CONFIG: 'config',
   STORE_TABLE_VOLUME: 'volume',
+  STORE_TABLE_CERTIFICATE: 'certificate',
+  STORE_TABLE_ISSUERS: 'issuers',
 });
 
 // The messages around a whole task are framed here, so that it goes through `task_bytes.ts`.

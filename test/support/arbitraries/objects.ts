@@ -1,5 +1,13 @@
 // fast-check arbitraries for the model's objects: any value that the types allow and the wire can carry.
 import fc from 'fast-check';
+import type {
+  AcmeAccount,
+  AcmeFailure,
+  Certificate,
+  IssuedCertificate,
+  Issuers,
+  OpenOrder,
+} from '../../../shared/model/certificate.ts';
 import type { Cluster, ClusterSpec, ExternalCa, RootRotation } from '../../../shared/model/cluster.ts';
 import type { AddressClaim } from '../../../shared/model/networks/address_claim.ts';
 import type { NetworkAttachment } from '../../../shared/model/networks/endpoint.ts';
@@ -454,6 +462,52 @@ export const volume: Arbitrary<Volume> = record<Volume>(
   ['copy', 'move'],
 );
 
+const acmeFailure = record<AcmeFailure>({
+  reason: text,
+  count: amount,
+  retryAt: time,
+  isImposed: fc.boolean(),
+  settings: text,
+});
+
+const certificate = record<Certificate>(
+  {
+    id,
+    meta,
+    secretId: id,
+    issued: record<IssuedCertificate>({
+      directory: text,
+      pem: text,
+      issuer: text,
+      notBefore: amount,
+      notAfter: amount,
+    }),
+    order: record<OpenOrder>({ thumbprint: text, url: text, keyPem: text }),
+    failure: acmeFailure,
+    isRenewalAsked: fc.boolean(),
+    unusedSince: time,
+  },
+  ['secretId', 'issued', 'order', 'failure', 'unusedSince'],
+);
+
+const issuers = record<Issuers>(
+  {
+    id,
+    meta,
+    localRoot: record<Issuers['localRoot']>({ certPem: text, keyPem: text }),
+    account: record<AcmeAccount>({
+      directory: text,
+      email: text,
+      url: text,
+      keyPem: text,
+      thumbprint: text,
+      restedAt: time,
+    }),
+    failure: acmeFailure,
+  },
+  ['account', 'failure'],
+);
+
 /** The arbitrary of each table's objects. */
 export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Table]> } = {
   cluster,
@@ -464,4 +518,6 @@ export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Ta
   secret,
   config,
   volume,
+  certificate,
+  issuers,
 };

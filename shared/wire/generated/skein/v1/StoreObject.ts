@@ -9,6 +9,8 @@ import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Ou
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from '../../skein/v1/Config.ts';
 import type { Volume as _skein_v1_Volume, Volume__Output as _skein_v1_Volume__Output } from '../../skein/v1/Volume.ts';
 import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from '../../skein/v1/SiblingTask.ts';
+import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from '../../skein/v1/Certificate.ts';
+import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from '../../skein/v1/Issuers.ts';
 
 export interface StoreObject {
   'cluster'?: (_skein_v1_Cluster | null);
@@ -20,7 +22,9 @@ export interface StoreObject {
   'config'?: (_skein_v1_Config | null);
   'volume'?: (_skein_v1_Volume | null);
   'sibling'?: (_skein_v1_SiblingTask | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume";
+  'certificate'?: (_skein_v1_Certificate | null);
+  'issuers'?: (_skein_v1_Issuers | null);
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers";
   '_sibling'?: "sibling";
 }
 
@@ -34,6 +38,8 @@ export interface StoreObject__Output {
   'config'?: (_skein_v1_Config__Output | null);
   'volume'?: (_skein_v1_Volume__Output | null);
   'sibling'?: (_skein_v1_SiblingTask__Output | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume";
+  'certificate'?: (_skein_v1_Certificate__Output | null);
+  'issuers'?: (_skein_v1_Issuers__Output | null);
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers";
   '_sibling'?: "sibling";
 }

@@ -10,6 +10,8 @@ export const StoreTable = {
   STORE_TABLE_SECRET: 'STORE_TABLE_SECRET',
   STORE_TABLE_CONFIG: 'STORE_TABLE_CONFIG',
   STORE_TABLE_VOLUME: 'STORE_TABLE_VOLUME',
+  STORE_TABLE_CERTIFICATE: 'STORE_TABLE_CERTIFICATE',
+  STORE_TABLE_ISSUERS: 'STORE_TABLE_ISSUERS',
 } as const;
 
 export type StoreTable =
@@ -31,5 +33,9 @@ export type StoreTable =
   | 7
   | 'STORE_TABLE_VOLUME'
   | 8
+  | 'STORE_TABLE_CERTIFICATE'
+  | 9
+  | 'STORE_TABLE_ISSUERS'
+  | 10
 
 export type StoreTable__Output = typeof StoreTable[keyof typeof StoreTable]

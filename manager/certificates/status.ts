@@ -1,0 +1,58 @@
+// Tells people about the certificate of a host. The answer has no key.
+import { type CertificateFacts, ISSUERS_ID } from '../../shared/model/certificate.ts';
+import type { ReadView } from '../store/api.ts';
+import { renewalTime, standing, whyNotOrdered } from './policy.ts';
+import { readSecret, settingsOf } from './served.ts';
+
+export interface CertificateStatus extends CertificateFacts {
+  /** Of the certificate that is served now. */
+  readonly source: 'local' | 'acme' | 'secret';
+  /** Its name, for the source `secret`. */
+  readonly secret?: string;
+  /** Absent for the source `secret`. */
+  readonly renewAt?: number;
+  /** A certificate of the ACME CA is awaited. */
+  readonly isOrdering: boolean;
+  /** Why the name is not ordered although ACME is set up. */
+  readonly note?: string;
+  readonly failure?: { readonly reason: string; readonly retryAt: number };
+}
+
+/** Undefined for a moment after the host got its first route. */
+export function certificateStatus(view: ReadView, host: string): CertificateStatus | undefined {
+  const certificate = view.get('certificate', host);
+  const secret = view.get('secret', certificate?.secretId ?? '');
+  const bundle = secret && readSecret(secret.spec).bundle;
+  if (secret !== undefined && bundle !== undefined) {
+    return { ...factsOf(bundle), source: 'secret', secret: secret.spec.name, isOrdering: false };
+  }
+  if (certificate?.issued === undefined) {
+    return undefined;
+  }
+  const { issued, order, isRenewalAsked } = certificate;
+  const served: CertificateStatus = {
+    ...factsOf(issued),
+    source: issued.directory === '' ? 'local' : 'acme',
+    renewAt: renewalTime(issued),
+    isOrdering: false,
+  };
+  const settings = settingsOf(view);
+  if (settings === undefined) {
+    return served;
+  }
+  const note = whyNotOrdered(host, settings);
+  if (note !== undefined) {
+    return { ...served, note };
+  }
+  const failure =
+    standing(view.get('issuers', ISSUERS_ID)?.failure, settings) ?? standing(certificate.failure, settings);
+  return {
+    ...served,
+    isOrdering: issued.directory !== settings.directory || isRenewalAsked || (order ?? failure) !== undefined,
+    ...(failure && { failure: { reason: failure.reason, retryAt: failure.retryAt } }),
+  };
+}
+
+function factsOf({ issuer, notBefore, notAfter }: CertificateFacts): CertificateFacts {
+  return { issuer, notBefore, notAfter };
+}

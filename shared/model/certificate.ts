@@ -1,0 +1,73 @@
+// The certificates of domains, and the CAs that issue them. Both hold private keys, so no answer of the API has them.
+import type { Id, Meta } from './meta.ts';
+
+export interface CertificateFacts {
+  /** The CA's name, for people. */
+  readonly issuer: string;
+  readonly notBefore: number;
+  readonly notAfter: number;
+}
+
+export interface IssuedCertificate extends CertificateFacts {
+  /** Of the ACME CA. Empty for the local CA. */
+  readonly directory: string;
+  /** The chain, then the key. */
+  readonly pem: string;
+}
+
+/** All that a new leader needs to finish an order. */
+export interface OpenOrder {
+  /** Of the account that has placed it. */
+  readonly thumbprint: string;
+  readonly url: string;
+  readonly keyPem: string;
+}
+
+export interface AcmeFailure {
+  readonly reason: string;
+  /** Failures in a row. */
+  readonly count: number;
+  readonly retryAt: number;
+  /** The CA has named `retryAt`, so a user cannot shorten the wait. */
+  readonly isImposed: boolean;
+  /** A digest of the ACME settings. With other settings the failure no longer counts. */
+  readonly settings: string;
+}
+
+export interface Certificate {
+  /** The host name. */
+  readonly id: string;
+  readonly meta: Meta;
+  /** The version of a secret that is served in place of `issued`. */
+  readonly secretId?: Id | undefined;
+  readonly issued?: IssuedCertificate | undefined;
+  readonly order?: OpenOrder | undefined;
+  readonly failure?: AcmeFailure | undefined;
+  readonly isRenewalAsked: boolean;
+  /** Since when no service has the name. */
+  readonly unusedSince?: number | undefined;
+}
+
+export interface AcmeAccount {
+  readonly directory: string;
+  readonly email: string;
+  readonly url: string;
+  readonly keyPem: string;
+  /** Of the public key (RFC 7638). With it, a proxy answers every challenge. */
+  readonly thumbprint: string;
+  /** When the account has its whole allowance of new orders again. */
+  readonly restedAt: number;
+}
+
+/** The id of the only object of its table. */
+export const ISSUERS_ID = 'issuers';
+
+/** No part of the cluster object, because each order would then fail a `swarm update` of the same moment. */
+export interface Issuers {
+  readonly id: string;
+  readonly meta: Meta;
+  readonly localRoot: { readonly certPem: string; readonly keyPem: string };
+  readonly account?: AcmeAccount | undefined;
+  /** Why the account could not be opened or changed. */
+  readonly failure?: AcmeFailure | undefined;
+}

@@ -1,0 +1,19 @@
+// Original file: proto/objects.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface IssuedCertificate {
+  'directory'?: (string);
+  'pem'?: (string);
+  'issuer'?: (string);
+  'notBeforeMs'?: (number | string | Long);
+  'notAfterMs'?: (number | string | Long);
+}
+
+export interface IssuedCertificate__Output {
+  'directory': (string);
+  'pem': (string);
+  'issuer': (string);
+  'notBeforeMs': (number);
+  'notAfterMs': (number);
+}
