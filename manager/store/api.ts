@@ -48,6 +48,11 @@ export interface ReadView {
   servicesByPort(port: PortConfig): readonly Service[];
   /** Services that mount the volume or folder by this name, without a placeholder. */
   servicesByData(name: string): readonly Service[];
+  servicesWithDomains(): readonly Service[];
+  /** @param name a host with its path (`domainName`) */
+  servicesByDomain(name: string): readonly Service[];
+  /** Services with a domain of this host, whatever its path. */
+  servicesByHost(host: string): readonly Service[];
   volumesByNode(nodeId: Id): readonly Volume[];
   volumesByHostname(hostname: string): readonly Volume[];
 }

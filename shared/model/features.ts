@@ -49,6 +49,8 @@ const FEATURES = [
   'stacks',
   // The settings and outcomes of backups. A node that lists it runs restic for the leader.
   'backups',
+  // Domains and their certificates. A node that lists it can be an entry node.
+  'domains',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

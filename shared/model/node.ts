@@ -2,6 +2,7 @@
 import { memo } from '../memo.ts';
 import { type IpAddress, parseIp } from './networks/cidr.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
+import type { NodeProxy } from './networks/entry.ts';
 import type { NodeEncryption } from './networks/network_keys.ts';
 import type { ResourceSet } from './placement/resources.ts';
 
@@ -88,12 +89,19 @@ export interface Node {
   readonly encryption?: NodeEncryption;
   /** Present during a drain in order: when the tasks that are left are stopped at once, epoch ms. */
   readonly drainDeadline?: number;
+  /** Absent while the node has no domain to serve. */
+  readonly proxy?: NodeProxy;
 }
 
 /** The addresses at which other nodes reach this one: for the cluster's own traffic, and for tunnels. */
 export const addressesOf = memo((node: Node): readonly IpAddress[] =>
   [parseIp(node.status.address), parseIp(node.vtepAddress ?? '')].filter((one) => one !== undefined),
 );
+
+/** True unless the node is known to be gone. After a change of leader it is `unknown` for a while. */
+export function isUp(node: Node | undefined): boolean {
+  return node?.status.state === 'ready' || node?.status.state === 'unknown';
+}
 
 export interface NodeCounts {
   readonly nodes: number;

@@ -83,6 +83,8 @@ export interface TaskStatus {
   /** The task fails its readiness check. It runs on without new connections, and may recover. */
   readonly unready?: true;
   readonly container?: ContainerStatus;
+  /** The only TCP port that the image of a running task exposes. */
+  readonly exposedPort?: number;
   /** Host-mode ports as bound on the node. */
   readonly ports: readonly PortConfig[];
   /** The earlier task of the same slot whose host-mode port alone keeps this one from its node. */

@@ -19,6 +19,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared/errors.ts',
     'shared/memo.ts',
     'shared/formats/duration.ts',
+    'shared/api/domain_label.ts',
     'shared/api/stack_labels.ts',
   ],
   'shared/wire/generated': [],

@@ -10,11 +10,12 @@ import type {
   ViewNode,
   ViewService,
 } from '../../../shared/model/networks/view.ts';
+import { isUp } from '../../../shared/model/node.ts';
 import type { ReadView } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { containerEntries } from './container_endpoints.ts';
 import type { NetworkMembers } from './network_members.ts';
-import { isReachable, isUp, meshPorts, withoutLength } from './task_endpoint.ts';
+import { isReachable, meshPorts, withoutLength } from './task_endpoint.ts';
 
 export type ViewContent = Omit<NetworkView, 'version'>;
 

@@ -2,7 +2,7 @@
 import { isBound } from '../../../shared/api/port_address.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import type { Network } from '../../../shared/model/networks/network.ts';
-import type { Node } from '../../../shared/model/node.ts';
+import { isUp, type Node } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Endpoint } from '../../../shared/model/service.ts';
 import { isTerminal, isUnhealthy, type Task, taskStateRank } from '../../../shared/model/task.ts';
@@ -28,11 +28,6 @@ export function endpointState(task: Task): EndpointState | undefined {
     return 'draining';
   }
   return task.status.state === 'running' && task.desiredState === 'running' ? 'serving' : 'starting';
-}
-
-/** True unless the node is known to be gone. After a change of leader it is `unknown` for a while. */
-export function isUp(node: Node): boolean {
-  return node.status.state === 'ready' || node.status.state === 'unknown';
 }
 
 /** The node is up, and the end of its tunnel is known. */

@@ -4,7 +4,7 @@ import type { Sliced } from '../../../shared/async/slices.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { isEncrypted, type Network } from '../../../shared/model/networks/network.ts';
-import type { Node } from '../../../shared/model/node.ts';
+import { isUp, type Node } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
@@ -16,7 +16,7 @@ import type { ReadView, StoreChange } from '../../store/api.ts';
 import { avoiding } from '../liveness/avoided_hosts.ts';
 import { buildView, recipientsOf } from './endpoint_view.ts';
 import { NetworkMembers } from './network_members.ts';
-import { endpointState, isPlaced, isUp, meshPorts } from './task_endpoint.ts';
+import { endpointState, isPlaced, meshPorts } from './task_endpoint.ts';
 
 interface Entry {
   readonly view: NetworkView | undefined;

@@ -14,6 +14,7 @@ export const INDEX_NAMES = [
   'role',
   'data',
   'hostname',
+  'domain',
 ] as const;
 
 export type IndexName = (typeof INDEX_NAMES)[number];

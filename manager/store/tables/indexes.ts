@@ -1,6 +1,8 @@
 // The index keys of each object, by table. The committed state and the overlays use the same functions, so a
 // transaction finds its own writes too.
+import { domainName } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
+import { domainsOf, hasDomains } from '../../../shared/model/networks/domains.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { same } from '../../../shared/model/same.ts';
@@ -14,6 +16,9 @@ import type { IndexName } from './index_names.ts';
 export type KeysOf<T extends TableName> = (object: Tables[T]) => readonly string[];
 
 type TableIndexes = { readonly [T in TableName]: { readonly [I in IndexName]?: KeysOf<T> } };
+
+/** Every service with a domain has this key in the domain index. */
+export const ANY_DOMAIN = '*';
 
 /** The key of the port index. */
 export function portKey(port: Pick<PortConfig, 'protocol' | 'published'>): string {
@@ -44,6 +49,8 @@ export const INDEXES: TableIndexes = {
     port: (service) => publishedBy(service).map(portKey),
     network: networksOfService,
     data: dataOfService,
+    domain: ({ spec }) => (hasDomains(spec) ? [ANY_DOMAIN, ...domainsOf(spec).map(domainName)] : []),
+    hostname: ({ spec }) => [...new Set(domainsOf(spec).map(({ host }) => host))],
     secret: (service) =>
       containersOf(service)
         .flatMap(({ secrets }) => secrets)
@@ -109,6 +116,7 @@ function taskKeepsKeys(index: IndexName, before: Task, after: Task): boolean {
     case 'role':
     case 'data':
     case 'hostname':
+    case 'domain':
       return true;
   }
 }

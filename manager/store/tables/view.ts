@@ -7,7 +7,7 @@ import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { Volume } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView, TableName, Tables } from '../api.ts';
-import { portKey } from './indexes.ts';
+import { ANY_DOMAIN, portKey } from './indexes.ts';
 import type { Source } from './source.ts';
 import type { TaskCounts } from './task_counts.ts';
 
@@ -95,6 +95,18 @@ export class View implements ReadView {
 
   servicesByData(name: string): readonly Service[] {
     return this.source.lookup('service', 'data', name);
+  }
+
+  servicesWithDomains(): readonly Service[] {
+    return this.source.lookup('service', 'domain', ANY_DOMAIN);
+  }
+
+  servicesByDomain(name: string): readonly Service[] {
+    return this.source.lookup('service', 'domain', name);
+  }
+
+  servicesByHost(host: string): readonly Service[] {
+    return this.source.lookup('service', 'hostname', host);
   }
 
   volumesByNode(nodeId: Id): readonly Volume[] {

@@ -96,6 +96,7 @@ import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v
 import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Output as _skein_v1_NodeDescription__Output } from './skein/v1/NodeDescription.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
 import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _skein_v1_NodeForecast__Output } from './skein/v1/NodeForecast.ts';
+import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from './skein/v1/NodeProxy.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from './skein/v1/NodeVerdict.ts';
@@ -282,6 +283,7 @@ export interface ProtoGrpcType {
       NodeEncryption: MessageTypeDefinition<_skein_v1_NodeEncryption, _skein_v1_NodeEncryption__Output>
       NodeForecast: MessageTypeDefinition<_skein_v1_NodeForecast, _skein_v1_NodeForecast__Output>
       NodeMembership: EnumTypeDefinition
+      NodeProxy: MessageTypeDefinition<_skein_v1_NodeProxy, _skein_v1_NodeProxy__Output>
       NodeRole: EnumTypeDefinition
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>
       NodeState: EnumTypeDefinition

@@ -95,6 +95,7 @@ import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } f
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from './skein/v1/NodeCertificate.ts';
 import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Output as _skein_v1_NodeDescription__Output } from './skein/v1/NodeDescription.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
+import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from './skein/v1/NodeProxy.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
 import type { NodeVolume as _skein_v1_NodeVolume, NodeVolume__Output as _skein_v1_NodeVolume__Output } from './skein/v1/NodeVolume.ts';
@@ -275,6 +276,7 @@ export interface ProtoGrpcType {
       NodeDescription: MessageTypeDefinition<_skein_v1_NodeDescription, _skein_v1_NodeDescription__Output>
       NodeEncryption: MessageTypeDefinition<_skein_v1_NodeEncryption, _skein_v1_NodeEncryption__Output>
       NodeMembership: EnumTypeDefinition
+      NodeProxy: MessageTypeDefinition<_skein_v1_NodeProxy, _skein_v1_NodeProxy__Output>
       NodeRole: EnumTypeDefinition
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>
       NodeState: EnumTypeDefinition

@@ -203,6 +203,7 @@ export function encodeNode(node: Node): Encoded<Node__Output> {
     status: encodeNodeStatus(node.status),
     managerStatus: node.managerStatus && encodeManagerStatus(node.managerStatus),
     drainDeadlineUs: node.drainDeadline === undefined ? undefined : encodeTime(node.drainDeadline),
+    proxy: node.proxy,
     overlayIndex: node.overlayIndex,
     vtepAddress: node.vtepAddress,
     certificate: encodeCertificate(node.certificate),
@@ -233,6 +234,9 @@ export function decodeNode(wire: Node__Output): Node {
   }
   if (wire.drainDeadlineUs !== undefined) {
     node.drainDeadline = decodeTime(wire.drainDeadlineUs, 'Node.drain_deadline');
+  }
+  if (wire.proxy) {
+    node.proxy = { problem: wire.proxy.problem, thumbprint: wire.proxy.thumbprint };
   }
   if (wire.encryption) {
     node.encryption = decodeNodeEncryption(wire.encryption);

@@ -64,6 +64,7 @@ export function encodeTaskStatus(status: TaskStatus): Encoded<TaskStatus__Output
     blockedBy: status.blockedBy ?? '',
     unhealthy: status.unhealthy ?? false,
     unready: status.unready,
+    exposedPort: status.exposedPort,
     errorCode: status.errorCode ?? '',
   };
 }
@@ -84,6 +85,9 @@ export function decodeTaskStatus(wire: TaskStatus__Output): TaskStatus {
   }
   if (wire.unhealthy ?? isUnhealthyByText(wire)) {
     status.unhealthy = true;
+  }
+  if (wire.exposedPort !== undefined) {
+    status.exposedPort = wire.exposedPort;
   }
   if (wire.unready) {
     status.unready = true;

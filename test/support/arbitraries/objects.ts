@@ -212,11 +212,12 @@ export const taskStatus: Arbitrary<TaskStatus> = record<TaskStatus>(
     }),
     ports: list(port),
     blockedBy: id,
+    exposedPort: fc.integer({ min: 1, max: 65_535 }),
     unhealthy: fc.constant(true),
     unready: fc.constant(true),
     errorCode: id,
   },
-  ['container', 'blockedBy', 'unhealthy', 'unready', 'errorCode'],
+  ['container', 'blockedBy', 'exposedPort', 'unhealthy', 'unready', 'errorCode'],
 );
 
 export const addressClaim: Arbitrary<AddressClaim> = record<AddressClaim>({
@@ -371,6 +372,7 @@ export const node: Arbitrary<Node> = record<Node>(
     id,
     meta,
     spec: nodeSpec,
+    proxy: fc.record({ problem: text, thumbprint: text }),
     drainDeadline: time,
     role: nodeRole,
     description: nodeDescription,
@@ -399,7 +401,7 @@ export const node: Arbitrary<Node> = record<Node>(
     }),
     encryption: nodeEncryption,
   },
-  ['description', 'managerStatus', 'drainDeadline', 'overlayIndex', 'vtepAddress', 'encryption'],
+  ['description', 'managerStatus', 'drainDeadline', 'proxy', 'overlayIndex', 'vtepAddress', 'encryption'],
 );
 
 export const subnet: Arbitrary<Subnet> = record<Subnet>({ subnet: text, gateway: text, range: text }, [

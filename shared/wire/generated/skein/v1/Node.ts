@@ -8,6 +8,7 @@ import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from '../../skein/v1/ManagerStatus.ts';
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from '../../skein/v1/NodeCertificate.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from '../../skein/v1/NodeEncryption.ts';
+import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from '../../skein/v1/NodeProxy.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Node {
@@ -23,12 +24,14 @@ export interface Node {
   'certificate'?: (_skein_v1_NodeCertificate | null);
   'encryption'?: (_skein_v1_NodeEncryption | null);
   'drainDeadlineUs'?: (number | string | Long);
+  'proxy'?: (_skein_v1_NodeProxy | null);
   '_description'?: "description";
   '_managerStatus'?: "managerStatus";
   '_overlayIndex'?: "overlayIndex";
   '_vtepAddress'?: "vtepAddress";
   '_encryption'?: "encryption";
   '_drainDeadlineUs'?: "drainDeadlineUs";
+  '_proxy'?: "proxy";
 }
 
 export interface Node__Output {
@@ -44,10 +47,12 @@ export interface Node__Output {
   'certificate': (_skein_v1_NodeCertificate__Output | null);
   'encryption'?: (_skein_v1_NodeEncryption__Output | null);
   'drainDeadlineUs'?: (number);
+  'proxy'?: (_skein_v1_NodeProxy__Output | null);
   '_description'?: "description";
   '_managerStatus'?: "managerStatus";
   '_overlayIndex'?: "overlayIndex";
   '_vtepAddress'?: "vtepAddress";
   '_encryption'?: "encryption";
   '_drainDeadlineUs'?: "drainDeadlineUs";
+  '_proxy'?: "proxy";
 }

@@ -16,9 +16,11 @@ export interface TaskStatus {
   'unhealthy'?: (boolean);
   'errorCode'?: (string);
   'unready'?: (boolean);
+  'exposedPort'?: (number);
   '_container'?: "container";
   '_unhealthy'?: "unhealthy";
   '_unready'?: "unready";
+  '_exposedPort'?: "exposedPort";
 }
 
 export interface TaskStatus__Output {
@@ -32,7 +34,9 @@ export interface TaskStatus__Output {
   'unhealthy'?: (boolean);
   'errorCode': (string);
   'unready'?: (boolean);
+  'exposedPort'?: (number);
   '_container'?: "container";
   '_unhealthy'?: "unhealthy";
   '_unready'?: "unready";
+  '_exposedPort'?: "exposedPort";
 }

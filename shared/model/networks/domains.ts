@@ -1,0 +1,53 @@
+// The domains of a service, and the port at which each of its tasks serves them.
+import { type Domain, DOMAIN_LABEL, domainName, readDomains } from '../../api/domain_label.ts';
+import { memo, memoOfText } from '../../memo.ts';
+import { same } from '../same.ts';
+import type { Service, ServiceSpec } from '../service.ts';
+import type { ContainerTask } from '../task.ts';
+
+type Labelled = Pick<ServiceSpec, 'labels' | 'task'>;
+
+/** Enough for the labels of ten thousand services. */
+const REMEMBERED_LENGTH = 1024 * 1024;
+
+const domainsIn = memoOfText(REMEMBERED_LENGTH, (label) => readDomains(label).domains);
+const portsByName = memo(
+  (domains: readonly Domain[]) => new Map(domains.map((domain) => [domainName(domain), domain.port])),
+);
+
+/** The service's own label wins. `docker stack deploy` puts the `labels` of a compose file on the containers. */
+export function domainLabelOf({ labels, task }: Labelled): string {
+  return labels[DOMAIN_LABEL] ?? task.container.labels[DOMAIN_LABEL] ?? '';
+}
+
+/** The network that keeps the tasks from every overlay, if there is one. */
+export function unroutableNetwork({ task }: Labelled): string | undefined {
+  return task.networks.find(({ target }) => target === 'host' || target === 'none')?.target;
+}
+
+/** Empty also for a label that cannot be served. Earlier releases stored any text. */
+export function domainsOf(spec: Labelled): readonly Domain[] {
+  const label = domainLabelOf(spec);
+  return domainsIn(label === '' || unroutableNetwork(spec) === undefined ? label : '');
+}
+
+export function hasDomains(spec: Labelled): boolean {
+  return domainsOf(spec).length > 0;
+}
+
+/** The spec of the task's service when the task was made. */
+export function firstSpecOf({ labels, spec }: ContainerTask): Labelled {
+  return { labels, task: spec };
+}
+
+/**
+ * The task's port for each domain of its service; 0: unknown. The newest spec with the task's container decides. So a
+ * corrected label holds at once, while a task that an update will replace keeps its old port.
+ */
+export function portsOfTask({ spec, hold, previousSpec }: Service, task: ContainerTask): readonly number[] {
+  const own = [spec, hold?.spec, previousSpec].find((one) => same(one?.task.container, task.spec.container));
+  const ports = portsByName(domainsOf(own ?? firstSpecOf(task)));
+  return domainsOf(spec).map(
+    (domain) => (ports.get(domainName(domain)) ?? domain.port) || (task.status.exposedPort ?? 0),
+  );
+}

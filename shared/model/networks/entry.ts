@@ -1,0 +1,53 @@
+// What entry nodes get from the leader to serve domains, and what they report.
+import { DEFAULT_STOP_GRACE_MS } from '../container.ts';
+import type { Id } from '../meta.ts';
+import type { ContainerTask } from '../task.ts';
+
+/** A websocket never ends, so a long grace period would be spent twice at every stop. */
+const LONGEST_REQUEST_WAIT_MS = 30_000;
+
+export interface RouteReplica {
+  readonly taskId: Id;
+  /** IPv4, without prefix length. */
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The domains of a service that lead to the same ports. */
+export interface RouteGroup {
+  readonly names: readonly { readonly host: string; readonly path: string }[];
+  /** As the label has it. */
+  readonly port: number;
+  /** Those that may get new requests. */
+  readonly replicas: readonly RouteReplica[];
+}
+
+export interface RoutedService {
+  readonly kind: 'service';
+  readonly id: Id;
+  readonly name: string;
+  readonly groups: readonly RouteGroup[];
+  /** The overlays by which the proxy reaches the tasks, also those that start or stop. */
+  readonly networkIds: readonly Id[];
+  /** Tasks whose stop waits until every entry node has released them. */
+  readonly leaving: readonly { readonly taskId: Id; readonly waitMs: number }[];
+}
+
+/** Ids are unique among all kinds. */
+export type EntryItem =
+  | RoutedService
+  | { readonly kind: 'certificate'; readonly id: string; readonly host: string; readonly pem: string }
+  | { readonly kind: 'account'; readonly id: string; readonly thumbprint: string };
+
+/** What an entry node last said about its proxy. */
+export interface NodeProxy {
+  /** Empty while it serves everything. */
+  readonly problem: string;
+  /** Of the ACME account whose challenges it answers. */
+  readonly thumbprint: string;
+}
+
+/** How long the requests of a task may go on before its stop signal. */
+export function requestWaitMs({ spec }: ContainerTask): number {
+  return Math.min(spec.container.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS, LONGEST_REQUEST_WAIT_MS);
+}

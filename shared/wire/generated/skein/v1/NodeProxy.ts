@@ -1,0 +1,12 @@
+// Original file: proto/objects.proto
+
+
+export interface NodeProxy {
+  'problem'?: (string);
+  'thumbprint'?: (string);
+}
+
+export interface NodeProxy__Output {
+  'problem': (string);
+  'thumbprint': (string);
+}
