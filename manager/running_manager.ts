@@ -212,7 +212,12 @@ export class RunningManager {
     this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random, images: this.images }));
     this.local.serve(
       overviewMethods,
-      new Overview({ store, clock, hasLeader: () => this.state().hasQuorum }),
+      new Overview({
+        store,
+        clock,
+        hasLeader: () => this.state().hasQuorum,
+        readBarrier: (signal) => raft.readBarrier(signal),
+      }),
     );
     this.cluster.serve(dispatcherMethods, dispatcher);
     this.cluster.serve(electionMethods, electionService(raft));

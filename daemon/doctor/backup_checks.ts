@@ -1,7 +1,8 @@
 // Judges the backups: data without one, a failed one, and an old one. Pure.
+import { namesText } from '../../shared/formats/amount_text.ts';
 import { type BackupState, type BackupStatus, backupState } from '../../shared/api/backups.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
-import { type Finding, namesText, spanText } from './finding.ts';
+import { type Finding, spanText } from './finding.ts';
 
 export function* checkBackups({ Cluster, Data }: BackupStatus, now: number): Generator<Finding> {
   const dataThatIs = (state: BackupState) =>

@@ -1,4 +1,5 @@
 // Judges what the managers know: their own number, lost nodes, reserved memory, services and images. Pure.
+import { type DomainList, NO_DOMAINS } from '../../shared/api/domain_list.ts';
 import { bytesText, counted } from '../../shared/formats/amount_text.ts';
 import { isNodeFaulty } from '../../shared/api/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -11,6 +12,7 @@ import type { DataCopy } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import { checkData, removalCost } from './data_checks.ts';
+import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding } from './finding.ts';
 import { checkServices } from './service_checks.ts';
@@ -29,6 +31,7 @@ export interface ClusterState {
   /** Absent under a leader of an earlier release. */
   readonly copies?: readonly DataCopy[] | undefined;
   readonly backups?: BackupStatus;
+  readonly domains?: DomainList;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -41,6 +44,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...checkData(cluster.copies ?? []),
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
+    ...checkDomains(cluster.domains ?? NO_DOMAINS),
     ...checkMemory(cluster),
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now),
     ...cluster.services.flatMap(checkTraefik),

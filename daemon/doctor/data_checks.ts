@@ -1,8 +1,9 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
+import { namesText } from '../../shared/formats/amount_text.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../../shared/protocol/data.ts';
 import { shellWord } from '../../shared/text.ts';
-import { type Finding, namesText } from './finding.ts';
+import type { Finding } from './finding.ts';
 
 /** People paste the doctor's commands, so these findings have one that deletes nothing. */
 const SHOWN = { check: 'data', node: '', command: 'skein volume ls --cluster' } as const;

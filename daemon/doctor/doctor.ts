@@ -55,14 +55,22 @@ export class Doctor {
     return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
-      const [nodes, listed, tasks, data, backups] = await Promise.all([
+      const [nodes, listed, tasks, data, backups, domains] = await Promise.all([
         allNodes(control, {}, context, (one) => one),
         allServices(control, { filters: {}, status: false }, context, (one) => one),
         allTasks(control, {}, context),
         control.listData({ node: '' }, context).catch(ignoreEarlierLeader),
         node.backup().getStatus(context),
+        node.overview().listDomains(context),
       ]);
-      return { nodes, services: listed.map(({ service }) => service), tasks, copies: data?.copies, backups };
+      return {
+        nodes,
+        services: listed.map(({ service }) => service),
+        tasks,
+        copies: data?.copies,
+        backups,
+        domains,
+      };
     });
   }
 

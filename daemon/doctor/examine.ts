@@ -28,7 +28,7 @@ export interface ExamineDependencies {
   readonly clock: Clock;
   readonly node: Pick<
     SwarmNode,
-    'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel' | 'backup'
+    'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel' | 'backup' | 'overview'
   >;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];

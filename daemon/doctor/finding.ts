@@ -11,6 +11,7 @@ export type Check =
   | 'clocks'
   | 'data'
   | 'disk'
+  | 'domains'
   | 'images'
   | 'kernel'
   | 'managers'
@@ -40,13 +41,6 @@ export interface Report {
 export const READ_LOG = 'journalctl -u skeind -n 50';
 export const SET_CLOCK = 'timedatectl set-ntp true';
 export const DAY_MS = 86_400_000;
-/** Names in one sentence. */
-const MAX_NAMES = 5;
-
-export function namesText(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
-}
 
 export function spanText(ms: number): string {
   const units = [

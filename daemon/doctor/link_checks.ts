@@ -1,7 +1,8 @@
 // Judges what lies between nodes: closed ports, and clocks that differ. Pure.
 import { isIP } from 'node:net';
+import { namesText } from '../../shared/formats/amount_text.ts';
 import type { NodeFacts, SilentPeer } from './facts.ts';
-import { type Finding, namesText, SET_CLOCK, spanText } from './finding.ts';
+import { type Finding, SET_CLOCK, spanText } from './finding.ts';
 
 /** Merged logs are out of order from the first. New certificates are refused at an hour. */
 const SKEW_MS = { warning: 2_000, critical: 30 * 60_000 };

@@ -13,6 +13,7 @@ import type { Commit } from '../store/api.ts';
 import type { ReplicatedStore } from '../store/store.ts';
 import { clusterMetrics } from './cluster_metrics.ts';
 import { backupMetrics } from './backup_metrics.ts';
+import { certificateMetrics } from './certificate_metrics.ts';
 
 const TABLES = ['node', 'service', 'task', 'network', 'secret', 'config'] as const;
 
@@ -67,6 +68,7 @@ export class ManagerMetrics implements ManagerMetricsService {
       metric('skein_dispatcher_lost_nodes_total', 'Times that a node was marked as down.', lostNodes),
       isLeader() ? await inSlices(clock, clusterMetrics(store, this.failures)) : '',
       isLeader() ? await inSlices(clock, backupMetrics(store.view, clock.now())) : '',
+      isLeader() ? await inSlices(clock, certificateMetrics(store.view)) : '',
     ].join('');
   }
 

@@ -12,7 +12,12 @@ const DOWN = { state: 'down', message: 'heartbeat failure', address: '' } as con
 function bed() {
   const store = memoryStore();
   const raft = { hasLeader: true };
-  const overview = new Overview({ store, clock: systemClock, hasLeader: () => raft.hasLeader });
+  const overview = new Overview({
+    store,
+    clock: systemClock,
+    hasLeader: () => raft.hasLeader,
+    readBarrier: async () => undefined,
+  });
   const leaving = new AbortController();
   onTestFinished(() => leaving.abort());
   const parts = overview.watch({ peer: { kind: 'local' }, signal: leaving.signal });

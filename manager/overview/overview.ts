@@ -1,5 +1,7 @@
-// Streams the cluster in short from this manager's own copy of the store. It asks no leader, so a page goes on through an
+// Streams the cluster in short from this manager's own copy of the store. The stream asks no leader, so a page goes on through an
 // election, and it works whichever release leads.
+import { isDeepStrictEqual } from 'node:util';
+import { type DomainList, NO_DOMAINS } from '../../shared/api/domain_list.ts';
 import { inSlices, mapped, ownTurn, type Sliced } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -9,6 +11,7 @@ import type { OverviewPart, OverviewService } from '../../shared/protocol/overvi
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { eventsLost } from '../control/errors.ts';
 import type { Store, Tables } from '../store/api.ts';
+import { listDomains } from './domains.ts';
 import { summarizeNetwork, summarizeNode, summarizeService, summarizeTask } from './summaries.ts';
 import { Timeline } from './timeline.ts';
 import { type ShownTable, Unsent } from './unsent.ts';
@@ -19,6 +22,8 @@ const MAX_OBJECTS_PER_LINE = 500;
 const GATHER_MS = 100;
 /** A follower gets no event when it loses its leader, so it looks this often. */
 const LEADER_CHECK_MS = 2_000;
+/** The domains depend on five tables and on the time, so they are listed anew, but not more often than this. */
+const DOMAINS_MS = 1_000;
 /** A reader must watch again when its backlog is this much larger than the number of tasks at its start. */
 const MAX_BACKLOG = 100_000;
 
@@ -26,6 +31,8 @@ export interface OverviewDependencies {
   readonly store: Store;
   readonly clock: Clock;
   readonly hasLeader: () => boolean;
+  /** Resolves when this manager's copy has all that is committed. */
+  readonly readBarrier: (signal: AbortSignal) => Promise<unknown>;
 }
 
 export class Overview implements OverviewService {
@@ -40,6 +47,12 @@ export class Overview implements OverviewService {
         this.timeline.record(store.view, event.commit);
       }
     });
+  }
+
+  async listDomains({ signal }: CallContext): Promise<DomainList> {
+    const { store, clock, readBarrier } = this.dependencies;
+    await readBarrier(signal);
+    return inSlices(clock, listDomains(store.view, store.now()), signal);
   }
 
   async *watch({ signal }: CallContext): AsyncGenerator<OverviewPart> {
@@ -62,12 +75,14 @@ export class Overview implements OverviewService {
     signal.addEventListener('abort', wake);
     let serial = 0;
     let hadLeader: boolean | undefined;
+    const changedDomains = this.followDomains();
     try {
       while (!signal.aborted) {
+        const Domains = await changedDomains();
         if (isLost) {
           throw eventsLost();
         }
-        if (unsent.isEmpty && hadLeader === hasLeader()) {
+        if (unsent.isEmpty && hadLeader === hasLeader() && Domains === undefined) {
           idle = new AbortController();
           await clock.sleep(LEADER_CHECK_MS, idle.signal).catch(() => undefined);
           continue;
@@ -75,13 +90,29 @@ export class Overview implements OverviewService {
         const line = await inSlices(clock, this.nextLine(unsent, serial));
         serial = line.Moments.at(-1)?.Serial ?? serial;
         hadLeader = line.HasLeader;
-        yield { json: JSON.stringify(line) };
+        yield { json: JSON.stringify({ ...line, Domains }) };
         await (line.More ? ownTurn(clock) : clock.sleep(GATHER_MS, signal).catch(() => undefined));
       }
     } finally {
       unwatch();
       signal.removeEventListener('abort', wake);
     }
+  }
+
+  /** @returns a function that gives the list, if it differs from the last one that it gave */
+  private followDomains(): () => Promise<DomainList | undefined> {
+    const { store, clock } = this.dependencies;
+    let last = NO_DOMAINS;
+    let dueAt = 0;
+    return async () => {
+      if (clock.monotonic() < dueAt) {
+        return undefined;
+      }
+      const before = last;
+      last = await inSlices(clock, listDomains(store.view, store.now()));
+      dueAt = clock.monotonic() + DOMAINS_MS;
+      return isDeepStrictEqual(before, last) ? undefined : last;
+    };
   }
 
   private *nextLine(unsent: Unsent, serial: number): Sliced<OverviewLine> {

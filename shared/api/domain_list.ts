@@ -1,5 +1,6 @@
 // The JSON of `GET /skein/domains`. The manager finds the faults, so the command, the doctor, `top` and the web page agree.
 // It never holds a key. Times are epoch milliseconds.
+import { namesText } from '../formats/amount_text.ts';
 
 export interface DomainCertificate {
   readonly Source: 'acme' | 'local' | 'secret';
@@ -18,9 +19,9 @@ export interface ListedDomain {
   /** Replicas that get requests. */
   readonly Replicas: number;
   readonly WantedReplicas: number;
-  readonly Certificate?: DomainCertificate;
-  /** Present while the CA owes a certificate. `Error` is empty until a try has failed. */
-  readonly Order?: { readonly Error: string; readonly RetryAt: number };
+  readonly Certificate: DomainCertificate | null;
+  /** Set while the CA owes a certificate. `Error` is empty until a try has failed. */
+  readonly Order: { readonly Error: string; readonly RetryAt: number } | null;
 }
 
 export interface EntryNode {
@@ -35,9 +36,8 @@ export interface DomainFault {
   readonly Severity: 'critical' | 'warning';
   /** Names of the domains that have it. Empty: all. */
   readonly Domains: readonly string[];
-  /** The entry node that has it, and on which to run the command. Else empty. */
-  readonly NodeID: string;
-  readonly Node: string;
+  /** The entry nodes that have it, and on which to run the command. Empty: run it on a manager. */
+  readonly Nodes: readonly EntryNode[];
   readonly Problem: string;
   /** For a shell. It never holds text that a node or a CA wrote. */
   readonly Command: string;
@@ -48,4 +48,28 @@ export interface DomainList {
   /** Empty while there is no domain. */
   readonly Nodes: readonly EntryNode[];
   readonly Faults: readonly DomainFault[];
+}
+
+export const NO_DOMAINS: DomainList = { Domains: [], Nodes: [], Faults: [] };
+
+/** Some of the domains, with the faults that concern them. */
+export function partOf({ Nodes, Faults }: DomainList, domains: readonly ListedDomain[]): DomainList {
+  const names = new Set(domains.map(({ Name }) => Name));
+  const own = Faults.flatMap((fault) => {
+    const Domains = fault.Domains.filter((name) => names.has(name));
+    return Domains.length > 0 || fault.Domains.length === 0 ? { ...fault, Domains } : [];
+  });
+  return domains.length === 0 ? NO_DOMAINS : { Domains: domains, Nodes, Faults: own };
+}
+
+export function subjectOf({ Domains, Nodes }: DomainFault): string {
+  return namesText([...Domains, ...Nodes.map(({ Name }) => Name)]) || 'all domains';
+}
+
+export function certificateText({ Certificate, Order }: ListedDomain): string {
+  const issuer = Certificate?.Source === 'local' ? 'local CA' : Certificate?.Issuer;
+  const served =
+    Certificate && `${issuer}, until ${new Date(Certificate.NotAfter).toISOString().slice(0, 10)}`;
+  const order = Order && (Order.Error === '' ? 'ordering' : 'order failed');
+  return [served, order].filter(Boolean).join(', ') || 'none yet';
 }

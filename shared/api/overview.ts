@@ -2,6 +2,7 @@
 // It leaves out environments, arguments, labels of services and credentials, because they may hold secrets.
 // Times are epoch milliseconds.
 import type { DataBackup } from './backups.ts';
+import type { DomainList } from './domain_list.ts';
 
 export interface Amounts {
   readonly NanoCPUs: number;
@@ -117,6 +118,8 @@ export interface OverviewLine {
   readonly Services: readonly ServiceSummary[];
   readonly Tasks: readonly TaskSummary[];
   readonly Networks: readonly NetworkSummary[];
+  /** All of them, when something about them has changed. */
+  readonly Domains?: DomainList;
   readonly Removed: readonly string[];
   readonly Moments: readonly Moment[];
 }

@@ -19,3 +19,11 @@ export function bytesOf(text: string): number | undefined {
   const bytes = Math.floor(Number(digits) * 1024 ** ' kmgt'.indexOf(unit.toLowerCase() || ' '));
   return bytes >= 1 && Number.isSafeInteger(bytes) ? bytes : undefined;
 }
+
+/** Names in one sentence. */
+const MAX_NAMES = 5;
+
+export function namesText(names: readonly string[]): string {
+  const more = names.length - MAX_NAMES;
+  return names.slice(0, MAX_NAMES).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}

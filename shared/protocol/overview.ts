@@ -1,4 +1,5 @@
 // The daemon asks its own manager for the cluster in short. No other node takes part.
+import type { DomainList } from '../api/domain_list.ts';
 import type { CallContext } from './peer.ts';
 
 export interface OverviewPart {
@@ -9,4 +10,6 @@ export interface OverviewPart {
 export interface OverviewService {
   /** Everything, and then what changes. Fails when a snapshot replaces the manager's state. Then watch again. */
   watch(context: CallContext): AsyncIterable<OverviewPart>;
+  /** It has every change that was committed before the call. */
+  listDomains(context: CallContext): Promise<DomainList>;
 }

@@ -48,7 +48,12 @@ async function largeStore(): Promise<Store> {
 
 /** Serves the overview, and leaves other calls open. It counts requests and lines. */
 async function serveOverview(store: Store) {
-  const overview = new Overview({ store, clock: systemClock, hasLeader: () => true });
+  const overview = new Overview({
+    store,
+    clock: systemClock,
+    hasLeader: () => true,
+    readBarrier: async () => undefined,
+  });
   let traffic = 0;
   const server = createServer(async (request, response) => {
     traffic += 1;

@@ -91,7 +91,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   ImageRelay: { Fetch: NODES },
   Logs: { Subscribe: MANAGERS, Listen: NODES, Publish: NODES },
   Manager: { GetState: MANAGERS },
-  Overview: { Watch: NOBODY },
+  Overview: { Watch: NOBODY, ListDomains: NOBODY },
   ManagerMetrics: { Read: NOBODY },
   RaftMembership: { Join: MANAGERS, Leave: MANAGERS },
   RaftTransport: { Messages: MANAGERS, Snapshot: MANAGERS },

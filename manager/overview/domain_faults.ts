@@ -1,0 +1,117 @@
+// The one rule for what is wrong with a domain, and what to type. Replicas that fail are a fault of their service. Pure.
+import { type Domain, domainName } from '../../shared/api/domain_label.ts';
+import type { DomainFault, EntryNode } from '../../shared/api/domain_list.ts';
+import { beginningOf, shellWord } from '../../shared/text.ts';
+import type { CertificateStatus } from '../certificates/status.ts';
+import type { ReadView } from '../store/api.ts';
+import { type Route, rivalsFor } from '../store/routes.ts';
+import { MAX_TEXT_CHARACTERS } from './summaries.ts';
+
+/** Nobody renews a brought certificate, so people get three weeks, or a third of a short life. */
+const NOTICE_MS = 21 * 86_400_000;
+
+export function* routeFaults(view: ReadView, route: Route): Generator<DomainFault> {
+  const name = domainName(route);
+  const { id, spec } = route.service;
+  if (route.lacksPort) {
+    yield {
+      Severity: 'critical',
+      Domains: [name],
+      Nodes: [],
+      Problem: `The image of ${spec.name} exposes no TCP port, or several. Add the container's port to the domain.`,
+      Command: `skein service update --domain-add ${shellWord(`${name}:PORT`)} ${spec.name}`,
+    };
+  }
+  for (const rival of rivalsFor(view, route, id)) {
+    yield {
+      Severity: 'warning',
+      Domains: [name],
+      Nodes: [],
+      Problem: `${rival.spec.name} names it too, but only ${spec.name} gets its requests.`,
+      Command: `skein service update --domain-rm ${shellWord(name)} ${rival.spec.name}`,
+    };
+  }
+}
+
+export function* certificateFaults(
+  route: Domain,
+  status: CertificateStatus,
+  now: number,
+): Generator<DomainFault> {
+  const { source, secret, failure, note, notBefore, notAfter } = status;
+  const hasExpired = now > notAfter;
+  const end = `The certificate ${hasExpired ? 'expired' : 'expires'} at ${timeText(notAfter)}.`;
+  const fault = (isCritical: boolean, Problem: string, Command: string): DomainFault => ({
+    Severity: isCritical ? 'critical' : 'warning',
+    Domains: [domainName(route)],
+    Nodes: [],
+    Problem,
+    Command,
+  });
+  const renew = `skein domain renew ${shellWord(route.host)}`;
+  if (secret !== undefined) {
+    if (notAfter - now < Math.min(NOTICE_MS, (notAfter - notBefore) / 3)) {
+      yield fault(hasExpired, `${end} Bring a new one.`, `skein secret update ${shellWord(secret)} FILE`);
+    }
+  } else if (failure !== undefined) {
+    const served = source === 'local' ? 'The local CA signs meanwhile.' : end;
+    yield fault(
+      hasExpired || source === 'local',
+      `The order has failed: ${sentence(failure.reason)} The next try is at ${timeText(failure.retryAt)}. ${served}`,
+      renew,
+    );
+  } else if (hasExpired) {
+    yield fault(true, end, renew);
+  } else if (note !== undefined && route.host.startsWith('*.')) {
+    yield fault(
+      false,
+      `The local CA signs, because ${sentence(note)}`,
+      'skein secret create --label skein.certificate NAME FILE',
+    );
+  }
+}
+
+export function* entryFaults(view: ReadView, nodes: readonly EntryNode[]): Generator<DomainFault> {
+  const fault = (Nodes: readonly EntryNode[], Problem: string, Command: string): DomainFault => ({
+    Severity: 'critical',
+    Domains: [],
+    Nodes,
+    Problem,
+    Command,
+  });
+  // A node that is down has a fault of its own.
+  if (nodes.every(({ State }) => State === 'down')) {
+    yield fault(
+      [],
+      'No node answers: none is up, has skein 1.1.0 and meets the entry constraints.',
+      'skein swarm update --entry-constraint CONSTRAINT',
+    );
+  }
+  for (const node of nodes.filter(({ State }) => State === 'failed')) {
+    const problem = view.get('node', node.ID)?.proxy?.problem ?? '';
+    yield fault([node], `The proxy fails: ${sentence(problem)}`, 'journalctl -u skeind -n 50');
+  }
+}
+
+/** Equal faults become one. Critical ones come first. */
+export function merged(faults: readonly DomainFault[]): readonly DomainFault[] {
+  const groups = new Map<string, DomainFault & { Domains: string[]; Nodes: EntryNode[] }>();
+  for (const fault of faults) {
+    const key = `${fault.Problem}\n${fault.Command}`;
+    const group = groups.get(key) ?? { ...fault, Domains: [], Nodes: [] };
+    group.Domains.push(...fault.Domains);
+    group.Nodes.push(...fault.Nodes);
+    groups.set(key, group);
+  }
+  return [...groups.values()].sort((a, b) => a.Severity.localeCompare(b.Severity));
+}
+
+/** Of text that a node or a CA wrote. */
+function sentence(text: string): string {
+  return beginningOf(text, MAX_TEXT_CHARACTERS).replace(/\.?$/, '.');
+}
+
+/** Not relative to now, so that the web page needs no new list each second. */
+function timeText(time: number): string {
+  return `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}
