@@ -6,6 +6,7 @@ import { href, useRoute } from './live/route.ts';
 import { call } from './live/server.ts';
 import { useLiveCluster, useLiveFigures, World } from './live/world.ts';
 import { byName, type Cluster } from './model/cluster.ts';
+import { DomainsPage } from './pages/domains.tsx';
 import { LogsPage } from './pages/logs.tsx';
 import { MapPage } from './pages/map.tsx';
 import { NetworksPage } from './pages/networks.tsx';
@@ -23,6 +24,7 @@ const TABS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   Map: ['', 'node'],
   Services: ['services', 'service', 'service-logs'],
   Stacks: ['stacks', 'stack-logs', 'stack-history'],
+  Domains: ['domains'],
   Networks: ['networks'],
   Timeline: ['timeline'],
 };
@@ -114,6 +116,8 @@ function pageOf([page = '', name = '', taskId = '']: readonly string[], { nodes,
       return <ServicesPage />;
     case 'stacks':
       return <StacksPage />;
+    case 'domains':
+      return <DomainsPage />;
     case 'networks':
       return <NetworksPage />;
     case 'timeline':

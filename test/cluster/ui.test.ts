@@ -157,6 +157,7 @@ describe('the web page', () => {
       'Services',
       'web',
       'Logs',
+      'Domains',
       'Networks',
       'Timeline',
     ]) {

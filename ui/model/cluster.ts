@@ -1,5 +1,6 @@
 // The page's picture of the cluster, built from the lines of the overview. What a line does not touch keeps its identity, so
 // the page draws only what changed. Pure.
+import { type DomainList, NO_DOMAINS } from '../../shared/api/domain_list.ts';
 import { naturalOrder } from '../../shared/formats/units.ts';
 import {
   MAX_MOMENTS_OF_KIND,
@@ -24,6 +25,7 @@ export interface Cluster {
   readonly nodes: ById<NodeSummary>;
   readonly services: ById<ServiceSummary>;
   readonly networks: ById<NetworkSummary>;
+  readonly domains: DomainList;
   readonly tasks: ById<TaskSummary>;
   /** Tasks without a node are under the empty id. */
   readonly tasksByNode: ById<readonly TaskSummary[]>;
@@ -39,6 +41,7 @@ export const NO_CLUSTER: Cluster = {
   nodes: NONE,
   services: NONE,
   networks: NONE,
+  domains: NO_DOMAINS,
   tasks: NONE,
   tasksByNode: NONE,
   tasksByService: NONE,
@@ -60,6 +63,7 @@ export function applyLine(before: Cluster, line: OverviewLine): Cluster {
     nodes: patched(before.nodes, line.Nodes, Removed),
     services,
     networks: patched(before.networks, line.Networks, Removed),
+    domains: line.Domains ?? before.domains,
     tasks: patched(before.tasks, Tasks, Removed),
     tasksByNode: regrouped(before.tasksByNode, 'NodeID', replaced, Tasks),
     tasksByService: regrouped(before.tasksByService, 'ServiceID', replaced, Tasks),

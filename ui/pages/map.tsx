@@ -6,6 +6,7 @@ import { byName, sum } from '../model/cluster.ts';
 import { isJob, isLost, nodeHealth, present, serviceHealth, unreplacedByNode } from '../model/health.ts';
 import { contains, count } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';
+import { DomainFaultItem } from '../parts/domains.tsx';
 import { useFilter } from '../parts/filter.tsx';
 import { Empty, Heading, Tile } from '../parts/layout.tsx';
 import { NodeLink, PartsBar, ServiceLink, Status } from '../parts/marks.tsx';
@@ -52,6 +53,9 @@ export function MapPage() {
         []
       );
     }),
+    ...cluster.domains.Faults.map((fault) => (
+      <DomainFaultItem key={fault.Problem + fault.Command} fault={fault} />
+    )),
   ];
   const verdict =
     faults.length === 0

@@ -1,5 +1,6 @@
 // One service: wanted and running, its update, where each replica is, how tasks ended, and its ports.
 import { useState } from 'preact/hooks';
+import { partOf } from '../../shared/api/domain_list.ts';
 import { capital } from '../../shared/formats/units.ts';
 import type { ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { useFaultTime } from '../live/clock.ts';
@@ -18,6 +19,7 @@ import {
 } from '../model/health.ts';
 import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
+import { DomainFaults, DomainSection } from '../parts/domains.tsx';
 import { Facts, Heading, Section, Table, Tile } from '../parts/layout.tsx';
 import { Age, NodeLink, PartsBar, Status } from '../parts/marks.tsx';
 import { LastHour } from '../parts/moments.tsx';
@@ -37,6 +39,10 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
   const now = useFaultTime();
   const { ID, Name, Running, Wanted } = service;
   const tasks = cluster.tasksByService.get(ID) ?? [];
+  const domains = partOf(
+    cluster.domains,
+    cluster.domains.Domains.filter(({ ServiceID }) => ServiceID === ID),
+  );
   return (
     <>
       <Heading
@@ -81,6 +87,8 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
               chosenId={taskId}
             />
           </Section>
+          {domains.Domains.length > 0 && <DomainSection title="Domains" list={domains} />}
+          <DomainFaults list={domains} />
           {service.Ports.length > 0 && (
             <Section title="Ports">
               <PortTable services={[service]} />

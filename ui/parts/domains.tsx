@@ -1,0 +1,80 @@
+// Domains with their replicas and certificates, and their faults with what to type.
+import {
+  certificateText,
+  type DomainFault,
+  type DomainList,
+  subjectOf,
+} from '../../shared/api/domain_list.ts';
+import { href } from '../live/route.ts';
+import { CommandLine } from './command_line.tsx';
+import { Section, Table } from './layout.tsx';
+import { ServiceLink, Status } from './marks.tsx';
+
+export function DomainSection({ title, list }: { readonly title: string; readonly list: DomainList }) {
+  return (
+    <Section title={title}>
+      <Table
+        rows={list.Domains.map((domain) => ({ ...domain, ID: `${domain.Name} ${domain.ServiceID}` }))}
+        empty="No service has a domain."
+        columns={[
+          [
+            'Domain',
+            ({ Name, URL }) => (
+              <a href={URL} target="_blank" rel="noreferrer">
+                {Name}
+              </a>
+            ),
+            'prose',
+          ],
+          [
+            'Leads to',
+            ({ ServiceID, Port }) => (
+              <span class="target">
+                <ServiceLink id={ServiceID} />
+                <span class="muted">:{Port || '?'}</span>
+              </span>
+            ),
+          ],
+          ['Replicas', ({ Replicas, WantedReplicas }) => `${Replicas} of ${WantedReplicas}`, 'extra'],
+          ['Certificate', certificateText, 'prose'],
+        ]}
+      />
+    </Section>
+  );
+}
+
+export function DomainFaults({ list }: { readonly list: DomainList }) {
+  return list.Faults.length === 0 ? null : (
+    <Section title="Faults of domains">
+      <Table
+        rows={list.Faults.map((fault, at) => ({ ...fault, ID: String(at) }))}
+        empty=""
+        columns={[
+          ['Of', subjectOf, 'prose'],
+          ['Severity', ({ Severity }) => <Status health={{ tone: 'bad', word: Severity }} />, 'extra'],
+          ['Problem', ({ Problem }) => Problem, 'prose'],
+        ]}
+        detail={({ Nodes, Command }) =>
+          Nodes.length === 0 ? (
+            <CommandLine words={Command.replace(/^skein /, '')} />
+          ) : (
+            <>
+              Run there: <code>{Command}</code>
+            </>
+          )
+        }
+      />
+    </Section>
+  );
+}
+
+/** For the map's list of faults. */
+export function DomainFaultItem({ fault }: { readonly fault: DomainFault }) {
+  return (
+    <li>
+      <a href={href('domains')}>{subjectOf(fault)}</a>
+      <Status health={{ tone: 'bad', word: 'domain' }} />
+      <span>{fault.Problem}</span>
+    </li>
+  );
+}
