@@ -1,5 +1,6 @@
 // The fields of a container that skein does not serve. One that has no effect in today's Docker either gets a warning. Any
 // other is refused by name. Empty values and defaults pass.
+import { DOMAIN_LABEL } from '../../../../shared/api/domain_label.ts';
 import { endpointWarnings } from '../../../../shared/container/endpoint_options.ts';
 import { isServerDriver } from '../../../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../../../shared/model/cluster.ts';
@@ -50,7 +51,7 @@ export function refuseUnservedConfig(host: Fields): void {
 /** @param config what was read of the same request */
 export function createWarnings(
   host: Fields,
-  { networking, limits, resources, logDriver }: ContainerConfig,
+  { networking, limits, resources, logDriver, spec }: ContainerConfig,
 ): readonly string[] {
   const logOptions = ignoredLogOptions({
     name: logDriver?.name ?? '',
@@ -62,6 +63,9 @@ export function createWarnings(
     ...(networking.kind === 'overlay' ? endpointWarnings(networking.networks) : []),
     ...(networking.kind === 'host' && given(host, ['PortBindings']).length > 0
       ? ["published ports are ignored, because the container has the host's network"]
+      : []),
+    ...(spec.labels[DOMAIN_LABEL]
+      ? [`the label ${DOMAIN_LABEL} is ignored, because only services have domains: use skein stack deploy`]
       : []),
     ...(limits?.isOomKillDisabled === true && !resources?.limits.memoryBytes
       ? ['without the OOM killer the container can take all memory of the host: add --memory']
