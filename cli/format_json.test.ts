@@ -181,6 +181,7 @@ const ANSWERS: Answers = {
   [`GET /services/${web.ID}`]: { json: web },
   'GET /tasks': { json: [task(web, 1, 'running')] },
   'GET /tasks/x': { json: task(web, 1, 'running') },
+  'GET /skein/domains': { json: { Domains: [{ Name: 'a.test' }], Nodes: [], Faults: [] } },
   'GET /skein/figures': { json: { Nodes: [], Tasks: [] } },
   'GET /networks': { json: [network] },
   'GET /networks/x': { json: network },

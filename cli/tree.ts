@@ -263,6 +263,13 @@ const BACKUP: Group = {
   },
 };
 
+const DOMAIN: Group = {
+  summary: 'Manage domains',
+  entries: {
+    ls: leaf('List domains with their services and certificates', () => import('./domain/ls.ts'), 'list'),
+  },
+};
+
 const VOLUME: Group = {
   summary: 'Manage volumes',
   entries: {
@@ -303,6 +310,7 @@ export const ROOT: Group = {
     cluster: CLUSTER,
     config: CONFIG,
     container: CONTAINER,
+    domain: DOMAIN,
     image: IMAGE,
     network: NETWORK,
     node: NODE,

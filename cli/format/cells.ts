@@ -1,6 +1,7 @@
 // Fits text from outside into the cells of a terminal. Control characters become blanks, so that a label cannot move the
 // cursor. Pure.
 import stringWidth from 'string-width';
+import type { Output } from '../context.ts';
 
 const ASCII = /^[ -~]*$/;
 
@@ -45,4 +46,9 @@ export function wrapped(text: string, width: number, head = ''): readonly string
     rest = rest.slice(end).trimStart();
   }
   return [...lines, rest].map((line, index) => (index === 0 ? head : indent) + line);
+}
+
+/** A pipe has no limit. */
+export function widthOf({ isTTY, columns }: Output): number {
+  return (isTTY && columns) || Infinity;
 }

@@ -1,10 +1,12 @@
 // skein service create: turns flags into a spec, names into ids and the image into a digest, and waits for the service.
 import { registryAuthFor } from '../client/registry_auth.ts';
 import { defineCommand } from '../command.ts';
+import { tellAddresses } from '../domain/addresses.ts';
 import { readEnvironmentFile } from '../opts/pairs.ts';
 import { waitForService } from '../progress/wait.ts';
 import { CREATE_FLAGS } from './spec/create_flags.ts';
 import { buildSpec } from './spec/create_spec.ts';
+import { domainsOf } from './spec/domains.ts';
 import { dryRun } from './spec/dry_run_flag.ts';
 import { checkPortAddresses } from './spec/port_addresses.ts';
 import { pinImage, resolveFiles, resolveNetworks } from './spec/resolve.ts';
@@ -17,6 +19,7 @@ export const command = defineCommand({
       'service create --name web --replicas 3 --publish 8080:80 nginx:alpine',
       'three replicas behind port 8080 of every node',
     ],
+    ['service create --name shop --domain shop.example.com:80 nginx:alpine', 'HTTPS on every node'],
     ["service create --name backup --schedule '0 3 * * *' backup:1", 'a job that runs every night'],
     ['service create --build . --publish 8080:80 web', 'build this folder, and run it as the service web'],
     ['service create --mode global --constraint node.role==worker agent:1', 'one task on each worker'],
@@ -71,6 +74,14 @@ export const command = defineCommand({
       stderr.write(`${warning}\n`);
     }
     stdout.write(`${created.ID}\n`);
-    return flags.detach ? 0 : waitForService(context, created, { quiet: flags.quiet });
+    const code = flags.detach ? 0 : await waitForService(context, created, { quiet: flags.quiet });
+    if (domainsOf(spec).length > 0) {
+      await tellAddresses(context, {
+        services: new Set([created.ID]),
+        waits: !flags.detach,
+        out: flags.quiet ? undefined : stderr,
+      });
+    }
+    return code;
   },
 });

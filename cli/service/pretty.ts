@@ -1,9 +1,11 @@
 // A service described for people, as docker's --pretty.
+import { domainName } from '../../shared/api/domain_label.ts';
 import { addressesOf } from '../../shared/api/port_address.ts';
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { ago, binarySize, localTime } from '../../shared/formats/units.ts';
 import { autoscaleLines } from './spec/autoscale.ts';
+import { domainsOf } from './spec/domains.ts';
 import { CONTAINER_LABELS } from './spec/policy_labels.ts';
 
 export function prettyService(service: Service, networks: ReadonlyMap<string, string>): string {
@@ -29,6 +31,7 @@ export function prettyService(service: Service, networks: ReadonlyMap<string, st
     ...(attached.length > 0 ? [`Networks: ${attached.join(' ')} `] : []),
     `Endpoint Mode:\t${service.Endpoint?.Spec?.Mode ?? spec.EndpointSpec?.Mode ?? 'vip'}`,
     ...ports(service),
+    ...domains(service),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -168,6 +171,14 @@ function ports({ Endpoint: endpoint }: Service): string[] {
           `  PublishMode = ${port.PublishMode ?? 'ingress'} `,
         ]),
       ];
+}
+
+function domains({ Spec }: Service): string[] {
+  const lines = domainsOf(Spec).map(
+    (domain) =>
+      ` https://${domainName(domain)} -> ${domain.port === 0 ? "the image's port" : `port ${domain.port}`}`,
+  );
+  return lines.length === 0 ? [] : ['Domains:', ...lines];
 }
 
 function map(title: string, values: Readonly<Record<string, string>> | undefined): string[] {

@@ -1,12 +1,16 @@
 // skein service update: reads the service, changes its spec by the flags, writes it back, and waits.
+import { isDeepStrictEqual } from 'node:util';
 import { registryAuthFor } from '../client/registry_auth.ts';
 import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
+import { tellAddresses } from '../domain/addresses.ts';
 import { UsageError } from '../errors.ts';
 import { waitForService } from '../progress/wait.ts';
+import { domainsOf } from './spec/domains.ts';
 import { dryRun } from './spec/dry_run_flag.ts';
 import { checkPortAddresses } from './spec/port_addresses.ts';
 import { pinImage, resolveFiles, resolveNetworks } from './spec/resolve.ts';
+import type { Json } from './spec/scalars.ts';
 import { UPDATE_FLAGS } from './spec/update_flags.ts';
 import { updateSpec } from './spec/update_spec.ts';
 
@@ -77,11 +81,19 @@ export const command = defineCommand({
       stderr.write(`${warning}\n`);
     }
     stdout.write(`${ref}\n`);
-    return flags.detach
+    const code = flags.detach
       ? 0
-      : waitForService(context, service, { quiet: flags.quiet, rollbackAsked: flags.rollback });
+      : await waitForService(context, service, { quiet: flags.quiet, rollbackAsked: flags.rollback });
+    if (!flags.rollback && domainsOf(body).length > 0) {
+      await tellAddresses(context, {
+        services: new Set([service.ID]),
+        waits: !flags.detach && !isDeepStrictEqual(domainsOf(body), domainsOf(service.Spec)),
+        out: flags.quiet ? undefined : stderr,
+      });
+    }
+    return code;
 
-    async function newSpec(): Promise<unknown> {
+    async function newSpec(): Promise<Json> {
       const [networksAdded, networksRemoved, secretsAdded, configsAdded] = await Promise.all([
         resolveNetworks(api, flags['network-add']),
         resolveNetworks(

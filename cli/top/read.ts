@@ -3,6 +3,7 @@ import { ApiError, type Client } from '../client/client.ts';
 import type { ClusterFigures } from '../../shared/api/figures.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
+import { fetchDomains } from '../domain/read.ts';
 import { type Rows, rowsOf } from './rows.ts';
 
 export interface Reading {
@@ -17,7 +18,8 @@ export async function readCluster({ api, now }: Context, signal?: AbortSignal): 
   const { figures, problem } = await readFigures(api, call);
   const services = await api.get<readonly Service[]>('/services', { ...call, query: { status: true } });
   const tasks = await api.get<readonly Task[]>('/tasks', call);
-  return { rows: rowsOf({ nodes, services, tasks, figures }, now()), problem };
+  const domains = await fetchDomains(api, call);
+  return { rows: rowsOf({ nodes, services, tasks, figures, domains }, now()), problem };
 }
 
 /** A leader of a release before 1.0.0 has no figures. The rest is still worth showing. */

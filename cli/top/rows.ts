@@ -1,4 +1,5 @@
 // Turns the API's lists into the rows of `skein top`: use and reservations added up, and what is wrong with each. Pure.
+import type { DomainList } from '../../shared/api/domain_list.ts';
 import { isNodeFaulty, RECENT_MS } from '../../shared/api/faults.ts';
 import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
@@ -15,6 +16,7 @@ export interface Snapshot {
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
   readonly figures: ClusterFigures;
+  readonly domains: DomainList;
 }
 
 interface Common {
@@ -68,7 +70,7 @@ export interface Rows {
   readonly Tasks: readonly TaskRow[];
 }
 
-export function rowsOf({ nodes, services, tasks, figures }: Snapshot, now: number): Rows {
+export function rowsOf({ nodes, services, tasks, figures, domains }: Snapshot, now: number): Rows {
   const nodeUse = new Map(figures.Nodes.map((use) => [use.ID, use]));
   const taskUse = new Map(figures.Tasks.map((use) => [use.ID, use]));
   const names = new Map([
@@ -86,17 +88,40 @@ export function rowsOf({ nodes, services, tasks, figures }: Snapshot, now: numbe
       .map(({ ID }) => ID),
   );
   const onNode = grouped(tasks.filter(holdsResources), ({ NodeID = '' }) => NodeID);
+  const ofDomains = domainFaults(domains);
+  const withDomains = <T extends Row>(row: T): T => ({
+    ...row,
+    Fault: row.Fault || (ofDomains.get(row.ID) ?? ''),
+  });
   return {
-    Nodes: nodes.map((node) => nodeRow(node, onNode.get(node.ID) ?? [], nodeUse.get(node.ID))),
-    Services: services.map((service) =>
-      serviceRow(
-        service,
-        ofService.get(service.ID) ?? [],
-        serviceFault(service, histories.get(service.ID) ?? [], active, now),
-      ),
-    ),
+    Nodes: nodes
+      .map((node) => nodeRow(node, onNode.get(node.ID) ?? [], nodeUse.get(node.ID)))
+      .map(withDomains),
+    Services: services
+      .map((service) =>
+        serviceRow(
+          service,
+          ofService.get(service.ID) ?? [],
+          serviceFault(service, histories.get(service.ID) ?? [], active, now),
+        ),
+      )
+      .map(withDomains),
     Tasks,
   };
+}
+
+/** The first one of each node and service, by id. */
+function domainFaults({ Domains, Faults }: DomainList): ReadonlyMap<string, string> {
+  const services = new Map(Domains.map(({ Name, ServiceID }) => [Name, ServiceID]));
+  return new Map(
+    Faults.toReversed().flatMap<readonly [string, string]>(({ Domains: names, Nodes, Problem, Command }) =>
+      Nodes.length > 0
+        ? Nodes.map(({ ID }) => [ID, `${Problem} Run there: ${Command}`] as const)
+        : (names.length > 0 ? names : [...services.keys()]).map(
+            (name) => [services.get(name) ?? '', `${name}: ${Problem} Run: ${Command}`] as const,
+          ),
+    ),
+  );
 }
 
 function nameOf({ ID, Description }: SwarmNode): string {

@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { NO_DOMAINS } from '../../shared/api/domain_list.ts';
 import { Client } from '../client/client.ts';
 import { run } from '../run.ts';
 import { FakeDaemon, NOW, skein } from '../test/fake_daemon.ts';
@@ -28,6 +29,7 @@ const snapshot = {
     task(web, 2, 'running', { NodeID: node('h2').ID }),
     task(db, 1, 'pending', { error: 'no \u001b[2Jnode' }),
   ],
+  domains: NO_DOMAINS,
   figures: {
     Nodes: [{ ID: h1.ID, Read: '', Load: 0, DiskBytes: 4, ...use, ...totals }],
     Tasks: [{ ID: replica.ID, NodeID: h1.ID, ServiceID: web.ID, ...use }],

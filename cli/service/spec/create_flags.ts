@@ -5,6 +5,7 @@ import { parseMount } from '../../opts/mount.ts';
 import { parseNetwork } from '../../opts/network.ts';
 import { parsePublish } from '../../opts/publish.ts';
 import { parseGenericResource, parseHost, parsePreference, parseUlimit } from '../../opts/resources.ts';
+import { parseDomains } from './domains.ts';
 import { SHARED_FLAGS } from './flags.ts';
 
 export const CREATE_FLAGS = {
@@ -22,6 +23,7 @@ export const CREATE_FLAGS = {
   dns: list('Set custom DNS servers'),
   'dns-option': list('Set DNS options'),
   'dns-search': list('Set custom DNS search domains'),
+  domain: listOf("Serve HTTPS at HOST[/PATH][:PORT], where PORT is the container's", parseDomains, 'domain'),
   env: list('Set environment variables', 'e'),
   'env-file': list('Read in a file of environment variables'),
   'generic-resource': listOf('User defined resources', parseGenericResource, 'list'),

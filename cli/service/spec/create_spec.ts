@@ -6,6 +6,7 @@ import type { ServiceNetwork } from '../../client/types.ts';
 import { mergeAddresses } from '../../opts/publish.ts';
 import { applyAutoscale } from './autoscale.ts';
 import type { CREATE_FLAGS } from './create_flags.ts';
+import { withDomains } from './domains.ts';
 import type { PinnedImage } from './resolve.ts';
 import { applyScalars, type Json, setPath } from './scalars.ts';
 
@@ -59,7 +60,7 @@ export function buildSpec(flags: Flags, changed: (name: FlagName) => boolean, re
       setPath(spec, path, value);
     }
   }
-  return spec;
+  return withDomains(spec, flags.domain, []);
 }
 
 function containerLists(flags: Flags, resolved: Resolved): Record<string, unknown> {

@@ -6,6 +6,7 @@ import { parseMount } from '../../opts/mount.ts';
 import { parseNetwork } from '../../opts/network.ts';
 import { parsePublish } from '../../opts/publish.ts';
 import { parseGenericResource, parseHost, parsePreference, parseUlimit } from '../../opts/resources.ts';
+import { parseDomains } from './domains.ts';
 import { SHARED_FLAGS } from './flags.ts';
 
 export const UPDATE_FLAGS = {
@@ -30,6 +31,8 @@ export const UPDATE_FLAGS = {
   'dns-rm': list('Remove a custom DNS server'),
   'dns-search-add': list('Add or update a custom DNS search domain'),
   'dns-search-rm': list('Remove a DNS search domain'),
+  'domain-add': listOf('Add a domain, or change its port (HOST[/PATH][:PORT])', parseDomains, 'domain'),
+  'domain-rm': listOf('Remove a domain (HOST[/PATH])', parseDomains, 'domain'),
   'env-add': list('Add or update an environment variable'),
   'env-rm': list('Remove an environment variable'),
   force: toggle('Force update even if no changes require it'),

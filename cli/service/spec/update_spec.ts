@@ -14,6 +14,7 @@ import { mergeAddresses } from '../../opts/publish.ts';
 import { shellWords } from '../../opts/resources.ts';
 import { applyAutoscale } from './autoscale.ts';
 import { capability } from './create_spec.ts';
+import { withDomains } from './domains.ts';
 import type { PinnedImage } from './resolve.ts';
 import { applyScalars, getPath, type Json, setPath } from './scalars.ts';
 import type { UPDATE_FLAGS } from './update_flags.ts';
@@ -60,7 +61,7 @@ export function updateSpec(
   applyTexts(spec, flags, resolved.env);
   applyObjects(spec, flags, resolved);
   applyCapabilities(spec, flags);
-  return spec;
+  return withDomains(spec, flags['domain-add'], flags['domain-rm']);
 }
 
 /** A network that the same update leaves may be joined anew, with other aliases for example. */

@@ -1,9 +1,11 @@
 // Compares a stored spec with a wanted one. It shows values only of fields that cannot hold a password, because a variable
 // may stand anywhere in a compose file. Pure.
 import { isDeepStrictEqual } from 'node:util';
+import { DOMAIN_LABEL, formatDomain } from '../../../shared/api/domain_label.ts';
 import { addressesOf } from '../../../shared/api/port_address.ts';
 import { archiveTarget, FILES_IMAGE_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
+import { domainsOf } from '../../service/spec/domains.ts';
 import { specDifference } from '../../service/spec/spec_difference.ts';
 import { IMAGE_ID_LABEL, IMAGE_LABEL, mountsOf, volumeLabels, without } from '../model.ts';
 
@@ -26,6 +28,7 @@ const UNORDERED = new Set([
   'Secrets',
   'Configs',
   'Ports',
+  'Domains',
   'Ulimits',
   'Hosts',
   'Aliases',
@@ -99,6 +102,7 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
     Replicas: spec.Mode?.Replicated?.Replicas,
     Job: spec.Mode?.ReplicatedJob,
     Ports: spec.EndpointSpec?.Ports,
+    Domains: domainsOf(spec),
     EndpointMode: spec.EndpointSpec?.Mode ?? 'vip',
     UpdateConfig: spec.UpdateConfig,
     RollbackConfig: spec.RollbackConfig,
@@ -108,7 +112,7 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
 }
 
 function ownLabels({ Labels }: ServiceSpec) {
-  return without(without(Labels, IMAGE_LABEL), IMAGE_ID_LABEL);
+  return without(without(without(Labels, IMAGE_LABEL), IMAGE_ID_LABEL), DOMAIN_LABEL);
 }
 
 /** Of a field whose entries have names that may be shown. */
@@ -136,6 +140,8 @@ function entriesOf(spec: ServiceSpec, field: string): ReadonlyMap<string, unknow
       return by(Networks, ({ Target }) => Target);
     case 'Ports':
       return by(spec.EndpointSpec?.Ports, portText);
+    case 'Domains':
+      return by(domainsOf(spec), formatDomain);
     default:
       return undefined;
   }

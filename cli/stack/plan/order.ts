@@ -1,5 +1,7 @@
 // Puts the steps of a deploy in order, and finds the services that stand in each other's way. Pure.
+import { domainName } from '../../../shared/api/domain_label.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
+import { domainsOf } from '../../service/spec/domains.ts';
 import { dataMounts, dependenciesOf, groupBy } from '../model.ts';
 
 interface Change {
@@ -72,6 +74,7 @@ export function rivalsOf(
 ): ReadonlyMap<Service, string> {
   const claims = (spec: ServiceSpec | undefined) => [
     ...fixedPorts(spec).map(portKey),
+    ...domainsOf(spec).map((domain) => `the domain ${domainName(domain)}`),
     ...(spec === undefined ? [] : dataMounts(spec))
       .filter(({ ReadOnly }) => !ReadOnly)
       .map(({ Source, Target }) => `${Source} at ${Target}`),

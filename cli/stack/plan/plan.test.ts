@@ -3,6 +3,7 @@ import type { Service, Task } from '../../client/types.ts';
 import { service, task } from '../../test/objects.ts';
 import { requestOf } from '../rollout/request.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
+import { handovers } from './domains.ts';
 import { changesNothing, makePlan } from './plan.ts';
 import { hasFailed, standingOf } from './standing.ts';
 import { planJson, planLines, planSummary } from './text.ts';
@@ -66,6 +67,35 @@ it('frees a port before another service takes it, and refuses a swap', async () 
   ]);
   expect((await planOf({ a: one, b: two }, { a: two, b: one })).problems).toHaveLength(1);
   expect((await planOf({ a: {} }, { a: one, b: one })).problems).toHaveLength(1);
+});
+
+const at = (domain: string) => ({ labels: { 'skein.domain': domain } });
+
+it('changes only the service for a new domain, wherever its label stands', async () => {
+  const plan = await planOf({ a: at('a.test') }, { a: at('b.test:80') });
+  expect(plan.steps[0]?.changes).toEqual(['Domains: -a.test, +b.test:80']);
+  expect(planJson(plan)).toMatchObject({ Addresses: [{ URL: 'https://b.test', Service: 's_a' }] });
+  expect(changesNothing(await planOf({ a: at('a.test') }, { a: { deploy: at('a.test') } }))).toBe(true);
+});
+
+it.each([
+  [{ a: at('a_b.test') }, /compose\.yaml.*invalid domain "a_b\.test"/],
+  [{ a: { ...at('a.test'), deploy: at('b.test') } }, /differs from the one under deploy\.labels/],
+  [{ a: at('a.test'), b: at('A.test:80') }, /s_a and s_b have the domain a\.test/],
+  [{ b: at('a.test') }, /s_b needs the domain a\.test, which s_a still uses/],
+])('refuses the domains of %j', async (after, problem) => {
+  expect((await planOf({ a: at('a.test') }, after)).problems).toEqual([expect.stringMatching(problem)]);
+});
+
+it('frees only the domains that move, also in a swap', async () => {
+  const { steps } = await planOf(
+    { a: at('a.test,old.test'), b: at('b.test'), c: at('c.test') },
+    { a: at('b.test'), b: at('a.test'), c: {} },
+  );
+  expect(handovers(steps).map(({ ID, Spec }) => [ID, Spec.Labels?.['skein.domain']])).toEqual([
+    ['s_a', 'old.test'],
+    ['s_b', undefined],
+  ]);
 });
 
 it('widens only the port that the file widens', async () => {

@@ -21,6 +21,7 @@ import {
 } from '../model.ts';
 import { type DataPlace, dataPlaces, dataWarnings } from './data.ts';
 import { differences, modeOf } from './difference.ts';
+import { domainProblems } from './domains.ts';
 import { inOrder, portProblems, rivalsOf } from './order.ts';
 import { hasGivenUp, isDown } from './standing.ts';
 
@@ -39,7 +40,7 @@ export interface Plan extends Remarks {
   readonly stack: string;
   /** Each comes after those that it depends on. */
   readonly steps: readonly Step[];
-  /** These hold a port or data that a step needs. */
+  /** These hold a port, a domain or data that a step needs. */
   readonly removedFirst: readonly Service[];
   /** These stay if the deploy fails. */
   readonly removedLast: readonly Service[];
@@ -106,6 +107,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
       ...wanted.problems,
       ...circles,
       ...portProblems(steps),
+      ...domainProblems(wanted.services),
       ...left.flatMap((service) => rivals.get(service) ?? []),
       ...wanted.networks.flatMap((spec) => networkProblems(spec, networks.get(spec.Name))),
       ...referenceProblems(steps, wanted, cluster),

@@ -2,6 +2,7 @@
 import { counted } from '../../../shared/formats/amount_text.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { wrapped } from '../../format/cells.ts';
+import { addressesOfDomains } from '../../service/spec/domains.ts';
 import { groupBy, isJob, type Remarks, shortName } from '../model.ts';
 import type { DataPlace } from './data.ts';
 import { imageText, portText } from './difference.ts';
@@ -45,6 +46,7 @@ function outline(spec: ServiceSpec): readonly string[] {
     imageText(spec),
     ...(replicas === 1 ? [] : [counted(replicas, 'replica')]),
     ...(spec.EndpointSpec?.Ports ?? []).map(portText),
+    ...addressesOfDomains(spec),
   ];
 }
 
@@ -58,6 +60,9 @@ export function planJson(plan: Plan): object {
       Services: users,
       Nodes: nodes,
     })),
+    Addresses: plan.steps.flatMap(({ spec }) =>
+      addressesOfDomains(spec).map((URL) => ({ URL, Service: spec.Name })),
+    ),
     Warnings: plan.warnings,
     Problems: plan.problems,
   };

@@ -10,6 +10,7 @@ import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { madeImageId } from '../images.ts';
 import { type ClusterState, type LargeArchive, mountsOf, type Payload, volumeLabels } from '../model.ts';
+import { handovers } from '../plan/domains.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { accepting, callEach, isOutOfSequence, ofStack } from '../read_cluster.ts';
 import { checkInterrupt, type Lease, rest } from './lease.ts';
@@ -121,6 +122,12 @@ export async function sendServices(rollout: Rollout, ids: Ids): Promise<void> {
   const { context, plan, lease } = rollout;
   await lease.confirm();
   await removeServices(context, plan.stack, plan.removedFirst);
+  for (const giver of handovers(plan.steps)) {
+    await lease.confirm();
+    await atNewestVersion(context.api, giver, (version) =>
+      context.api.post(`/services/${giver.ID}/update`, { body: giver.Spec, query: { version } }),
+    ).catch(naming(giver.Spec.Name));
+  }
   for (const step of plan.steps.filter(({ action }) => action !== 'keep')) {
     checkInterrupt(context);
     await lease.confirm();

@@ -1,8 +1,11 @@
 // The course that `stack deploy` and `stack rollback` share: plan, ask, take the lock, send, wait, and record the result.
 import type { DataList } from '../../client/cluster_data.ts';
 import type { Context, Output } from '../../context.ts';
+import { tellAddresses } from '../../domain/addresses.ts';
 import { CliError, EXIT_INTERRUPTED, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
+import { widthOf } from '../../format/cells.ts';
+import { domainsOf } from '../../service/spec/domains.ts';
 import { readTyped } from '../../typed_line.ts';
 import { type ClusterState, dependenciesOf, isJob, SILENT, type WantedStack } from '../model.ts';
 import { dataPlaces } from '../plan/data.ts';
@@ -72,6 +75,7 @@ export async function rollOut(
     }
     if (changesNothing(plan) && last !== undefined && isGood(last)) {
       await awaitServices(progress, withoutLoneJobs(plan), flags);
+      await reportAddresses(progress, plan, flags);
       return 0;
     }
     const number = (last?.Release ?? Math.min(1, own.services.length)) + 1;
@@ -92,6 +96,7 @@ export async function rollOut(
         plan,
         `Release ${number} of ${stack} is ${flags.detach ? 'on its way' : 'ready'}.`,
       );
+      await reportAddresses(progress, plan, flags);
       return 0;
     }
   }
@@ -199,16 +204,21 @@ async function report({ api, stdout }: Context, plan: Plan, result: string): Pro
   print(stdout, [...dataLines(plan.stack, placed, widthOf(stdout)), result]);
 }
 
+async function reportAddresses(context: Context, { steps }: Plan, { detach }: Flags): Promise<void> {
+  const services = new Set(
+    steps.filter(({ spec }) => domainsOf(spec).length > 0).map(({ spec }) => spec.Name),
+  );
+  if (services.size > 0) {
+    await tellAddresses(context, { services, waits: !detach, out: context.stdout });
+  }
+}
+
 function progressOutput({ stdout, stderr }: Context, { quiet, format }: Flags): Output {
   return quiet ? SILENT : format === undefined ? stdout : stderr;
 }
 
 function timeoutOf({ timeout = DEFAULT_TIMEOUT_NS }: Flags): number {
   return timeout / 1e6 || Infinity;
-}
-
-function widthOf({ isTTY, columns }: Output): number {
-  return (isTTY && columns) || Infinity;
 }
 
 function print(out: Output, lines: readonly string[]): void {

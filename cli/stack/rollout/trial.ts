@@ -3,6 +3,7 @@ import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import type { Service, ServiceSpec } from '../../client/types.ts';
 import { type ClusterState, DEPENDS_ON_LABEL, dependenciesOf, without } from '../model.ts';
+import { domainOwners, withoutDomainsOfOthers } from '../plan/domains.ts';
 import { fixedPorts, portKey } from '../plan/order.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { callEach } from '../read_cluster.ts';
@@ -20,6 +21,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   const ids = idsIn(cluster);
   const networks = new Set(cluster.networks.map(({ Name }) => Name));
   const ownPorts = new Set(cluster.services.flatMap(({ Spec }) => fixedPorts(Spec)).map(portKey));
+  const owners = domainOwners(cluster.services.map(({ Spec }) => Spec));
   const changed = plan.steps.filter(({ action }) => action !== 'keep');
   const updated = new Set(changed.flatMap(({ stored }) => stored?.Spec.Name ?? []));
   const trialSpec = (step: Step): ServiceSpec => {
@@ -44,7 +46,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     try {
       const { Warnings, Waiting, Obstacle } = await forecast(
         api,
-        trialSpec(step),
+        withoutDomainsOfOthers(trialSpec(step), owners),
         step.action === 'replace' ? undefined : step.stored,
       );
       warnings.push(...Warnings.map(named));

@@ -1,7 +1,8 @@
 // Translates the keys of a service that describe its process. Pure.
+import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec, FileReference, Ulimit } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
-import { type DataKind, type Labels, STACK_LABEL } from '../model.ts';
+import { type DataKind, type Labels, STACK_LABEL, without } from '../model.ts';
 import type { Storage } from './mounts.ts';
 import { asTemplate, defined, nanoseconds, type Subject } from './subject.ts';
 
@@ -13,7 +14,7 @@ export function containerOf(subject: Subject, storage: Storage): ContainerSpec {
     ...commandOf(subject),
     ...defined({
       Labels: {
-        ...service.labels,
+        ...without(service.labels, DOMAIN_LABEL),
         ...privilegeLabels(subject),
         ...storage.labels,
         [STACK_LABEL]: sources.loaded.project.name,

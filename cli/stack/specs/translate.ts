@@ -1,4 +1,5 @@
 // Translates a project into the specs of a stack. Pure: files and images were looked at before.
+import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import { COMPOSE_LABEL, CONTAINER_NAME_LABEL, VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { volumeName } from '../files/places.ts';
@@ -15,6 +16,7 @@ import {
   type WantedStack,
 } from '../model.ts';
 import { containerOf } from './container.ts';
+import { domainLabel } from './domains.ts';
 import { Mounts, type Storage } from './mounts.ts';
 import { attachmentsOf, fixedAddresses, networksOf, portsOf } from './networks.ts';
 import { modeOf, placementOf, resourcesOf, restartOf, updateOf } from './policies.ts';
@@ -84,6 +86,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
         [IMAGE_LABEL]: service.image ?? image?.reference,
         [IMAGE_ID_LABEL]: image?.id,
         [DEPENDS_ON_LABEL]: relations.orderLabel(key),
+        [DOMAIN_LABEL]: domainLabel(subject),
         [CONTAINER_NAME_LABEL]: service.container_name,
         [VIRTUAL_IPS_LABEL]:
           fixedAddresses(service)

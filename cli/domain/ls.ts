@@ -1,0 +1,64 @@
+// skein domain ls: a line for each route. Entry nodes and faults follow on standard error, so a pipe gets only the table.
+import { certificateText, type DomainList, partOf } from '../../shared/api/domain_list.ts';
+import { defineCommand } from '../command.ts';
+import { text, toggle } from '../flags/flag.ts';
+import { cellsOf, printable, widthOf, wrapped } from '../format/cells.ts';
+import { printList } from '../format/list.ts';
+import { alignColumns } from '../format/table.ts';
+import { fetchDomains } from './read.ts';
+import { entryLines, faultLines } from './text.ts';
+
+const COLUMNS = { headers: { Name: 'DOMAIN' }, table: [], quiet: 'Name' };
+const HEADERS = ['DOMAIN', 'SERVICE', 'REPLICAS', 'CERTIFICATE'];
+
+export const command = defineCommand({
+  usage: 'domain ls [OPTIONS]',
+  summary: 'List domains with their services and certificates',
+  aliases: ['domain ls', 'domain list'],
+  examples: [
+    ['domain ls', 'what is served, and why something is not'],
+    ['domain ls --format json', 'a line for each domain, with its faults and entry nodes'],
+  ],
+  flags: {
+    format: text("Format output using a custom template, 'table' or 'json'"),
+    quiet: toggle('Only display names', 'q'),
+  },
+  args: { min: 0, max: 0 },
+  async run({ api, stdout, stderr }, { flags }) {
+    const list = await fetchDomains(api);
+    if (flags.quiet || (flags.format || 'table') !== 'table') {
+      const rows = list.Domains.map((domain) => {
+        const { Nodes, Faults } = partOf(list, [domain]);
+        return { ...domain, Nodes, Faults };
+      });
+      printList(stdout, COLUMNS, flags, rows);
+      return 0;
+    }
+    stdout.write(tableOf(list, widthOf(stdout)));
+    const notes = [...entryLines(list, widthOf(stderr)), ...faultLines(list, widthOf(stderr))];
+    stderr.write(notes.length === 0 ? '' : `\n${notes.join('\n')}\n`);
+    return 0;
+  },
+});
+
+/** A narrow terminal gets a block for each domain, because a cut name is of no use. */
+function tableOf({ Domains }: DomainList, width: number): string {
+  const rows = Domains.map((domain) => [
+    domain.Name,
+    `${domain.Service}:${domain.Port || '?'}`,
+    `${domain.Replicas}/${domain.WantedReplicas}`,
+    certificateText(domain),
+  ]);
+  const table = alignColumns([HEADERS, ...rows].map((cells) => cells.map(printable).join('\t')));
+  if (table.split('\n').every((line) => cellsOf(line) <= width)) {
+    return table;
+  }
+  return rows
+    .flatMap(([name = '', service, replicas, certificate = '']) => [
+      ...wrapped(name, width),
+      ...wrapped(`${service}, ${replicas} replicas`, width, '  Service:     '),
+      ...wrapped(certificate, width, '  Certificate: '),
+    ])
+    .map((line) => `${line}\n`)
+    .join('');
+}
