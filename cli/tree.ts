@@ -266,7 +266,9 @@ const BACKUP: Group = {
 const DOMAIN: Group = {
   summary: 'Manage domains',
   entries: {
+    ca: leaf('Print the root certificate of the local CA', () => import('./domain/ca.ts')),
     ls: leaf('List domains with their services and certificates', () => import('./domain/ls.ts'), 'list'),
+    renew: leaf('Ask for a new certificate now', () => import('./domain/renew.ts')),
   },
 };
 

@@ -14,6 +14,9 @@ import { probesOf } from './autoscaler/scaled_services.ts';
 import { prepareRoot } from './ca/prepare_root.ts';
 import { RootRotator } from './ca/root_rotator.ts';
 import { CaServer } from './ca/server.ts';
+import { connectAcme } from './certificates/acme/client.ts';
+import { Orderer } from './certificates/acme/orderer.ts';
+import { CertificateKeeper } from './certificates/keeper.ts';
 import { ControlApi } from './control/control_api.ts';
 import { Mover, type MoverDependencies } from './data_moves/mover.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
@@ -123,6 +126,8 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),
+    new CertificateKeeper(loop('certificates')),
+    new Orderer({ ...loop('acme'), connect: (settings, signal) => connectAcme(clock, settings, signal) }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
     ...(moveSteps === undefined ? [] : [new Mover({ ...loop('data-moves'), volumes, steps: moveSteps })]),
   ];

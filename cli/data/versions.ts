@@ -54,6 +54,12 @@ export async function showHistory(
   return 0;
 }
 
+export async function removeLabels({ api }: Context, secret: string, keys: readonly string[]): Promise<void> {
+  const { ID, Version, Spec } = await api.get<DataObject>(`/secrets/${encodeURIComponent(secret)}`);
+  const Labels = Object.fromEntries(Object.entries(Spec.Labels ?? {}).filter(([key]) => !keys.includes(key)));
+  await api.post(`/secrets/${ID}/update`, { query: { version: Version.Index }, body: { ...Spec, Labels } });
+}
+
 /** Stores the content, then updates the services that have an older version. */
 export async function updateData(
   context: Context,

@@ -2,7 +2,9 @@
 import { commaList, text, toggle, unsigned } from '../flags/flag.ts';
 import { defineCommand } from '../command.ts';
 import type { Info, Swarm } from '../client/types.ts';
+import { UsageError } from '../errors.ts';
 import { changeSpec, DEFAULT_LISTEN_ADDRESS, SPEC_FLAGS } from './flags.ts';
+import { HTTPS_FLAGS, withHttps } from './https.ts';
 import { joinInstructions } from './join_instructions.ts';
 import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
 
@@ -18,6 +20,7 @@ export const command = defineCommand({
   ],
   flags: {
     ...SPEC_FLAGS,
+    ...HTTPS_FLAGS,
     'advertise-addr': text('Advertised address (format: "<ip|interface>[:port]")'),
     availability: text('Availability of the node ("active", "pause", "drain") (default "active")'),
     'data-path-addr': text('Address or interface to use for data path traffic (format: "<ip|interface>")'),
@@ -34,6 +37,12 @@ export const command = defineCommand({
   },
   args: { min: 0, max: 0 },
   async run({ api, stdout }, { flags, changed }) {
+    const https = await withHttps({}, flags, changed);
+    if (flags['force-new-cluster'] && https.Labels !== undefined) {
+      throw new UsageError(
+        '--force-new-cluster keeps the settings of HTTPS: change them afterwards with swarm update',
+      );
+    }
     const nodeId = await api.post<string>('/swarm/init', {
       // The daemon reads a state that may be large.
       endless: flags['force-new-cluster'],
@@ -47,7 +56,7 @@ export const command = defineCommand({
         ForceNewCluster: flags['force-new-cluster'],
         Availability: flags.availability?.toLowerCase() ?? '',
         AutoLockManagers: flags.autolock,
-        Spec: await changeSpec({}, flags, changed),
+        Spec: await changeSpec(https, flags, changed),
       },
     });
     stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`);

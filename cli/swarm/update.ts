@@ -3,10 +3,11 @@ import type { Swarm } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { changeSpec, SPEC_FLAGS } from './flags.ts';
+import { HTTPS_FLAGS, withHttps } from './https.ts';
 import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
 import { PRIVILEGE_FLAGS, withPrivileges } from './privileges.ts';
 
-const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS };
+const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS, ...HTTPS_FLAGS };
 
 export const command = defineCommand({
   usage: 'swarm update [OPTIONS]',
@@ -16,6 +17,7 @@ export const command = defineCommand({
     ['swarm update --autolock=true', 'restarted managers wait for the key that this prints'],
     ['swarm update --cert-expiry 720h', 'give node certificates thirty days'],
     ['swarm update --allow-privilege devices', 'let services use --device'],
+    ['swarm update --acme-email ops@example.com', "get the certificates of domains from Let's Encrypt"],
   ],
   flags: FLAGS,
   args: { min: 0, max: 0 },
@@ -27,7 +29,7 @@ export const command = defineCommand({
     const { Version, Spec } = await api.get<Swarm>('/swarm');
     await api.post('/swarm/update', {
       query: { version: Version.Index },
-      body: await changeSpec(withPrivileges(Spec, flags), flags, changed),
+      body: await changeSpec(await withHttps(withPrivileges(Spec, flags), flags, changed), flags, changed),
     });
     stdout.write('Swarm updated.\n');
     if (flags.autolock && Spec.EncryptionConfig?.AutoLockManagers !== true) {

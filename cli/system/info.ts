@@ -5,6 +5,7 @@ import { formatDuration } from '../flags/duration.ts';
 import { SHORT_OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
 import { binarySize } from '../../shared/formats/units.ts';
 import { SKEIN_VERSION } from '../version.ts';
+import { httpsLines } from '../swarm/https.ts';
 import { privilegeLines } from '../swarm/privileges.ts';
 
 export const command = defineCommand({
@@ -90,6 +91,7 @@ function swarmLines(swarm: NonNullable<Info['Swarm']>): string[] {
       '  Orchestration:',
       `   Task History Retention Limit: ${spec.Orchestration?.TaskHistoryRetentionLimit ?? 0}`,
       ...privilegeLines(spec),
+      ...httpsLines(spec),
       '  Raft:',
       `   Snapshot Interval: ${spec.Raft?.['SnapshotInterval'] ?? 0}`,
       `   Number of Old Snapshots to Retain: ${spec.Raft?.['KeepOldSnapshots'] ?? 0}`,

@@ -7,6 +7,7 @@ import { attachRoutes } from './containers/attach.ts';
 import { authRoutes } from './images/auth.ts';
 import { backupRoutes } from './swarm/backup.ts';
 import { type BackupBackend, resticRoutes } from './backups/backups.ts';
+import { certificateRoutes } from './swarm/certificates.ts';
 import { clusterImageRoutes } from './images/cluster_images.ts';
 import { clusterVolumeRoutes } from './volumes/cluster_volumes.ts';
 import type { RemoteBackend } from './remote/remote_containers.ts';
@@ -82,6 +83,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   networkPruneRoutes,
   networkCheckRoutes,
   secretRoutes,
+  certificateRoutes,
   configRoutes,
   imageRoutes,
   clusterImageRoutes,

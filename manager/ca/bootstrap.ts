@@ -10,6 +10,7 @@ import type { Cluster, ClusterSpec } from '../../shared/model/cluster.ts';
 import type { Node, NodeAvailability, NodeDescription } from '../../shared/model/node.ts';
 import type { ClusterSettings } from '../../shared/protocol/manager_process.ts';
 import type { Random } from '../../shared/random.ts';
+import { checkHttpsSettings } from '../certificates/checks.ts';
 import { certExpiryTooShort } from './errors.ts';
 import { type IssueDependencies, MIN_CERTIFICATE_LIFE_MS, issueNodeCertificate } from './issue.ts';
 import { joinedNode } from './joined_node.ts';
@@ -57,13 +58,14 @@ export interface NewCluster {
   readonly identity: Identity;
 }
 
-/** Throws `cert-expiry-too-short`, `root-refused` and `signer-failed`. */
+/** Throws `bad-spec`, `cert-expiry-too-short`, `root-refused` and `signer-failed`. */
 export async function createCluster(
   dependencies: { readonly clock: Clock; readonly random: Random },
   options: CreateClusterOptions,
 ): Promise<NewCluster> {
   const { random } = dependencies;
   const asked = clusterSpec(options.settings ?? {});
+  checkHttpsSettings(asked.labels);
   if (asked.ca.nodeCertExpiryMs < MIN_CERTIFICATE_LIFE_MS) {
     throw certExpiryTooShort(MIN_CERTIFICATE_LIFE_MS);
   }

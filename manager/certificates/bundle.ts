@@ -2,10 +2,11 @@
 // No message quotes the input, because it holds a key.
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { errorMessage, SkeinError } from '../../shared/errors.ts';
+import { errorMessage } from '../../shared/errors.ts';
 import type { CertificateFacts } from '../../shared/model/certificate.ts';
+import { badCertificate } from './errors.ts';
 
-/** HAProxy takes a certificate in one command, which must fit its buffer of 16 KiB. */
+/** HAProxy takes a certificate in one command, which must fit its buffer. Public chains have half of this. */
 const MAX_PEM_BYTES = 15_000;
 /** Public chains have up to four. */
 const MAX_CHAIN = 8;
@@ -28,32 +29,37 @@ export interface Bundle extends CertificateFacts {
  */
 export function readBundle(text: string): Bundle {
   if (/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(text)) {
-    throw bad('its key is encrypted: decrypt it with `openssl pkey -in FILE`');
+    throw badCertificate('its key is encrypted: decrypt it with `openssl pkey -in FILE`');
   }
   const certificates = readCertificates(text);
   const key = readKey(text);
   const leaf = certificates.find((one) => one.checkPrivateKey(key));
   if (leaf === undefined) {
-    throw bad('its key does not belong to its certificate');
+    throw badCertificate('its key does not belong to its certificate');
   }
   const chain = chainOf(leaf, certificates);
   const pem = chain.join('') + key.export({ type: 'pkcs8', format: 'pem' }).toString();
   checkServable(pem);
   const [notBefore, notAfter] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   if (!(notBefore < notAfter)) {
-    throw bad('its certificate is valid at no time');
+    throw badCertificate('its certificate is valid at no time');
   }
   return { names: namesOf(leaf), pem, issuer: nameIn(leaf.issuer), notBefore, notAfter };
+}
+
+/** PEM is ASCII, so this also reads the UTF-16 that PowerShell writes. */
+export function readSecret(data: Uint8Array): Bundle {
+  return readBundle(Buffer.from(data).toString().replaceAll('\0', ''));
 }
 
 /** At least one. @throws SkeinError `bad-certificate` */
 export function readCertificates(text: string): readonly X509Certificate[] {
   const blocks = blocksOf(text, 'CERTIFICATE');
   if (blocks.length === 0) {
-    throw bad('it has no certificate in PEM form, which begins with -----BEGIN CERTIFICATE-----');
+    throw badCertificate('it has no certificate in PEM form, which begins with -----BEGIN CERTIFICATE-----');
   }
   if (blocks.length > MAX_CHAIN) {
-    throw bad(`it has ${blocks.length} certificates, and the limit is ${MAX_CHAIN}`);
+    throw badCertificate(`it has ${blocks.length} certificates, and the limit is ${MAX_CHAIN}`);
   }
   return blocks.map((block, index) => {
     try {
@@ -62,7 +68,7 @@ export function readCertificates(text: string): readonly X509Certificate[] {
       certificate.publicKey.export({ type: 'spki', format: 'der' });
       return certificate;
     } catch {
-      throw bad(`its certificate number ${index + 1} is damaged`);
+      throw badCertificate(`its certificate number ${index + 1} is damaged`);
     }
   });
 }
@@ -75,7 +81,7 @@ export function namesCovering(host: string): readonly string[] {
 function blocksOf(text: string, kind: string): readonly string[] {
   const all = [...text.matchAll(BLOCK)];
   if (all.length * 2 !== (text.match(/--(?:BEGIN|END) /g) ?? []).length) {
-    throw bad('one of its PEM blocks is cut off or damaged');
+    throw badCertificate('one of its PEM blocks is cut off or damaged');
   }
   const blocks = all
     .filter(([, label = '']) => label.endsWith(kind))
@@ -89,20 +95,20 @@ function blocksOf(text: string, kind: string): readonly string[] {
 function readKey(text: string): KeyObject {
   const [block, ...more] = blocksOf(text, 'PRIVATE KEY');
   if (block === undefined) {
-    throw bad('it has no private key: join both files, as in `cat fullchain.pem privkey.pem`');
+    throw badCertificate('it has no private key: join both files, as in `cat fullchain.pem privkey.pem`');
   }
   if (more.length > 0) {
-    throw bad('it has several private keys: make one secret for each certificate');
+    throw badCertificate('it has several private keys: make one secret for each certificate');
   }
   let key: KeyObject;
   try {
     key = createPrivateKey(block);
   } catch {
-    throw bad('its private key is damaged');
+    throw badCertificate('its private key is damaged');
   }
   const { modulusLength = 0, namedCurve = '' } = key.asymmetricKeyDetails ?? {};
   if (key.asymmetricKeyType === 'rsa' ? modulusLength < MIN_RSA_BITS : !CURVES.includes(namedCurve)) {
-    throw bad(
+    throw badCertificate(
       `its key is too weak or unknown to browsers: use RSA of at least ${MIN_RSA_BITS} bits, or ECDSA with P-256 or P-384`,
     );
   }
@@ -119,7 +125,7 @@ function chainOf(leaf: X509Certificate, all: readonly X509Certificate[]): readon
   }
   const stray = all.find((one) => !chain.has(one));
   if (stray !== undefined) {
-    throw bad(
+    throw badCertificate(
       `its chain is broken: "${nameIn(stray.subject)}" has signed no part of it. Use the chain that the CA sent`,
     );
   }
@@ -129,14 +135,16 @@ function chainOf(leaf: X509Certificate, all: readonly X509Certificate[]): readon
 /** Debian's OpenSSL, and so its HAProxy, has security level 2. That refuses SHA-1 and short keys in the whole chain. */
 function checkServable(pem: string): void {
   if (pem.length > MAX_PEM_BYTES) {
-    throw bad(
+    throw badCertificate(
       `it has ${pem.length} bytes, and the limit is ${MAX_PEM_BYTES}: leave out the root certificate`,
     );
   }
   try {
     createSecureContext({ ciphers: 'DEFAULT:@SECLEVEL=2', cert: pem, key: pem });
   } catch (error) {
-    throw bad(`OpenSSL refuses it (${errorMessage(error).split(':').at(-1)}): ask the CA for a new one`);
+    throw badCertificate(
+      `OpenSSL refuses it (${errorMessage(error).split(':').at(-1)}): ask the CA for a new one`,
+    );
   }
 }
 
@@ -145,7 +153,9 @@ function namesOf(leaf: X509Certificate): readonly string[] {
   const entries = (leaf.subjectAltName ?? '').split(', ');
   const names = entries.flatMap((entry) => /^DNS:([\w.*-]+)$/.exec(entry)?.[1]?.toLowerCase() ?? []);
   if (names.length === 0) {
-    throw bad('its certificate has no DNS name in subjectAltName, and browsers ignore the common name');
+    throw badCertificate(
+      'its certificate has no DNS name in subjectAltName, and browsers ignore the common name',
+    );
   }
   return names;
 }
@@ -154,8 +164,4 @@ function namesOf(leaf: X509Certificate): readonly string[] {
 function nameIn(distinguished = ''): string {
   const parts = [/^O=(.*)$/m, /^CN=(.*)$/m].flatMap((part) => part.exec(distinguished)?.[1] ?? []);
   return parts.join(' ').slice(0, MAX_ISSUER_LENGTH);
-}
-
-function bad(reason: string): SkeinError {
-  return new SkeinError('invalid', 'bad-certificate', reason);
 }

@@ -1,7 +1,35 @@
-// Decides which names are ordered by ACME, and when. Pure.
+// Decides which names are ordered by ACME, and when certificates are ordered, signed and removed. Pure.
 import { createHash } from 'node:crypto';
 import type { AcmeSettings } from '../../shared/api/https_labels.ts';
-import type { AcmeFailure, CertificateFacts } from '../../shared/model/certificate.ts';
+import { errorMessage } from '../../shared/errors.ts';
+import type {
+  AcmeAccount,
+  AcmeFailure,
+  Certificate,
+  CertificateFacts,
+  IssuedCertificate,
+  Issuers,
+} from '../../shared/model/certificate.ts';
+import { beginningOf } from '../../shared/text.ts';
+import { OrderError, type Setback } from './errors.ts';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** Each wait is twice the last. */
+const BACK_OFF: Readonly<Record<Setback, { readonly firstMs: number; readonly longestMs: number }>> = {
+  // Let's Encrypt allows a name five failed checks in an hour, and one a day for ever.
+  refused: { firstMs: 120_000, longestMs: DAY_MS },
+  unavailable: { firstMs: 10_000, longestMs: HOUR_MS },
+  'no-account': { firstMs: 10_000, longestMs: DAY_MS },
+  'not-served': { firstMs: 1_000, longestMs: 1_000 },
+};
+/** The longest window among the limits of Let's Encrypt. */
+const MAX_IMPOSED_MS = 7 * DAY_MS;
+/** Let's Encrypt allows an account 300 new orders at once, and then one in 36 s. */
+const ALLOWANCE = { orders: 250, refillMs: 36_000 };
+/** A service that comes back within this time finds its back-off, and its ACME certificate while that is valid. */
+const KEPT_UNUSED = { leastMs: 7 * DAY_MS, mostMs: 90 * DAY_MS };
+const MAX_REASON_LENGTH = 600;
 
 /** Top-level names that are reserved, or that private networks use and ICANN does not give out. */
 const PRIVATE_NAME =
@@ -18,8 +46,82 @@ export function whyNotOrdered(host: string, { directory }: AcmeSettings): string
     : undefined;
 }
 
+export function isOrdered(host: string, settings: AcmeSettings | undefined): boolean {
+  return settings !== undefined && whyNotOrdered(host, settings) === undefined;
+}
+
 export function renewalTime({ notBefore, notAfter }: CertificateFacts): number {
   return Math.round(notBefore + ((notAfter - notBefore) * 2) / 3);
+}
+
+/** The local CA replaces another CA's certificate only at its end, because fewer clients trust the local one. */
+export function localSigningTime(issued: IssuedCertificate | undefined): number {
+  return issued?.directory === '' ? renewalTime(issued) : (issued?.notAfter ?? 0);
+}
+
+export function removalTime(issued: IssuedCertificate | undefined, unusedSince: number): number {
+  const usefulMs = issued?.directory ? issued.notAfter - unusedSince : 0;
+  return unusedSince + Math.min(Math.max(usefulMs, KEPT_UNUSED.leastMs), KEPT_UNUSED.mostMs);
+}
+
+/** When to turn to the CA for this host. Undefined: never. */
+export function attemptTime(
+  certificate: Certificate,
+  issuers: Issuers,
+  settings: AcmeSettings,
+): number | undefined {
+  const { id, brought, issued, order, unusedSince, isRenewalAsked } = certificate;
+  if (brought !== undefined || unusedSince !== undefined || !isOrdered(id, settings)) {
+    return undefined;
+  }
+  const account = issuers.account?.directory === settings.directory ? issuers.account : undefined;
+  const isSettled = issued?.directory === settings.directory && !isRenewalAsked && order === undefined;
+  const isLimited =
+    account !== undefined && order?.thumbprint !== account.thumbprint && usesAllowance(certificate, settings);
+  return Math.max(
+    isSettled ? renewalTime(issued) : 0,
+    isLimited ? allowanceTime(account) : 0,
+    standing(certificate.failure, settings)?.retryAt ?? 0,
+    standing(issuers.failure, settings)?.retryAt ?? 0,
+  );
+}
+
+/** Let's Encrypt does not count renewals. Other CAs tell their limits by Retry-After. */
+export function usesAllowance({ issued }: Certificate, { directory }: AcmeSettings): boolean {
+  return LETS_ENCRYPT.test(directory) && issued?.directory !== directory;
+}
+
+/** The account with one more order counted. Undefined if it has to wait. */
+export function afterOrder(account: AcmeAccount, now: number): AcmeAccount | undefined {
+  return allowanceTime(account) > now
+    ? undefined
+    : { ...account, restedAt: Math.max(account.restedAt, now) + ALLOWANCE.refillMs };
+}
+
+function allowanceTime({ restedAt }: AcmeAccount): number {
+  return restedAt - (ALLOWANCE.orders - 1) * ALLOWANCE.refillMs;
+}
+
+export function nextFailure(
+  before: AcmeFailure | undefined,
+  error: unknown,
+  settings: AcmeSettings,
+  now: number,
+): AcmeFailure {
+  const { setback, message, retryAfterMs } =
+    error instanceof OrderError
+      ? error
+      : new OrderError('unavailable', `the exchange with the CA failed (${errorMessage(error)})`);
+  const { firstMs, longestMs } = BACK_OFF[setback];
+  const earlier = standing(before, settings)?.count ?? 0;
+  const ownMs = Math.min(firstMs * 2 ** earlier, longestMs);
+  return {
+    reason: beginningOf(message.replace(/\p{Cc}+/gu, ' '), MAX_REASON_LENGTH),
+    count: setback === 'not-served' ? earlier : earlier + 1,
+    retryAt: now + Math.max(ownMs, Math.min(retryAfterMs, MAX_IMPOSED_MS)),
+    isImposed: retryAfterMs >= ownMs,
+    settings: digestOf(settings),
+  };
 }
 
 /** The failure, unless the user has changed the settings since. */

@@ -1,8 +1,8 @@
 // Tells people about the certificate of a host. The answer has no key.
 import { type CertificateFacts, ISSUERS_ID } from '../../shared/model/certificate.ts';
 import type { ReadView } from '../store/api.ts';
-import { renewalTime, standing, whyNotOrdered } from './policy.ts';
-import { readSecret, settingsOf } from './served.ts';
+import { localSigningTime, renewalTime, standing, whyNotOrdered } from './policy.ts';
+import { settingsOf } from './served.ts';
 
 export interface CertificateStatus extends CertificateFacts {
   /** Of the certificate that is served now. */
@@ -21,10 +21,10 @@ export interface CertificateStatus extends CertificateFacts {
 /** Undefined for a moment after the host got its first route. */
 export function certificateStatus(view: ReadView, host: string): CertificateStatus | undefined {
   const certificate = view.get('certificate', host);
-  const secret = view.get('secret', certificate?.secretId ?? '');
-  const bundle = secret && readSecret(secret.spec).bundle;
-  if (secret !== undefined && bundle !== undefined) {
-    return { ...factsOf(bundle), source: 'secret', secret: secret.spec.name, isOrdering: false };
+  if (certificate?.brought !== undefined) {
+    const { brought } = certificate;
+    const secret = view.get('secret', brought.secretId)?.spec.name ?? brought.secretId;
+    return { ...factsOf(brought), source: 'secret', secret, isOrdering: false };
   }
   if (certificate?.issued === undefined) {
     return undefined;
@@ -33,7 +33,7 @@ export function certificateStatus(view: ReadView, host: string): CertificateStat
   const served: CertificateStatus = {
     ...factsOf(issued),
     source: issued.directory === '' ? 'local' : 'acme',
-    renewAt: renewalTime(issued),
+    renewAt: localSigningTime(issued),
     isOrdering: false,
   };
   const settings = settingsOf(view);
@@ -48,6 +48,7 @@ export function certificateStatus(view: ReadView, host: string): CertificateStat
     standing(view.get('issuers', ISSUERS_ID)?.failure, settings) ?? standing(certificate.failure, settings);
   return {
     ...served,
+    renewAt: renewalTime(issued),
     isOrdering: issued.directory !== settings.directory || isRenewalAsked || (order ?? failure) !== undefined,
     ...(failure && { failure: { reason: failure.reason, retryAt: failure.retryAt } }),
   };

@@ -3,6 +3,7 @@
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
+import { getLocalRoot, renewCertificate } from './calls/certificates.ts';
 import { ClusterCalls } from './calls/cluster.ts';
 import { CallRunner, type ControlDependencies } from './call_runner.ts';
 import { CONFIGS, DataCalls, SECRETS } from './calls/data_objects.ts';
@@ -22,6 +23,8 @@ export class ControlApi implements ControlService {
   readonly getCluster: Call<'getCluster'>;
   readonly updateCluster: Call<'updateCluster'>;
   readonly getUnlockKey: Call<'getUnlockKey'>;
+  readonly getLocalRoot: Call<'getLocalRoot'>;
+  readonly renewCertificate: Call<'renewCertificate'>;
   readonly listNodes: Call<'listNodes'>;
   readonly countNodes: Call<'countNodes'>;
   readonly getNode: Call<'getNode'>;
@@ -74,6 +77,8 @@ export class ControlApi implements ControlService {
     });
     this.getCluster = (context) => cluster.get(context);
     this.getUnlockKey = (context) => cluster.getUnlockKey(context);
+    this.getLocalRoot = (context) => getLocalRoot(runner, context);
+    this.renewCertificate = (request, context) => renewCertificate(runner, request, context);
     this.updateCluster = async (request, context) => cluster.update(request, context);
 
     const nodes = new NodeCalls(runner);

@@ -6,6 +6,7 @@ import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { judgeChange } from './checks/changed_parts.ts';
+import { checkCertificateRelease } from './calls/certificates.ts';
 import { checkClusterChange } from './calls/cluster.ts';
 import { checkTemplateRelease } from './calls/data_objects.ts';
 import { checkNetworkRelease } from './calls/networks.ts';
@@ -47,9 +48,11 @@ export function guardEarlierLeader(
     }),
     updateCluster: checked(control.updateCluster, checkClusterChange),
     createNetwork: checked(control.createNetwork, (view, { spec }) => checkNetworkRelease(view, spec)),
-    createSecret: checked(control.createSecret, (view, { spec }) =>
-      checkTemplateRelease(view, 'secret', spec),
-    ),
+    createSecret: checked(control.createSecret, (view, { spec }) => {
+      checkTemplateRelease(view, 'secret', spec);
+      checkCertificateRelease(view, spec);
+    }),
+    updateSecret: checked(control.updateSecret, (view, { spec }) => checkCertificateRelease(view, spec)),
     createConfig: checked(control.createConfig, (view, { spec }) =>
       checkTemplateRelease(view, 'config', spec),
     ),

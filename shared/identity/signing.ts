@@ -41,12 +41,12 @@ export interface RootPair {
 }
 
 /** A new self-signed root of 20 years. */
-export async function createRoot(now: number, random: Random): Promise<RootPair> {
+export async function createRoot(now: number, random: Random, name = ROOT_NAME): Promise<RootPair> {
   const keyPem = await createKey();
   const keys = await importKey(keyPem);
   const certificate = await X509CertificateGenerator.createSelfSigned({
     serialNumber: newSerial(random),
-    name: [{ CN: [ROOT_NAME] }],
+    name: [{ CN: [name] }],
     notBefore: new Date(now - BACKDATE_MS),
     notAfter: new Date(now + ROOT_LIFE_MS),
     keys,
@@ -137,7 +137,7 @@ const readIssuer = memoOfText(0, async (pair): Promise<Issuer> => {
   return { signingKey, name: certificate.subjectName, authorityKey: authorityKeyOf(certificate) };
 });
 
-function issuerOf({ certPem, keyPem }: RootPair): Promise<Issuer> {
+export function issuerOf({ certPem, keyPem }: RootPair): Promise<Issuer> {
   return readIssuer(JSON.stringify({ certPem, keyPem }));
 }
 
@@ -222,7 +222,7 @@ function requestMalformed(reason: string): SkeinError {
 }
 
 /** Positive, without a leading zero octet, as DER wants it. */
-function newSerial(random: Random): string {
+export function newSerial(random: Random): string {
   const bytes = Buffer.from(random.bytes(SERIAL_BYTES));
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;
   return bytes.toString('hex');

@@ -15,6 +15,13 @@ export interface IssuedCertificate extends CertificateFacts {
   readonly pem: string;
 }
 
+/** A checked copy from a secret, so that no reader has to parse it. */
+export interface BroughtCertificate extends CertificateFacts {
+  /** Of the original, whatever its version. */
+  readonly secretId: Id;
+  readonly pem: string;
+}
+
 /** All that a new leader needs to finish an order. */
 export interface OpenOrder {
   /** Of the account that has placed it. */
@@ -38,8 +45,8 @@ export interface Certificate {
   /** The host name. */
   readonly id: string;
   readonly meta: Meta;
-  /** The version of a secret that is served in place of `issued`. */
-  readonly secretId?: Id | undefined;
+  /** It is served in place of `issued`. */
+  readonly brought?: BroughtCertificate | undefined;
   readonly issued?: IssuedCertificate | undefined;
   readonly order?: OpenOrder | undefined;
   readonly failure?: AcmeFailure | undefined;

@@ -85,6 +85,10 @@ export interface ControlService {
   ): Promise<Cluster>;
   /** The only call that tells the unlock key; empty without autolock. */
   getUnlockKey(context: CallContext): Promise<{ readonly unlockKey: string }>;
+  /** Of the CA that signs for domains without ACME. The first call may make it. */
+  getLocalRoot(context: CallContext): Promise<{ readonly certPem: string }>;
+  /** Asks for a new certificate of a domain, and does not wait for it. */
+  renewCertificate(request: Reference, context: CallContext): Promise<void>;
 
   listNodes(request: ListRequest & Page, context: CallContext): Promise<readonly Node[]>;
   /** A leader of an earlier release does not serve it. */

@@ -104,6 +104,8 @@ const control: Cases<typeof controlMethods> = {
     model.cluster,
   ],
   rotateNetworkKeys: [nothing, done],
+  getLocalRoot: [nothing, record({ certPem: values.text })],
+  renewCertificate: [reference, done],
   getUnlockKey: [nothing, record({ unlockKey: values.text })],
   listNodes: [record({ filters: protocol.filters, after: values.text, limit: fc.nat() }), list(model.node)],
   countNodes: [nothing, record({ nodes: fc.nat(), managers: fc.nat(), reachableManagers: fc.nat() })],

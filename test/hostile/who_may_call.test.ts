@@ -40,6 +40,8 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
       'GetCluster',
       'UpdateCluster',
       'GetUnlockKey',
+      'GetLocalRoot',
+      'RenewCertificate',
       'WatchEvents',
       'ListNodes',
       'CountNodes',

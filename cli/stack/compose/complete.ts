@@ -1,4 +1,5 @@
 // Makes the project of the merged tree: it selects services by profile, reads their env files, and adds what is implied.
+import { CERTIFICATE_LABEL } from '../../../shared/api/https_labels.ts';
 import { checkProject } from './check.ts';
 import { wantedFile } from './combine.ts';
 import type { Files } from './files.ts';
@@ -86,10 +87,15 @@ function withImplied(service: Service): Service {
   };
 }
 
-/** Without the networks, volumes, secrets, configs and models that no service uses. */
+/** Without the networks, volumes, secrets, configs and models that no service uses. The proxies use certificates. */
 export function withoutUnused(project: Project): Project {
   const references = Object.values(project.services).flatMap(referencesOf);
   const used = new Set(references.map(({ section, name }) => `${section} ${name}`));
+  for (const [name, { labels = {} }] of Object.entries(project.secrets ?? {})) {
+    if (CERTIFICATE_LABEL in labels) {
+      used.add(`secrets ${name}`);
+    }
+  }
   const result = { ...project };
   for (const section of RESOURCE_SECTIONS) {
     const entries = Object.entries(project[section] ?? {}).filter(([name]) => used.has(`${section} ${name}`));

@@ -3,6 +3,7 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
+import { CERTIFICATE_LABEL } from '../../../shared/api/https_labels.ts';
 import { CliError, messageOf } from '../../errors.ts';
 import { ComposeError } from '../compose/errors.ts';
 import type { LoadedProject } from '../compose/load.ts';
@@ -94,7 +95,7 @@ export interface DeclaredData {
   readonly payloads: readonly Payload[];
 }
 
-/** The secrets and configs that containers get. Those of builds stay on this machine. */
+/** The secrets and configs that containers or proxies get. Those of builds stay on this machine. */
 export function readDeclared(loaded: LoadedProject, owner: Owner): DeclaredData {
   const names = new Map<string, string>();
   const payloads: Payload[] = [];
@@ -107,16 +108,27 @@ export function readDeclared(loaded: LoadedProject, owner: Owner): DeclaredData 
     for (const [key, declared] of Object.entries<Config>(loaded.project[`${kind}s`] ?? {})) {
       const { name, external, labels = {}, template_driver: templating } = declared;
       names.set(`${kind} ${key}`, name);
-      if (used.has(key) && !external) {
-        const data = contentOf(loaded, kind, key, declared);
-        const payload = namedByContent(owner, { kind, name, title: name, labels, data, templating });
+      const { [CERTIFICATE_LABEL]: mark, ...otherLabels } = labels;
+      if (external || !(used.has(key) || mark !== undefined)) {
+        continue;
+      }
+      const plain = {
+        kind,
+        name,
+        title: name,
+        labels,
+        data: contentOf(loaded, kind, key, declared),
+        templating,
+      };
+      if (used.has(key)) {
+        const payload = namedByContent(owner, { ...plain, labels: otherLabels });
         names.set(`${kind} ${key}`, payload.name);
-        // Other stacks may refer to a name that the file has chosen.
-        const isNamed = loaded.isWritten([`${kind}s`, key, 'name']);
-        payloads.push(
-          payload,
-          ...(isNamed ? [{ ...payload, name, title: `${name} (for other stacks)` }] : []),
-        );
+        payloads.push(payload);
+      }
+      // A certificate keeps its name, so that a new one replaces it. Other stacks may refer to a name that the file has chosen.
+      if (mark !== undefined || loaded.isWritten([`${kind}s`, key, 'name'])) {
+        const title = `${name} (${mark === undefined ? 'for other stacks' : 'certificate'})`;
+        payloads.push({ ...namedByContent(owner, plain), name, title });
       }
     }
   }

@@ -13,6 +13,7 @@ import type { CallRunner, ControlDependencies } from '../call_runner.ts';
 import { invalid, notFound, notSupported, outOfSequence, precondition } from '../errors.ts';
 import { checkLabels } from '../checks/names.ts';
 import { clusterChecks } from '../checks/service_values.ts';
+import { checkHttpsChange } from './certificates.ts';
 
 /** Swarm's limit, ms. With a shorter one, nodes would renew their certificates all the time. */
 const MIN_CERT_EXPIRY_MS = 3_600_000;
@@ -128,6 +129,7 @@ export function checkClusterChange(view: ReadView, request: UpdateRequest): void
   const stored = [...view.all('cluster')].map(({ spec }) => spec);
   // The API returns no warnings for this call.
   judgeChange(clusterChecks(view), stored, request.spec);
+  checkHttpsChange(view, request.spec.labels);
   const problem = stored.some((spec) => changesRoot(spec, request))
     ? upgradeProblem(view.all('node'), 'root-rotation', 'a change of the certificate authority')
     : undefined;

@@ -1,5 +1,6 @@
 // The calls on secrets and configs. They differ in name and size, and a secret's data is never returned. Changed data
 // becomes a new version.
+import { CERTIFICATE_LABEL, isCertificateSecret } from '../../../shared/api/https_labels.ts';
 import { newId } from '../../../shared/ids.ts';
 import { dataTemplateMistake, TEMPLATE_DRIVER } from '../../../shared/data_template.ts';
 import { type Feature, upgradeProblem } from '../../../shared/model/features.ts';
@@ -8,8 +9,10 @@ import { type ConfigSpec, versionNumber } from '../../../shared/model/secret.ts'
 import type { Service } from '../../../shared/model/service.ts';
 import type { ListRequest, Page, Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import type { ReadView, Tables } from '../../store/api.ts';
+import { checkCertificateSecret } from '../../certificates/checks.ts';
+import type { ReadView, Tables, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner } from '../call_runner.ts';
+import { checkCertificateRelease, checkNotServed } from './certificates.ts';
 import { newestOf, pruneVersions, requireOriginal, shownData, versionsOf } from './data_versions.ts';
 import { inUse, invalid, nameTaken, notSupported, outOfSequence } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
@@ -110,6 +113,7 @@ export class DataCalls<T extends DataTable> {
         throw nameTaken(`${table} ${other.spec.name} already exists`);
       }
       checkTemplateRelease(tx, table, request.spec);
+      this.checkCertificate(tx, request.spec);
       tx.create(table, { id, meta: NO_META, spec: request.spec });
       return id;
     });
@@ -133,9 +137,13 @@ export class DataCalls<T extends DataTable> {
         throw invalid(`a ${table} cannot be renamed: only updates to Labels and Data are allowed`);
       }
       if (hasSameContent(newest.spec, spec)) {
+        if (spec.labels[CERTIFICATE_LABEL] !== newest.spec.labels[CERTIFICATE_LABEL]) {
+          this.checkCertificate(tx, { ...newest.spec, labels: spec.labels });
+        }
         tx.update<DataTable>(table, { ...newest, spec: { ...newest.spec, labels: spec.labels } });
       } else {
         this.validate(spec);
+        this.checkCertificate(tx, spec);
         requireFeature(tx, 'data-versions', `changing the data of a ${table}`);
         tx.create<DataTable>(table, {
           id: newId(this.calls.random),
@@ -161,10 +169,21 @@ export class DataCalls<T extends DataTable> {
           `${table} '${object.spec.name}' is in use by the following ${services}: ${users.join(', ')}`,
         );
       }
+      checkNotServed(tx, shownData(tx, table, object));
       for (const { id } of new Set([object, ...versionsOf(tx, table, object)])) {
         tx.remove(table, id);
       }
     });
+  }
+
+  private checkCertificate(tx: WriteTransaction, spec: ConfigSpec): void {
+    if (this.noun.table === 'config' && isCertificateSecret(spec.labels)) {
+      throw invalid(
+        `the label ${CERTIFICATE_LABEL} belongs on a secret, because a config would show the key`,
+      );
+    }
+    checkCertificateSecret(spec, tx.now);
+    checkCertificateRelease(tx, spec);
   }
 
   private validate(spec: ConfigSpec): void {

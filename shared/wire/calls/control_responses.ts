@@ -103,6 +103,12 @@ export const unlockKeyResponse = bytesCodec(
   ({ unlockKey }) => ({ unlockKey }),
 );
 
+export const localRootResponse = bytesCodec(
+  messages.message('LocalRoot'),
+  ({ certPem }: { readonly certPem: string }) => ({ certPem }),
+  ({ certPem }) => ({ certPem }),
+);
+
 const eventType = enumCodec<EventType__Output, ClusterEvent['type']>()({
   EVENT_TYPE_UNSPECIFIED: undefined,
   EVENT_TYPE_NODE: 'node',

@@ -11,6 +11,7 @@ import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Out
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from './skein/v1/BackupOutcome.ts';
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
+import type { BroughtCertificate as _skein_v1_BroughtCertificate, BroughtCertificate__Output as _skein_v1_BroughtCertificate__Output } from './skein/v1/BroughtCertificate.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
@@ -73,6 +74,7 @@ import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksRespons
 import type { ListedMove as _skein_v1_ListedMove, ListedMove__Output as _skein_v1_ListedMove__Output } from './skein/v1/ListedMove.ts';
 import type { ListedService as _skein_v1_ListedService, ListedService__Output as _skein_v1_ListedService__Output } from './skein/v1/ListedService.ts';
 import type { ListedTask as _skein_v1_ListedTask, ListedTask__Output as _skein_v1_ListedTask__Output } from './skein/v1/ListedTask.ts';
+import type { LocalRoot as _skein_v1_LocalRoot, LocalRoot__Output as _skein_v1_LocalRoot__Output } from './skein/v1/LocalRoot.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { ManagerClient as _skein_v1_ManagerClient, ManagerDefinition as _skein_v1_ManagerDefinition } from './skein/v1/Manager.ts';
@@ -186,6 +188,7 @@ export interface ProtoGrpcType {
       BackupOutcome: MessageTypeDefinition<_skein_v1_BackupOutcome, _skein_v1_BackupOutcome__Output>
       BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
+      BroughtCertificate: MessageTypeDefinition<_skein_v1_BroughtCertificate, _skein_v1_BroughtCertificate__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
@@ -255,6 +258,7 @@ export interface ProtoGrpcType {
       ListedMove: MessageTypeDefinition<_skein_v1_ListedMove, _skein_v1_ListedMove__Output>
       ListedService: MessageTypeDefinition<_skein_v1_ListedService, _skein_v1_ListedService__Output>
       ListedTask: MessageTypeDefinition<_skein_v1_ListedTask, _skein_v1_ListedTask__Output>
+      LocalRoot: MessageTypeDefinition<_skein_v1_LocalRoot, _skein_v1_LocalRoot__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       Manager: SubtypeConstructor<typeof grpc.Client, _skein_v1_ManagerClient> & { service: _skein_v1_ManagerDefinition }

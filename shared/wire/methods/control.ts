@@ -25,6 +25,7 @@ import {
 import {
   clusterEvent,
   configList,
+  localRootResponse,
   networkList,
   nodeCountsResponse,
   nodeList,
@@ -66,6 +67,8 @@ export const controlMethods: MethodTable<ControlService> = {
   getCluster: control.readWithoutRequest('GetCluster', cluster),
   updateCluster: control.unary('UpdateCluster', updateClusterRequest, cluster),
   getUnlockKey: control.readWithoutRequest('GetUnlockKey', unlockKeyResponse),
+  getLocalRoot: control.readWithoutRequest('GetLocalRoot', localRootResponse),
+  renewCertificate: control.unary('RenewCertificate', reference, emptyResponse),
 
   listNodes: control.read('ListNodes', listRequest, nodeList),
   countNodes: control.readWithoutRequest('CountNodes', nodeCountsResponse),

@@ -16,12 +16,12 @@ import type { Encoded } from '../schema.ts';
 import { decodeMeta, encodeMeta } from './meta.ts';
 
 export function encodeCertificate(certificate: Certificate): Encoded<Certificate__Output> {
-  const { issued, failure, unusedSince } = certificate;
+  const { brought, issued, failure, unusedSince } = certificate;
   return {
     id: certificate.id,
     meta: encodeMeta(certificate.meta),
-    secretId: certificate.secretId,
-    issued: issued && encodeIssued(issued),
+    brought: brought && { ...encodeSigned(brought), secretId: brought.secretId },
+    issued: issued && { ...encodeSigned(issued), directory: issued.directory },
     order: certificate.order,
     failure: failure && encodeFailure(failure),
     isRenewalAsked: certificate.isRenewalAsked,
@@ -30,12 +30,12 @@ export function encodeCertificate(certificate: Certificate): Encoded<Certificate
 }
 
 export function decodeCertificate(wire: Certificate__Output): Certificate {
-  const { secretId, issued, order, failure, unusedSinceUs } = wire;
+  const { brought, issued, order, failure, unusedSinceUs } = wire;
   return {
     id: nonEmpty(wire.id, 'Certificate.id'),
     meta: decodeMeta(wire.meta, 'Certificate'),
-    ...(typeof secretId === 'string' && { secretId }),
-    ...(issued && { issued: decodeIssued(issued) }),
+    ...(brought && { brought: { ...decodeSigned(brought), secretId: brought.secretId } }),
+    ...(issued && { issued: { ...decodeSigned(issued), directory: issued.directory } }),
     ...(order && { order: { thumbprint: order.thumbprint, url: order.url, keyPem: order.keyPem } }),
     ...(failure && { failure: decodeFailure(failure) }),
     isRenewalAsked: wire.isRenewalAsked,
@@ -66,21 +66,19 @@ export function decodeIssuers(wire: Issuers__Output): Issuers {
   };
 }
 
-function encodeIssued({
-  notBefore,
-  notAfter,
-  ...rest
-}: IssuedCertificate): Encoded<IssuedCertificate__Output> {
-  return { ...rest, notBeforeMs: notBefore, notAfterMs: notAfter };
+type Signed = Omit<IssuedCertificate, 'directory'>;
+type SignedWire = Omit<IssuedCertificate__Output, 'directory'>;
+
+function encodeSigned({ pem, issuer, notBefore, notAfter }: Signed): SignedWire {
+  return { pem, issuer, notBeforeMs: notBefore, notAfterMs: notAfter };
 }
 
-function decodeIssued(wire: IssuedCertificate__Output): IssuedCertificate {
+function decodeSigned(wire: SignedWire): Signed {
   return {
-    directory: wire.directory,
     pem: wire.pem,
     issuer: wire.issuer,
-    notBefore: integer(wire.notBeforeMs, 'IssuedCertificate.not_before'),
-    notAfter: integer(wire.notAfterMs, 'IssuedCertificate.not_after'),
+    notBefore: integer(wire.notBeforeMs, 'Certificate.not_before'),
+    notAfter: integer(wire.notAfterMs, 'Certificate.not_after'),
   };
 }
 

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type {
   AcmeAccount,
   AcmeFailure,
+  BroughtCertificate,
   Certificate,
   IssuedCertificate,
   Issuers,
@@ -476,7 +477,13 @@ const certificate = record<Certificate>(
   {
     id,
     meta,
-    secretId: id,
+    brought: record<BroughtCertificate>({
+      secretId: id,
+      pem: text,
+      issuer: text,
+      notBefore: amount,
+      notAfter: amount,
+    }),
     issued: record<IssuedCertificate>({
       directory: text,
       pem: text,
@@ -489,7 +496,7 @@ const certificate = record<Certificate>(
     isRenewalAsked: fc.boolean(),
     unusedSince: time,
   },
-  ['secretId', 'issued', 'order', 'failure', 'unusedSince'],
+  ['brought', 'issued', 'order', 'failure', 'unusedSince'],
 );
 
 const issuers = record<Issuers>(

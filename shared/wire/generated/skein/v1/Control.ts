@@ -26,6 +26,7 @@ import type { ListServicesRequest as _skein_v1_ListServicesRequest, ListServices
 import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServicesResponse__Output as _skein_v1_ListServicesResponse__Output } from '../../skein/v1/ListServicesResponse.ts';
 import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from '../../skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from '../../skein/v1/ListTasksResponse.ts';
+import type { LocalRoot as _skein_v1_LocalRoot, LocalRoot__Output as _skein_v1_LocalRoot__Output } from '../../skein/v1/LocalRoot.ts';
 import type { MoveDataRequest as _skein_v1_MoveDataRequest, MoveDataRequest__Output as _skein_v1_MoveDataRequest__Output } from '../../skein/v1/MoveDataRequest.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
@@ -148,6 +149,15 @@ export interface ControlClient extends grpc.Client {
   getConfig(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
   getConfig(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
   getConfig(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Config__Output>): grpc.ClientUnaryCall;
+  
+  GetLocalRoot(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  GetLocalRoot(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  GetLocalRoot(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  GetLocalRoot(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  getLocalRoot(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  getLocalRoot(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  getLocalRoot(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
+  getLocalRoot(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_LocalRoot__Output>): grpc.ClientUnaryCall;
   
   GetNetwork(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Network__Output>): grpc.ClientUnaryCall;
   GetNetwork(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Network__Output>): grpc.ClientUnaryCall;
@@ -356,6 +366,15 @@ export interface ControlClient extends grpc.Client {
   removeService(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   removeService(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
+  RenewCertificate(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  RenewCertificate(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  RenewCertificate(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  RenewCertificate(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  renewCertificate(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  renewCertificate(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  renewCertificate(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  renewCertificate(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
   RotateNetworkKeys(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RotateNetworkKeys(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RotateNetworkKeys(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -463,6 +482,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetConfig: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Config>;
   
+  GetLocalRoot: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_LocalRoot>;
+  
   GetNetwork: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Network>;
   
   GetNode: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Node>;
@@ -509,6 +530,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RemoveService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
+  RenewCertificate: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
+  
   RotateNetworkKeys: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_Empty>;
   
   StreamTasks: grpc.handleServerStreamingCall<_skein_v1_StreamTasksRequest__Output, _skein_v1_TaskSlice>;
@@ -543,6 +566,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ExplainTask: MethodDefinition<_skein_v1_Reference, _skein_v1_TaskExplanation, _skein_v1_Reference__Output, _skein_v1_TaskExplanation__Output>
   GetCluster: MethodDefinition<_skein_v1_Empty, _skein_v1_Cluster, _skein_v1_Empty__Output, _skein_v1_Cluster__Output>
   GetConfig: MethodDefinition<_skein_v1_Reference, _skein_v1_Config, _skein_v1_Reference__Output, _skein_v1_Config__Output>
+  GetLocalRoot: MethodDefinition<_skein_v1_Empty, _skein_v1_LocalRoot, _skein_v1_Empty__Output, _skein_v1_LocalRoot__Output>
   GetNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Network, _skein_v1_Reference__Output, _skein_v1_Network__Output>
   GetNode: MethodDefinition<_skein_v1_Reference, _skein_v1_Node, _skein_v1_Reference__Output, _skein_v1_Node__Output>
   GetSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Secret, _skein_v1_Reference__Output, _skein_v1_Secret__Output>
@@ -566,6 +590,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveNode: MethodDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_Empty, _skein_v1_RemoveNodeRequest__Output, _skein_v1_Empty__Output>
   RemoveSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
+  RenewCertificate: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RotateNetworkKeys: MethodDefinition<_skein_v1_Empty, _skein_v1_Empty, _skein_v1_Empty__Output, _skein_v1_Empty__Output>
   StreamTasks: MethodDefinition<_skein_v1_StreamTasksRequest, _skein_v1_TaskSlice, _skein_v1_StreamTasksRequest__Output, _skein_v1_TaskSlice__Output>
   TryCreateService: MethodDefinition<_skein_v1_CreateServiceRequest, _skein_v1_DryRun, _skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun__Output>

@@ -1,0 +1,159 @@
+// One attempt to get the certificate of a host. It asks the CA for the state of the order before each step, so it can
+// begin wherever an earlier attempt or leader has stopped.
+import { errorMessage } from '../../../shared/errors.ts';
+import { createKey } from '../../../shared/identity/keys.ts';
+import type {
+  AcmeAccount,
+  Certificate,
+  IssuedCertificate,
+  OpenOrder,
+} from '../../../shared/model/certificate.ts';
+import { isUp } from '../../../shared/model/node.ts';
+import type { ReadView } from '../../store/api.ts';
+import { entryNodes } from '../../store/routes.ts';
+import { readBundle } from '../bundle.ts';
+import { OrderError } from '../errors.ts';
+import { afterOrder, nextFailure, renewalTime, usesAllowance } from '../policy.ts';
+import { requestFor } from '../signing.ts';
+import type { AcmeDependencies, AcmeSession } from './session.ts';
+
+/** Longer than the leader needs to find a node down. */
+const ENTRY_WAIT = { everyMs: 250, times: 120 };
+/** The pauses between looks at an order double. Together they take a minute and a half. */
+const POLL = { firstMs: 250, longestMs: 8_000, times: 16 };
+
+export class Attempt {
+  private readonly dependencies: AcmeDependencies;
+  private readonly session: AcmeSession;
+  private readonly stored: Certificate;
+
+  constructor(dependencies: AcmeDependencies, session: AcmeSession, stored: Certificate) {
+    this.dependencies = dependencies;
+    this.session = session;
+    this.stored = stored;
+  }
+
+  /** Stores the certificate or the failure. Rejects only if it can store neither. */
+  async run(): Promise<void> {
+    const { store, log } = this.dependencies;
+    const { session, stored } = this;
+    const account = await session.account();
+    if (account === undefined) {
+      return;
+    }
+    try {
+      const order =
+        stored.order?.thumbprint === account.thumbprint ? stored.order : await this.place(account);
+      if (order !== undefined) {
+        await this.keep(await this.follow(account, order));
+      }
+    } catch (error) {
+      const failure = nextFailure(stored.failure, error, session.settings, store.now());
+      const isOver = error instanceof OrderError && error.setback === 'refused';
+      await session.changeCertificate(stored.id, { failure, ...(isOver && { order: undefined }) });
+      await session.forgetIfClosed(account, error);
+      log.warn({ host: stored.id, error: failure.reason }, 'the order of a certificate failed');
+    }
+  }
+
+  /** Undefined if other hosts have used up the account's allowance. */
+  private async place(account: AcmeAccount): Promise<OpenOrder | undefined> {
+    const { session, stored } = this;
+    await this.awaitEntryNodes(account);
+    if (usesAllowance(stored, session.settings) && !(await this.takeAllowance())) {
+      return undefined;
+    }
+    const keyPem = await createKey();
+    const url = await session.ask((ca) => ca.placeOrder(account, stored.id));
+    const order = { thumbprint: account.thumbprint, url, keyPem };
+    await session.changeCertificate(stored.id, { order });
+    return order;
+  }
+
+  private takeAllowance(): Promise<boolean> {
+    return this.session.changeIssuers((issuers) => {
+      const account = issuers.account && afterOrder(issuers.account, this.dependencies.store.now());
+      return account && { account };
+    });
+  }
+
+  private async follow(account: AcmeAccount, { url, keyPem }: OpenOrder): Promise<IssuedCertificate> {
+    const { session } = this;
+    // Some CAs show a challenge as pending while they check it.
+    let isCheckAsked = false;
+    for (let look = 0; look < POLL.times; look += 1) {
+      const state = await session.ask((ca) => ca.readOrder(account, url));
+      if (state.kind === 'issued') {
+        return this.checked(`${state.chainPem}\n${keyPem}`);
+      }
+      if (state.kind === 'unproven' && !isCheckAsked) {
+        await this.awaitEntryNodes(account);
+        await session.ask(state.askForCheck).catch(async (error: unknown) => {
+          // The check that an earlier leader asked for may have ended just now.
+          if ((await session.ask((ca) => ca.readOrder(account, url))).kind === 'unproven') {
+            throw error;
+          }
+        });
+        isCheckAsked = true;
+      } else if (state.kind === 'proven') {
+        const request = await requestFor(this.stored.id, keyPem);
+        await session.ask(() => state.finalize(request));
+      }
+      await this.dependencies.clock.sleep(Math.min(POLL.firstMs * 2 ** look, POLL.longestMs), session.signal);
+    }
+    throw new OrderError('unavailable', 'the CA has not finished the order yet');
+  }
+
+  private checked(pem: string): IssuedCertificate {
+    let problem = 'it is for another name';
+    try {
+      const { names, ...certificate } = readBundle(pem);
+      if (names.includes(this.stored.id)) {
+        return { ...certificate, directory: this.session.settings.directory };
+      }
+    } catch (error) {
+      problem = errorMessage(error);
+    }
+    throw new OrderError('refused', `the certificate that the CA sent cannot be served: ${problem}`);
+  }
+
+  private async keep(issued: IssuedCertificate): Promise<void> {
+    const { store, log } = this.dependencies;
+    const { session, stored } = this;
+    // Without a back-off, such certificates would be ordered without a pause.
+    const tooOld = new OrderError(
+      'unavailable',
+      "the CA's new certificate is due for renewal already: check the clocks",
+    );
+    const failure =
+      renewalTime(issued) > store.now()
+        ? undefined
+        : nextFailure(stored.failure, tooOld, session.settings, store.now());
+    await session.changeCertificate(stored.id, { issued, failure, order: undefined, isRenewalAsked: false });
+    log.info({ host: stored.id, issuer: issued.issuer }, 'a certificate was issued');
+  }
+
+  private async awaitEntryNodes({ thumbprint }: AcmeAccount): Promise<void> {
+    const { store, clock } = this.dependencies;
+    for (let look = 0; ; look += 1) {
+      const problem = entryProblem(store.view, thumbprint);
+      if (problem === undefined) {
+        return;
+      }
+      if (look === ENTRY_WAIT.times) {
+        throw new OrderError('not-served', `${problem}: see \`skein doctor\``);
+      }
+      await clock.sleep(ENTRY_WAIT.everyMs, this.session.signal);
+    }
+  }
+}
+
+/** The CA may ask any entry node. One that is down or cannot run its proxy must not stop all renewals. */
+function entryProblem(view: ReadView, thumbprint: string): string | undefined {
+  const nodes = entryNodes(view).filter(isUp);
+  if (!nodes.some(({ proxy }) => proxy?.thumbprint === thumbprint)) {
+    return "no entry node can answer the CA's challenge";
+  }
+  const late = nodes.find(({ proxy }) => proxy?.thumbprint !== thumbprint && !proxy?.problem);
+  return late && `entry node ${late.description?.hostname ?? late.id} cannot answer the CA's challenge yet`;
+}
