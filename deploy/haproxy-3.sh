@@ -8,5 +8,6 @@ target=/var/cache/skein-test/haproxy-3
 "$(dirname "${BASH_SOURCE[0]}")/debian-13.sh" "$target" haproxy libc6 libcrypt1 libgcc-s1 libjemalloc2 liblua5.4-0 \
   libopentracing-c-wrapper0t64 libopentracing1 libpcre2-8-0 libssl3t64 libstdc++6 libzstd1 zlib1g
 libraries=$target/usr/lib/$(uname -m)-linux-gnu
-printf '#!/bin/sh\nexec %s --library-path %s %s "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$target/usr/sbin/haproxy" >"$target/haproxy"
+# For a reload, HAProxy executes its first argument again.
+printf '#!/bin/sh\nexec %s --argv0 "$0" --library-path %s %s "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$target/usr/sbin/haproxy" >"$target/haproxy"
 chmod +x "$target/haproxy"

@@ -5,16 +5,17 @@ export interface ProxyReplica {
   readonly taskId: string;
   /** An IPv4 or IPv6 address without a prefix length, which the sandbox reaches. */
   readonly address: string;
+  readonly port: number;
 }
 
 export interface ProxyRoute {
-  /** In lower case and ASCII. `*.example.com` stands for one more label, on hosts that have no route of their own. */
+  /** In lower case and ASCII. `*.example.com` stands for one more label, if no exact route matches. */
   readonly host: string;
   /** Matches whole segments, and the longest wins. Empty or `/`: every path. The replica gets the whole path. */
   readonly path: string;
   readonly serviceId: string;
   readonly serviceName: string;
-  /** The container's port. */
+  /** The port that the route names, or 0. It only tells the routes of a service apart. */
   readonly port: number;
   /** Those that may get new requests. Routes with the same service and port have the same replicas. */
   readonly replicas: readonly ProxyReplica[];

@@ -19,7 +19,9 @@ const SOCK_DGRAM = 2;
 const SOCK_FLAGS = 0o4000 | 0o2000000;
 const SOL_SOCKET = 1;
 const SO_REUSEADDR = 2;
-/** Connections that wait for accept. The DNS resolver is the only listener, and accepts at once. */
+const IPPROTO_IPV6 = 41;
+const IPV6_V6ONLY = 26;
+/** Connections that wait for accept. Enough for the DNS resolver, which accepts at once. */
 const BACKLOG = 128;
 
 /**
@@ -33,6 +35,7 @@ export function openSocket(
   kind: 'udp' | 'tcp',
   address: string,
   port: number,
+  { backlog = BACKLOG, ipv6Only = false } = {},
 ): number {
   return inNamespace(namespace, () => {
     const family = isIPv4(address) ? AF_INET : AF_INET6;
@@ -46,10 +49,17 @@ export function openSocket(
           'SO_REUSEADDR',
         );
       }
+      if (ipv6Only) {
+        check(
+          raw.setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, new Uint8Array([1, 0, 0, 0]), 4),
+          'setsockopt',
+          'IPV6_V6ONLY',
+        );
+      }
       const socketAddress = encodeSocketAddress(address, port);
       check(raw.bind(fd, socketAddress, socketAddress.length), 'bind', `${address}:${port}/${kind}`);
       if (kind === 'tcp') {
-        check(raw.listen(fd, BACKLOG), 'listen', `${address}:${port}/${kind}`);
+        check(raw.listen(fd, backlog), 'listen', `${address}:${port}/${kind}`);
       }
       return fd;
     } catch (error) {

@@ -1,0 +1,209 @@
+// Brings this node's HAProxy to a plan by the mildest means: commands, else a reload, else a start. Calls must not overlap.
+// The driver decides when to call, and when to try again.
+import { join } from 'node:path';
+import type { Clock } from '../../shared/clock.ts';
+import { errorMessage } from '../../shared/errors.ts';
+import type { Logger } from '../../shared/log.ts';
+import { homeNamespace } from '../kernel/namespace.ts';
+import { findProgram } from '../runtime/host/host_facts.ts';
+import type { ProxyPlan, ServiceCounters } from './api.ts';
+import { CommandSocket, type StatRow } from './command_socket.ts';
+import { backendName, FILE, type Layout } from './config.ts';
+import { serviceCounters } from './counters.ts';
+import { hasCode, proxyFailed, proxyMissing } from './errors.ts';
+import { ProxyFiles } from './files.ts';
+import { withListeners } from './listeners.ts';
+import { Master } from './master.ts';
+import { serverPrefix, type Wanted, wantedOf } from './wanted.ts';
+import { Worker } from './worker.ts';
+
+/** At least. A reload doubles the backends, so reloads get rarer as they get dearer. */
+const SPARE_BACKENDS = 64;
+/** A worker answers within milliseconds, also under load. */
+const COMMAND_LIMIT_MS = 10_000;
+/** The last arguments of `show stat`. */
+const ALL_BACKENDS = '2 -1';
+const ALL_SERVERS = '4 -1';
+
+export interface HaproxyDependencies {
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export interface HaproxyOptions {
+  /** An absolute path below the exec-root. The proxy creates and removes it. */
+  readonly directory: string;
+  /** Absent: `haproxy` in PATH. */
+  readonly program?: string;
+  /** Where the ports are. Absent: skeind's own namespace. */
+  readonly hostNamespace?: string;
+  readonly commandLimitMs?: number;
+}
+
+export class Haproxy {
+  private readonly dependencies: HaproxyDependencies;
+  private readonly options: HaproxyOptions;
+  private readonly files: ProxyFiles;
+  private readonly socket: CommandSocket;
+  private master: Master | undefined;
+  /** Undefined while the worker's state is unknown. */
+  private confirmed: { readonly worker: Worker; readonly wanted: Wanted; isSaved: boolean } | undefined;
+
+  constructor(dependencies: HaproxyDependencies, options: HaproxyOptions) {
+    const { directory, commandLimitMs = COMMAND_LIMIT_MS } = options;
+    this.dependencies = dependencies;
+    this.options = options;
+    this.files = new ProxyFiles(directory);
+    this.socket = new CommandSocket(dependencies.clock, join(directory, FILE.workerSocket), commandLimitMs);
+  }
+
+  /** Adopts the HAProxy that an earlier skeind has started. */
+  async isRunning(): Promise<boolean> {
+    if (!(await this.master?.isAlive())) {
+      this.confirmed = undefined;
+      this.master = await Master.find(this.dependencies.clock, this.options.directory);
+    }
+    return this.master !== undefined;
+  }
+
+  /** @returns the parts of the plan that are not served, in words */
+  async serve(plan: ProxyPlan): Promise<readonly string[]> {
+    const wanted = wantedOf(plan);
+    if ((await this.isRunning()) && !(await this.master?.runsIn(plan.namespacePath))) {
+      await this.end();
+    }
+    this.master ??= await this.launch(plan.namespacePath, wanted);
+    const known = this.confirmed?.worker;
+    this.confirmed = undefined;
+    let worker =
+      known !== undefined && (await known.isCurrent()) ? known : await this.readWorker(this.master);
+    if (!(await this.changeByCommands(worker, wanted))) {
+      this.dependencies.log.info({ backends: wanted.backends.size }, 'reloading HAProxy');
+      await this.files.save(wanted, newLayout(wanted, worker.layout.certificates));
+      await this.master.reload();
+      worker = await this.readWorker(this.master);
+      await worker.change(wanted);
+    }
+    this.confirmed = { worker, wanted, isSaved: false };
+    return [...wanted.problems, ...worker.certificates.problems];
+  }
+
+  /**
+   * Whether the worker that confirmed the last plan still serves.
+   * @throws SkeinError if HAProxy has ended or hangs
+   */
+  async isConfirmed(): Promise<boolean> {
+    if (this.master !== undefined && !(await this.isRunning())) {
+      throw proxyFailed('has ended unexpectedly. skeind starts it again');
+    }
+    return (await this.confirmed?.worker.isCurrent()) ?? false;
+  }
+
+  /** Brings the files in step with the commands. That costs time for every domain, so no change waits for it. */
+  async save(): Promise<void> {
+    if (this.confirmed?.isSaved === false) {
+      await this.files.save(this.confirmed.wanted, this.confirmed.worker.layout);
+      this.confirmed.isSaved = true;
+    }
+  }
+
+  async sweep(): Promise<void> {
+    const { confirmed } = this;
+    this.confirmed = undefined;
+    await confirmed?.worker.servers.sweep();
+    this.confirmed = confirmed;
+  }
+
+  /** Asks the old workers too. */
+  async hasRequests(taskId: string): Promise<boolean> {
+    if (!(await this.isRunning()) || this.master === undefined) {
+      return false;
+    }
+    const prefix = serverPrefix(taskId);
+    const isBusy = (row: StatRow) => row('svname').startsWith(prefix) && row('scur') !== '0';
+    for (const backend of this.confirmed?.worker.servers.backendsWith(prefix) ?? ['-1']) {
+      if ((await this.socket.stats(`show stat ${backend} ${ALL_SERVERS}`)).some(isBusy)) {
+        return true;
+      }
+    }
+    for (const pid of (await this.master.workers()).old) {
+      if ((await this.master.socket.stats(`@!${pid} show stat -1 ${ALL_SERVERS}`)).some(isBusy)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  async counters(): Promise<readonly ServiceCounters[]> {
+    if (this.confirmed === undefined) {
+      return [];
+    }
+    const { wanted, worker } = this.confirmed;
+    return serviceCounters(await this.socket.stats(`show stat -1 ${ALL_BACKENDS}`), wanted, worker.layout);
+  }
+
+  /** Also removes the keys. */
+  async end(): Promise<void> {
+    if (await this.isRunning()) {
+      this.dependencies.log.info({}, 'ending HAProxy');
+      await this.master?.end();
+    }
+    this.master = undefined;
+    this.confirmed = undefined;
+    await this.files.remove();
+  }
+
+  /** @returns false if a reload is needed */
+  private async changeByCommands(worker: Worker, wanted: Wanted): Promise<boolean> {
+    if (!worker.canServe(wanted)) {
+      return false;
+    }
+    try {
+      await worker.change(wanted);
+      return true;
+    } catch (error) {
+      if (!hasCode(error, 'proxy-failed')) {
+        throw error;
+      }
+      this.dependencies.log.warn({ error: errorMessage(error) }, 'HAProxy refused a command');
+      return false;
+    }
+  }
+
+  private async readWorker(master: Master): Promise<Worker> {
+    await master.workers();
+    return await Worker.read(this.socket, this.files);
+  }
+
+  private async launch(namespacePath: string, wanted: Wanted): Promise<Master> {
+    const { clock, log } = this.dependencies;
+    const { directory, hostNamespace = homeNamespace() } = this.options;
+    const program = await findProgram(this.options.program ?? 'haproxy');
+    if (program === undefined) {
+      throw proxyMissing();
+    }
+    return await withListeners(hostNamespace, async (listeners) => {
+      log.info({ program }, 'starting HAProxy');
+      await this.files.create();
+      const all = new Map<string, string>();
+      for (const certificate of wanted.certificates.values()) {
+        await this.files.addCertificate(certificate);
+        all.set(certificate.file, certificate.name);
+      }
+      const launchWith = async (certificates: Layout['certificates']) => {
+        await this.files.save(wanted, newLayout(wanted, certificates));
+        return await Master.launch(clock, directory, { program, namespacePath, listeners });
+      };
+      // One bad certificate fails the whole start. Commands then add them one by one, and find it.
+      return await launchWith(all).catch(() => launchWith(new Map()));
+    });
+  }
+}
+
+function newLayout({ backends }: Wanted, certificates: Layout['certificates']): Layout {
+  return {
+    backendCount: backends.size + Math.max(backends.size, SPARE_BACKENDS),
+    owners: new Map([...backends.keys()].map((owner, index) => [owner, backendName(index)])),
+    certificates,
+  };
+}

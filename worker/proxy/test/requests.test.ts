@@ -1,0 +1,170 @@
+// What clients and replicas see of the real HAProxy.
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { promisify } from 'node:util';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { canRun, certificate, echo, manyRoutes, PORT, PROGRAMS, Rig, route } from './rig.ts';
+
+describe.each(PROGRAMS)('%s', (program) => {
+  const test = it.runIf(canRun(program));
+
+  test('a request goes to its host and its longest path of whole segments', async () => {
+    const rig = new Rig(program);
+    const routes = [
+      route('a.test', 'web', rig.replica('web')),
+      route('a.test/api/v2/', 'v2', rig.replica('v2', '::1')),
+      route('a.test/api', 'api', rig.replica('api')),
+      route('*.w.test', 'any', rig.replica('any')),
+      route('empty.w.test', 'empty'),
+    ];
+    const expected = {
+      'a.test': 'web',
+      'A.Test.:443/api': 'api',
+      'a.test/api?x=/v2': 'api',
+      'a.test/apis': 'web',
+      'a.test/API': 'web',
+      'a.test/api/v2': 'v2',
+      'a.test/api/v22': 'api',
+      [`a.test/api/v2/${'x'.repeat(12_000)}`]: 'v2',
+      'x.w.test/y': 'any',
+      'x.y.w.test': 404,
+      'w.test': 404,
+      'a.test.other': 404,
+      'empty.w.test': 503,
+    };
+    // First by commands, then from the files.
+    for (const before of [routes.slice(0, 1), []]) {
+      await rig.apply(before);
+      await rig.apply(routes);
+      expect(rig.driver.status()).toEqual({ state: 'serving' });
+      for (const [address, answer] of Object.entries(expected)) {
+        expect(await rig.who(address), address.slice(0, 30)).toBe(answer);
+      }
+    }
+    expect(await rig.who('a.test', { headers: { host: 'a.test/api' } })).toBe(400);
+  });
+
+  test('port 80 redirects, and answers challenges from the thumbprint', async () => {
+    const rig = new Rig(program);
+    const routes = [route('a.test/app', 'web')];
+    const plain = { agent: rig.agent(() => rig.tcp(80)) };
+    const challenge = 'a.test/.well-known/acme-challenge/to-k_en';
+    for (const thumbprint of ['first', '-second_', '', 'third']) {
+      await rig.apply(routes, { thumbprint });
+      expect(await rig.who(challenge, plain)).toBe(thumbprint === '' ? 404 : `to-k_en.${thumbprint}`);
+    }
+    expect(await rig.who(`${challenge}<b>`, plain)).toBe(404);
+    expect(await rig.who('other.test', plain)).toBe(404);
+    expect(await rig.ask('a.test:80/app?x=1', plain)).toMatchObject({
+      status: 308,
+      location: 'https://a.test/app?x=1',
+    });
+  });
+
+  test("the replica gets the client's address, whatever the client claims", async () => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    await rig.apply([route('a.test', 'web', web)]);
+    const names =
+      'X-Forwarded-For X_Forwarded_For X-Forwarded-Proto X-Forwarded-Host X-Forwarded-Prefix X-Real-IP Forwarded';
+    const headers = Object.fromEntries(names.split(' ').map((name) => [name, 'claimed']));
+    for (const address of ['127.0.0.1', '::1']) {
+      await rig.ask('a.test', { headers, agent: rig.agent(() => rig.tls({ address })) });
+      expect(web.seen.at(-1)?.headers).toEqual({
+        host: 'a.test',
+        'x-forwarded-for': address,
+        'x-real-ip': address,
+        'x-forwarded-proto': 'https',
+        'x-forwarded-host': 'a.test',
+      });
+    }
+  });
+
+  test('HTTP/2, event streams, websockets and large uploads pass', async () => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    await rig.apply([route('a.test', 'web', web)]);
+    const session = connect('https://a.test', { createConnection: () => rig.tls({ protocol: 'h2' }) });
+    const events = session.request({ ':path': '/hold' });
+    expect(String((await once(events, 'data'))[0])).toBe('data: 1\n\n');
+    session.destroy();
+    expect(await echo(await rig.websocket('a.test'))).toBe('web');
+    expect(await rig.who('a.test', { method: 'POST', body: Buffer.alloc(50_000_000) })).toBe('web');
+    expect(web.seen.at(-1)?.bytes).toBe(50_000_000);
+  });
+
+  test('a GET without an answer is retried, and a POST is never sent twice', async () => {
+    const rig = new Rig(program);
+    const [one, two] = [rig.replica('one'), rig.replica('two')];
+    await rig.apply([route('a.test', 'web', one, two)]);
+    const answers = [];
+    for (const method of ['POST', 'POST', 'GET', 'GET']) {
+      answers.push(await rig.who('a.test/drop-one', { method }));
+    }
+    expect(answers.slice(0, 2).sort()).toEqual([502, 'two']);
+    expect(answers.slice(2)).toEqual(['two', 'two']);
+    expect(two.seen).toHaveLength(3);
+    // This replica never closes an idle connection itself.
+    await expect.poll(promisify(two.server.getConnections.bind(two.server))).toBe(0);
+  });
+
+  test('a dead replica is skipped until it listens again', async () => {
+    const rig = new Rig(program);
+    const [one, two] = [rig.replica('one'), rig.replica('two')];
+    const post = () => rig.who('a.test', { method: 'POST', body: 'x' });
+    await rig.apply([route('a.test', 'web', one)]);
+    await rig.apply([route('a.test', 'web', one, two)]);
+    two.close();
+    for (let round = 0; round < 20; round += 1) {
+      expect(await post()).toBe('one');
+    }
+    expect((await rig.driver.counters())[0]?.retries).toBeLessThan(5);
+    rig.replica('two', two.address);
+    await expect.poll(post).toBe('two');
+  });
+
+  test('a request waits for the only replica, which does not listen yet', async () => {
+    const rig = new Rig(program);
+    await rig.apply([route('a.test', 'web', { taskId: 'late', address: '127.0.2.1', port: PORT })]);
+    await expect.poll(() => rig.socket.ask('show stat b0 4 -1')).toContain('DOWN');
+    const answer = rig.who('a.test', { method: 'POST', body: 'x' });
+    await expect.poll(async () => (await rig.driver.counters())[0]?.inFlight).toBe(1);
+    rig.replica('late', '127.0.2.1');
+    expect(await answer).toBe('late');
+  });
+
+  test('names and paths stay text in commands and files', async () => {
+    const rig = new Rig(program);
+    const [web, odd] = [rig.replica('web'), rig.replica('odd')];
+    const usual = await certificate('usual', 'a.test');
+    const pieces = [...' \t\n\r\0;\\#"\'$,(){}@*é', '<<', 'a', ';clear map routes.map;', '\nbackend b0\n'];
+    const texts = fc.string({ unit: fc.constantFrom(...pieces), minLength: 1, maxLength: 6 });
+    const samples = [...new Set(fc.sample(texts, { seed: 1, numRuns: 40 }))];
+    const base = route('a.test', 'web', web);
+    const routes = samples.flatMap((text) => [
+      route(`a.test/${text}`, text, { taskId: text, address: odd.address, port: PORT }),
+      route(`${text}.x`, 'web', web),
+      route('b.test', 'bad', { taskId: 'bad', address: text, port: PORT }),
+    ]);
+    const certificates = [{ names: ['a.test', ...samples], pem: `${samples.join('\n\n')}\n${usual.pem}` }];
+    const expectAnswers = async (task: string) => {
+      const agent = rig.agent();
+      for (const text of samples) {
+        expect(await rig.who(`a.test/${encodeURI(text).replaceAll('#', '%23')}`, { agent }), text).toBe(task);
+      }
+      expect(await rig.who('a.test', { agent })).toBe('web');
+      agent.destroy();
+    };
+    await rig.apply([base]);
+    const worker = await rig.workerPid();
+    await rig.apply([base, ...routes], { certificates, thumbprint: samples.join('') });
+    await expectAnswers('odd');
+    expect(rig.driver.status()).toMatchObject({ problem: expect.stringContaining('is not valid') });
+    await rig.apply([base]);
+    await expectAnswers('web');
+    expect(await rig.workerPid()).toBe(worker);
+    await rig.apply([base, ...routes, ...manyRoutes('more')], { certificates });
+    await expectAnswers('odd');
+  });
+});

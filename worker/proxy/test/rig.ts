@@ -1,0 +1,244 @@
+// For tests: the real HAProxy between two namespaces. Clients are on the loopback of one, replicas on that of the other.
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { Agent, createServer, type IncomingHttpHeaders, request, type ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { connect, type TLSSocket } from 'node:tls';
+import { onTestFinished } from 'vitest';
+import { WebSocket, WebSocketServer } from 'ws';
+import { systemClock } from '../../../shared/clock.ts';
+import { silentLogger } from '../../../shared/log.ts';
+import { selfSigned } from '../../../test/support/self_signed.ts';
+import { createNamespace, inNamespace, removeNamespace } from '../../kernel/namespace.ts';
+import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
+import type { ProxyCertificate, ProxyPlan, ProxyReplica, ProxyRoute } from '../api.ts';
+import { CommandSocket } from '../command_socket.ts';
+import { type DriverOptions, HaproxyDriver } from '../driver.ts';
+
+export const PORT = 8080;
+
+/** The machine's own HAProxy. The long run adds Debian 13's. */
+export const PROGRAMS = [
+  '/usr/sbin/haproxy',
+  ...(process.env['SKEIN_LONG_TESTS'] ? ['/var/cache/skein-test/haproxy-3/haproxy'] : []),
+];
+
+export function canRun(program: string): boolean {
+  return process.getuid?.() === 0 && existsSync(program);
+}
+
+/** @param address `host` or `host/path` */
+export function route(address: string, service: string, ...replicas: readonly ProxyReplica[]): ProxyRoute {
+  const [host = ''] = address.split('/');
+  return {
+    host,
+    path: address.slice(host.length),
+    serviceId: service,
+    serviceName: service,
+    port: PORT,
+    replicas,
+  };
+}
+
+/** More services than there are spare backends. */
+export function manyRoutes(name: string, count = 70): readonly ProxyRoute[] {
+  return Array.from({ length: count }, (_, index) => route(`${name}${index}.test`, `${name}${index}`));
+}
+
+export async function certificate(subject: string, ...names: readonly string[]): Promise<ProxyCertificate> {
+  const { cert, key } = await selfSigned(subject);
+  return { names, pem: `${cert}\n\n${key}` };
+}
+
+export async function echo(socket: WebSocket): Promise<string> {
+  socket.send('?');
+  return String((await once(socket, 'message'))[0]);
+}
+
+/** Answers with its task's id. It holds `/hold` after one event, and drops the connection at `/drop-ID`. */
+class Replica implements ProxyReplica {
+  readonly taskId: string;
+  readonly address: string;
+  readonly port = PORT;
+  readonly held: ServerResponse[] = [];
+  readonly seen: { readonly url: string; readonly headers: IncomingHttpHeaders; bytes: number }[] = [];
+  readonly server = createServer({ keepAliveTimeout: 0 }, (incoming, response) => {
+    const seen = { url: incoming.url ?? '', headers: incoming.headers, bytes: 0 };
+    this.seen.push(seen);
+    incoming.on('data', (chunk: Buffer) => {
+      seen.bytes += chunk.length;
+    });
+    incoming.on('end', () => {
+      if (seen.url === '/hold') {
+        response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n');
+        this.held.push(response);
+      } else if (seen.url === `/drop-${this.taskId}`) {
+        incoming.socket.destroy();
+      } else {
+        response.end(this.taskId);
+      }
+    });
+  });
+
+  constructor(taskId: string, address: string) {
+    this.taskId = taskId;
+    this.address = address;
+    new WebSocketServer({ server: this.server }).on('connection', (socket) => {
+      socket.on('message', () => socket.send(taskId)).on('error', () => undefined);
+    });
+  }
+
+  close(): void {
+    this.server.close().closeAllConnections();
+  }
+}
+
+interface Question {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Buffer | string;
+  readonly agent?: Agent;
+}
+
+interface Answer {
+  readonly status: number | undefined;
+  readonly body: string;
+  readonly location: string | undefined;
+  readonly reused: boolean;
+}
+
+/** Removes itself when the test ends. */
+export class Rig {
+  readonly root = mkdtempSync(join(tmpdir(), 'skt proxy-'));
+  readonly directory = join(this.root, 'proxy');
+  readonly socket = new CommandSocket(systemClock, join(this.directory, 'worker.sock'), 30_000);
+  readonly host: string;
+  readonly sandbox: string;
+  driver: HaproxyDriver;
+  private readonly options: DriverOptions;
+  /** Clients ask for this name in the handshake, whatever their Host header says. */
+  private readonly usual = certificate('usual', 'a.test');
+  private readonly namespaces: string[] = [];
+  private readonly clients: Socket[] = [];
+  private readonly replicas: Replica[] = [];
+
+  constructor(program: string, options: Partial<DriverOptions> = {}) {
+    onTestFinished(() => this.remove());
+    this.host = this.namespace('host');
+    this.sandbox = this.namespace('sandbox');
+    this.options = { directory: this.directory, program, hostNamespace: this.host, watchMs: 20, ...options };
+    this.driver = new HaproxyDriver({ clock: systemClock, log: silentLogger }, this.options);
+  }
+
+  namespace(name: string): string {
+    const path = join(this.root, name);
+    createNamespace(path);
+    this.namespaces.push(path);
+    inNamespace(path, () => execFileSync('ip', ['link', 'set', 'lo', 'up']));
+    return path;
+  }
+
+  /** As a restart of skeind does. */
+  async replaceDriver(meanwhile?: () => Promise<unknown>): Promise<void> {
+    await this.driver.stop();
+    await meanwhile?.();
+    this.driver = new HaproxyDriver({ clock: systemClock, log: silentLogger }, this.options);
+    await this.driver.start();
+  }
+
+  async apply(routes: readonly ProxyRoute[], rest: Partial<ProxyPlan> = {}): Promise<void> {
+    const certificates = [await this.usual];
+    await this.driver.apply({ namespacePath: this.sandbox, routes, certificates, thumbprint: '', ...rest });
+  }
+
+  replica(taskId: string, address = `127.0.1.${this.replicas.length + 1}`, sandbox = this.sandbox): Replica {
+    const replica = new Replica(taskId, address);
+    replica.server.listen({ fd: openSocket(sandbox, 'tcp', address, PORT) });
+    this.replicas.push(replica);
+    return replica;
+  }
+
+  masterPid(): number {
+    return Number(readFileSync(join(this.directory, 'haproxy.pid'), 'utf8'));
+  }
+
+  async workerPid(): Promise<number> {
+    return Number(/^Pid: (\d+)/m.exec(await this.socket.ask('show info'))?.[1]);
+  }
+
+  tcp(port: number, address = '127.0.0.1'): Socket {
+    const socket = new Socket({ fd: connectSocket(this.host, address, port) }).setNoDelay();
+    this.clients.push(socket.on('error', () => undefined));
+    return socket;
+  }
+
+  tls({ servername = 'a.test', protocol = 'http/1.1', address = '127.0.0.1' } = {}): TLSSocket {
+    const socket = this.tcp(443, address);
+    return connect({ socket, servername, ALPNProtocols: [protocol], rejectUnauthorized: false });
+  }
+
+  /** Keeps its connection. */
+  agent(createConnection: () => Socket = () => this.tls()): Agent {
+    return Object.assign(new Agent({ keepAlive: true }), { createConnection });
+  }
+
+  /** @param address `host` or `host/path`, sent as it is */
+  async ask(address: string, { method, headers, body, agent }: Question = {}): Promise<Answer> {
+    const { host, path } = route(address, '');
+    const way = agent === undefined ? { createConnection: () => this.tls() } : { agent };
+    const sent = request({ ...way, method, path, headers: { host, ...headers } }).end(body);
+    const [response] = await once(
+      sent.on('error', () => undefined),
+      'response',
+    );
+    const {
+      statusCode: status,
+      headers: { location },
+    } = response;
+    const answer = { status, body: await text(response), location, reused: sent.reusedSocket };
+    if (agent === undefined) {
+      sent.socket?.destroy();
+    }
+    return answer;
+  }
+
+  /** The task that answers, or the status. */
+  async who(address: string, question?: Question): Promise<string | number | undefined> {
+    const { status, body } = await this.ask(address, question);
+    return status === 200 ? body : status;
+  }
+
+  async subject(servername: string): Promise<unknown> {
+    const socket = this.tls({ servername });
+    await once(socket, 'secureConnect');
+    const subject = socket.getPeerCertificate().subject.CN;
+    socket.destroy();
+    return subject;
+  }
+
+  async websocket(host: string): Promise<WebSocket> {
+    const socket = new WebSocket(`ws://${host}`, { agent: this.agent() });
+    await once(socket, 'open');
+    return socket.on('error', () => undefined);
+  }
+
+  private async remove(): Promise<void> {
+    for (const client of this.clients) {
+      client.destroy();
+    }
+    for (const replica of this.replicas) {
+      replica.close();
+    }
+    try {
+      await this.apply([]);
+      await this.driver.stop();
+    } finally {
+      this.namespaces.forEach(removeNamespace);
+      rmSync(this.root, { recursive: true, force: true });
+    }
+  }
+}
