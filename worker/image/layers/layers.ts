@@ -128,9 +128,12 @@ export class LayerStore {
     }
   }
 
-  /** Unpacks a layer with an unknown digest. @returns the digest of its uncompressed tar */
-  async add(blob: string, signal: AbortSignal): Promise<string> {
-    return this.unpack(blob, randomUUID(), signal);
+  /**
+   * Unpacks a layer whose uncompressed digest is unknown, and returns that.
+   * @param blobDigest if the caller has just computed it
+   */
+  async add(blob: string, signal: AbortSignal, blobDigest?: string): Promise<string> {
+    return this.unpack(blob, randomUUID(), signal, { blobDigest });
   }
 
   private async unpack(

@@ -151,7 +151,7 @@ export class Assembler {
       const path = join(scratch, 'layer');
       const member = { name: what, path, ...(await content.writeFile(path, archive)) };
       const layer = await this.storeLayer({ member, mediaType: '' });
-      return { layer, diffId: await naming(what, layers.add(content.path(layer.blob), signal)) };
+      return { layer, diffId: await naming(what, layers.add(content.path(layer.blob), signal, layer.blob)) };
     } finally {
       await rm(scratch, { recursive: true, force: true });
     }
