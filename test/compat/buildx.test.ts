@@ -119,6 +119,16 @@ FROM box:1`);
     expect(await expectSame(second, 'second')).toMatch(/transferring context: \d+B.* done/);
   });
 
+  test('keeps links and times in a folder that arrives in several parts', async () => {
+    const path = project(
+      'FROM box:1\nRUN --mount=target=/c cd /c/many && stat -c %Y . > /o && stat -c %h z >> /o && cat * | wc -l >> /o',
+    );
+    shell(path, 'mkdir many; cd many; seq 2100 | split -l 1 -a 3; ln xaaa z; touch -d @7 .');
+    await build('-t', 'many', path);
+    expect(await fileOf('many')).toBe('7\n2\n2101');
+    expect(await build(path)).toContain('CACHED');
+  });
+
   test('reads a Dockerfile or an archive from standard input', async () => {
     const Dockerfile = 'FROM box:1\nCOPY src/a.txt /o';
     const id = await docker.ok(['build', '-q', '-f', '-', project('none')], Dockerfile);

@@ -36,7 +36,7 @@ export interface TransferOptions {
   readonly onProgress?: (bytes: number) => void;
 }
 
-/** Each method may be called once, in this order. */
+/** `list` comes first, and once. Archives follow one at a time, and only one may have the data of a file. */
 export interface FolderTransfer {
   /** Each path comes once, after its directory, and has no `.` or `..`. */
   list(visit: (file: ListedFile) => void): Promise<void>;

@@ -13,15 +13,29 @@ import type { ContextFiles } from './context.ts';
 import { FileIndex } from './file_index.ts';
 
 const KNOWN_FILE = 'known.json';
+/** One part is unpacked while the next one arrives. */
+const PART_FILES = 2_000;
 
 type Known = readonly [path: string, stamp: string, digest: string];
 
+interface Dependencies {
+  readonly workers: Pick<FileWorkers, 'run' | 'warm'>;
+  readonly signal: AbortSignal;
+}
+
+interface Changes {
+  readonly transfer: FolderTransfer;
+  /** In the order of the list: a directory before its files, a file before its hard links. */
+  readonly wanted: readonly ListedFile[];
+  readonly removed: readonly string[];
+}
+
 export async function updateCopy(
-  { workers, signal }: { readonly workers: Pick<FileWorkers, 'run' | 'warm'>; readonly signal: AbortSignal },
+  dependencies: Dependencies,
   directory: string,
   transfer: FolderTransfer,
 ): Promise<ContextFiles> {
-  const [root, archive] = [join(directory, 'files'), join(directory, 'changes.tar')];
+  const root = join(directory, 'files');
   const unseen = await openCopy(directory);
   const index = new FileIndex(() => false);
   const kept: Known[] = [];
@@ -45,11 +59,8 @@ export async function updateCopy(
     }
   });
   if (isChanged || unseen.size > 0) {
-    workers.warm();
     await rm(join(directory, KNOWN_FILE), { force: true });
-    await storeArchive(transfer.archive(wanted), archive, index, signal);
-    await workers.run({ kind: 'unpack', archive, root, removed: [...unseen.keys()] }, signal);
-    await rm(archive);
+    await applyChanges(dependencies, root, { transfer, wanted, removed: [...unseen.keys()] }, index);
     for (const { entry } of wanted) {
       const path = textOf(entry.name);
       kept.push([path, stampOf(entry), index.find(path)?.digest ?? '']);
@@ -61,6 +72,36 @@ export async function updateCopy(
     }
   }
   return { digestOf: (selection) => index.digestOf(selection), files: async () => root };
+}
+
+async function applyChanges(
+  { workers, signal }: Dependencies,
+  root: string,
+  { transfer, wanted, removed }: Changes,
+  index: FileIndex,
+): Promise<void> {
+  const parts = [{ files: wanted.slice(0, PART_FILES), removed, index }];
+  for (let from = PART_FILES; from < wanted.length; from += PART_FILES) {
+    parts.push({ files: wanted.slice(from, from + PART_FILES), removed: [], index });
+  }
+  if (parts.length > 1) {
+    // Later parts have changed the times of directories.
+    const files = wanted.filter(({ entry }) => entry.type === 'directory');
+    parts.push({ files, removed: [], index: new FileIndex(() => false) });
+  }
+  workers.warm();
+  let unpacked = Promise.resolve();
+  for (const [number, part] of parts.entries()) {
+    const archive = `${root}.${number}.tar`;
+    const stored = storeArchive(transfer.archive(part.files), archive, part.index, signal);
+    // Also after a failure, nothing may write on.
+    await Promise.allSettled([unpacked, stored]);
+    await Promise.all([unpacked, stored]);
+    unpacked = workers
+      .run({ kind: 'unpack', archive, root, removed: part.removed }, signal)
+      .then(() => rm(archive));
+  }
+  await unpacked;
 }
 
 /** What the copy has. It begins empty after a failed update, and after a reboot, because nothing here is synced. */
