@@ -31,6 +31,8 @@ import { readHostNetworks } from '../worker/network/host/host_networks.ts';
 import { EventBus } from '../worker/events/event_bus.ts';
 import { Containers } from '../worker/plain_container/containers.ts';
 import { makeFirstFiles } from '../worker/plain_container/files/first_files.ts';
+import type { DomainProxy } from '../worker/proxy/api.ts';
+import { HaproxyDriver } from '../worker/proxy/driver.ts';
 import { checkContainer } from '../worker/runtime/container_check.ts';
 import { DockerPaths } from '../worker/runtime/host/docker_paths.ts';
 import { describeHost } from '../worker/runtime/host/host_facts.ts';
@@ -85,6 +87,7 @@ export interface DaemonParts {
   readonly unsentStates: AgentView['unsentStates'];
   readonly network: NodeNetwork;
   readonly userNetworks: UserNetworks;
+  readonly proxy: DomainProxy;
   readonly containers: Containers;
   readonly taskContainers: TaskContainers;
   readonly files: ContainerFiles;
@@ -189,6 +192,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       generic: options.genericResources,
       networks: readHostNetworks(homeNamespace()),
     });
+  const proxy = new HaproxyDriver(
+    { clock, log: log.child({ part: 'proxy' }) },
+    { directory: join(execRoot, 'proxy') },
+  );
   const agentParts: AgentParts = {
     clock,
     random,
@@ -199,6 +206,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     sampler,
     claims,
     network,
+    proxy,
     userNetworks,
     describe,
     acceptChannel: dependencies.acceptChannel,
@@ -231,6 +239,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     measures,
     network,
     userNetworks,
+    proxy,
     containers,
     taskContainers,
     node,
@@ -255,6 +264,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       network,
       containers,
       builder,
+      proxy,
       node,
       backups,
     ],

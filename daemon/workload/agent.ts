@@ -21,9 +21,11 @@ import { LogPublisher } from '../../worker/agent/log_publisher.ts';
 import { TaskDatabase } from '../../worker/agent/task_database.ts';
 import { TaskManager } from '../../worker/agent/task_manager.ts';
 import type { AddressClaims } from '../../worker/address_claim/api.ts';
+import { EntryNode } from '../../worker/entry/entry_node.ts';
 import type { ClusterImages } from '../../worker/image/cluster/cluster_images.ts';
 import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
+import type { DomainProxy } from '../../worker/proxy/api.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
@@ -47,6 +49,7 @@ export interface AgentParts {
   readonly sampler: Sampler;
   readonly claims: AddressClaims;
   readonly network: NodeNetwork;
+  readonly proxy: DomainProxy;
   readonly userNetworks: UserNetworks;
   readonly describe: (trustRootPem: string) => NodeDescription;
   /** Serves a client that reaches this node through a manager. */
@@ -81,7 +84,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   let { state } = place;
   const { nodeId, rootPem } = identity.get();
   const description = parts.describe(rootPem);
-  const { network, tasks } = localParts(parts, { root }, { nodeId, description });
+  const { network, tasks, entry } = localParts(parts, { root }, { nodeId, description });
   const connections = new ManagerConnections({
     clock,
     identity,
@@ -95,6 +98,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       dialer: connections,
       tasks,
       network,
+      entry,
       claims: parts.claims,
       volumes: new NodeData({ volumes: parts.volumes, tasks }),
       channels: new ChannelJoiner({
@@ -151,18 +155,20 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
     stop: async () => {
       unsubscribe();
       await agent.stop();
+      await entry.stop();
       await tasks.stop();
       await stopSharing();
       connections.close();
     },
     shutDown: async () => {
       await agent.bidFarewell();
-      await tasks.shutDown();
+      await Promise.all([entry.end(), tasks.shutDown()]);
     },
     handOver: () => agent.handOver(),
     leave: async () => {
       unsubscribe();
       await agent.leave();
+      await entry.end();
       await tasks.endAll();
       await tasks.stop();
       await stopSharing();
@@ -190,12 +196,12 @@ function shareImages({ leader }: ClusterImages, agent: Agent, connections: Manag
   });
 }
 
-/** What works without a cluster: the tasks of this node, and their networks. */
+/** What works without a cluster: the tasks of this node, their networks, and the proxy. */
 function localParts(
-  { clock, log, images, volumes, runtime, userNetworks, network: { plane } }: AgentParts,
+  { clock, log, images, volumes, runtime, proxy, userNetworks, network: { plane } }: AgentParts,
   { root }: NodePlace,
   { nodeId, description }: { readonly nodeId: string; readonly description: NodeDescription },
-): { readonly network: LinuxNetworkPlane; readonly tasks: TaskManager } {
+): { readonly network: LinuxNetworkPlane; readonly tasks: TaskManager; readonly entry: EntryNode } {
   const tasks = new TaskManager({
     clock,
     log,
@@ -212,7 +218,7 @@ function localParts(
       architecture: description.platform.architecture,
     }),
   });
-  return { network: plane, tasks };
+  return { network: plane, tasks, entry: new EntryNode({ clock, log, proxy, network: plane.entry }) };
 }
 
 /**
@@ -220,8 +226,9 @@ function localParts(
  * locked.
  */
 export async function endRemains(parts: AgentParts, place: NodePlace): Promise<void> {
-  const { tasks } = localParts(parts, place, { nodeId: '', description: parts.describe('') });
+  const { tasks, entry } = localParts(parts, place, { nodeId: '', description: parts.describe('') });
   await parts.network.started();
+  await entry.end();
   await tasks.start();
   await tasks.endAll();
   await tasks.stop();

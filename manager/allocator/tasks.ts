@@ -2,6 +2,7 @@
 // service's endpoint.
 import type { NetworkAttachment } from '../../shared/model/networks/endpoint.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import { firstSpecOf, hasDomains } from '../../shared/model/networks/domains.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task, PENDING_MESSAGE, taskStateRank } from '../../shared/model/task.ts';
 import type { ReadView } from '../store/api.ts';
@@ -81,7 +82,7 @@ function attach(
     }
     return { wait };
   };
-  for (const { target, aliases } of wishesOf(task, service, used)) {
+  for (const { target, aliases } of wishesOf(task, service, view, used)) {
     const resolved = resolveTarget(target, view);
     if (resolved.kind === 'wait') {
       return giveUp(resolved.wait);
@@ -100,15 +101,27 @@ function attach(
   return { attachments };
 }
 
-/** The networks of the task's spec, and the ingress network if its service publishes ports there. */
+/** The networks of the task's spec, and the ingress network if published ports or domains need it. */
 function wishesOf(
   task: Task,
   service: Service | undefined,
+  view: ReadView,
   used: UsedAddresses,
 ): readonly { readonly target: Id; readonly aliases: readonly string[] }[] {
   const published = service?.endpoint?.ports.some((port) => port.mode === 'ingress') ?? false;
   const ingress = used.ingressNetworkId;
-  return published && ingress !== undefined
+  return (published || lacksWayForProxies(task, service, view)) && ingress !== undefined
     ? [...task.spec.networks, { target: ingress, aliases: [] }]
     : task.spec.networks;
+}
+
+function lacksWayForProxies(task: Task, service: Service | undefined, view: ReadView): boolean {
+  if (task.work !== 'container') {
+    return false;
+  }
+  const first = firstSpecOf(task);
+  return (
+    (hasDomains(first) || (service !== undefined && hasDomains({ ...first, labels: service.spec.labels }))) &&
+    !task.spec.networks.some(({ target }) => resolveTarget(target, view).kind === 'overlay')
+  );
 }

@@ -344,6 +344,12 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         checkEncryption(message.encryption);
         leaderState.facts.note(session, { encryption: message.encryption });
         return;
+      case 'proxy':
+        leaderState.facts.note(session, { proxy: message.proxy ?? 'off' });
+        return;
+      case 'released':
+        leaderState.distribution.noteReleased(session, message.taskIds);
+        return;
       case 'address-claims':
         leaderState.claims.receive(session, message);
         return;

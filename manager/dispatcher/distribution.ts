@@ -17,6 +17,7 @@ import { rejectionOf } from './claims/address_claims.ts';
 import { AssignmentSender } from './assignments/assignment_sender.ts';
 import { StoppingTasks } from './assignments/stopping_tasks.ts';
 import type { Marks } from './assignments/node_assignments.ts';
+import { EntryItems } from './entry/entry_items.ts';
 import { RootPace } from './sessions/root_pace.ts';
 import type { Session } from './sessions/session.ts';
 import { managersOf, sessionInfo, tellsTheSame } from './sessions/session_info.ts';
@@ -53,6 +54,7 @@ export class Distribution {
   private readonly store: Store;
   private readonly sessions: ReadonlyMap<Id, Session>;
   private readonly views: Views;
+  private readonly entries: EntryItems;
   private readonly stopping: StoppingTasks;
   private readonly sender: AssignmentSender;
   private readonly roots: RootPace;
@@ -81,14 +83,26 @@ export class Distribution {
     this.dependencies = dependencies;
     this.store = store;
     this.sessions = sessions;
-    this.views = new Views(store);
+    this.entries = new EntryItems({
+      store,
+      onItem: (nodeId, itemId) => this.mark(nodeId, (marks) => marks.entries.add(itemId)),
+      onNetwork: (networkId) => this.views.mark(networkId),
+    });
+    this.views = new Views(store, (networkId) => this.entries.nodesOn(networkId));
     this.inheritedTimer = clock.after(INHERITED_VIEWS_MS, () => this.views.forgetInherited());
     this.stopping = new StoppingTasks({
       covers: (networkId, version) => this.views.covers(networkId, version),
       versionOf: (networkId) => this.views.versionOf(networkId),
       lowestApplied: (networkId) => this.lowestApplied(networkId),
+      isReleased: (taskId) => this.entries.isReleased(taskId),
     });
-    this.sender = new AssignmentSender({ clock, store, views: this.views, stopping: this.stopping });
+    this.sender = new AssignmentSender({
+      clock,
+      store,
+      views: this.views,
+      entries: this.entries,
+      stopping: this.stopping,
+    });
     this.roots = new RootPace(clock);
     this.loop = new PassLoop(
       { clock, log, pass: () => this.flush() },
@@ -115,6 +129,7 @@ export class Distribution {
 
   avoid(nodeId: Id, isAvoided: boolean): void {
     this.views.avoid(nodeId, isAvoided);
+    this.entries.avoid(nodeId, isAvoided);
     if (this.views.isDirty) {
       this.loop.wake();
     }
@@ -153,9 +168,16 @@ export class Distribution {
     }
   }
 
+  noteReleased({ nodeId }: Session, taskIds: readonly Id[]): void {
+    this.entries.release(nodeId, taskIds);
+    this.drainsTouched = true;
+    this.loop.wake();
+  }
+
   private follow(event: StoreEvent): void {
     if (event.kind === 'restored') {
       this.views.markAll();
+      this.entries.markAll();
       this.managers = undefined;
       for (const session of this.sessions.values()) {
         session.resync();
@@ -166,6 +188,7 @@ export class Distribution {
       this.storeVersion = event.commit.version;
       for (const change of event.commit.changes) {
         this.views.follow(change);
+        this.entries.follow(change);
         this.followChange(change);
       }
     }
@@ -306,6 +329,9 @@ export class Distribution {
 
   /** Returns the most nodes that one of the new views concerns. */
   private *buildViews(): Sliced<number> {
+    // First, so that no route names a replica that its view lacks.
+    this.drainsTouched ||= this.entries.isStale;
+    yield* this.entries.rebuild();
     let mostNodes = 0;
     for (const networkId of this.views.marked) {
       yield* this.views.readAhead(networkId);

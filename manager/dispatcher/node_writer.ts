@@ -1,13 +1,16 @@
 // The dispatcher's writes about nodes: ready, down, unknown to a new leader, leaving. It also orphans the tasks of nodes
 // that were down for a day.
 import type { Id } from '../../shared/model/meta.ts';
+import type { NodeProxy } from '../../shared/model/networks/entry.ts';
 import type { Node, NodeDescription } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
+import { beginningOf } from '../../shared/text.ts';
 import { tieOf } from '../homes/claims.ts';
 import { isOnNode } from '../homes/records.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import { firstBatch, inBatches, nodeWeight, taskWeight } from '../store/commit/weight.ts';
+import { managersKnowDomains } from '../store/routes.ts';
 import { nodeRemoved } from './errors.ts';
 
 export interface ReadyNode {
@@ -17,7 +20,12 @@ export interface ReadyNode {
 }
 
 /** What a node reports about itself during a session. */
-export type Facts = Partial<Pick<Node, 'description' | 'encryption'>>;
+export type Facts = Partial<Pick<Node, 'description' | 'encryption'>> & {
+  readonly proxy?: NodeProxy | 'off';
+};
+
+/** Characters of each text about a proxy. */
+const MAX_PROXY_TEXT = 1_024;
 
 /**
  * Marks the node as ready. It always makes a commit, even without a change, because the session's versions start from it.
@@ -31,7 +39,8 @@ export async function writeReady(store: Store, nodeId: Id, ready: ReadyNode): Pr
     }
     const { description, vtepAddress, address } = ready;
     tx.update('node', {
-      ...node,
+      // Each session reports it again, unless the node serves no domain any more.
+      ...withProxy(tx, node, 'off'),
       description,
       vtepAddress,
       status: { state: 'ready', message: '', address },
@@ -45,9 +54,18 @@ export async function writeFacts(store: Store, nodeId: Id, facts: Facts, check: 
     check();
     const node = tx.get('node', nodeId);
     if (node !== undefined) {
-      write(tx, node, { ...node, ...facts });
+      const { proxy, ...others } = facts;
+      write(tx, node, { ...(proxy ? withProxy(tx, node, proxy) : node), ...others });
     }
   });
+}
+
+function withProxy(view: ReadView, { proxy: _, ...node }: Node, proxy: NodeProxy | 'off'): Node {
+  if (proxy === 'off' || !managersKnowDomains(view)) {
+    return node;
+  }
+  const problem = beginningOf(proxy.problem, MAX_PROXY_TEXT);
+  return { ...node, proxy: { problem, thumbprint: beginningOf(proxy.thumbprint, MAX_PROXY_TEXT) } };
 }
 
 /** Drains a node that will leave, so that its connections end in order. */

@@ -101,3 +101,8 @@ export function isEntryNode(view: ReadView, node: Node): boolean {
 export function entryNodes(view: ReadView): readonly Node[] {
   return [...view.all('node')].filter((node) => isEntryNode(view, node));
 }
+
+/** False while a manager would drop what nodes report for domains. One that is just joining does not count. */
+export function managersKnowDomains(view: ReadView): boolean {
+  return view.managers().every((node) => node.description === undefined || hasFeature(node, 'domains'));
+}

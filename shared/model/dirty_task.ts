@@ -1,12 +1,13 @@
 // Decides whether a task is dirty: it differs from its service's spec, so an update must replace it. Changes of
-// labels, scale or update policy make no task dirty. New registry credentials matter only to a task that has not
-// pulled its image.
+// labels, scale or update policy make no task dirty, except a domain for a task without an overlay.
+// New registry credentials matter only to a task that has not pulled its image.
 import { memoWith } from '../memo.ts';
 import type { EndpointSpec } from './networks/endpoint.ts';
 import type { Service, TaskSpec } from './service.ts';
 import { type Task, taskStateRank } from './task.ts';
 import { isOfNewestRun } from './job.ts';
 import type { Id } from './meta.ts';
+import { hasDomains } from './networks/domains.ts';
 import type { Node } from './node.ts';
 import { placementAllows } from './placement/placement_allows.ts';
 import { same } from './same.ts';
@@ -24,9 +25,17 @@ export function isDirty(service: Service, task: Task, nodes: (nodeId: Id) => Nod
   if (task.endpoint !== undefined && !same(task.endpoint.spec, service.spec.endpoint ?? DEFAULT_ENDPOINT)) {
     return true;
   }
+  if (hasDomains(service.spec) && lacksOverlay(task)) {
+    return true;
+  }
   const { withImage, withoutImage } = comparison(task.spec, service.spec.task);
   const difference = hasImage(task) ? withImage : withoutImage;
   return difference === 'constraints' ? !meetsConstraints(service, task, nodes) : difference === 'more';
+}
+
+/** No proxy reaches such a task. Its successor gets an address on the ingress network. */
+function lacksOverlay({ status, networks }: Task): boolean {
+  return status.state !== 'new' && !networks.some(({ addresses }) => addresses.length > 0);
 }
 
 type Difference = 'none' | 'constraints' | 'more';

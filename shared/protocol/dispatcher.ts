@@ -3,6 +3,7 @@
 // address (`leaderAddress`).
 import type { AddressClaim, ClaimRefusal } from '../model/networks/address_claim.ts';
 import type { Id } from '../model/meta.ts';
+import type { EntryItem, NodeProxy } from '../model/networks/entry.ts';
 import type { NodeEncryption } from '../model/networks/network_keys.ts';
 import type { NodeVolume, PathFinding } from '../model/volumes/node_volumes.ts';
 import type { NodeAvailability, NodeDescription, NodeRole } from '../model/node.ts';
@@ -82,6 +83,10 @@ export type AgentMessage =
   /** Volumes with data here that are new, were used or are gone; only to a manager that `takesVolumes`. */
   | { readonly kind: 'volumes'; readonly volumes: readonly NodeVolume[]; readonly removed: readonly string[] }
   | { readonly kind: 'path'; readonly finding: PathFinding }
+  /** Like `released`, only to a leader that has sent entry items. Without `proxy`, the node serves no domain any more. */
+  | { readonly kind: 'proxy'; readonly proxy?: NodeProxy }
+  /** This node's proxy is done with these stopping tasks. */
+  | { readonly kind: 'released'; readonly taskIds: readonly Id[] }
   /**
    * The last message: the node leaves the cluster, or its machine stops. A stream that ends without it means that
    * the daemon restarts.
@@ -94,9 +99,12 @@ export type AssignmentItem =
       readonly task: Task;
       /** It replaces a running task of the same spec that was lost with its node. So its checks begin at once. */
       readonly isUrgent?: true;
+      /** It must stop, and proxies may have requests there. So its drain may take longer. */
+      readonly isRouted?: true;
     }
   | { readonly kind: 'secret'; readonly secret: Secret }
   | { readonly kind: 'config'; readonly config: Config }
+  | { readonly kind: 'entry'; readonly entry: EntryItem }
   | { readonly kind: 'view'; readonly view: NetworkView };
 
 export type AssignmentChange =

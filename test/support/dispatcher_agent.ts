@@ -175,6 +175,8 @@ function keyOf(item: AssignmentItem): string {
       return `secret ${item.secret.id}`;
     case 'config':
       return `config ${item.config.id}`;
+    case 'entry':
+      return `entry ${item.entry.id}`;
     case 'view':
       return `view ${item.view.networkId}`;
   }

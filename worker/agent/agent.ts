@@ -14,6 +14,7 @@ import type { DispatcherService, ManagerPeer } from '../../shared/protocol/dispa
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { Random } from '../../shared/random.ts';
 import type { AddressClaims } from '../address_claim/api.ts';
+import type { EntryNode } from '../entry/entry_node.ts';
 import type { NetworkPlane } from '../network/api.ts';
 import {
   type AssignmentDelta,
@@ -69,6 +70,8 @@ export interface AgentDependencies {
     'setView' | 'removeView' | 'retainViews' | 'onApplied' | 'onEncryption' | 'setIdentity'
   >;
   readonly logs: LogSource;
+  /** Absent: this node serves no domains. */
+  readonly entry?: Pick<EntryNode, 'assign'>;
   /** Absent: this node reports no figures. */
   readonly figures?: Pick<FigureReporter, 'serve'>;
   /** Absent: only missed heartbeats show that the leader is gone. */
@@ -261,7 +264,7 @@ export class Agent implements Startable {
   private async runSession(address: string, signal: AbortSignal): Promise<void> {
     const over = new ChildAbort(signal);
     const { description, options } = this;
-    const session = new DispatcherSession(this.dependencies, {
+    const session: DispatcherSession = new DispatcherSession(this.dependencies, {
       onRegistered: ({ sessionId, takesVolumes, seenAddress }) => {
         this.seenAddress = seenAddress;
         this.state = { state: 'connected', managerAddress: address, sessionId };
@@ -295,7 +298,7 @@ export class Agent implements Startable {
         }
       },
       onSession: (message) => this.noteSession(message),
-      onAssignments: (message) => this.applyMessage(message),
+      onAssignments: (message) => this.applyMessage(message, session),
       onDrained: (taskIds) => this.dependencies.tasks.drained(taskIds),
       onRefused: (refusals) => this.dependencies.claims.refused(refusals),
       onChannel: (message) => this.dependencies.channels.join(message),
@@ -344,7 +347,7 @@ export class Agent implements Startable {
   }
 
   /** @returns false when a message before this one is missing */
-  private applyMessage(part: AssignmentsMessage): boolean {
+  private applyMessage(part: AssignmentsMessage, session: DispatcherSession): boolean {
     const message = this.setParts.take(part);
     if (message === undefined) {
       return true;
@@ -365,6 +368,7 @@ export class Agent implements Startable {
     const updatedTasks = delta.updatedTasks.filter(isContainerTask);
     this.dependencies.tasks.apply({ ...delta, updatedTasks }, message.mode === 'full');
     this.applyClaims(delta);
+    this.dependencies.entry?.assign(delta.set.entries, session);
     for (const networkId of delta.removedViews) {
       this.applied.delete(networkId);
       this.dependencies.network.removeView(networkId);

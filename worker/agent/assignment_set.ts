@@ -1,6 +1,7 @@
 // The agent's set of assignments. The dispatcher sends it in full, or as numbered increments.
 import { type DispatcherMessage, type HeldView, MAX_HELD_VIEWS } from '../../shared/protocol/dispatcher.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { EntryItem } from '../../shared/model/networks/entry.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { NetworkView } from '../../shared/model/networks/view.ts';
@@ -15,6 +16,8 @@ export interface AssignmentSet {
   readonly secrets: ReadonlyMap<Id, Secret>;
   readonly configs: ReadonlyMap<Id, Config>;
   readonly views: ReadonlyMap<Id, NetworkView>;
+  /** The same map until one of them changes. */
+  readonly entries: ReadonlyMap<string, EntryItem>;
 }
 
 export const EMPTY_SET: AssignmentSet = {
@@ -23,6 +26,7 @@ export const EMPTY_SET: AssignmentSet = {
   secrets: new Map(),
   configs: new Map(),
   views: new Map(),
+  entries: new Map(),
 };
 
 /** For the registration of the next session. */
@@ -38,6 +42,8 @@ export interface AssignmentDelta {
   readonly updatedTasks: readonly Task[];
   /** Those of the updated tasks whose checks begin at once. */
   readonly urgentTasks: ReadonlySet<Id>;
+  /** Those of the updated tasks whose stop waits for proxies. */
+  readonly routedTasks: ReadonlySet<Id>;
   readonly removedTasks: readonly Id[];
   readonly updatedViews: readonly NetworkView[];
   readonly removedViews: readonly Id[];
@@ -59,11 +65,14 @@ export function applyAssignments(
   const views = new Map(from.views);
   const updatedTasks = new Map<Id, Task>();
   const urgentTasks = new Set<Id>();
+  const routedTasks = new Set<Id>();
   const updatedViews = new Map<Id, NetworkView>();
   for (const change of message.changes) {
     if (change.action === 'remove') {
-      const table = { task: tasks, secret: secrets, config: configs, view: views }[change.kind];
-      table.delete(change.id);
+      if (change.kind !== 'entry') {
+        const table = { task: tasks, secret: secrets, config: configs, view: views }[change.kind];
+        table.delete(change.id);
+      }
       continue;
     }
     if (change.action === 'revise') {
@@ -82,6 +91,9 @@ export function applyAssignments(
       case 'task':
         tasks.set(item.task.id, item.task);
         updatedTasks.set(item.task.id, item.task);
+        if (item.isRouted) {
+          routedTasks.add(item.task.id);
+        }
         if (item.isUrgent) {
           urgentTasks.add(item.task.id);
         }
@@ -101,13 +113,38 @@ export function applyAssignments(
   const missing = <T>(before: ReadonlyMap<Id, T>, after: ReadonlyMap<Id, T>): readonly Id[] =>
     [...before.keys()].filter((id) => !after.has(id));
   return {
-    set: { sequence: message.sequence, tasks, secrets, configs, views },
+    set: {
+      sequence: message.sequence,
+      tasks,
+      secrets,
+      configs,
+      views,
+      entries: nextEntries(current, message),
+    },
     updatedTasks: [...updatedTasks.values()].filter((task) => tasks.has(task.id)),
     urgentTasks,
+    routedTasks,
     removedTasks: missing(current.tasks, tasks),
     updatedViews: [...updatedViews.values()].filter((view) => views.has(view.networkId)),
     removedViews: missing(current.views, views),
   };
+}
+
+function nextEntries(
+  { entries }: AssignmentSet,
+  { mode, changes }: AssignmentsMessage,
+): AssignmentSet['entries'] {
+  let next = mode === 'full' ? new Map<string, EntryItem>() : undefined;
+  for (const change of changes) {
+    if (change.action === 'remove' && change.kind === 'entry') {
+      next ??= new Map(entries);
+      next.delete(change.id);
+    } else if (change.action === 'update' && change.item.kind === 'entry') {
+      next ??= new Map(entries);
+      next.set(change.item.entry.id, change.item.entry);
+    }
+  }
+  return next ?? entries;
 }
 
 /**

@@ -1,6 +1,8 @@
 // The types of a task's life on its node: its stages, its events, and the actions that a step orders.
 import { DEFAULT_STOP_GRACE_MS } from '../../shared/model/container.ts';
-import type { ContainerTask, TaskState, TaskStatus } from '../../shared/model/task.ts';
+import { firstSpecOf, hasDomains } from '../../shared/model/networks/domains.ts';
+import { requestWaitMs } from '../../shared/model/networks/entry.ts';
+import { type ContainerTask, isTerminal, type TaskState, type TaskStatus } from '../../shared/model/task.ts';
 
 /** What is under way now. The reported state says how far the task has come. */
 export type Stage =
@@ -31,6 +33,8 @@ export interface EndTerms {
   readonly hasAddresses: boolean;
   /** Between the stop signal and SIGKILL. */
   readonly graceMs: number;
+  /** How long proxies wait for the task's requests. Absent: its stop waits for no proxy. */
+  readonly requestsMs?: number;
 }
 
 export interface TaskMachine {
@@ -121,10 +125,14 @@ export interface Step {
   readonly actions: readonly TaskAction[];
 }
 
-export function endTermsOf({ networks, spec }: ContainerTask): EndTerms {
+/** @param isRouted as the leader says. A restarted daemon has only the task's own labels. */
+export function endTermsOf(task: ContainerTask, isRouted = false): EndTerms {
+  const { networks, spec, desiredState } = task;
+  const awaitsProxies = isTerminal(desiredState) && (isRouted || hasDomains(firstSpecOf(task)));
   return {
     hasAddresses: networks.some(({ addresses }) => addresses.length > 0),
     graceMs: spec.container.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS,
+    ...(awaitsProxies && { requestsMs: requestWaitMs(task) }),
   };
 }
 

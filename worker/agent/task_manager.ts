@@ -118,7 +118,7 @@ export class TaskManager implements Startable {
       listener();
     }
     for (const task of delta.updatedTasks.filter(isContainerTask)) {
-      this.assign(task, delta.urgentTasks.has(task.id));
+      this.assign(task, delta);
     }
     const gone = full
       ? [...this.runners.keys()].filter((id) => !delta.set.tasks.has(id))
@@ -178,11 +178,11 @@ export class TaskManager implements Startable {
     await untilNoneRuns({ clock: this.dependencies.clock, tasks: this }, END_LIMIT_MS);
   }
 
-  private assign(task: ContainerTask, isUrgent: boolean): void {
+  private assign(task: ContainerTask, { urgentTasks, routedTasks }: AssignmentDelta): void {
     const existing = this.runners.get(task.id);
     const runner =
       existing ?? this.addRunner(task, newMachine(task.status.state, task.desiredState, endTermsOf(task)));
-    runner.assign(task, isUrgent);
+    runner.assign(task, { isUrgent: urgentTasks.has(task.id), isRouted: routedTasks.has(task.id) });
     this.persist(runner.task);
   }
 

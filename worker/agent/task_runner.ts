@@ -64,10 +64,10 @@ export class TaskRunner {
   }
 
   /** Takes the newest assignment of this task. */
-  assign(task: ContainerTask, isUrgent = false): void {
+  assign(task: ContainerTask, { isUrgent = false, isRouted = false } = {}): void {
     this.isUrgent = isUrgent;
     this.current = { ...task, status: this.current.status };
-    this.dispatch({ kind: 'assigned', desired: task.desiredState, terms: endTermsOf(task) });
+    this.dispatch({ kind: 'assigned', desired: task.desiredState, terms: endTermsOf(task, isRouted) });
   }
 
   /** Leaves the container as it is, and begins and reports nothing more. Resolves when running work has ended. */
@@ -208,6 +208,13 @@ export class TaskRunner {
     return settings && { ...settings, isReadiness: true };
   }
 
+  /** For domains without a port, which the service may get at any time. */
+  private findExposedPort(): number | undefined {
+    const exposed = this.dependencies.images.heldBy(this.current.id)?.config.exposedPorts ?? [];
+    const [port, other] = new Set(exposed.flatMap((text) => /^(\d{1,5})(?:\/tcp)?$/i.exec(text)?.[1] ?? []));
+    return port === undefined || other !== undefined ? undefined : Number(port);
+  }
+
   private startedEvent(): TaskEvent {
     return {
       kind: 'started',
@@ -267,6 +274,7 @@ export class TaskRunner {
     const runsOn = state === 'running' && before.state === 'running' && !unhealthy;
     const timestamp = runsOn ? before.timestamp : this.dependencies.clock.now();
     const info = this.dependencies.runtime.get(this.current.id);
+    const exposedPort = state === 'running' ? this.findExposedPort() : undefined;
     const status: TaskStatus = {
       state,
       message,
@@ -276,6 +284,7 @@ export class TaskRunner {
       ...(errorCode !== undefined && { errorCode }),
       ...(unhealthy && { unhealthy }),
       ...(unready && { unready }),
+      ...(exposedPort !== undefined && { exposedPort }),
       ...(info === undefined
         ? {}
         : { container: { containerId: info.id, pid: info.pid, exitCode: info.exit?.code ?? 0 } }),

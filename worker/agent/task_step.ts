@@ -21,6 +21,8 @@ import type {
 
 /** A node that does not confirm the drain must not hold up a stop longer than this. */
 const DRAIN_LIMIT_MS = 1_000;
+/** The same for proxies, besides their wait for requests. A proxy cannot change while its skeind restarts. */
+const PROXY_LIMIT_MS = 10_000;
 /** The kernel needs milliseconds to drop new connections, and many of them on a busy node. */
 const SHUT_LIMIT_MS = 2_000;
 /**
@@ -253,9 +255,11 @@ function drain(machine: TaskMachine): Step {
   if (!machine.terms.hasAddresses) {
     return stop(machine, SHUTDOWN);
   }
+  const { requestsMs } = machine.terms;
+  const limitMs = requestsMs === undefined ? DRAIN_LIMIT_MS : requestsMs + PROXY_LIMIT_MS;
   return machine.isDrained
     ? settle(machine)
-    : { machine: { ...machine, stage: 'draining' }, actions: [timer(DRAIN_LIMIT_MS, 'drain-overdue')] };
+    : { machine: { ...machine, stage: 'draining' }, actions: [timer(limitMs, 'drain-overdue')] };
 }
 
 function afterDrain(machine: TaskMachine): Step {

@@ -192,6 +192,19 @@ export interface NetworkPlane extends Startable {
   readopt(requests: readonly AttachRequest[], concerns?: (taskId: Id) => boolean): Promise<void>;
 }
 
+/** The sandbox of the proxy that serves domains. Calls must not overlap. */
+export interface EntryNetwork {
+  /** A port of the proxy that leads to a container instead. */
+  readonly takenPort: number | undefined;
+  /** Makes the sandbox if it is missing, and opens the host's firewall. @returns the path of its namespace */
+  open(): Promise<string>;
+  /** Resolves when the sandbox reaches all tasks of the overlay's newest view. */
+  reach(networkId: Id): Promise<void>;
+  /** Leaves all other overlays. */
+  retain(networkIds: ReadonlySet<Id>): Promise<void>;
+  close(): Promise<void>;
+}
+
 /** What the life of a task needs of the plane. */
 export type TaskPlane = Pick<NetworkPlane, 'attach' | 'shut' | 'farewell' | 'detach' | 'readopt'>;
 

@@ -39,6 +39,7 @@ import { DirectNetwork } from './namespace/direct_network.ts';
 import type { NetworkNamespace } from './namespace/network_namespace.ts';
 import { waitForNetworks } from './network_wait.ts';
 import { type AppliedListener, NodeNetworks } from './node_networks.ts';
+import { EntrySandbox } from './sandbox/entry_sandbox.ts';
 import { networkIdsOf, networksByTask, nodeLocal } from './sandbox/node_local.ts';
 import { SandboxKeeper } from './sandbox/sandbox_keeper.ts';
 import { NarrowPaths } from './tunnel/narrow_paths.ts';
@@ -87,6 +88,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   /** Networks whose containers share an interface of the host. */
   private readonly directs = new Map<Id, DirectNetwork>();
   private readonly sandboxes: SandboxKeeper;
+  readonly entry: EntrySandbox;
   readonly drift: DriftWatch;
   readonly tunnels: Tunnels;
   private identity: OverlayIdentity | undefined;
@@ -155,6 +157,8 @@ export class LinuxNetworkPlane implements NetworkPlane {
       },
       { directory: join(execRoot, 'netns'), recordDirectory },
     );
+    const { sandboxes, networks, encryption } = this;
+    this.entry = new EntrySandbox({ sandboxes, networks, encryption, host });
   }
 
   /** Why networks do not work on this node; empty if they do. */
@@ -435,6 +439,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
     }
     this.isRecovered = true;
     this.sandboxes.recover(networksByTask(survivors));
+    this.entry.recover();
     if (this.networks.get(LOCAL_NETWORK_ID) !== undefined) {
       this.networks.useLocal();
     }

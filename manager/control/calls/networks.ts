@@ -18,6 +18,7 @@ import type { ListRequest, Reference } from '../../../shared/protocol/control.ts
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { CallRunner } from '../call_runner.ts';
+import { reliesOnIngress } from '../checks/domains.ts';
 import { inUse, invalid, nameTaken, notPermitted } from '../errors.ts';
 import { compileFilters, type FilterRules, labelRule } from '../filters.ts';
 import { resolve } from '../reference.ts';
@@ -185,7 +186,10 @@ function describe(view: ReadView, { id, name, nodeId, work }: Task): string {
 
 function checkIngressUnused(view: ReadView): void {
   for (const service of view.all('service')) {
-    if (service.spec.endpoint?.ports.some((port) => port.mode === 'ingress')) {
+    if (
+      service.spec.endpoint?.ports.some((port) => port.mode === 'ingress') ||
+      reliesOnIngress(view, service.spec)
+    ) {
       throw inUse(`ingress network cannot be removed because service ${service.spec.name} depends on it`);
     }
   }

@@ -30,6 +30,7 @@ import { withLocalIds } from './foreign_references.ts';
 import { afterRequest } from './jobs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
+import { checkDomains } from '../checks/domains.ts';
 import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
 import { serviceChecks } from '../checks/service_values.ts';
 import {
@@ -206,7 +207,9 @@ function checkAgainstCluster(view: ReadView, spec: ServiceSpec, serviceId: strin
   checkPorts(view, spec, serviceId);
   checkSecrets(view, spec);
   checkConfigs(view, spec);
-  return resolveNetworks(view, spec);
+  const resolved = resolveNetworks(view, spec);
+  checkDomains(view, resolved, serviceId);
+  return resolved;
 }
 
 /** Docker's counts. For a global service, the desired number is that of tasks that should run. */

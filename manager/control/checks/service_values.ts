@@ -26,6 +26,7 @@ import { rebalanceCheck } from '../calls/moves.ts';
 import { dependencyCheck } from './start_order.ts';
 import { rolloutCheck } from '../calls/rollouts.ts';
 import { containerLabelChecks } from './container_labels.ts';
+import { domainLabelChecks } from './domains.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
 import { swapChecks } from './swap.ts';
 
@@ -47,6 +48,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     cpuLimit(view),
     ...swapChecks(view),
     ...autoscaleChecks(view),
+    ...domainLabelChecks(view),
     mountDepth(view),
     ...addressChecks(view),
     checkParts(

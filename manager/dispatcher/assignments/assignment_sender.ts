@@ -6,6 +6,7 @@ import type { Id } from '../../../shared/model/meta.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import type { HeldView } from '../../../shared/protocol/dispatcher.ts';
 import type { Store } from '../../store/api.ts';
+import type { EntryItems } from '../entry/entry_items.ts';
 import type { StoppingTasks } from './stopping_tasks.ts';
 import { Marks } from './node_assignments.ts';
 import type { Session } from '../sessions/session.ts';
@@ -33,6 +34,7 @@ export interface AssignmentSenderDependencies {
   readonly clock: Clock;
   readonly store: Store;
   readonly views: Views;
+  readonly entries: EntryItems;
   readonly stopping: StoppingTasks;
 }
 
@@ -110,7 +112,7 @@ export class AssignmentSender {
       return true;
     }
     const isTooNew = session.needsFull && !newcomers.has(session);
-    const mayBeLarge = session.needsFull || session.marks.views.size > 0;
+    const mayBeLarge = session.needsFull || session.marks.views.size + session.marks.entries.size > 0;
     const lacksPlace = mayBeLarge && this.loaded.size >= LARGE_AT_ONCE;
     if (isTooNew || lacksPlace || this.awaitsView(session)) {
       return false;
@@ -147,11 +149,12 @@ export class AssignmentSender {
   }
 
   private send(session: Session, slice: Slice): boolean {
-    const { store, views, stopping } = this.dependencies;
+    const { store, views, entries, stopping } = this.dependencies;
     const { nodeId, needsFull, takesRevisions } = session;
     const sources = {
       view: store.view,
       viewFor: (networkId: Id) => views.viewFor(nodeId, networkId),
+      entryFor: (itemId: string) => entries.itemFor(nodeId, itemId),
       recognise: (held: HeldView) => views.recognise(held),
       revisionOf: (known: NetworkView) => (takesRevisions ? views.revisionOf(known) : undefined),
     };
@@ -166,13 +169,16 @@ export class AssignmentSender {
   }
 
   private allOf(nodeId: Id): Marks {
-    const { store, views } = this.dependencies;
+    const { store, views, entries } = this.dependencies;
     const all = new Marks();
     for (const { id } of store.view.tasksByNode(nodeId)) {
       all.tasks.add(id);
     }
     for (const networkId of views.networksOf(nodeId)) {
       all.views.add(networkId);
+    }
+    for (const itemId of entries.itemIdsFor(nodeId)) {
+      all.entries.add(itemId);
     }
     return all;
   }

@@ -3,6 +3,7 @@
 import { isTerminal } from '../../../shared/model/task.ts';
 import type { AssignmentChange } from '../../../shared/protocol/dispatcher.ts';
 import { revisionToBytes } from '../../../shared/wire/calls/assignment.ts';
+import { entryItemToBytes } from '../../../shared/wire/calls/entry.ts';
 import { taskBytes } from '../../../shared/wire/objects/task_bytes.ts';
 import { networkViewToBytes } from '../../../shared/wire/calls/view.ts';
 
@@ -61,6 +62,8 @@ function bytesOf(change: AssignmentChange): number {
       return change.item.secret.spec.data.length;
     case 'config':
       return change.item.config.spec.data.length;
+    case 'entry':
+      return entryItemToBytes(change.item.entry).length;
     case 'view':
       return networkViewToBytes(change.item.view).length;
     case 'task':

@@ -15,6 +15,7 @@ async function assigned() {
   assignments.changes(marks, {
     view: store.view,
     viewFor: () => undefined,
+    entryFor: () => undefined,
     recognise: () => undefined,
     revisionOf: () => undefined,
   });

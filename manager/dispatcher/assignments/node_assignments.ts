@@ -1,7 +1,9 @@
-// The assignments of one node: its tasks, the secrets and configs that live tasks need, and the views of its networks. It
-// remembers what was sent, and returns the difference for the objects that were marked.
+// The assignments of one node: its tasks, the secrets and configs that live tasks need, the views of its networks, and
+// the items of an entry node. It remembers what was sent, and returns the difference for the objects that were marked.
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { hasDomains } from '../../../shared/model/networks/domains.ts';
+import type { EntryItem } from '../../../shared/model/networks/entry.ts';
 import { same } from '../../../shared/model/same.ts';
 import { isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
@@ -19,13 +21,16 @@ export class Marks {
   readonly secrets = new Set<Id>();
   readonly configs = new Set<Id>();
   readonly views = new Set<Id>();
+  readonly entries = new Set<string>();
 
   get isEmpty(): boolean {
-    return this.tasks.size + this.secrets.size + this.configs.size + this.views.size === 0;
+    return (
+      this.tasks.size + this.secrets.size + this.configs.size + this.views.size + this.entries.size === 0
+    );
   }
 
   clear(): void {
-    for (const ids of [this.tasks, this.secrets, this.configs, this.views]) {
+    for (const ids of [this.tasks, this.secrets, this.configs, this.views, this.entries]) {
       // V8 allocates a new table at each call, also for an empty set.
       if (ids.size > 0) {
         ids.clear();
@@ -37,6 +42,7 @@ export class Marks {
 export interface NodeSources {
   readonly view: ReadView;
   readonly viewFor: (networkId: Id) => NetworkView | undefined;
+  readonly entryFor: (itemId: string) => EntryItem | undefined;
   /** Undefined when the leader has no view with this content. */
   readonly recognise: (held: HeldView) => NetworkView | undefined;
   /** The difference between the node's view and the newest; undefined when the node needs the whole view. */
@@ -70,6 +76,7 @@ export class NodeAssignments {
     config: new Map(),
   };
   private readonly views = new Map<Id, NetworkView>();
+  private readonly entries = new Map<string, EntryItem>();
 
   constructor(nodeId: Id) {
     this.nodeId = nodeId;
@@ -117,6 +124,9 @@ export class NodeAssignments {
     for (const id of marks.views) {
       this.changeView(id, sources, updates, removals);
     }
+    for (const id of marks.entries) {
+      this.changeEntry(id, sources.entryFor(id), updates, removals);
+    }
     return [...updates, ...taskUpdates, ...removals];
   }
 
@@ -145,7 +155,12 @@ export class NodeAssignments {
     if (known === undefined || !sameOrder(known, task)) {
       updates.push({
         action: 'update',
-        item: { kind: 'task', task, ...(isUrgent(view, task) && { isUrgent: true }) },
+        item: {
+          kind: 'task',
+          task,
+          ...(isUrgent(view, task) && { isUrgent: true }),
+          ...(leavesProxies(view, task) && { isRouted: true }),
+        },
       });
     }
   }
@@ -195,6 +210,22 @@ export class NodeAssignments {
     }
   }
 
+  private changeEntry(
+    id: string,
+    entry: EntryItem | undefined,
+    updates: AssignmentChange[],
+    removals: AssignmentChange[],
+  ): void {
+    if (entry === undefined) {
+      if (this.entries.delete(id)) {
+        removals.push({ action: 'remove', kind: 'entry', id });
+      }
+    } else if (this.entries.get(id) !== entry) {
+      this.entries.set(id, entry);
+      updates.push({ action: 'update', item: { kind: 'entry', entry } });
+    }
+  }
+
   private changeView(
     id: Id,
     { viewFor, revisionOf }: NodeSources,
@@ -217,6 +248,11 @@ export class NodeAssignments {
       );
     }
   }
+}
+
+function leavesProxies(view: ReadView, { desiredState, serviceId }: Task): boolean {
+  const service = isTerminal(desiredState) ? view.get('service', serviceId) : undefined;
+  return service !== undefined && hasDomains(service.spec);
 }
 
 /** The files that the task needs. An ended task needs none. */

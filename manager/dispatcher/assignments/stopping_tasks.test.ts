@@ -9,6 +9,7 @@ describe('drains', () => {
     const stopping = new StoppingTasks({
       covers: () => true,
       versionOf: () => version,
+      isReleased: () => true,
       lowestApplied: () => applied,
     });
     const leaving = placed('t1', 'n1', { status: status('running'), desiredState: 'shutdown' });
@@ -27,6 +28,7 @@ describe('drains', () => {
     const stopping = new StoppingTasks({
       covers: (_id, since) => builtAt >= since,
       versionOf: () => builtAt,
+      isReleased: () => true,
       lowestApplied: () => builtAt,
     });
     stopping.follow('t1', placed('t1', 'n1', { status: status('running'), desiredState: 'shutdown' }), 7);

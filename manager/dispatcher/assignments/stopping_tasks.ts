@@ -1,5 +1,5 @@
 // Tracks tasks that are being stopped. Each waits until every connected node of its networks has applied a view in which
-// the task drains. Then its node may send the stop signal.
+// the task drains, and until all proxies have released it. Then its node may send the stop signal.
 import { type Sliced, visited } from '../../../shared/async/slices.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
@@ -12,6 +12,8 @@ export interface DrainQuestions {
   readonly versionOf: (networkId: Id) => number | undefined;
   /** Lowest version applied by the connected nodes of the network; Infinity without any. */
   readonly lowestApplied: (networkId: Id) => number;
+  /** True when no proxy sends the task requests or waits for its answers. */
+  readonly isReleased: (taskId: Id) => boolean;
 }
 
 interface Drain {
@@ -51,7 +53,7 @@ export class StoppingTasks {
     const lowest = new Map<Id, number>();
     yield* visited([...this.waiting.keys()], (taskId) => {
       const drain = this.waiting.get(taskId);
-      if (drain !== undefined && this.isConfirmed(drain, lowest)) {
+      if (drain !== undefined && this.isConfirmed(drain, lowest) && this.questions.isReleased(taskId)) {
         const { nodeId } = drain;
         this.waiting.delete(taskId);
         this.drained.set(taskId, nodeId);

@@ -17,6 +17,7 @@ it.each(['by a change', 'by a full set'])('forgets a network that its node has l
   const sources = {
     view: store.view,
     viewFor: (id: string) => views.get(id),
+    entryFor: () => undefined,
     recognise: () => undefined,
     revisionOf: () => undefined,
   };

@@ -11,7 +11,8 @@ import { noteStart } from '../../homes/settle.ts';
 import { MAX_CHANGES_PER_TRANSACTION, type Store } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import { WriteBudget } from '../../store/commit/write_budget.ts';
-import { acceptStatus, bearable } from './task_status.ts';
+import { managersKnowDomains } from '../../store/routes.ts';
+import { acceptStatus, bearable, withoutExposedPort } from './task_status.ts';
 import { PASSING_MS, PassingStates, type TaskReport } from './passing_states.ts';
 
 /** Reports are collected for this long after a write, ms. Users do not notice it, and disks need about as long. */
@@ -179,9 +180,10 @@ export class StatusWriter {
   /** @param repeated receives the tasks whose state was repeated, each with its node */
   private update(reports: readonly TaskReport[], repeated: Map<Id, Id>): Promise<void> {
     return this.store.update((tx) => {
+      const keepsPorts = managersKnowDomains(this.store.view);
       for (const { taskId, nodeId, status } of reports) {
         const task = tx.get('task', taskId);
-        const accepted = acceptStatus(task, nodeId, status);
+        const accepted = acceptStatus(task, nodeId, keepsPorts ? status : withoutExposedPort(status));
         if (task !== undefined && accepted !== undefined) {
           const reported = { ...task, status: accepted };
           tx.update('task', reported);

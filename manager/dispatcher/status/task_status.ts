@@ -18,6 +18,7 @@ const MAX_STATUS_TEXT = 4 * 1024;
 const MAX_STATUS_PORTS = 1_024;
 /** Characters of an id, an error code or a port's name. A container's id has 64. */
 const MAX_NAME = 64;
+const MAX_PORT = 65_535;
 const FIRST_AGENT_RANK = taskStateRank('accepted');
 const LAST_AGENT_RANK = taskStateRank('rejected');
 
@@ -27,7 +28,7 @@ export function bearable({ taskId, status }: StatusUpdate): StatusUpdate {
   return {
     taskId: beginningOf(taskId, MAX_NAME),
     status: {
-      ...status,
+      ...((status.exposedPort ?? 0) > MAX_PORT ? withoutExposedPort(status) : status),
       message: beginningOf(status.message, MAX_STATUS_TEXT),
       error: beginningOf(status.error, MAX_STATUS_TEXT),
       ...(errorCode !== undefined && { errorCode: beginningOf(errorCode, MAX_NAME) }),
@@ -39,6 +40,10 @@ export function bearable({ taskId, status }: StatusUpdate): StatusUpdate {
       }),
     },
   };
+}
+
+export function withoutExposedPort({ exposedPort: _, ...status }: TaskStatus): TaskStatus {
+  return status;
 }
 
 /** The status to store; undefined when the report changes nothing, or the node may not make it. */

@@ -39,6 +39,7 @@ const NOTHING: Entry = {
 
 export class Views {
   private readonly store: { readonly view: ReadView };
+  private readonly entryNodesOn: (networkId: Id) => Iterable<Id>;
   private readonly entries = new Map<Id, Entry>();
   private readonly members = new Map<Id, NetworkMembers>();
   private readonly dirty = new Set<Id>();
@@ -47,8 +48,12 @@ export class Views {
   /** Nodes whose hosts do not answer probes. */
   private readonly avoided = new Set<Id>();
 
-  /** Marks every network, so the first pass builds all views. */
-  constructor(store: { readonly view: ReadView }) {
+  /**
+   * Marks every network, so the first pass builds all views.
+   * @param entryNodesOn the nodes that need a view for their proxies
+   */
+  constructor(store: { readonly view: ReadView }, entryNodesOn: (networkId: Id) => Iterable<Id> = () => []) {
+    this.entryNodesOn = entryNodesOn;
     this.store = store;
     this.markAll();
     for (const networkId of this.dirty) {
@@ -78,6 +83,10 @@ export class Views {
         ({ networkId }) => this.dirty.has(networkId) && !this.recipients(networkId).has(task.nodeId),
       )
     );
+  }
+
+  mark(networkId: Id): void {
+    this.dirty.add(networkId);
   }
 
   markAll(): void {
@@ -216,7 +225,7 @@ export class Views {
       return { ...NOTHING, version: before.version };
     }
     const members = this.membersOf(network).refresh(view);
-    const recipients = recipientsOf(view, network, members);
+    const recipients = new Set([...recipientsOf(view, network, members), ...this.entryNodesOn(networkId)]);
     const built = buildView(view, network, members, recipients);
     const content = built && { ...built, services: built.services.map((one) => avoiding(one, this.avoided)) };
     if (content === undefined) {

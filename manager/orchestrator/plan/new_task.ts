@@ -2,6 +2,7 @@
 import type { Cluster, LogDriver } from '../../../shared/model/cluster.ts';
 import { isPerNode } from '../../../shared/model/job.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { hasDomains } from '../../../shared/model/networks/domains.ts';
 import type { Endpoint, Service } from '../../../shared/model/service.ts';
 import { type ContainerTask, PENDING_MESSAGE, type TaskState } from '../../../shared/model/task.ts';
 import { taskSpecToRun } from '../../../shared/schedule/labels.ts';
@@ -55,10 +56,11 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
   return logDriver === undefined ? task : { ...task, logDriver };
 }
 
-/** The endpoint of a service without networks and ports, once the allocator has written it for this spec. */
+/** The endpoint of a service without networks, ports and domains, once the allocator has written it for this spec. */
 function emptyEndpoint({ spec, endpoint }: Service): Endpoint | undefined {
   const isEmpty =
     spec.task.networks.length + (spec.endpoint?.ports.length ?? 0) === 0 &&
+    !hasDomains(spec) &&
     endpoint?.spec.mode === (spec.endpoint?.mode ?? 'vip') &&
     endpoint.ports.length + endpoint.virtualIps.length === 0;
   return isEmpty ? endpoint : undefined;

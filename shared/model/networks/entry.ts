@@ -5,6 +5,8 @@ import type { ContainerTask } from '../task.ts';
 
 /** A websocket never ends, so a long grace period would be spent twice at every stop. */
 const LONGEST_REQUEST_WAIT_MS = 30_000;
+/** People shorten the grace period of programs that ignore their stop signal. Their requests need time all the same. */
+const SHORTEST_REQUEST_WAIT_MS = 5_000;
 
 export interface RouteReplica {
   readonly taskId: Id;
@@ -49,5 +51,6 @@ export interface NodeProxy {
 
 /** How long the requests of a task may go on before its stop signal. */
 export function requestWaitMs({ spec }: ContainerTask): number {
-  return Math.min(spec.container.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS, LONGEST_REQUEST_WAIT_MS);
+  const graceMs = spec.container.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS;
+  return Math.min(Math.max(graceMs, SHORTEST_REQUEST_WAIT_MS), LONGEST_REQUEST_WAIT_MS);
 }

@@ -12,6 +12,7 @@ import { messages } from '../messages.ts';
 import type { Encoded } from '../schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from '../objects/secret.ts';
 import { taskBytes } from '../objects/task_bytes.ts';
+import { entryItemFromBytes, entryItemToBytes } from './entry.ts';
 import { networkViewFromBytes, networkViewToBytes } from './view.ts';
 
 type Assignments = Extract<DispatcherMessage, { readonly kind: 'assignments' }>;
@@ -22,6 +23,7 @@ const assignmentKind = enumCodec<AssignmentKind__Output, AssignmentItem['kind']>
   ASSIGNMENT_KIND_SECRET: 'secret',
   ASSIGNMENT_KIND_CONFIG: 'config',
   ASSIGNMENT_KIND_VIEW: 'view',
+  ASSIGNMENT_KIND_ENTRY: 'entry',
 });
 
 const assignmentMode = enumCodec<AssignmentMode__Output, Assignments['mode']>()({
@@ -35,17 +37,21 @@ const NONE: Encoded<AssignmentItem__Output> = {
   secret: undefined,
   config: undefined,
   view: undefined,
+  entry: undefined,
   isUrgent: undefined,
+  isRouted: undefined,
 };
 
 function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
   switch (item.kind) {
     case 'task':
-      return { ...NONE, task: taskBytes.encode(item.task), isUrgent: item.isUrgent };
+      return { ...NONE, task: taskBytes.encode(item.task), isUrgent: item.isUrgent, isRouted: item.isRouted };
     case 'secret':
       return { ...NONE, secret: encodeSecret(item.secret) };
     case 'config':
       return { ...NONE, config: encodeConfig(item.config) };
+    case 'entry':
+      return { ...NONE, entry: entryItemToBytes(item.entry) };
     case 'view':
       return { ...NONE, view: networkViewToBytes(item.view) };
   }
@@ -53,13 +59,21 @@ function encodeItem(item: AssignmentItem): Encoded<AssignmentItem__Output> {
 
 function decodeItem(wire: AssignmentItem__Output): AssignmentItem {
   if (wire.task) {
-    return { kind: 'task', task: taskBytes.decode(wire.task), ...(wire.isUrgent && { isUrgent: true }) };
+    return {
+      kind: 'task',
+      task: taskBytes.decode(wire.task),
+      ...(wire.isUrgent && { isUrgent: true }),
+      ...(wire.isRouted && { isRouted: true }),
+    };
   }
   if (wire.secret) {
     return { kind: 'secret', secret: decodeSecret(wire.secret) };
   }
   if (wire.config) {
     return { kind: 'config', config: decodeConfig(wire.config) };
+  }
+  if (wire.entry) {
+    return { kind: 'entry', entry: entryItemFromBytes(wire.entry) };
   }
   if (wire.view) {
     return { kind: 'view', view: networkViewFromBytes(wire.view) };

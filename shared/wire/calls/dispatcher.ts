@@ -44,6 +44,8 @@ const NOTHING_OF_AGENT: Encoded<AgentMessage__Output> = {
   attachments: undefined,
   volumes: undefined,
   path: undefined,
+  proxy: undefined,
+  released: undefined,
 };
 
 function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output> {
@@ -76,6 +78,10 @@ function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output
       return { ...NOTHING_OF_AGENT, farewell: {} };
     case 'path':
       return { ...NOTHING_OF_AGENT, path: message.finding };
+    case 'proxy':
+      return { ...NOTHING_OF_AGENT, proxy: { proxy: message.proxy } };
+    case 'released':
+      return { ...NOTHING_OF_AGENT, released: { taskIds: message.taskIds } };
     case 'address-claims':
       return { ...NOTHING_OF_AGENT, attachments: encodeClaims(message) };
     case 'volumes':
@@ -126,6 +132,15 @@ function decodeAgentMessage(wire: AgentMessage__Output): AgentMessage {
       const { path, exists, dataId } = required(wire.path, 'AgentMessage.path');
       return { kind: 'path', finding: { path, exists, dataId } };
     }
+    case 'proxy': {
+      const { proxy } = required(wire.proxy, 'AgentMessage.proxy');
+      return {
+        kind: 'proxy',
+        ...(proxy && { proxy: { problem: proxy.problem, thumbprint: proxy.thumbprint } }),
+      };
+    }
+    case 'released':
+      return { kind: 'released', taskIds: required(wire.released, 'AgentMessage.released').taskIds };
     case 'attachments':
       return decodeClaims(required(wire.attachments, 'AgentMessage.attachments'));
     case 'volumes': {

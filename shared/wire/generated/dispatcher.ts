@@ -44,6 +44,9 @@ import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endp
 import type { EndpointSpec as _skein_v1_EndpointSpec, EndpointSpec__Output as _skein_v1_EndpointSpec__Output } from './skein/v1/EndpointSpec.ts';
 import type { EngineDescription as _skein_v1_EngineDescription, EngineDescription__Output as _skein_v1_EngineDescription__Output } from './skein/v1/EngineDescription.ts';
 import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _skein_v1_EnginePlugin__Output } from './skein/v1/EnginePlugin.ts';
+import type { EntryAccount as _skein_v1_EntryAccount, EntryAccount__Output as _skein_v1_EntryAccount__Output } from './skein/v1/EntryAccount.ts';
+import type { EntryCertificate as _skein_v1_EntryCertificate, EntryCertificate__Output as _skein_v1_EntryCertificate__Output } from './skein/v1/EntryCertificate.ts';
+import type { EntryItem as _skein_v1_EntryItem, EntryItem__Output as _skein_v1_EntryItem__Output } from './skein/v1/EntryItem.ts';
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from './skein/v1/FindPath.ts';
@@ -61,6 +64,7 @@ import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificat
 import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from './skein/v1/Issuers.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
+import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
@@ -93,6 +97,7 @@ import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPre
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
+import type { ProxyReport as _skein_v1_ProxyReport, ProxyReport__Output as _skein_v1_ProxyReport__Output } from './skein/v1/ProxyReport.ts';
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
 import type { Register as _skein_v1_Register, Register__Output as _skein_v1_Register__Output } from './skein/v1/Register.ts';
@@ -107,6 +112,10 @@ import type { RestartPolicy as _skein_v1_RestartPolicy, RestartPolicy__Output as
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from './skein/v1/RevokedNode.ts';
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from './skein/v1/RootCa.ts';
 import type { RootRotation as _skein_v1_RootRotation, RootRotation__Output as _skein_v1_RootRotation__Output } from './skein/v1/RootRotation.ts';
+import type { RouteGroup as _skein_v1_RouteGroup, RouteGroup__Output as _skein_v1_RouteGroup__Output } from './skein/v1/RouteGroup.ts';
+import type { RouteName as _skein_v1_RouteName, RouteName__Output as _skein_v1_RouteName__Output } from './skein/v1/RouteName.ts';
+import type { RouteReplica as _skein_v1_RouteReplica, RouteReplica__Output as _skein_v1_RouteReplica__Output } from './skein/v1/RouteReplica.ts';
+import type { RoutedService as _skein_v1_RoutedService, RoutedService__Output as _skein_v1_RoutedService__Output } from './skein/v1/RoutedService.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from './skein/v1/ScheduleStatus.ts';
 import type { SeccompOptions as _skein_v1_SeccompOptions, SeccompOptions__Output as _skein_v1_SeccompOptions__Output } from './skein/v1/SeccompOptions.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from './skein/v1/Secret.ts';
@@ -202,6 +211,9 @@ export interface ProtoGrpcType {
       EndpointState: EnumTypeDefinition
       EngineDescription: MessageTypeDefinition<_skein_v1_EngineDescription, _skein_v1_EngineDescription__Output>
       EnginePlugin: MessageTypeDefinition<_skein_v1_EnginePlugin, _skein_v1_EnginePlugin__Output>
+      EntryAccount: MessageTypeDefinition<_skein_v1_EntryAccount, _skein_v1_EntryAccount__Output>
+      EntryCertificate: MessageTypeDefinition<_skein_v1_EntryCertificate, _skein_v1_EntryCertificate__Output>
+      EntryItem: MessageTypeDefinition<_skein_v1_EntryItem, _skein_v1_EntryItem__Output>
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FindPath: MessageTypeDefinition<_skein_v1_FindPath, _skein_v1_FindPath__Output>
@@ -219,6 +231,7 @@ export interface ProtoGrpcType {
       Issuers: MessageTypeDefinition<_skein_v1_Issuers, _skein_v1_Issuers__Output>
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
+      LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>
@@ -259,6 +272,7 @@ export interface ProtoGrpcType {
       PortConfig: MessageTypeDefinition<_skein_v1_PortConfig, _skein_v1_PortConfig__Output>
       PortProtocol: EnumTypeDefinition
       Privileges: MessageTypeDefinition<_skein_v1_Privileges, _skein_v1_Privileges__Output>
+      ProxyReport: MessageTypeDefinition<_skein_v1_ProxyReport, _skein_v1_ProxyReport__Output>
       PublishMode: EnumTypeDefinition
       RaftConfig: MessageTypeDefinition<_skein_v1_RaftConfig, _skein_v1_RaftConfig__Output>
       RaftReachability: EnumTypeDefinition
@@ -276,6 +290,10 @@ export interface ProtoGrpcType {
       RevokedNode: MessageTypeDefinition<_skein_v1_RevokedNode, _skein_v1_RevokedNode__Output>
       RootCa: MessageTypeDefinition<_skein_v1_RootCa, _skein_v1_RootCa__Output>
       RootRotation: MessageTypeDefinition<_skein_v1_RootRotation, _skein_v1_RootRotation__Output>
+      RouteGroup: MessageTypeDefinition<_skein_v1_RouteGroup, _skein_v1_RouteGroup__Output>
+      RouteName: MessageTypeDefinition<_skein_v1_RouteName, _skein_v1_RouteName__Output>
+      RouteReplica: MessageTypeDefinition<_skein_v1_RouteReplica, _skein_v1_RouteReplica__Output>
+      RoutedService: MessageTypeDefinition<_skein_v1_RoutedService, _skein_v1_RoutedService__Output>
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
       ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>

@@ -373,7 +373,7 @@ export const node: Arbitrary<Node> = record<Node>(
     id,
     meta,
     spec: nodeSpec,
-    proxy: fc.record({ problem: text, thumbprint: text }),
+    proxy: fc.record({ problem: text, thumbprint: text }, { noNullPrototype: true }),
     drainDeadline: time,
     role: nodeRole,
     description: nodeDescription,

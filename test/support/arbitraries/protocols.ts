@@ -61,6 +61,11 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
     { kind: kind('path'), finding: fc.record({ path: text, exists: fc.boolean(), dataId: text }, plain) },
     plain,
   ),
+  fc.record({ kind: kind('released'), taskIds: ids }, plain),
+  fc.record(
+    { kind: kind('proxy'), proxy: fc.record({ problem: text, thumbprint: text }, plain) },
+    { ...plain, requiredKeys: ['kind'] },
+  ),
   fc.record({ kind: kind('describe'), description: nodeDescription }, plain),
   fc.record(
     {
@@ -88,13 +93,39 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
   ),
 );
 
+const routeGroup = fc.record(
+  {
+    names: list(fc.record({ host: text, path: text }, plain)),
+    port: fc.nat(),
+    replicas: list(fc.record({ taskId: id, address: text, port: fc.nat() }, plain)),
+  },
+  plain,
+);
+
+const entry = fc.oneof(
+  fc.record({ kind: kind('certificate'), id, host: text, pem: text }, plain),
+  fc.record({ kind: kind('account'), id, thumbprint: text }, plain),
+  fc.record(
+    {
+      kind: kind('service'),
+      id,
+      name: text,
+      groups: list(routeGroup),
+      networkIds: ids,
+      leaving: list(fc.record({ taskId: id, waitMs: fc.nat() }, plain)),
+    },
+    plain,
+  ),
+);
+
 const item: fc.Arbitrary<AssignmentItem> = fc.oneof(
   fc.record(
-    { kind: kind('task'), task, isUrgent: fc.constant(true) },
+    { kind: kind('task'), task, isUrgent: fc.constant(true), isRouted: fc.constant(true) },
     { ...plain, requiredKeys: ['kind', 'task'] },
   ),
   fc.record({ kind: kind('secret'), secret }, plain),
   fc.record({ kind: kind('config'), config }, plain),
+  fc.record({ kind: kind('entry'), entry }, plain),
   fc.record({ kind: kind('view'), view: networkView }, plain),
 );
 
@@ -110,7 +141,10 @@ const change: fc.Arbitrary<AssignmentChange> = fc.oneof(
     },
     plain,
   ),
-  fc.record({ action: kind('remove'), kind: fc.constantFrom('task', 'secret', 'config', 'view'), id }, plain),
+  fc.record(
+    { action: kind('remove'), kind: fc.constantFrom('task', 'secret', 'config', 'view', 'entry'), id },
+    plain,
+  ),
 );
 
 export const dispatcherMessage: fc.Arbitrary<DispatcherMessage> = fc.oneof(

@@ -96,6 +96,8 @@ function describeMessage(message: AgentMessage): string {
     case 'resync':
     case 'encryption':
     case 'path':
+    case 'proxy':
+    case 'released':
     case 'farewell':
       return message.kind;
   }

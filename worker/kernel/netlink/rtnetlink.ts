@@ -209,7 +209,8 @@ function addressRequest(type: number, flags: number, index: number, cidr: string
   // No other host can have the address, so it needs no duplicate detection. The network plan has the routes of IPv6.
   const flags8 = isV6 ? IFA_F_NODAD : 0;
   // Link-local addresses (RFC 3927) must not become the source of packets to other links.
-  const scope = address.startsWith('169.254.') ? RT_SCOPE_LINK : 0;
+  // RFC 3927 keeps the last 256 addresses from links. Routes through a gateway may take them as their source.
+  const scope = /^169\.254\.(?!255\.)/.test(address) ? RT_SCOPE_LINK : 0;
   const fixed = Buffer.from([familyOf(address), length, flags8, scope, 0, 0, 0, 0]);
   fixed.writeUInt32LE(index, 4);
   const bytes = addressBytes(address);

@@ -44,6 +44,12 @@ export function isTaskLink(name: string): boolean {
 
 export const INNER_RANGE = '169.254.0.0/16';
 
+/** The sandbox of the proxy for domains has this in place of a task's id. */
+export const ENTRY_ID = 'entry';
+export const ENTRY_LINK = `${TASK_LINK_PREFIX}${ENTRY_ID}`;
+/** Its address on every node and overlay. No overlay index is so high. */
+export const ENTRY_ADDRESS = '169.254.255.1';
+
 /** A node's address inside overlays, 169.254.x.y: next hop for its tasks, and target of tunnel tests. */
 export function innerAddress(overlayIndex: number): string {
   return `169.254.${overlayIndex >> 8}.${overlayIndex & 0xff}`;

@@ -51,6 +51,16 @@ export interface DesiredBalance {
   readonly outbound6: { readonly source: string; readonly subnets: readonly string[] } | undefined;
   /** Only on bridge networks with a way out: connections to a gateway lead to this address of the host. */
   readonly gateways?: readonly { readonly gateway: string; readonly host: string }[];
+  /** Only on overlays: how proxies for domains reach the tasks. */
+  readonly entry?: {
+    /** This node's inner address. */
+    readonly inner: string;
+    readonly gateway: string;
+    /** Of both families. */
+    readonly subnets: readonly string[];
+    /** Links of tasks that are on the ingress network only for the proxies. They meet no other task there. */
+    readonly secluded: readonly string[];
+  };
   /** Links of this node's tasks, and how many connections each task may have at a time; undefined: not counted. */
   readonly limited: {
     /** Set if tasks of the network must not reach each other directly. */

@@ -317,6 +317,7 @@ export function desiredBalance(
         ? undefined
         : { source: six.inside, subnets: subnets6Of(view).map(({ subnet }) => subnet) },
     ...(view.vni === 0 && { gateways: hostGateways(input) }),
+    ...entryOf(input),
     limited: {
       ...(FALSE_VALUES.has(view.driverOptions[BETWEEN_OPTION] ?? '') && { isApart: true }),
       links: input.locals.map(({ taskId }) => taskLinkName(taskId)).sort(),
@@ -325,6 +326,19 @@ export function desiredBalance(
     },
     peers,
   };
+}
+
+function entryOf({ view, identity }: NetworkInput): Pick<DesiredBalance, 'entry'> {
+  const gateway = subnetsOf(view)[0]?.gateway;
+  if (identity === undefined || gateway === undefined || view.vni === 0) {
+    return {};
+  }
+  const secluded = (view.ingress ? view.services : [])
+    .filter(({ ports, virtualIps }) => ports.length + virtualIps.length === 0)
+    .flatMap(({ endpoints }) => endpoints.filter(({ nodeId }) => nodeId === identity.nodeId))
+    .map(({ taskId }) => taskLinkName(taskId));
+  const subnets = [...subnetsOf(view), ...subnets6Of(view)].map(({ subnet }) => subnet);
+  return { entry: { inner: innerAddress(identity.overlayIndex), gateway, subnets, secluded } };
 }
 
 /** In Docker the gateway of a bridge is an address of the host, and programs call the host by it. */

@@ -1,4 +1,5 @@
 // firewalld owns its table, so skein asks it to let containers pass. The zone `trusted` accepts all, as dockerd's zone does.
+import { ENTRY_PORTS } from '../../../shared/api/domain_label.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { type PacketTool, runPacketTool } from '../../kernel/process/packet_tool.ts';
@@ -22,4 +23,30 @@ export function hasZone({ chains }: FilterTable): boolean {
 export async function trustLinks(clock: Clock, namespace: NamespaceRef): Promise<void> {
   // Unlike a change, this fails if the links have got a zone meanwhile.
   await runPacketTool(clock, namespace, FIREWALL_CMD, ['--zone=trusted', '--add-interface=sk-+'], '');
+}
+
+/** The ports of the proxy for domains that no rule names. A rule may open a port to a few callers only, and that stays so. */
+export function unnamedEntryPorts({ chains }: FilterTable): readonly number[] {
+  const rules = [...chains.values()].flatMap((chain) => chain.rules);
+  return ENTRY_PORTS.filter(
+    (port) => !rules.some(({ conditions }) => `${conditions} `.includes(`tcp dport ${port} `)),
+  );
+}
+
+/** In the default zone. Lasts until firewalld reloads. */
+export async function changePorts(
+  clock: Clock,
+  namespace: NamespaceRef,
+  action: 'add' | 'remove',
+  ports: readonly number[],
+): Promise<void> {
+  if (ports.length > 0) {
+    await runPacketTool(
+      clock,
+      namespace,
+      FIREWALL_CMD,
+      ports.map((port) => `--${action}-port=${port}/tcp`),
+      '',
+    );
+  }
 }

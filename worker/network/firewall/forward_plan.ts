@@ -9,14 +9,15 @@ export const DOCKER_USER = 'DOCKER-USER';
 /** The others lead to the rules of `ufw route`. */
 const USER_CHAINS: ReadonlySet<string> = new Set([DOCKER_USER, 'ufw-before-forward', 'ufw6-before-forward']);
 
-export interface ForwardChange {
+export interface ChainChange {
+  readonly chain: 'FORWARD' | 'INPUT';
   /** The whole chain as it shall be. New rules have no handle. */
   readonly rules: readonly Rule[];
   readonly removed: readonly Rule[];
 }
 
 /** Undefined if the chain is right. */
-export function planOpening(chains: Chains): ForwardChange | undefined {
+export function planOpening(chains: Chains): ChainChange | undefined {
   const { policy, rules: present = [] } = chains.get('FORWARD') ?? {};
   let rules = present;
   for (const side of SIDES) {
@@ -30,20 +31,24 @@ export function planOpening(chains: Chains): ForwardChange | undefined {
       rules = rules.filter((rule) => !(rule.isOwn && acceptsAll(rule, side)));
     }
   }
-  return changeOf(present, rules);
+  return changeOf('FORWARD', present, rules);
 }
 
 /** Undefined if the chain has no rule of skein. */
-export function planClosing(chains: Chains): ForwardChange | undefined {
+export function planClosing(chains: Chains): ChainChange | undefined {
   const present = chains.get('FORWARD')?.rules ?? [];
   const others = present.filter(({ isOwn }) => !isOwn);
-  return changeOf(present, others);
+  return changeOf('FORWARD', present, others);
 }
 
-function changeOf(present: readonly Rule[], rules: readonly Rule[]): ForwardChange | undefined {
+export function changeOf(
+  chain: ChainChange['chain'],
+  present: readonly Rule[],
+  rules: readonly Rule[],
+): ChainChange | undefined {
   const kept = new Set(rules);
   const removed = present.filter((rule) => !kept.has(rule));
-  return removed.length === 0 && rules.length === present.length ? undefined : { rules, removed };
+  return removed.length === 0 && rules.length === present.length ? undefined : { chain, rules, removed };
 }
 
 /** Packets pass DOCKER-USER only once, because its rules may count them. */

@@ -1,12 +1,20 @@
 // Lets containers pass the host's firewall. skein adds rules to the FORWARD chains of iptables, and asks firewalld for a
-// zone. Chains of others are reported, not changed.
+// zone. It also opens the ports of the proxy for domains. Chains of others are reported, not changed.
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError, errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { Coalescer } from '../coalescer.ts';
-import { FIREWALLD_PROBLEM, FIREWALLD_TABLE, hasZone, trustLinks } from './firewalld.ts';
+import {
+  FIREWALLD_PROBLEM,
+  FIREWALLD_TABLE,
+  changePorts,
+  hasZone,
+  trustLinks,
+  unnamedEntryPorts,
+} from './firewalld.ts';
 import { planClosing, planOpening } from './forward_plan.ts';
+import { planInput } from './input_plan.ts';
 import { readLegacyTables } from './legacy_forwarding.ts';
 import { type FilterTable, readNftTables } from './nft_forwarding.ts';
 import { closedChains, filtersForDockerOnly } from './problems.ts';
@@ -19,6 +27,9 @@ export class HostForwarding {
   /** Two runs at a time would add each rule twice. */
   private readonly nft = new Coalescer(() => this.openAll('nft', readNftTables));
   private readonly legacy = new Coalescer(() => this.openAll('legacy', readLegacyTables));
+  private isEntry = false;
+  /** Ports that this daemon has opened in firewalld. */
+  private readonly addedPorts = new Set<number>();
 
   constructor({ clock, log }: { readonly clock: Clock; readonly log: Logger }, namespace: NamespaceRef) {
     this.clock = clock;
@@ -35,6 +46,13 @@ export class HostForwarding {
   async open(): Promise<void> {
     await this.nft.request();
     await this.openLegacy();
+  }
+
+  async admitEntry(isEntry: boolean): Promise<void> {
+    if (isEntry !== this.isEntry) {
+      this.isEntry = isEntry;
+      await this.open();
+    }
   }
 
   /** Starts no program on a host without legacy iptables. */
@@ -65,6 +83,7 @@ export class HostForwarding {
       for (const table of await read(this.clock, this.namespace)) {
         found.push(
           ...(await (table.name === FIREWALLD_TABLE ? this.openFirewalld(table) : this.openTable(table))),
+          ...(await this.setEntryPorts(table)),
         );
       }
     } catch (error) {
@@ -91,6 +110,26 @@ export class HostForwarding {
       return filtersForDockerOnly(chains);
     } catch (error) {
       return [`skein cannot set its rules in the FORWARD chain of ${name}: ${errorMessage(error)}`];
+    }
+  }
+
+  private async setEntryPorts(table: FilterTable): Promise<string[]> {
+    try {
+      if (table.name !== FIREWALLD_TABLE) {
+        const plan = planInput(table.chains, this.isEntry);
+        await (plan && table.change?.(plan));
+      } else if (this.isEntry) {
+        for (const port of unnamedEntryPorts(table)) {
+          await changePorts(this.clock, this.namespace, 'add', [port]);
+          this.addedPorts.add(port);
+        }
+      } else {
+        await changePorts(this.clock, this.namespace, 'remove', [...this.addedPorts]);
+        this.addedPorts.clear();
+      }
+      return [];
+    } catch (error) {
+      return [`skein cannot set its rules for ports 80 and 443 in ${table.name}: ${errorMessage(error)}`];
     }
   }
 

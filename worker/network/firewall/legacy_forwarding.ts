@@ -4,7 +4,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { type NamespaceRef, inNamespace } from '../../kernel/namespace.ts';
 import { type PacketTool, runPacketTool } from '../../kernel/process/packet_tool.ts';
-import type { ForwardChange } from './forward_plan.ts';
+import type { ChainChange } from './forward_plan.ts';
 import type { FilterTable } from './nft_forwarding.ts';
 import { MARK, parseLegacy } from './rules.ts';
 
@@ -43,14 +43,12 @@ export async function readLegacyTables(clock: Clock, namespace: NamespaceRef): P
   return tables;
 }
 
-function renderChange({ rules, removed }: ForwardChange): string {
-  const lines = removed.map(({ handle }) => `-D FORWARD ${handle}`);
+function renderChange({ chain, rules, removed }: ChainChange): string {
+  const lines = removed.map(({ handle }) => `-D ${chain} ${handle}`);
   for (const [index, { conditions, target, handle }] of rules.entries()) {
     if (handle === '') {
-      const side = conditions.startsWith('iifname') ? '-i' : '-o';
-      lines.push(
-        `-I FORWARD ${index + 1} ${side} sk-+ -m comment --comment ${MARK} -j ${target || 'ACCEPT'}`,
-      );
+      const match = conditions.replace(/^([io])ifname .*/, '-$1 sk-+').replace('tcp dport', '-p tcp --dport');
+      lines.push(`-I ${chain} ${index + 1} ${match} -m comment --comment ${MARK} -j ${target || 'ACCEPT'}`);
     }
   }
   return `*filter\n${lines.join('\n')}\nCOMMIT\n`;

@@ -1,10 +1,10 @@
-// Reads the nftables tables that filter forwarded packets, and changes the FORWARD chain that iptables keeps there.
+// Reads the nftables tables that filter forwarded packets, and changes the chains that iptables keeps there.
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { NamespaceRef } from '../../kernel/namespace.ts';
 import { applyNft, runNft } from '../../kernel/netlink/nft.ts';
 import { TABLE_NAME } from '../table/nft_network.ts';
-import { DOCKER_USER, type ForwardChange } from './forward_plan.ts';
+import type { ChainChange } from './forward_plan.ts';
 import { type Chains, MARK, parseNft } from './rules.ts';
 
 export interface FilterTable {
@@ -12,7 +12,7 @@ export interface FilterTable {
   readonly name: string;
   readonly chains: Chains;
   /** Only tables of iptables have it. One transaction. */
-  readonly change?: (change: ForwardChange) => Promise<unknown>;
+  readonly change?: (change: ChainChange) => Promise<unknown>;
 }
 
 export async function readNftTables(clock: Clock, namespace: NamespaceRef): Promise<FilterTable[]> {
@@ -21,12 +21,12 @@ export async function readNftTables(clock: Clock, namespace: NamespaceRef): Prom
   for (const [, name = '', body = ''] of overview.matchAll(
     /^table ((?:inet|ip6?) \S+) \{.*\n((?:\t.*\n)*)/gm,
   )) {
-    if (name === `inet ${TABLE_NAME}` || !(body.includes('hook forward') || body.includes(DOCKER_USER))) {
+    const isOfIptables = /^ip6? filter$/.test(name) && /chain (?:FORWARD|INPUT|DOCKER-USER) /.test(body);
+    if (name === `inet ${TABLE_NAME}` || !(isOfIptables || body.includes('hook forward'))) {
       continue;
     }
     const chains = parseNft(await listActive(clock, namespace, name));
-    const isOfIptables = /^ip6? filter$/.test(name) && (chains.has('FORWARD') || chains.has(DOCKER_USER));
-    const change = (wanted: ForwardChange) => applyNft(clock, namespace, renderChange(name, chains, wanted));
+    const change = (wanted: ChainChange) => applyNft(clock, namespace, renderChange(name, chains, wanted));
     tables.push(isOfIptables ? { name, chains, change } : { name, chains });
   }
   return tables;
@@ -50,10 +50,10 @@ async function listActive(clock: Clock, namespace: NamespaceRef, table: string):
   }
 }
 
-function renderChange(table: string, chains: Chains, { rules, removed }: ForwardChange): string {
-  const chain = `${table} FORWARD`;
-  // iptables makes the chain only when it needs it.
-  const lines = chains.has('FORWARD') ? [] : [`add chain ${chain} { type filter hook forward priority 0; }`];
+function renderChange(table: string, chains: Chains, { chain: name, rules, removed }: ChainChange): string {
+  const chain = `${table} ${name}`;
+  // iptables makes FORWARD only when it needs it.
+  const lines = chains.has(name) ? [] : [`add chain ${chain} { type filter hook forward priority 0; }`];
   for (const [index, { conditions, verdict, target, handle }] of rules.entries()) {
     if (handle === '') {
       const next = rules.slice(index).find((rule) => rule.handle !== '');

@@ -18,6 +18,8 @@ export interface Rule {
 export interface Chain {
   /** Only for chains that the kernel gives forwarded packets to. */
   readonly policy?: 'accept' | 'drop';
+  /** The kernel gives it the packets for the host itself, and its policy drops them. */
+  readonly dropsInput?: true;
   readonly rules: readonly Rule[];
 }
 
@@ -44,7 +46,11 @@ export function parseNft(listing: string): Chains {
     const rules = Array.from(body.matchAll(/^\t\t(.*) # handle (\d+)$/gm), ([, text = '', handle = '']) =>
       parseRule(text, handle),
     );
-    chains.set(name, policy === 'accept' || policy === 'drop' ? { policy, rules } : { rules });
+    chains.set(name, {
+      rules,
+      ...((policy === 'accept' || policy === 'drop') && { policy }),
+      ...(/hook input .*policy drop;/.test(body) && { dropsInput: true }),
+    });
   }
   return chains;
 }
@@ -75,7 +81,7 @@ export function parseLegacy(listing: string): Chains {
     } else if (name === 'FORWARD') {
       chains.set(name, { policy: rest === 'DROP' ? 'drop' : 'accept', rules: [] });
     } else {
-      chains.set(name, { rules: [] });
+      chains.set(name, { rules: [], ...(name === 'INPUT' && rest === 'DROP' && { dropsInput: true }) });
     }
   }
   return chains;
@@ -91,6 +97,7 @@ function inNftWords(rule: string): string {
       /( !)? -([io]) (\S+)/g,
       (_, not, side, name) => ` ${side}ifname ${not ? '!= ' : ''}"${name.replace('+', '*')}"`,
     )
+    .replace(' -p tcp -m tcp --dport ', ' tcp dport ')
     .replace(/(?<!!) -([sd]) /g, ' ip $1addr ')
     .replace(/ -m \w+ --(?:ct)?state (\S+)/, (_, states) => ` ct state ${states.toLowerCase()}`)
     .replace(/ -j (ACCEPT|DROP|REJECT|RETURN)(?!\S)/, (_, verdict) => ` ${verdict.toLowerCase()}`)

@@ -2,6 +2,7 @@
 // links named sk-*, the table `inet skein`, rules that let containers pass the host's firewall, and forwarding sysctls.
 import { closeSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ENTRY_PORTS } from '../../../shared/api/domain_label.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
@@ -258,6 +259,17 @@ export class HostSide {
   /** Ports that services publish on every node, as in the host's table; by `portName`. */
   get meshPorts(): ReadonlySet<string> {
     return new Set(this.ports.filter(({ isMesh }) => isMesh === true).map(portName));
+  }
+
+  /** A port of the proxy for domains that is translated to a container. */
+  get takenEntryPort(): number | undefined {
+    return this.ports.find(({ protocol, published }) => protocol === 'tcp' && ENTRY_PORTS.includes(published))
+      ?.published;
+  }
+
+  /** Opens or closes the ports of that proxy in the host's firewall. Failures become `problems`. */
+  admitEntry(isEntry: boolean): Promise<void> {
+    return this.forwarding.admitEntry(isEntry);
   }
 
   /** Repairs links, table, sysctls and forwarding policy. Returns what differed, one line each. */

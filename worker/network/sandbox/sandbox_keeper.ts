@@ -9,6 +9,7 @@ import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, NamespaceMaker, Sandbox } from '../api.ts';
+import { ENTRY_ID } from '../desired/addressing.ts';
 import { LOCAL_NETWORK_ID } from '../desired/local_network.ts';
 import { linkedViews } from '../dns/linked_views.ts';
 import { listeningPort } from '../dns/port_translation.ts';
@@ -185,7 +186,8 @@ export class SandboxKeeper {
     this.held.set(taskId, { ...held, record, sandbox });
     this.interfaces.update(taskId, record);
     held.resolver.viewsChanged();
-    await this.ready(networkIdsOf(record));
+    // The proxy's links do not depend on each other, and it may have hundreds.
+    await this.ready(taskId === ENTRY_ID ? [] : networkIdsOf(record));
     return sandbox;
   }
 
@@ -237,6 +239,12 @@ export class SandboxKeeper {
       this.interfaces.remove(taskId, networkIdsOf(record));
       this.discard(taskId);
     }
+  }
+
+  /** Undefined if there is no such sandbox. */
+  networksOf(taskId: Id): readonly Id[] | undefined {
+    const record = this.held.get(taskId)?.record ?? this.recovered.get(taskId);
+    return record && networkIdsOf(record);
   }
 
   addressesOn(networkId: Id): ReadonlyMap<Id, readonly string[]> {

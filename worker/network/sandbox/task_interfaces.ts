@@ -11,7 +11,7 @@ import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socke
 import { deleteLink } from '../../kernel/netlink/rtnetlink.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, HostNetworkView, SandboxAttachment } from '../api.ts';
-import { cidrContains, ipv4Of, ipv6Of } from '../desired/addressing.ts';
+import { ENTRY_ADDRESS, cidrContains, ipv4Of, ipv6Of } from '../desired/addressing.ts';
 import { LOCAL_NETWORK_ID, freeLocalAddress, localAddress6 } from '../desired/local_network.ts';
 import { subnets6Of, subnetsOf } from '../desired/network_state.ts';
 import { fitsIpv6 } from '../desired/underlay.ts';
@@ -201,6 +201,9 @@ export class TaskInterfaces {
 
   private toSandboxNetwork({ address6, ...item }: Attachment): SandboxNetwork {
     const { view, mtu } = this.networkOf(item.networkId);
+    if (view !== undefined && item.address === ENTRY_ADDRESS) {
+      return entryNetwork(view, mtu);
+    }
     const subnet = (view === undefined ? [] : subnetsOf(view)).find((one) =>
       cidrContains(one.subnet, item.address),
     );
@@ -233,6 +236,21 @@ export class TaskInterfaces {
     }
     return network;
   }
+}
+
+/** The proxy's address is in no subnet. It reaches all of them through the gateway, and gets no default route. */
+function entryNetwork(view: HostNetworkView, mtu: number): SandboxNetwork {
+  const subnets = subnetsOf(view);
+  return {
+    networkId: view.networkId,
+    address: ENTRY_ADDRESS,
+    prefixLength: 32,
+    gateway: subnets[0]?.gateway ?? '',
+    internal: true,
+    ingress: false,
+    mtu,
+    moreSubnets: subnets.map(({ subnet }) => subnet),
+  };
 }
 
 function directOf({ direct }: HostNetworkView): Pick<SandboxNetwork, 'direct'> {

@@ -1,11 +1,12 @@
 // The nft table of a network's namespace: the balancer's rules, marks for the origin of mesh connections, and source
 // addresses that are replaced where needed. Pure.
 import { memo } from '../../../shared/memo.ts';
-import { TASK_LINKS, UPLINK, VXLAN_LINK } from '../desired/addressing.ts';
+import { ENTRY_LINK, TASK_LINKS, UPLINK, VXLAN_LINK } from '../desired/addressing.ts';
 import type { DesiredBalance } from '../desired/balance.ts';
 import type { HairpinCaller } from '../desired/hairpin.ts';
 import { meshSourceRules } from './mesh_source.ts';
 import type { BalanceRules } from './nft_balance.ts';
+import { entryAdmitRules, entrySets, entrySourceRules } from './nft_entry.ts';
 import type { NftChain, NftSet, NftTable } from './nft_table.ts';
 
 export const TABLE_NAME = 'skein';
@@ -27,6 +28,7 @@ export function networkTable(balance: DesiredBalance, balancer: BalanceRules): N
     name: TABLE_NAME,
     sets: new Map<string, NftSet>([
       ...balancer.sets,
+      ...entrySets(balance),
       [
         'tasks',
         {
@@ -107,6 +109,7 @@ function admitChains(balance: DesiredBalance): (readonly [string, NftChain])[] {
   const hook = 'type nat hook prerouting priority dstnat - 1; policy accept;';
   const rules = [
     ...(marksOrigins(balance) ? [`iifname "${VXLAN_LINK}" ct mark set ether saddr map @peers`] : []),
+    ...entryAdmitRules(balance),
     'iifname vmap @tasks',
     ...(balance.gateways ?? []).map(({ gateway, host }) => {
       const ip = gateway.includes(':') ? 'ip6' : 'ip';
@@ -117,8 +120,9 @@ function admitChains(balance: DesiredBalance): (readonly [string, NftChain])[] {
   return [...countedLinks(balance).map((link) => [link, limit] as const), ['admit', { hook, rules }]];
 }
 
+/** The proxy has a limit of its own. */
 function countedLinks({ limited }: DesiredBalance): readonly string[] {
-  return limited.connections === undefined ? [] : limited.links;
+  return limited.connections === undefined ? [] : limited.links.filter((link) => link !== ENTRY_LINK);
 }
 
 function sourceRules(balance: DesiredBalance): string[] {
@@ -126,6 +130,7 @@ function sourceRules(balance: DesiredBalance): string[] {
   return [
     'oifname @shut drop',
     ...(balance.limited.isApart ? [`iifname "${TASK_LINKS}" oifname "${TASK_LINKS}" drop`] : []),
+    ...entrySourceRules(balance),
     ...meshSourceRules(balance),
     ...(hairpin === undefined ? [] : [`ip saddr . ip daddr @hairpin snat ip to ${hairpin.gateway}`]),
     ...(hairpin6 === undefined ? [] : [`ip6 saddr . ip6 daddr @hairpin6 snat ip6 to ${hairpin6.gateway}`]),

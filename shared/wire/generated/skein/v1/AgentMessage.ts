@@ -9,6 +9,8 @@ import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output
 import type { Attachments as _skein_v1_Attachments, Attachments__Output as _skein_v1_Attachments__Output } from '../../skein/v1/Attachments.ts';
 import type { NodeVolumes as _skein_v1_NodeVolumes, NodeVolumes__Output as _skein_v1_NodeVolumes__Output } from '../../skein/v1/NodeVolumes.ts';
 import type { PathFinding as _skein_v1_PathFinding, PathFinding__Output as _skein_v1_PathFinding__Output } from '../../skein/v1/PathFinding.ts';
+import type { ProxyReport as _skein_v1_ProxyReport, ProxyReport__Output as _skein_v1_ProxyReport__Output } from '../../skein/v1/ProxyReport.ts';
+import type { Drained as _skein_v1_Drained, Drained__Output as _skein_v1_Drained__Output } from '../../skein/v1/Drained.ts';
 
 export interface AgentMessage {
   'register'?: (_skein_v1_Register | null);
@@ -23,7 +25,9 @@ export interface AgentMessage {
   'attachments'?: (_skein_v1_Attachments | null);
   'volumes'?: (_skein_v1_NodeVolumes | null);
   'path'?: (_skein_v1_PathFinding | null);
-  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes"|"path";
+  'proxy'?: (_skein_v1_ProxyReport | null);
+  'released'?: (_skein_v1_Drained | null);
+  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes"|"path"|"proxy"|"released";
 }
 
 export interface AgentMessage__Output {
@@ -39,5 +43,7 @@ export interface AgentMessage__Output {
   'attachments'?: (_skein_v1_Attachments__Output | null);
   'volumes'?: (_skein_v1_NodeVolumes__Output | null);
   'path'?: (_skein_v1_PathFinding__Output | null);
-  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes"|"path";
+  'proxy'?: (_skein_v1_ProxyReport__Output | null);
+  'released'?: (_skein_v1_Drained__Output | null);
+  'variant'?: "register"|"heartbeat"|"describe"|"status"|"viewsApplied"|"resync"|"leaving"|"encryption"|"farewell"|"attachments"|"volumes"|"path"|"proxy"|"released";
 }

@@ -9,8 +9,11 @@ export interface AssignmentItem {
   'config'?: (_skein_v1_Config | null);
   'view'?: (Buffer | Uint8Array | string);
   'isUrgent'?: (boolean);
-  'variant'?: "task"|"secret"|"config"|"view";
+  'entry'?: (Buffer | Uint8Array | string);
+  'isRouted'?: (boolean);
+  'variant'?: "task"|"secret"|"config"|"view"|"entry";
   '_isUrgent'?: "isUrgent";
+  '_isRouted'?: "isRouted";
 }
 
 export interface AssignmentItem__Output {
@@ -19,6 +22,9 @@ export interface AssignmentItem__Output {
   'config'?: (_skein_v1_Config__Output | null);
   'view'?: (Buffer);
   'isUrgent'?: (boolean);
-  'variant'?: "task"|"secret"|"config"|"view";
+  'entry'?: (Buffer);
+  'isRouted'?: (boolean);
+  'variant'?: "task"|"secret"|"config"|"view"|"entry";
   '_isUrgent'?: "isUrgent";
+  '_isRouted'?: "isRouted";
 }

@@ -6,6 +6,7 @@ export const AssignmentKind = {
   ASSIGNMENT_KIND_SECRET: 'ASSIGNMENT_KIND_SECRET',
   ASSIGNMENT_KIND_CONFIG: 'ASSIGNMENT_KIND_CONFIG',
   ASSIGNMENT_KIND_VIEW: 'ASSIGNMENT_KIND_VIEW',
+  ASSIGNMENT_KIND_ENTRY: 'ASSIGNMENT_KIND_ENTRY',
 } as const;
 
 export type AssignmentKind =
@@ -19,5 +20,7 @@ export type AssignmentKind =
   | 3
   | 'ASSIGNMENT_KIND_VIEW'
   | 4
+  | 'ASSIGNMENT_KIND_ENTRY'
+  | 5
 
 export type AssignmentKind__Output = typeof AssignmentKind[keyof typeof AssignmentKind]

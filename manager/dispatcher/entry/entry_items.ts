@@ -1,0 +1,264 @@
+// Keeps what all entry nodes get: the routed services, their certificates and the ACME account. It follows the commits, and
+// builds only the items that a change concerns. It also knows which entry nodes have released a stopping task.
+import type { Sliced } from '../../../shared/async/slices.ts';
+import { adjust } from '../../../shared/model/counts.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import { domainsOf, hasDomains } from '../../../shared/model/networks/domains.ts';
+import type { EntryItem, RoutedService } from '../../../shared/model/networks/entry.ts';
+import { isUp } from '../../../shared/model/node.ts';
+import { same } from '../../../shared/model/same.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import { acmeThumbprint, servedPem } from '../../certificates/served.ts';
+import type { ReadView, StoreChange } from '../../store/api.ts';
+import { isEntryNode, rivalsFor } from '../../store/routes.ts';
+import { routedService } from './routed_service.ts';
+
+const ACCOUNT_ID = 'account';
+const NO_NODES: ReadonlySet<Id> = new Set();
+
+export interface EntryItemsDependencies {
+  readonly store: { readonly view: ReadView };
+  /** The node must get this item, or drop it. */
+  readonly onItem: (nodeId: Id, itemId: string) => void;
+  /** `nodesOn` has another answer for this network. */
+  readonly onNetwork: (networkId: Id) => void;
+}
+
+export class EntryItems {
+  private readonly dependencies: EntryItemsDependencies;
+  private readonly items = new Map<string, EntryItem>();
+  /** Includes entry nodes that are down. Empty before the first domain. */
+  private readonly nodeIds = new Set<Id>();
+  /** How many services the proxies reach by each network. */
+  private readonly networkUses = new Map<Id, number>();
+  /** For each stopping task: the entry nodes that have released it. */
+  private readonly releases = new Map<Id, Set<Id>>();
+  private readonly avoided = new Set<Id>();
+  private readonly stale = { services: new Set<Id>(), hosts: new Set<string>(), nodes: new Set<Id>() };
+
+  constructor(dependencies: EntryItemsDependencies) {
+    this.dependencies = dependencies;
+    this.markAll();
+  }
+
+  private get view(): ReadView {
+    return this.dependencies.store.view;
+  }
+
+  get isStale(): boolean {
+    return this.stale.services.size + this.stale.nodes.size > 0;
+  }
+
+  itemFor(nodeId: Id, itemId: string): EntryItem | undefined {
+    return this.nodeIds.has(nodeId) ? this.items.get(itemId) : undefined;
+  }
+
+  itemIdsFor(nodeId: Id): Iterable<string> {
+    return this.nodeIds.has(nodeId) ? this.items.keys() : [];
+  }
+
+  /** The nodes that take part in the network for their proxies. */
+  nodesOn(networkId: Id): ReadonlySet<Id> {
+    return this.networkUses.has(networkId) ? this.nodeIds : NO_NODES;
+  }
+
+  release(nodeId: Id, taskIds: readonly Id[]): void {
+    for (const taskId of taskIds) {
+      this.releases.get(taskId)?.add(nodeId);
+    }
+  }
+
+  /** True when no proxy uses the stopping task. A node without a session counts, because its proxy serves on. */
+  isReleased(taskId: Id): boolean {
+    const released = this.releases.get(taskId);
+    if (released === undefined) {
+      return !this.stale.services.has(this.view.get('task', taskId)?.serviceId ?? '');
+    }
+    for (const nodeId of this.nodeIds) {
+      if (!released.has(nodeId) && !this.avoided.has(nodeId) && isUp(this.view.get('node', nodeId))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  avoid(nodeId: Id, isAvoided: boolean): void {
+    if (isAvoided === this.avoided.has(nodeId)) {
+      return;
+    }
+    if (isAvoided) {
+      this.avoided.add(nodeId);
+    } else {
+      this.avoided.delete(nodeId);
+    }
+    this.markServicesOn(nodeId);
+  }
+
+  markAll(): void {
+    for (const service of this.view.servicesWithDomains()) {
+      this.markDomains(service);
+    }
+    for (const item of this.items.values()) {
+      if (item.kind === 'service') {
+        this.stale.services.add(item.id);
+      } else if (item.kind === 'certificate') {
+        this.stale.hosts.add(item.host);
+      }
+    }
+    this.markNodes();
+  }
+
+  follow(change: StoreChange): void {
+    if (change.table === 'service') {
+      this.markDomains(change.object);
+      if (change.action === 'update') {
+        this.markDomains(change.previous);
+      }
+    } else if (this.items.size > 0) {
+      this.followOthers(change);
+    }
+  }
+
+  /** Builds the marked items. Commits may come in between. */
+  *rebuild(): Sliced<void> {
+    const wasEmpty = this.items.size === 0;
+    yield* emptied(this.stale.services, (serviceId) => this.buildService(serviceId));
+    yield* emptied(this.stale.hosts, (host) => this.buildCertificate(host));
+    const isUsed = this.items.size > Number(this.items.has(ACCOUNT_ID));
+    const thumbprint = isUsed ? acmeThumbprint(this.view) : '';
+    this.put(ACCOUNT_ID, thumbprint === '' ? undefined : { kind: 'account', id: ACCOUNT_ID, thumbprint });
+    if (!isUsed) {
+      this.nodeIds.clear();
+      this.stale.nodes.clear();
+    } else if (wasEmpty) {
+      this.markNodes();
+    }
+    yield* emptied(this.stale.nodes, (nodeId) => this.judgeNode(nodeId));
+  }
+
+  private followOthers(change: StoreChange): void {
+    switch (change.table) {
+      case 'task':
+        this.markService(change.object.serviceId);
+        return;
+      case 'node':
+        this.stale.nodes.add(change.object.id);
+        this.markServicesOn(change.object.id);
+        return;
+      case 'cluster':
+        this.markNodes();
+        return;
+      case 'certificate':
+        this.stale.hosts.add(change.object.id);
+        return;
+      default:
+        return;
+    }
+  }
+
+  private markDomains({ id, spec }: Service): void {
+    for (const domain of domainsOf(spec)) {
+      this.stale.services.add(id);
+      this.stale.hosts.add(domain.host);
+      for (const rival of rivalsFor(this.view, domain, id)) {
+        this.stale.services.add(rival.id);
+      }
+    }
+  }
+
+  private markService(serviceId: Id): void {
+    if (this.items.has(serviceId)) {
+      this.stale.services.add(serviceId);
+    }
+  }
+
+  private markServicesOn(nodeId: Id): void {
+    for (const { serviceId } of this.view.tasksByNode(nodeId)) {
+      this.markService(serviceId);
+    }
+  }
+
+  private markNodes(): void {
+    for (const { id } of this.view.all('node')) {
+      this.stale.nodes.add(id);
+    }
+  }
+
+  private buildService(serviceId: Id): void {
+    const service = this.view.get('service', serviceId);
+    const known = this.items.get(serviceId);
+    const before = known?.kind === 'service' ? known : undefined;
+    const after =
+      service && hasDomains(service.spec) ? routedService(this.view, service, this.avoided) : undefined;
+    this.put(serviceId, after);
+    this.countNetworks(after, 1);
+    this.countNetworks(before, -1);
+    const leaving = new Set(after?.leaving.map(({ taskId }) => taskId));
+    for (const { taskId } of before?.leaving ?? []) {
+      if (!leaving.has(taskId)) {
+        this.releases.delete(taskId);
+      }
+    }
+    for (const taskId of leaving) {
+      this.releases.set(taskId, this.releases.get(taskId) ?? new Set());
+    }
+  }
+
+  private countNetworks(service: RoutedService | undefined, step: number): void {
+    for (const networkId of service?.networkIds ?? []) {
+      const wasUsed = this.networkUses.has(networkId);
+      adjust(this.networkUses, networkId, step);
+      if (wasUsed !== this.networkUses.has(networkId)) {
+        this.dependencies.onNetwork(networkId);
+      }
+    }
+  }
+
+  private buildCertificate(host: string): void {
+    const id = `certificate ${host}`;
+    const pem = this.view.servicesByHost(host).length > 0 ? servedPem(this.view, host) : undefined;
+    this.put(id, pem === undefined ? undefined : { kind: 'certificate', id, host, pem });
+  }
+
+  private put(id: string, item: EntryItem | undefined): void {
+    if (same(this.items.get(id), item)) {
+      return;
+    }
+    if (item === undefined) {
+      this.items.delete(id);
+    } else {
+      this.items.set(id, item);
+    }
+    for (const nodeId of this.nodeIds) {
+      this.dependencies.onItem(nodeId, id);
+    }
+  }
+
+  private judgeNode(nodeId: Id): void {
+    const node = this.view.get('node', nodeId);
+    const isEntry = node !== undefined && isEntryNode(this.view, node);
+    if (isEntry === this.nodeIds.has(nodeId)) {
+      return;
+    }
+    if (isEntry) {
+      this.nodeIds.add(nodeId);
+    } else {
+      this.nodeIds.delete(nodeId);
+    }
+    for (const itemId of this.items.keys()) {
+      this.dependencies.onItem(nodeId, itemId);
+    }
+    for (const networkId of this.networkUses.keys()) {
+      this.dependencies.onNetwork(networkId);
+    }
+  }
+}
+
+/** Keys that come meanwhile wait for the next call. */
+function* emptied(keys: Set<string>, build: (key: string) => void): Sliced<void> {
+  for (const key of [...keys]) {
+    keys.delete(key);
+    build(key);
+    yield;
+  }
+}

@@ -1,0 +1,12 @@
+// Original file: proto/dispatcher.proto
+
+
+export interface EntryCertificate {
+  'host'?: (string);
+  'pem'?: (string);
+}
+
+export interface EntryCertificate__Output {
+  'host': (string);
+  'pem': (string);
+}

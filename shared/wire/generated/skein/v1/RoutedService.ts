@@ -1,0 +1,18 @@
+// Original file: proto/dispatcher.proto
+
+import type { RouteGroup as _skein_v1_RouteGroup, RouteGroup__Output as _skein_v1_RouteGroup__Output } from '../../skein/v1/RouteGroup.ts';
+import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from '../../skein/v1/LeavingReplica.ts';
+
+export interface RoutedService {
+  'name'?: (string);
+  'groups'?: (_skein_v1_RouteGroup)[];
+  'networkIds'?: (string)[];
+  'leaving'?: (_skein_v1_LeavingReplica)[];
+}
+
+export interface RoutedService__Output {
+  'name': (string);
+  'groups': (_skein_v1_RouteGroup__Output)[];
+  'networkIds': (string)[];
+  'leaving': (_skein_v1_LeavingReplica__Output)[];
+}
