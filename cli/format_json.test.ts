@@ -74,6 +74,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'image rm': 'untagged and deleted names a line, as docker',
   'image save': 'writes an archive',
   'image tag': NOTHING,
+  'domain ca': 'writes PEM',
+  'domain renew': ID,
   'network connect': NOTHING,
   'network create': ID,
   'network disconnect': NOTHING,

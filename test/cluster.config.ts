@@ -5,6 +5,7 @@ const files = (names: readonly string[]): string[] => names.map((name) => `test/
 const LONGER = files([
   'backup_disaster',
   'backup_volumes',
+  'certificates',
   'database',
   'domains',
   'figures',
@@ -40,6 +41,7 @@ const PAIRED = files([
   'backup_disaster',
   'backup_locked',
   'backup_volumes',
+  'certificates',
   'client_address',
   'compose_patterns',
   'container',

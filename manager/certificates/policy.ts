@@ -15,14 +15,16 @@ import { OrderError, type Setback } from './errors.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-/** Each wait is twice the last. */
-const BACK_OFF: Readonly<Record<Setback, { readonly firstMs: number; readonly longestMs: number }>> = {
+/** Each failure doubles the wait, so many times. Failures beyond that are not counted. */
+const BACK_OFF: Readonly<Record<Setback, { readonly firstMs: number; readonly doublings: number }>> = {
   // Let's Encrypt allows a name five failed checks in an hour, and one a day for ever.
-  refused: { firstMs: 120_000, longestMs: DAY_MS },
-  unavailable: { firstMs: 10_000, longestMs: HOUR_MS },
-  'no-account': { firstMs: 10_000, longestMs: DAY_MS },
-  'not-served': { firstMs: 1_000, longestMs: 1_000 },
+  refused: { firstMs: 120_000, doublings: 10 },
+  unavailable: { firstMs: 10_000, doublings: 5 },
+  'no-account': { firstMs: 10_000, doublings: 10 },
+  'not-served': { firstMs: 1_000, doublings: 0 },
 };
+/** A renewal should get eight tries before the certificate ends. */
+const LONGEST_WAIT = { partOfLife: 1 / 24, leastMs: HOUR_MS / 4, mostMs: DAY_MS };
 /** The longest window among the limits of Let's Encrypt. */
 const MAX_IMPOSED_MS = 7 * DAY_MS;
 /** Let's Encrypt allows an account 300 new orders at once, and then one in 36 s. */
@@ -103,7 +105,7 @@ function allowanceTime({ restedAt }: AcmeAccount): number {
 }
 
 export function nextFailure(
-  before: AcmeFailure | undefined,
+  { failure: before, issued }: Pick<Certificate, 'failure' | 'issued'>,
   error: unknown,
   settings: AcmeSettings,
   now: number,
@@ -112,14 +114,16 @@ export function nextFailure(
     error instanceof OrderError
       ? error
       : new OrderError('unavailable', `the exchange with the CA failed (${errorMessage(error)})`);
-  const { firstMs, longestMs } = BACK_OFF[setback];
+  const { firstMs, doublings } = BACK_OFF[setback];
+  const { partOfLife, leastMs, mostMs } = LONGEST_WAIT;
+  const byLifeMs = issued ? Math.round((issued.notAfter - issued.notBefore) * partOfLife) : mostMs;
   const earlier = standing(before, settings)?.count ?? 0;
-  const ownMs = Math.min(firstMs * 2 ** earlier, longestMs);
+  const ownMs = Math.min(firstMs * 2 ** Math.min(earlier, doublings), Math.max(byLifeMs, leastMs), mostMs);
   return {
     reason: beginningOf(message.replace(/\p{Cc}+/gu, ' '), MAX_REASON_LENGTH),
-    count: setback === 'not-served' ? earlier : earlier + 1,
+    count: earlier < doublings ? earlier + 1 : earlier,
     retryAt: now + Math.max(ownMs, Math.min(retryAfterMs, MAX_IMPOSED_MS)),
-    isImposed: retryAfterMs >= ownMs,
+    isImposed: retryAfterMs > 0,
     settings: digestOf(settings),
   };
 }

@@ -32,10 +32,10 @@ export interface OpenOrder {
 
 export interface AcmeFailure {
   readonly reason: string;
-  /** Failures in a row. */
+  /** Failures in a row that have doubled the wait. */
   readonly count: number;
   readonly retryAt: number;
-  /** The CA has named `retryAt`, so a user cannot shorten the wait. */
+  /** The CA has demanded a wait, so a user cannot shorten it. */
   readonly isImposed: boolean;
   /** A digest of the ACME settings. With other settings the failure no longer counts. */
   readonly settings: string;

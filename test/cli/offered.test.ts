@@ -97,6 +97,9 @@ const NAMES_AN_OBJECT =
 
 /** Values for flags whose kind does not tell what they take. FILE is a file that exists. */
 const VALUES: Readonly<Record<string, string>> = {
+  'acme-directory': 'https://127.0.0.1:1/dir',
+  'acme-email': 'ops@example.com',
+  'acme-root': 'FILE',
   'add-host': 'db:10.0.0.9',
   'advertise-addr': '127.0.0.1',
   'aux-address': 'a=10.60.0.9',
@@ -155,6 +158,7 @@ const VALUES: Readonly<Record<string, string>> = {
   'unlock-key-file': 'FILE',
   'update-failure-action': 'pause',
   'update-order': 'stop-first',
+  acme: 'false',
   address: '127.0.0.1',
   'volume-driver': 'local',
   'volumes-from': 'c1',

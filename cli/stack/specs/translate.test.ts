@@ -93,3 +93,15 @@ describe('a data folder', () => {
     expect((await wantedOf({ db }, { cluster: deployed(wanted) })).services).toEqual(wanted.services);
   });
 });
+
+it.each([[[]], [['tls']]])(
+  'a certificate is deployed once under its own name, with the mounts %j',
+  async (secrets) => {
+    const top = { secrets: { tls: { file: 'tls.pem', labels: { 'skein.certificate': true } } } };
+    const { payloads } = await wantedOf({ web: { secrets } }, { top, files: { 'tls.pem': 'text' } });
+    expect(payloads).toHaveLength(1 + secrets.length);
+    expect(payloads.filter(({ labels }) => labels['skein.certificate'] === 'true')).toMatchObject([
+      { name: 's_tls' },
+    ]);
+  },
+);

@@ -48,7 +48,7 @@ export class Attempt {
         await this.keep(await this.follow(account, order));
       }
     } catch (error) {
-      const failure = nextFailure(stored.failure, error, session.settings, store.now());
+      const failure = nextFailure(stored, error, session.settings, store.now());
       const isOver = error instanceof OrderError && error.setback === 'refused';
       await session.changeCertificate(stored.id, { failure, ...(isOver && { order: undefined }) });
       await session.forgetIfClosed(account, error);
@@ -122,14 +122,14 @@ export class Attempt {
     const { session, stored } = this;
     // Without a back-off, such certificates would be ordered without a pause.
     const tooOld = new OrderError(
-      'unavailable',
+      'refused',
       "the CA's new certificate is due for renewal already: check the clocks",
     );
     const failure =
       renewalTime(issued) > store.now()
         ? undefined
-        : nextFailure(stored.failure, tooOld, session.settings, store.now());
-    await session.changeCertificate(stored.id, { issued, failure, order: undefined, isRenewalAsked: false });
+        : nextFailure(stored, tooOld, session.settings, store.now());
+    await session.changeCertificate(stored.id, { issued, failure, order: undefinedAsked: false });
     log.info({ host: stored.id, issuer: issued.issuer }, 'a certificate was issued');
   }
 

@@ -48,7 +48,7 @@ export function answerError(status: number, body: unknown, retryAfter: string, n
   }
   // `orderNotReady`: the request of an earlier leader has finalized the order meanwhile.
   const isPassing = status === 429 || status >= 500 || type === 'orderNotReady';
-  return new OrderError(isPassing ? 'unavailable' : 'refused', text, waitMs || 0);
+  return new OrderError(isPassing ? 'unavailable' : 'refused', text, (isPassing && waitMs) || 0);
 }
 
 export function connectionError(error: unknown): OrderError {

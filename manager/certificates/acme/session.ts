@@ -62,7 +62,7 @@ export class AcmeSession {
         await this.changeIssuers(() => ({ account, failure: undefined }));
         return account;
       } catch (error) {
-        const failure = nextFailure(before, error, settings, store.now());
+        const failure = nextFailure({ failure: before }, error, settings, store.now());
         await this.changeIssuers(() => ({ failure }));
         await this.forgetIfClosed(known, error);
         log.warn({ error: failure.reason }, 'the ACME account cannot be set up');

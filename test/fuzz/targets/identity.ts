@@ -2,6 +2,8 @@
 // such as addresses, constraints and image names.
 import { createHash } from 'node:crypto';
 import { parseHostPort } from '../../../daemon/host/addresses.ts';
+import { readSecret } from '../../../manager/certificates/bundle.ts';
+import { signLocally } from '../../../manager/certificates/signing.ts';
 import { parseCertificates, readFacts, verifyCertificate } from '../../../shared/identity/certificate.ts';
 import { createKey, createRequest, importKey } from '../../../shared/identity/keys.ts';
 import { createRoot, type RootPair, signNodeCertificate } from '../../../shared/identity/signing.ts';
@@ -117,6 +119,16 @@ export function identityTargets(): readonly FuzzTarget[] {
   return [
     ...certificates(),
     ...requests(),
+    {
+      name: 'brought certificate',
+      form: 'text',
+      seeds: async () => {
+        const root = await createRoot(PARAMETERS.now, systemRandom);
+        const leaf = await signLocally(root, '*.a.test', PARAMETERS.now, systemRandom);
+        return [Buffer.from(leaf.pem + root.certPem)];
+      },
+      run: readSecret,
+    },
     texts('join token', [makeJoinToken(digest, seededRandom(1))], parseJoinToken),
     texts('unlock key', [makeUnlockKey(seededRandom(7))], parseUnlockKey),
     texts('CIDR', ['10.0.0.0/24', 'fd00::/64', '::ffff:1.2.3.4/96'], (text) => [
