@@ -129,7 +129,7 @@ export class Attempt {
       renewalTime(issued) > store.now()
         ? undefined
         : nextFailure(stored, tooOld, session.settings, store.now());
-    await session.changeCertificate(stored.id, { issued, failure, order: undefinedAsked: false });
+    await session.changeCertificate(stored.id, { issued, failure, order: undefined, isRenewalAsked: false });
     log.info({ host: stored.id, issuer: issued.issuer }, 'a certificate was issued');
   }
 
