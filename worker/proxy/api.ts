@@ -58,7 +58,7 @@ export interface ServiceCounters {
   readonly responseMs: number;
 }
 
-/** `start` adopts a proxy that runs, and changes nothing before the first plan. `stop` leaves it running. */
+/** `start` adopts the proxy of an earlier skeind, which keeps its routes until the first plan. `stop` leaves it running. */
 export interface DomainProxy extends Startable {
   /**
    * Resolves when this plan or a later one is in force, or when no proxy can run, which `status` explains. Either way, a

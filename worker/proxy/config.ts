@@ -11,6 +11,8 @@ export const FILE = {
   owners: 'owners.map',
   acme: 'acme.map',
   certificates: 'certificates.list',
+  /** Has the path of the network namespace. */
+  sandbox: 'sandbox',
   /** The root directory of the workers. */
   jail: 'jail',
 } as const;
@@ -91,8 +93,8 @@ frontend https
   bind "$LISTENERS_443" ssl crt-list ${FILE.certificates} strict-sni alpn h2,http/1.1
   bind unix@${FILE.jail}/successor.sock accept-proxy uid ${NOBODY} mode 600
   ${FIND_ROUTE}
-  # Many frameworks read an underscore as a hyphen.
-  http-request del-header ^(x[-_]forwarded|x[-_]real[-_]ip$|forwarded$) -m reg
+  # Many frameworks read an underscore as a hyphen. CGI turns Proxy into HTTP_PROXY.
+  http-request del-header ^(x[-_]forwarded|(x[-_]|true[-_])?(real|client)[-_]ip$|forwarded$|proxy$) -m reg
   option forwardfor
   http-request add-header X-Real-IP %[src]
   http-request add-header X-Forwarded-Proto https

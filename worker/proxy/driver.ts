@@ -51,9 +51,7 @@ export class HaproxyDriver implements DomainProxy {
   }
 
   async start(): Promise<void> {
-    if (await this.queue.run(() => this.haproxy.isRunning())) {
-      this.report({ state: 'serving' });
-    }
+    await this.queue.run(() => this.pass().catch((error) => this.fail(error)));
   }
 
   async stop(): Promise<void> {
@@ -112,7 +110,10 @@ export class HaproxyDriver implements DomainProxy {
   }
 
   private async pass(): Promise<void> {
-    if (this.plan !== undefined && this.hasRoutes) {
+    if (this.plan === undefined && (await this.haproxy.resume())) {
+      this.report({ state: 'serving' });
+      this.lookAfter(this.watchMs);
+    } else if (this.plan !== undefined && this.hasRoutes) {
       const problem = (await this.haproxy.serve(this.plan)).slice(0, PROBLEMS_MAX).join('; ');
       this.report(problem === '' ? { state: 'serving' } : { state: 'failing', problem });
       this.lookAfter(this.watchMs);

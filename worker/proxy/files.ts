@@ -1,5 +1,5 @@
 // The proxy's directory. Only root may enter it, because it has the private keys.
-import { chmod, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { configFiles, FILE, type Layout } from './config.ts';
 import type { Wanted, WantedCertificate } from './wanted.ts';
@@ -11,10 +11,16 @@ export class ProxyFiles {
     this.directory = directory;
   }
 
-  async create(): Promise<void> {
+  async create(namespacePath: string): Promise<void> {
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
     await mkdir(join(this.directory, FILE.jail), { recursive: true });
     await chmod(join(this.directory, FILE.jail), 0o111);
+    await this.write(FILE.sandbox, namespacePath);
+  }
+
+  /** Empty if there are no files. */
+  namespacePath(): Promise<string> {
+    return readFile(join(this.directory, FILE.sandbox), 'utf8').catch(() => '');
   }
 
   addCertificate({ file, pem }: WantedCertificate): Promise<void> {

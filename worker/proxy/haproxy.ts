@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { homeNamespace } from '../kernel/namespace.ts';
+import { homeNamespace, isNamespace } from '../kernel/namespace.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import type { ProxyPlan, ServiceCounters } from './api.ts';
 import { CommandSocket, type StatRow } from './command_socket.ts';
@@ -62,6 +62,15 @@ export class Haproxy {
     if (!(await this.master?.isAlive())) {
       this.confirmed = undefined;
       this.master = await Master.find(this.dependencies.clock, this.options.directory);
+    }
+    return this.master !== undefined;
+  }
+
+  /** Without a plan, the files of an earlier skeind count. @returns whether HAProxy runs */
+  async resume(): Promise<boolean> {
+    const namespacePath = (await this.isRunning()) ? '' : await this.files.namespacePath();
+    if (isNamespace(namespacePath)) {
+      this.master = await this.withLauncher(namespacePath, (launch) => launch());
     }
     return this.master !== undefined;
   }
@@ -175,27 +184,37 @@ export class Haproxy {
     return await Worker.read(this.socket, this.files);
   }
 
-  private async launch(namespacePath: string, wanted: Wanted): Promise<Master> {
+  private launch(namespacePath: string, wanted: Wanted): Promise<Master> {
+    return this.withLauncher(namespacePath, async (launch) => {
+      await this.files.create(namespacePath);
+      const all = new Map<string, string>();
+      for (const certificate of wanted.certificates.values()) {
+        await this.files.addCertificate(certificate);
+        all.set(certificate.file, certificate.name);
+      }
+      await this.files.save(wanted, newLayout(wanted, all));
+      return await launch().catch(async () => {
+        // One bad certificate fails the whole start. Commands then add them one by one, and find it.
+        await this.files.save(wanted, newLayout(wanted, new Map()));
+        return await launch();
+      });
+    });
+  }
+
+  /** The program and the ports come first, so that a node which lacks them writes no keys. */
+  private async withLauncher(
+    namespacePath: string,
+    use: (launch: () => Promise<Master>) => Promise<Master>,
+  ): Promise<Master> {
     const { clock, log } = this.dependencies;
     const { directory, hostNamespace = homeNamespace() } = this.options;
     const program = await findProgram(this.options.program ?? 'haproxy');
     if (program === undefined) {
       throw proxyMissing();
     }
-    return await withListeners(hostNamespace, async (listeners) => {
+    return await withListeners(hostNamespace, (listeners) => {
       log.info({ program }, 'starting HAProxy');
-      await this.files.create();
-      const all = new Map<string, string>();
-      for (const certificate of wanted.certificates.values()) {
-        await this.files.addCertificate(certificate);
-        all.set(certificate.file, certificate.name);
-      }
-      const launchWith = async (certificates: Layout['certificates']) => {
-        await this.files.save(wanted, newLayout(wanted, certificates));
-        return await Master.launch(clock, directory, { program, namespacePath, listeners });
-      };
-      // One bad certificate fails the whole start. Commands then add them one by one, and find it.
-      return await launchWith(all).catch(() => launchWith(new Map()));
+      return use(() => Master.launch(clock, directory, { program, namespacePath, listeners }));
     });
   }
 }

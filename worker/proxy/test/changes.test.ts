@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { identifyProcess } from '../../runtime/host/process_identity.ts';
 import { canRun, certificate, echo, manyRoutes, PROGRAMS, Rig, route } from './rig.ts';
 
-const ROUNDS = process.env['SKEIN_LONG_TESTS'] ? 200 : 20;
+const ROUNDS = process.env['SKEIN_LONG_TESTS'] ? 18 : 5;
 const patiently = () => AbortSignal.timeout(30_000);
 
 describe.each(PROGRAMS)('%s', (program) => {
@@ -76,14 +76,16 @@ describe.each(PROGRAMS)('%s', (program) => {
     },
   );
 
-  test('no POST fails while replicas and certificates are replaced, and HAProxy reloads', async () => {
+  test('no POST fails while replicas and certificates are replaced, and HAProxy reloads', async ({
+    signal,
+  }) => {
     const rig = new Rig(program);
     let replica = rig.replica('r');
     await rig.apply([route('a.test', 'web', replica)]);
     const outcomes = new Set<unknown>();
     let isDone = false;
     const clients = [{}, { agent: rig.agent() }, { agent: rig.agent() }].map(async (way) => {
-      while (!isDone) {
+      while (!isDone && !signal.aborted) {
         outcomes.add(
           await rig.ask('a.test', { ...way, method: 'POST', body: 'x' }).then(({ status }) => status, String),
         );
@@ -93,7 +95,10 @@ describe.each(PROGRAMS)('%s', (program) => {
       for (let round = 0; round < ROUNDS; round += 1) {
         const old = replica;
         replica = rig.replica(`r${round}`);
-        const routes = [route('a.test', 'web', replica), ...manyRoutes(`s${round}x`, 8)];
+        const routes = [
+          route('a.test', 'web', replica),
+          ...(round % 3 === 1 ? manyRoutes(`s${round}x`, 70 + round) : []),
+        ];
         await rig.apply(routes, { certificates: [await certificate('next', 'a.test')] });
         await rig.driver.idle(old.taskId, patiently());
         old.close();

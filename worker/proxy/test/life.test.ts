@@ -52,6 +52,17 @@ describe.each(PROGRAMS)('%s', (program) => {
     }
   });
 
+  test('it comes back from its files while a new skeind has no plan', async () => {
+    const rig = new Rig(program);
+    await rig.apply([route('a.test', 'web')]);
+    await rig.apply([route('a.test', 'web', rig.replica('web'))]);
+    await rig.replaceDriver();
+    const worker = await rig.workerPid();
+    process.kill(worker, 'SIGKILL');
+    await expect.poll(() => rig.workerPid()).not.toBe(worker);
+    await expect.poll(() => rig.who('a.test')).toBe('web');
+  });
+
   it.runIf(canRun(program) && process.env['SKEIN_LONG_TESTS'])(
     'a worker that hangs confirms nothing, and is replaced',
     async () => {

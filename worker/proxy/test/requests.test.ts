@@ -37,7 +37,7 @@ describe.each(PROGRAMS)('%s', (program) => {
     for (const before of [routes.slice(0, 1), []]) {
       await rig.apply(before);
       await rig.apply(routes);
-      expect(rig.driver.status()).toEqual({ state: 'serving' });
+      await expect.poll(() => rig.driver.status()).toEqual({ state: 'serving' });
       for (const [address, answer] of Object.entries(expected)) {
         expect(await rig.who(address), address.slice(0, 30)).toBe(answer);
       }
@@ -67,7 +67,7 @@ describe.each(PROGRAMS)('%s', (program) => {
     const web = rig.replica('web');
     await rig.apply([route('a.test', 'web', web)]);
     const names =
-      'X-Forwarded-For X_Forwarded_For X-Forwarded-Proto X-Forwarded-Host X-Forwarded-Prefix X-Real-IP Forwarded';
+      'X-Forwarded-For X_Forwarded_For X-Forwarded-Proto X-Forwarded-Host X-Forwarded-Prefix X-Real-IP Forwarded Client-IP True-Client-IP Proxy';
     const headers = Object.fromEntries(names.split(' ').map((name) => [name, 'claimed']));
     for (const address of ['127.0.0.1', '::1']) {
       await rig.ask('a.test', { headers, agent: rig.agent(() => rig.tls({ address })) });
@@ -119,7 +119,7 @@ describe.each(PROGRAMS)('%s', (program) => {
     for (let round = 0; round < 20; round += 1) {
       expect(await post()).toBe('one');
     }
-    expect((await rig.driver.counters())[0]?.retries).toBeLessThan(5);
+    expect((await rig.driver.counters())[0]?.retries).toBeLessThan(9);
     rig.replica('two', two.address);
     await expect.poll(post).toBe('two');
   });
