@@ -1,4 +1,4 @@
-// Puts `/metrics` together from the daemon's parts: containers, machine, daemon, and the manager if the node is one.
+// Puts `/metrics` together from the daemon's parts: containers, machine, daemon, proxy, and the manager if the node is one.
 import { hostname } from 'node:os';
 import type { Clock } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -8,6 +8,7 @@ import { type MachineCounters, readMachine } from '../../worker/measures/machine
 import { SKEIN_VERSION } from '../api/version.ts';
 import type { DaemonParts } from '../parts.ts';
 import { containerMetrics, type MeasuredContainer } from './container_metrics.ts';
+import { proxyMetrics } from './proxy_metrics.ts';
 
 /** Readers within this time get the same text. That limits what a flood on the metrics port can cost. */
 const SHARED_MS = 1_000;
@@ -48,9 +49,10 @@ export class NodeMetrics implements Startable {
 
   private async write(): Promise<Buffer> {
     const { parts } = this.dependencies;
-    const [containers, machine, manager] = await Promise.all([
+    const [containers, machine, proxy, manager] = await Promise.all([
       measureContainers(parts),
       readMachine(this.root),
+      proxyMetrics(parts.proxy),
       // A worker has no manager. A manager that is stuck must not hide the node's other metrics.
       parts.node.managerMetrics().catch(() => ''),
     ]);
@@ -58,6 +60,7 @@ export class NodeMetrics implements Startable {
       ...containerMetrics(containers),
       machineMetrics(machine),
       daemonMetrics(parts),
+      proxy,
       this.process.read(),
       metric('skein_manager_up', '1 if a manager runs on this node and answers.', Number(manager !== '')),
       manager,

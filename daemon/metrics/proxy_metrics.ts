@@ -1,0 +1,43 @@
+// The metrics of the proxy that serves domains. A node that runs none has none.
+import { labelText, metric, type Series } from '../../shared/metrics/exposition.ts';
+import type { DomainProxy, ServiceCounters } from '../../worker/proxy/api.ts';
+
+export async function proxyMetrics(proxy: Pick<DomainProxy, 'status' | 'counters'>): Promise<string> {
+  const { state } = proxy.status();
+  if (state === 'off') {
+    return '';
+  }
+  // A proxy that is stuck must not hide the node's other metrics.
+  const services = await proxy.counters().catch(() => []);
+  const each = (value: (counters: ServiceCounters) => number) =>
+    services.map((one): Series => [labelText({ service: one.serviceName }), value(one)]);
+  const requests = services.flatMap(({ serviceName, responses }) =>
+    Object.entries(responses).map(
+      ([code, count]): Series => [labelText({ service: serviceName, code }), count],
+    ),
+  );
+  return [
+    metric('skein_proxy_up', '1 if HAProxy serves every route and certificate.', Number(state === 'serving')),
+    metric('skein_proxy_requests_total', 'Requests that have ended, by class of status.', requests),
+    metric(
+      'skein_proxy_errors_total',
+      'Requests that reached no replica, or got no whole answer.',
+      each((one) => one.errors),
+    ),
+    metric(
+      'skein_proxy_retries_total',
+      'Further tries to reach a replica.',
+      each((one) => one.retries),
+    ),
+    metric(
+      'skein_proxy_requests_in_flight',
+      'Open requests, with websockets.',
+      each((one) => one.inFlight),
+    ),
+    metric(
+      'skein_proxy_response_seconds',
+      'Mean wait for the headers of a response, over about 1,000 requests.',
+      each((one) => one.responseMs / 1000),
+    ),
+  ].join('');
+}
