@@ -1,5 +1,5 @@
 #!/bin/sh
-# Ends everything that skein runs on this host: containers (each gets its stop signal and grace period), skeind, networks.
+# Ends everything that skein runs on this host: containers (each gets its stop signal and grace period), skeind, its HAProxy, networks.
 # Data stays in /var/lib/skein. When skeind starts again, it starts the containers that should run.
 set -eu
 root=${SKEIN_ROOT:-/var/lib/skein}
@@ -19,7 +19,10 @@ if [ -n "$pid" ] && grep -qsz skeind "/proc/$pid/cmdline"; then
   for _ in $(seq 90); do [ -d "/proc/$pid" ] || break; sleep 1; done
 fi
 
-# If skeind was killed, its containers, mounts and groups are still there.
+# If skeind was killed, its HAProxy, containers, mounts and groups are still there.
+if read -r proxy 2>/dev/null <"$run/proxy/haproxy.pid" && grep -qszxF "$run/proxy/haproxy.cfg" "/proc/$proxy/cmdline"; then
+  kill "$proxy" 2>/dev/null || true
+fi
 for group in /sys/fs/cgroup/skein /sys/fs/cgroup/*/skein; do
   [ -d "$group" ] || continue
   find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null | sort -un | xargs -r kill -KILL 2>/dev/null || true

@@ -13,6 +13,7 @@ const NAME = /^skein_(\d[^_]*)_([a-z\d]+)\.deb$/;
 /**
  * apt writes to a file, so it goes on if the connection breaks. It keeps changed settings, and removes no other package.
  * The second try is for a host with old package lists or an interrupted dpkg.
+ * HAProxy comes without its own service. If apt cannot give it, the node says so at the first domain.
  */
 const INSTALL = `
 folder=$(mktemp -d /var/tmp/skein.XXXXXX) && cd "$folder" || exit
@@ -26,9 +27,19 @@ export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 install() {
   apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confold ./skein.deb
 }
-install >first 2>&1 && exit
+finish() {
+  PATH=$PATH:/usr/local/sbin:/usr/sbin
+  command -v haproxy || systemctl cat haproxy.service || {
+    systemctl mask --runtime haproxy.service &&
+      apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 -o Acquire::Retries=0 haproxy
+    systemctl unmask --runtime --no-reload haproxy.service
+    systemctl disable haproxy.service
+  }
+  exit 0
+} >/dev/null 2>&1
+install >first 2>&1 && finish
 { dpkg --force-confold --configure -a; apt-get update -q; } >/dev/null 2>&1
-install >second 2>&1 && exit
+install >second 2>&1 && finish
 { echo "apt could not install the package:"; tail -n 12 first; echo "After apt-get update:"; tail -n 6 second; } >&2
 exit 1`;
 
