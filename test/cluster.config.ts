@@ -76,7 +76,9 @@ const PAIRED = files([
   'volume_move',
   'volumes',
 ]).concat('test/compat/**/*.test.ts');
-const ALL = ['cluster', 'compat', 'install'].map((folder) => `test/${folder}/**/*.test.ts`);
+/** Each keeps one processor busy. So they run beside each other, and beside no cluster under faults. */
+const PACKAGES = ['test/install/**/*.test.ts'];
+const ALL = ['cluster', 'compat'].map((folder) => `test/${folder}/**/*.test.ts`);
 const long = process.env['SKEIN_LONG_TESTS'] === '1';
 
 const alone = { name: 'alone', maxWorkers: 1, sequence: { groupOrder: 1 } };
@@ -91,6 +93,7 @@ const groups = long
   : [
       { ...alone, include: ALL, exclude: PAIRED },
       { ...paired, include: PAIRED },
+      { ...paired, name: 'packages', sequence: { groupOrder: 3 }, include: PACKAGES },
     ];
 
 export default defineConfig({

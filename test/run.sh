@@ -83,11 +83,15 @@ suite unit 1800 --config vitest.config.ts
 if [ "${1:-}" = quick ]; then
   await_simulator
 else
-  start_simulator 200
+  if [ "${1:-}" = long ]; then start_simulator 400; else start_simulator 80; fi
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
-    suite lab 1500 --config test/lab.config.ts kernel_units
-    [ "${1:-}" != long ] || suite machines 1500 --config test/lab.config.ts machines.test
+    if [ "${1:-}" = long ]; then
+      SKEIN_LONG_TESTS=1 suite lab 1500 --config test/lab.config.ts kernel_units
+      suite machines 1500 --config test/lab.config.ts machines.test
+    else
+      suite lab 1500 --config test/lab.config.ts kernel_units
+    fi
   else
     skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'
   fi

@@ -85,6 +85,8 @@ function useRelease(commit: string, layout: Layout) {
   beforeAll(async () => {
     old = mkdtempSync(join(tmpdir(), 'skt-release-'));
     execFileSync('sh', ['-c', `git archive ${commit} | tar -x -C "${old}"`], { cwd: projectRoot });
+    // Its types were checked when it was released.
+    await run('sed', ['-i', 's/"noEmit": false/&, "noCheck": true/', join(old, 'tsconfig.build.json')]);
     // With the packages of its time.
     await run('env', [`--chdir=${old}`, 'deploy/prepare.sh'], { env: NPM_ENV, timeoutMs: BUILD_LIMIT_MS });
     process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');

@@ -6,8 +6,10 @@ import { lab } from '../cluster/support/lab.ts';
 
 /** Each takes a minute and more on an emulated processor. */
 const MORE = ['same_port', 'near_callers', 'shut', 'stale_flows', 'encryption'];
+/** The usual run has this test only with nftables. */
+const LONG = process.env['SKEIN_LONG_TESTS'] === '1' ? ['drift'] : [];
 const FILES = [
-  ...['overlay', 'drift', ...(process.env['SKEIN_LAB_MACHINES'] === '1' ? MORE : [])].map(
+  ...['overlay', ...LONG, ...(process.env['SKEIN_LAB_MACHINES'] === '1' ? MORE : [])].map(
     (name) => `test/${name}`,
   ),
   'balance/ipvs_kernel',
