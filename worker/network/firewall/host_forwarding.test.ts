@@ -60,6 +60,21 @@ describe.runIf(root)('a host that drops forwarded packets', { timeout: 30_000 },
     (tool) => {
       const rules = () => sh(path, `${tool} -S FORWARD`).trim().split('\n-A FORWARD ').slice(1);
 
+      it.each([
+        ['-A INPUT -i eth7 -j DROP', ['DROP']],
+        ['-P INPUT DROP; -A INPUT -i eth7 -j DROP', ['DROP', '80', '443']],
+        ['-A INPUT -p tcp --dport 80 -j ACCEPT; -A INPUT -j DROP', ['80', '443', 'DROP']],
+      ])('opens the ports of domains behind %s', async (commands, expected) => {
+        sh(path, `${tool} ${commands.replaceAll(';', ` && ${tool}`)}`);
+        const input = () => sh(path, `${tool} -S INPUT`).split('\n-A INPUT ').slice(1);
+        const before = input();
+        await forwarding.admitEntry(true);
+        await forwarding.open();
+        expect(input().map((rule) => /80|443|DROP/.exec(rule)?.[0])).toEqual(expected);
+        await forwarding.admitEntry(false);
+        expect(input()).toEqual(before);
+      });
+
       it.each(CHAINS)('%s', async (commands, expected) => {
         sh(path, `${tool} ${commands.replaceAll(';', ` && ${tool}`)}`);
         const others = rules().filter((rule) => !rule.includes('skein'));
