@@ -62,8 +62,8 @@ it('reads every domain in any case, with or without a last dot and slash', () =>
 it('accepts only plain names, and reads its own form unchanged', () => {
   const piece = fc.oneof(
     { weight: 5, arbitrary: fc.constantFrom('a', 'B', '.test', 'ß', '。', '*.', '/p', ':8', ',') },
-    fc.string({ unit: 'binary', maxLength: 1 }),
-    fc.string({ unit: 'binary-ascii', maxLength: 1 }),
+    fc.nat(0xffff).map((code) => String.fromCharCode(code)),
+    fc.nat(0x7f).map((code) => String.fromCharCode(code)),
   );
   fc.assert(
     fc.property(fc.string({ unit: piece, maxLength: 6 }), (label) => {

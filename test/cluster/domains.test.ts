@@ -39,7 +39,9 @@ async function answers(name: string, hosts = cluster.hosts): Promise<void> {
 }
 
 async function hasNoProxy(host: Host): Promise<void> {
-  await expect.poll(() => lab.exec(host, ['ss', '-Hltn', 'sport = 80 or sport = 443'])).toMatchObject({ stdout: '' });
+  await expect
+    .poll(() => lab.exec(host, ['ss', '-Hltn', 'sport = 80 or sport = 443']))
+    .toMatchObject({ stdout: '' });
   await expect.poll(() => existsSync(taskNamespaceOf(host, 'entry'))).toBe(false);
 }
 

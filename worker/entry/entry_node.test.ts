@@ -9,7 +9,15 @@ const RELEASED = { kind: 'released', taskIds: ['t1'] };
 
 function items(over: Partial<RoutedService> = {}) {
   const groups = [{ names: [{ host: 'a.test', path: '' }], port: 80, replicas: [] }];
-  const web: RoutedService = { kind: 'service', id: 'web', name: 'web', groups, networkIds: ['net'], leaving: [], ...over };
+  const web: RoutedService = {
+    kind: 'service',
+    id: 'web',
+    name: 'web',
+    groups,
+    networkIds: ['net'],
+    leaving: [],
+    ...over,
+  };
   return new Map([['web', web]]);
 }
 
@@ -61,19 +69,22 @@ it('changes nothing before the leader has spoken, and says nothing to one withou
 it.each([
   [2_000, 2_000],
   [3_600_000, 5_000],
-])('releases a task with a request of %i ms after %i ms, and tells each leader', async (requestMs, afterMs) => {
-  const { clock, node, leader } = world(requestMs);
-  const leaving = [{ taskId: 't1', waitMs: 5_000 }];
-  node.assign(items({ leaving }), leader);
-  await clock.advance(afterMs - 100);
-  expect(leader.sent).not.toContainEqual(RELEASED);
-  await clock.advance(200);
-  expect(leader.sent).toContainEqual(RELEASED);
-  const next = session();
-  node.assign(items({ leaving }), next);
-  await clock.advance(100);
-  expect(next.sent).toEqual(leader.sent);
-});
+])(
+  'releases a task with a request of %i ms after %i ms, and tells each leader',
+  async (requestMs, afterMs) => {
+    const { clock, node, leader } = world(requestMs);
+    const leaving = [{ taskId: 't1', waitMs: 5_000 }];
+    node.assign(items({ leaving }), leader);
+    await clock.advance(afterMs - 100);
+    expect(leader.sent).not.toContainEqual(RELEASED);
+    await clock.advance(200);
+    expect(leader.sent).toContainEqual(RELEASED);
+    const next = session();
+    node.assign(items({ leaving }), next);
+    await clock.advance(100);
+    expect(next.sent).toEqual(leader.sent);
+  },
+);
 
 it('releases no task before the proxy has confirmed the plan', async () => {
   const { clock, node, leader, failing } = world();
@@ -94,5 +105,8 @@ it('serves on beside a network that fails, reports it, and retries', async () =>
   failing.clear();
   await clock.advance(5_000);
   expect(steps).toEqual(['apply 1', 'retain', 'reach', 'apply 1', 'retain']);
-  expect(leader.sent).toMatchObject([{ proxy: { problem: 'the proxy cannot reach service web: refused' } }, { proxy: { problem: '' } }]);
+  expect(leader.sent).toMatchObject([
+    { proxy: { problem: 'the proxy cannot reach service web: refused' } },
+    { proxy: { problem: '' } },
+  ]);
 });

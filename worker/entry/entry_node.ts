@@ -174,7 +174,8 @@ export class EntryNode {
     const status = this.dependencies.proxy.status();
     const proxy = this.outcome && {
       ...this.outcome,
-      ...(status.state === 'failing' && { problem: status.problem, thumbprint: '' }),
+      ...(status.state === 'failing' && { problem: status.problem }),
+      ...(status.state === 'failing' && !status.servesRest && { thumbprint: '' }),
     };
     if (!same(proxy, this.told)) {
       this.told = proxy;

@@ -43,7 +43,7 @@ export type ProxyStatus =
   | { readonly state: 'off' }
   | { readonly state: 'serving' }
   /** Some or all of the plan is not served. The problem says what to do. */
-  | { readonly state: 'failing'; readonly problem: string };
+  | { readonly state: 'failing'; readonly problem: string; readonly servesRest?: true };
 
 /** What this node's proxy has counted for one service. */
 export interface ServiceCounters {

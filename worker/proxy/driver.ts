@@ -115,7 +115,7 @@ export class HaproxyDriver implements DomainProxy {
       this.lookAfter(this.watchMs);
     } else if (this.plan !== undefined && this.hasRoutes) {
       const problem = (await this.haproxy.serve(this.plan)).slice(0, PROBLEMS_MAX).join('; ');
-      this.report(problem === '' ? { state: 'serving' } : { state: 'failing', problem });
+      this.report(problem === '' ? { state: 'serving' } : { state: 'failing', problem, servesRest: true });
       this.lookAfter(this.watchMs);
     } else {
       await this.haproxy.end();

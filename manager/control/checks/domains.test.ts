@@ -2,7 +2,14 @@ import { expect, it } from 'vitest';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { harness } from '../../../test/support/control_harness.ts';
 import { description } from '../../../test/support/dispatcher_agent.ts';
-import { containerSpec, network, node, service, serviceSpec, taskSpec } from '../../../test/support/objects.ts';
+import {
+  containerSpec,
+  network,
+  node,
+  service,
+  serviceSpec,
+  taskSpec,
+} from '../../../test/support/objects.ts';
 import type { WriteTransaction } from '../../store/api.ts';
 
 const domain = (label: string) => ({ labels: { 'skein.domain': label } });
@@ -17,10 +24,14 @@ async function world(seed?: (tx: WriteTransaction) => void) {
     seed?.(tx);
   });
   return {
-    create: (name: string, over: Partial<ServiceSpec>) => api.createService({ spec: serviceSpec({ name, ...over }) }, context),
+    create: (name: string, over: Partial<ServiceSpec>) =>
+      api.createService({ spec: serviceSpec({ name, ...over }) }, context),
     update: async (ref: string, over: Partial<ServiceSpec>, rollback: 'none' | 'previous' = 'none') => {
       const { version } = (await api.getService({ ref, insertDefaults: false }, context)).meta;
-      return api.updateService({ ref, version, spec: serviceSpec({ name: ref, ...over }), rollback }, context);
+      return api.updateService(
+        { ref, version, spec: serviceSpec({ name: ref, ...over }), rollback },
+        context,
+      );
     },
     removeIngress: () => api.removeNetwork({ ref: 'ingress' }, context),
   };
@@ -32,7 +43,13 @@ it.each<[string, Partial<ServiceSpec>]>([
   ['a.test belongs to service web', { task: taskSpec({ container: containerSpec(domain('a.test')) }) }],
   ['port 443 serves the domains of service web', publishing(443)],
   ['a job cannot', { ...domain('b.test'), mode: { kind: 'global-job' } }],
-  ['on network host', { ...domain('b.test'), task: taskSpec({ networks: [{ target: 'host', aliases: [], driverOptions: {} }] }) }],
+  [
+    'on network host',
+    {
+      ...domain('b.test'),
+      task: taskSpec({ networks: [{ target: 'host', aliases: [], driverOptions: {} }] }),
+    },
+  ],
 ])('refuses a second service: %s', async (message, over) => {
   const { create } = await world();
   await create('web', domain('a.test:80'));
@@ -61,7 +78,9 @@ it('a domain waits for the upgrade of all managers', async () => {
 });
 
 it('a stored label that is no domain blocks neither updates nor port 80', async () => {
-  const { update } = await world((tx) => tx.create('service', service({ id: 'web', spec: serviceSpec(domain('our shop')) })));
+  const { update } = await world((tx) =>
+    tx.create('service', service({ id: 'web', spec: serviceSpec(domain('our shop')) })),
+  );
   const { warnings } = await update('web', { ...domain('our shop'), ...publishing(80) });
   expect(warnings).toEqual([expect.stringContaining('kept')]);
 });

@@ -2,8 +2,21 @@
 import { expect, it, vi } from 'vitest';
 import { ENTRY_LABEL } from '../../../shared/api/https_labels.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
-import { description, placed, setUpCluster, status, type TestAgent } from '../../../test/support/dispatcher_agent.ts';
-import { containerSpec, network, NO_META, service, serviceSpec, taskSpec } from '../../../test/support/objects.ts';
+import {
+  description,
+  placed,
+  setUpCluster,
+  status,
+  type TestAgent,
+} from '../../../test/support/dispatcher_agent.ts';
+import {
+  containerSpec,
+  network,
+  NO_META,
+  service,
+  serviceSpec,
+  taskSpec,
+} from '../../../test/support/objects.ts';
 import type { TableName, Tables } from '../../store/api.ts';
 
 const domain = (label: string) => ({ labels: { 'skein.domain': label } });
@@ -12,13 +25,21 @@ const RUNNING = { serviceId: 'web', status: status('running') };
 /** `web` has a domain, and a task on n1. n3 runs an earlier release. */
 async function world() {
   const cluster = await setUpCluster(3);
-  const [one, two, old] = [await cluster.connect('n1'), await cluster.connect('n2'), await cluster.connect('n3')];
+  const [one, two, old] = [
+    await cluster.connect('n1'),
+    await cluster.connect('n2'),
+    await cluster.connect('n3'),
+  ];
   for (const agent of [one, two]) {
     const engine = { ...description.engine, plugins: FEATURE_PLUGINS };
     agent.say({ kind: 'describe', description: { ...description, engine } });
   }
   const pass = () => cluster.clock.advance(100);
-  const edit = async <T extends TableName>(table: T, id: string, over: (now: Tables[T]) => Partial<Tables[T]>) => {
+  const edit = async <T extends TableName>(
+    table: T,
+    id: string,
+    over: (now: Tables[T]) => Partial<Tables[T]>,
+  ) => {
     const now = cluster.view.get(table, id) as Tables[T];
     await cluster.write((tx) => tx.update(table, { ...now, ...over(now) }));
     await pass();
@@ -45,7 +66,9 @@ it('only entry nodes get routes, keys and the view', async () => {
   const { one, two, old, edit } = await world();
   expect(two.has()).toEqual(['entry certificate a.test', 'entry web', 'view net']);
   expect(old.has()).toEqual([]);
-  await edit('cluster', 'cluster', ({ spec }) => ({ spec: { ...spec, labels: { [ENTRY_LABEL]: 'node.id==n1' } } }));
+  await edit('cluster', 'cluster', ({ spec }) => ({
+    spec: { ...spec, labels: { [ENTRY_LABEL]: 'node.id==n1' } },
+  }));
   expect(two.has()).toEqual([]);
   expect(replicasAt(one)).toEqual(['10.0.1.11:80']);
 });
@@ -54,7 +77,10 @@ it('one change among 1,000 domains reads and sends one service', async () => {
   const { two, write, pass, add, view } = await world();
   await write((tx) => {
     for (let at = 0; at < 1_000; at += 1) {
-      tx.create('service', service({ id: `s${at}`, spec: serviceSpec({ name: `s${at}`, ...domain(`s${at}.test`) }) }));
+      tx.create(
+        'service',
+        service({ id: `s${at}`, spec: serviceSpec({ name: `s${at}`, ...domain(`s${at}.test`) }) }),
+      );
     }
   });
   await pass();
@@ -94,10 +120,16 @@ it('the replicas of a silent host leave, and so do those of a dead one', async (
 
 it('a corrected port holds at once, and a task that will be replaced keeps its port', async () => {
   const { two, edit, add } = await world();
-  await edit('service', 'web', ({ spec }) => ({ previousSpec: spec, spec: { ...spec, ...domain('a.test:81') } }));
+  await edit('service', 'web', ({ spec }) => ({
+    previousSpec: spec,
+    spec: { ...spec, ...domain('a.test:81') },
+  }));
   expect(replicasAt(two)).toEqual(['10.0.1.11:81']);
   const task = taskSpec({ container: containerSpec({ image: 'web:2' }) });
-  await edit('service', 'web', ({ spec }) => ({ previousSpec: spec, spec: { ...spec, task, ...domain('a.test:82') } }));
+  await edit('service', 'web', ({ spec }) => ({
+    previousSpec: spec,
+    spec: { ...spec, task, ...domain('a.test:82') },
+  }));
   await add('task', placed('t2', 'n1', { ...RUNNING, spec: task }));
   expect(replicasAt(two)).toEqual(['10.0.1.11:81', '10.0.1.12:82']);
 });
@@ -106,6 +138,8 @@ it('requests take the encrypted network of a task', async () => {
   const { two, edit, add } = await world();
   const plain = network({ id: 'safe' });
   await add('network', { ...plain, spec: { ...plain.spec, driverOptions: { encrypted: '' } } });
-  await edit('task', 't1', ({ networks }) => ({ networks: [...networks, { networkId: 'safe', addresses: ['10.0.2.5/24'], aliases: [] }] }));
+  await edit('task', 't1', ({ networks }) => ({
+    networks: [...networks, { networkId: 'safe', addresses: ['10.0.2.5/24'], aliases: [] }],
+  }));
   expect(replicasAt(two)).toEqual(['10.0.2.5:80']);
 });
