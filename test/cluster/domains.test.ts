@@ -144,8 +144,13 @@ test('tasks without a common network reach neither each other nor the proxy', as
     .slice(1)
     .map((address) => `ip route add ${address} via ${PROXY_ADDRESS} dev eth0 onlink`);
   expect(await inNetworkOf(tasks[0], routes.join(' && '))).toMatchObject({ code: 0 });
-  const pings = targets.map((address) => `busybox ping -c 1 -W 1 ${address} >/dev/null && echo ${address} &`);
-  const reached = await Promise.all(tasks.map((task) => inNetworkOf(task, `${pings.join(' ')} wait`)));
+  const reached = await Promise.all(
+    tasks.map((task) => {
+      // Each must reach itself, however busy the machine is.
+      const ping = (to: string) => `busybox ping -c 1 -W ${to === addressIn(task) ? 30 : 1} ${to} >/dev/null`;
+      return inNetworkOf(task, `${targets.map((to) => `${ping(to)} && echo ${to} &`).join(' ')} wait`);
+    }),
+  );
   expect(reached.map(({ stdout }) => stdout.trim())).toEqual(tasks.map(addressIn));
   const forwards = await run('nsenter', [
     `--net=${taskNamespaceOf('h2', 'entry')}`,
