@@ -57,7 +57,7 @@ export class CertificateKeeper implements Startable {
   private allHosts(): readonly string[] {
     const { view } = this.dependencies.store;
     return [
-      NO_HOST,
+      ...(view.count('issuers') > 0 ? [NO_HOST] : []),
       ...view.servicesWithDomains().flatMap(hostsOf),
       ...Array.from(view.all('certificate'), ({ id }) => id),
     ];

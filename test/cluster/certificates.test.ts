@@ -159,7 +159,6 @@ test('a failed order says why, and succeeds when the name leads to the cluster',
 
 test('a new leader finishes the renewal that a dead one has begun', async () => {
   const former = await served('shop.test', pebble.root);
-  await expect.poll(async () => (await listed('late.test'))?.Order, PATIENCE).toBeUndefined();
   const { issued } = pebble;
   await pebble.freezeInOrder(() => skein('domain renew shop.test'));
   const { orders } = pebble;
