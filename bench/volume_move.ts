@@ -1,6 +1,6 @@
-// A volume moves between two workers: by skein, and by unencrypted rsync with the same flags, two passes and a sync. In both, a
-// hundredth of the files changes between the passes.
-// Build, then as root: node dist/bench/volume_move.js [--megabytes 2000] [--files 20000] [--mbit 1000]
+// A volume moves between two workers: by skein, and by rsync with the same flags, two passes and a sync. In both, a
+// hundredth of the files changes between the passes. rsync goes through ssh if --sshd names that server, and else unencrypted.
+// Build, then as root: node dist/bench/volume_move.js [--megabytes 2000] [--files 20000] [--mbit 1000] [--sshd /usr/sbin/sshd]
 import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -24,12 +24,15 @@ const { values } = readOptions({
     megabytes: { type: 'string', default: '2000' },
     files: { type: 'string', default: '20000' },
     mbit: { type: 'string' },
+    sshd: { type: 'string' },
   },
 });
 const lab = new Lab(labOptions());
 const manager = new Engine(lab.socket('h1'));
 const directory = await mkdtemp(join(tmpdir(), 'skein-bench-'));
 const dataOf = (host: string) => `/var/lib/${lab.options.name}-lab/${host}/volumes/data/_data`;
+const [config, pidFile] = [join(directory, 'server.conf'), join(directory, 'server.pid')];
+const copy = join(dataOf('h3'), '../../../by-hand');
 const skein = (host: string, line: string) =>
   run(`${PROJECT}/bin/skein`, ['-H', `unix://${lab.socket(host)}`, ...line.split(' ')]);
 const sync = () => run('sync', ['-f', dataOf('h2')]);
@@ -69,38 +72,66 @@ async function writeFolder(number: number): Promise<void> {
   }
 }
 
+interface Server {
+  readonly port: number;
+  readonly command: string;
+  readonly settings: readonly string[];
+  /** The last arguments of the sending rsync. */
+  readonly destination: readonly string[];
+}
+
+function rsyncDaemon(): Server {
+  return {
+    port: 873,
+    command: `rsync --daemon --config=${config}`,
+    settings: [
+      `pid file = ${pidFile}`,
+      'reverse lookup = no',
+      '[data]',
+      `path = ${copy}`,
+      `hosts allow = ${lab.address('h2')}`,
+      'uid = 0',
+      'gid = 0',
+      'read only = no',
+    ],
+    destination: [`${lab.address('h3')}::data`],
+  };
+}
+
+async function sshDaemon(program: string): Promise<Server> {
+  const [key, known] = [join(directory, 'key'), join(directory, 'known')];
+  await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
+  await writeFile(known, `${lab.address('h3')} ${await readFile(`${key}.pub`, 'utf8')}`);
+  return {
+    port: 22,
+    command: `${program} -f ${config}`,
+    settings: [
+      `PidFile ${pidFile}`,
+      `ListenAddress ${lab.address('h3')}`,
+      `HostKey ${key}`,
+      `AuthorizedKeysFile ${key}.pub`,
+      'AuthenticationMethods publickey',
+      'StrictModes no',
+    ],
+    destination: [
+      `--rsh=ssh -F none -i ${key} -o IdentityAgent=none -o BatchMode=yes -o UserKnownHostsFile=${known}`,
+      `${lab.address('h3')}:${copy}`,
+    ],
+  };
+}
+
 /** @returns the whole time, and that of the second pass */
-async function byHand(): Promise<readonly number[]> {
-  const [config, pidFile] = [join(directory, 'rsyncd.conf'), join(directory, 'rsyncd.pid')];
-  const copy = join(dataOf('h3'), '../../../by-hand');
-  const settings = [
-    `pid file = ${pidFile}`,
-    'reverse lookup = no',
-    '[data]',
-    `path = ${copy}`,
-    `hosts allow = ${lab.address('h2')}`,
-    'uid = 0',
-    'gid = 0',
-    'read only = no',
-  ];
+async function byHand({ port, command, settings, destination }: Server): Promise<readonly number[]> {
   await mkdir(copy);
   await writeFile(config, `${settings.join('\n')}\n`);
-  await lab.command('exec', 'h3', 'sh', '-c', `rsync --daemon --config=${config} </dev/null`);
-  await until(LIMIT_MS, 'rsync listens', async () =>
-    (await lab.command('exec', 'h3', 'ss', '-ltn')).includes(':873 '),
+  await lab.command('exec', 'h3', 'sh', '-c', `${command} </dev/null`);
+  await until(LIMIT_MS, 'the server listens', async () =>
+    (await lab.command('exec', 'h3', 'ss', '-ltn')).includes(`:${port} `),
   );
   const pass = async () => {
     const began = performance.now();
     const flags = '-aHAXS --numeric-ids --delete --modify-window=-1'.split(' ');
-    await lab.command(
-      'exec',
-      'h2',
-      'rsync',
-      ...flags,
-
-      `${dataOf('h2')}/`,
-      `${lab.address('h3')}::data`,
-    );
+    await lab.command('exec', 'h2', 'rsync', ...flags, `${dataOf('h2')}/`, ...destination);
     await sync();
     return performance.now() - began;
   };
@@ -111,7 +142,6 @@ async function byHand(): Promise<readonly number[]> {
     return [first + second, second];
   } finally {
     process.kill(Number(await readFile(pidFile, 'utf8')));
-    await rm(copy, { recursive: true, force: true });
   }
 }
 
@@ -166,12 +196,12 @@ try {
   }
   await sync();
   say('rsync by hand');
-  const hand = await byHand();
+  const hand = await byHand(values.sshd === undefined ? rsyncDaemon() : await sshDaemon(values.sshd));
   const [before] = await Promise.all([peaks(), sync(), sleep(SETTLE_MS)]);
   say('skein volume move');
   const times = [
     [`${values.megabytes} MB in ${values.files} files`, 'in all', 'stopped'],
-    ['rsync, unencrypted', ...hand.map(seconds)],
+    [values.sshd === undefined ? 'rsync, unencrypted' : 'rsync over ssh', ...hand.map(seconds)],
     ['skein', ...(await bySkein()).map(seconds)],
   ];
   const memory = [
