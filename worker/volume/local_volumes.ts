@@ -11,6 +11,7 @@ import { LOCAL_DRIVER, readVolumeOptions, volumeProblem } from '../../shared/mod
 import { poll } from '../../shared/async/poll.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
+import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
@@ -58,6 +59,8 @@ export class LocalVolumes {
   private readonly holders = new Map<string, Set<string>>();
   private readonly definitions = new Turns();
   private readonly copies = new Turns();
+  /** Two volumes that chose a project at the same time would share one limit. */
+  private readonly projects = new WorkQueue();
   private readonly listeners = new Set<() => void>();
 
   constructor(dependencies: LocalVolumesDependencies, options: { readonly root: string }) {
@@ -165,7 +168,8 @@ export class LocalVolumes {
         if (users.length > 0) {
           throw volumeNotReplaced(name, users);
         }
-        await this.records.install(id, name, aside);
+        await this.limitStaged(id, name);
+        await this.projects.run(() => this.records.install(id, name, aside));
         this.emitOf(name, 'create');
         this.changed();
       }
@@ -304,10 +308,21 @@ export class LocalVolumes {
     if (sizeBytes === 0 && definition.project === undefined) {
       return records.put(definition);
     }
-    const project =
-      definition.project ??
-      freeProject(this.directory, [...(await this.records.staged()), ...(await this.records.all())]);
-    return records.put({ ...definition, project }, (path) => limitSize(path, project, sizeBytes));
+    // A staged volume is only counted, because rsync needs room for a second copy of a changed file.
+    const limit = records === this.records ? sizeBytes : 0;
+    return this.projects.run(async () => {
+      const project =
+        definition.project ??
+        freeProject(this.directory, [...(await this.records.staged()), ...(await this.records.all())]);
+      return records.put({ ...definition, project }, (path) => limitSize(path, project, limit));
+    });
+  }
+
+  private async limitStaged(id: string, name: string): Promise<void> {
+    const staged = await new VolumeRecords({ directory: this.stagingPath(id) }).get(name);
+    if (staged?.project !== undefined) {
+      await limitSize(staged.mountpoint, staged.project, readVolumeOptions(staged.options).sizeBytes);
+    }
   }
 
   private emitOf(id: string, action: string, attributes?: EventAttributes): void {

@@ -43,10 +43,11 @@ export class Staging {
     const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
     if ((await readIfThere(join(this.directory, BOOT))) !== boot) {
       await this.discard();
+      await mkdir(this.directory, { recursive: true, mode: 0o700 });
+      await writeDurably(join(this.directory, BOOT), boot);
     }
-    await mkdir(this.directory, { recursive: true, mode: 0o700 });
     await rm(join(this.directory, SEAL), { force: true });
-    await writeDurably(join(this.directory, BOOT), boot);
+    await syncDirectory(this.directory);
   }
 
   /** @returns the folder to fill */

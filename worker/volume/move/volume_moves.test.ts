@@ -11,14 +11,19 @@ import { Fields } from '../../../shared/json_fields.ts';
 import { silentLogger as log } from '../../../shared/log.ts';
 import { readOffer } from '../../../shared/move_offer.ts';
 import { attributesOf, setAttribute } from '../../../shared/system_calls/open_file.ts';
+import { limitDirectory } from '../../kernel/files/quota.ts';
 import { LocalVolumes } from '../local_volumes.ts';
 import { VolumeMoves } from './volume_moves.ts';
+
+// Many kernels lack project quotas.
+vi.mock('../../kernel/files/quota.ts', () => ({ limitDirectory: vi.fn() }));
 
 const able = process.getuid?.() === 0 && spawnSync('rsync', ['--version']).status === 0;
 const { signal } = new AbortController();
 const FIRST = { id: 'move0001', round: 1, names: ['data'] };
 const SECOND = { ...FIRST, round: 2 };
 const DATA = { name: 'data', labels: { team: 'shop' }, options: {} };
+const LIMITED = { ...DATA, options: { size: '2m' } };
 const CONTAINER = 'c'.repeat(64);
 const LIST = `find . -printf '%p %y %U:%G %m %n %T@ %l\\n' | sort; find . -type f -exec cksum {} + | sort`;
 
@@ -166,6 +171,31 @@ describe.runIf(able)('the steps of a move', () => {
     ]);
     await finish();
     expect(to.sh('ls; cat ../shipped.json')).toBe('row\nreceipt');
+  });
+
+  it('bring a size limit, which holds only once the files have arrived', async () => {
+    await from.volumes.create(LIMITED);
+    await begin();
+    await begin(SECOND);
+    const [folder, project, bytes] = vi.mocked(limitDirectory).mock.lastCall ?? [];
+    expect([folder, bytes]).toEqual([to.folder('.arriving-move0001/data'), 0]);
+    await finish(SECOND);
+    expect(limitDirectory).toHaveBeenLastCalledWith(folder, project, 2 * 1024 * 1024);
+    expect(await nodeAt(to.root).volumes.list()).toMatchObject([{ ...LIMITED, project }]);
+    expect(to.sh('cat row')).toBe('old');
+  });
+
+  it('give each of two volumes that arrive together a limit of its own', async () => {
+    const [one, other] = await Promise.all(
+      ['one', 'other'].map((name) => to.volumes.stage(name, { ...LIMITED, name, createdAt: 0 })),
+    );
+    expect(one?.project).not.toBe(other?.project);
+  });
+
+  it('refuse a size limit at once if the target has no quotas', async () => {
+    await from.volumes.create(LIMITED);
+    vi.mocked(limitDirectory).mockRejectedValueOnce(new Error('ESRCH'));
+    await expect(begin()).rejects.toThrow('needs project quotas');
   });
 
   it('trust no unsealed file after a reboot', async () => {
