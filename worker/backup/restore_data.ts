@@ -1,4 +1,5 @@
-// Restores volumes and folders on this node. All of them are on the disk before the first takes its name.
+// Restores volumes and folders on this node. All of them are on the disk before the first takes its name, except for a
+// folder inside another.
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { allEnded } from '../../shared/async/all_ended.ts';
@@ -32,7 +33,7 @@ export interface Fetch extends Packed, Pick<RestoredData, 'name' | 'labels' | 'o
 interface Dependencies {
   readonly clock: Clock;
   readonly random: Random;
-  readonly runtime: ContainerRuntime;
+  readonly runtime: Pick<ContainerRuntime, 'list'>;
   readonly volumes: LocalVolumes;
   readonly restic: Restic;
 }
@@ -41,16 +42,32 @@ interface Dependencies {
 export async function restoreData(
   dependencies: Dependencies,
   fetches: readonly Fetch[],
+  work: Work,
+): Promise<readonly string[]> {
+  await checkPlaces(dependencies, fetches);
+  const own = fetches.filter((one) => !fetches.some((outer) => comesWith(one, outer)));
+  // These go later, because they would be set aside with the folder around them.
+  const inner = own.filter((one) => own.some((outer) => one.name.startsWith(`${outer.name}/`)));
+  const aside = await restoreTogether(
+    dependencies,
+    own.filter((one) => !inner.includes(one)),
+    work,
+  );
+  return inner.length === 0 ? aside : [...aside, ...(await restoreData(dependencies, inner, work))];
+}
+
+async function restoreTogether(
+  dependencies: Dependencies,
+  fetches: readonly Fetch[],
   { signal, onProgress }: Work,
 ): Promise<readonly string[]> {
-  const { clock, random } = dependencies;
+  const { clock, random, volumes } = dependencies;
   const id = newId(random);
   const staging = new Staging(dependencies, id + NEVER_RESUMED);
   const scratches: string[] = [];
   const installs: (() => Promise<string>)[] = [];
-  await checkPlaces(dependencies, fetches);
   try {
-    for (const fetch of fetches.filter((one) => !fetches.some((outer) => comesWith(one, outer)))) {
+    for (const fetch of fetches) {
       const { name, labels, options } = fetch;
       const work = { signal, onProgress: (text: string) => onProgress(`${name}: ${text}`) };
       if (isFolder(name)) {
@@ -59,7 +76,14 @@ export async function restoreData(
         const restored = await unpack(dependencies, fetch, place.scratch, work);
         installs.push(() => installFolder(place, restored, id.slice(0, SUFFIX_LENGTH)));
       } else {
-        const staged = await staging.prepare({ name, labels, options, createdAt: clock.now() });
+        // No service knows what `volume create` has set.
+        const present = (await volumes.list()).find((one) => one.name === name);
+        const staged = await staging.prepare({
+          name,
+          labels: { ...present?.labels, ...labels },
+          options: { ...present?.options, ...options },
+          createdAt: clock.now(),
+        });
         // Files that are made inside the staged folder count for its size limit.
         const restored = await unpack(dependencies, fetch, join(staged, 'scratch'), work);
         if (await hasReceipt(restored)) {
@@ -88,7 +112,11 @@ export async function restoreData(
 }
 
 function comesWith(inner: Fetch, outer: Fetch): boolean {
-  return inner.name.startsWith(`${outer.name}/`) && inner.path.startsWith(`${outer.path}/`);
+  return (
+    inner.snapshotId === outer.snapshotId &&
+    inner.name.startsWith(`${outer.name}/`) &&
+    inner.path.startsWith(`${outer.path}/`)
+  );
 }
 
 async function checkPlaces({ volumes, runtime }: Dependencies, fetches: readonly Fetch[]): Promise<void> {
