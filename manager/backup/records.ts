@@ -100,7 +100,9 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
       settings,
       series: before?.series ?? series,
       isPaused: before?.isPaused ?? false,
-      dueAt: nextAfter(settings.schedule, tx.now),
+      // A backup that gave way to this change stays due.
+      dueAt:
+        before?.settings.schedule === settings.schedule ? before.dueAt : nextAfter(settings.schedule, tx.now),
       outcome: isSame ? before.outcome : NO_OUTCOME,
       pruneError: '',
     };

@@ -61,6 +61,16 @@ it.each([
   expect(() => settingsOf(more)).toThrow(message);
 });
 
+it('only a new schedule puts off the next backup', async () => {
+  const nextAfter = async (more: object) => {
+    await changeBackups(loops.store, { kind: 'set', settings: settingsOf(more) }, 'series');
+    return backupStatus(loops.store.view).Cluster?.NextAt;
+  };
+  await loops.clock.advance(3_700_000);
+  expect(await nextAfter({ Schedule: '@every 1h', Keep: 3 })).toBeLessThan(loops.store.now());
+  expect(await nextAfter({ Schedule: '@every 2h' })).toBeGreaterThan(loops.store.now());
+});
+
 it('a group is one job, and labels choose a dump or nothing', async () => {
   await create('db', ['a', 'b']);
   await create('app', ['b', 'c', 'cache'], { 'skein.backup': 'false' });
