@@ -40,6 +40,8 @@ const COUNT = '[ -e /b/n ] && exec sleep 9999; while :; do echo >>/a/n; echo >>/
 const FILL =
   'truncate -s 20M sparse; printf 0 >mapped; ln mapped hard; ln -s mapped soft; mkfifo fifo; chown 7:8 . fifo; chmod 2750 .';
 const LIST = 'stat -c "%n %F %a %u:%g %h" . *; stat -c "%s %y" sparse';
+/** One late probe ends the counter, so this must outlast a busy machine. */
+const PROBE_MS = 7_000;
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const RECEIPT = `${stateOf('h3')}/volumes/counted/shipped.json`;
 const program = docker29();
@@ -81,7 +83,8 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     await inBound(FILL);
     await skein(
       'h1',
-      'service create -d --name counter --constraint node.labels.disk==big --mount src=counted,dst=/a --health-interval 50ms --health-timeout 3s --health-retries 1',
+      'service create -d --name counter --constraint node.labels.disk==big --mount src=counted,dst=/a --health-interval 50ms --health-retries 1',
+      `--health-timeout=${PROBE_MS}ms`,
       '--health-cmd=sleep 0.5',
       `--mount=type=bind,src=${BOUND},dst=/b,bind-create-src=true`,
       WEB_IMAGE,
@@ -116,6 +119,9 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     expect(await byHand('h1', 'restic snapshots --json')).not.toMatch(/skein-dump|skein-files/);
     expect(await attempt('h1', 'doctor')).toContain('The last backup has failed');
     await skein('h1', 'service update -d shop_db --label-rm skein.backup.dump');
+    await eventually('the leader reaches h3 again', WAIT_MS, () =>
+      skein('h1', 'exec counter.1 busybox true'),
+    );
   });
 
   test('a backup waits for a lock, and its pause fails no health check', async () => {
@@ -123,14 +129,17 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     const write = mapFile(`${BOUND}/mapped`);
     const [first, second] = [closeGate('h3', 'draft'), closeGate('h3', 'files')];
     rowsBefore = await client.rows('h1');
-    // This restic keeps its exclusive lock until it gets a new password.
-    await byHand('h1', 'mkfifo word; restic key passwd --new-password-file word >/dev/null 2>&1 &');
+    // The restic of the failed dump may have left a lock. This one keeps an exclusive lock while it waits for a password.
+    const holder = await byHand(
+      'h1',
+      'rm -f rest/shop/locks/*; mkfifo word; restic key passwd --new-password-file word >/dev/null 2>&1 & echo $!',
+    );
     await expect.poll(() => byHand('h1', 'ls rest/shop/locks')).not.toBe('');
     const backup = skein('h1', 'backup now');
     await expect
-      .poll(resticArguments)
+      .poll(resticArguments, { timeout: WAIT_MS })
       .toMatch(/^unlock$/m)
-      .finally(() => byHand('h1', 'echo "$RESTIC_PASSWORD" >word'));
+      .finally(() => process.kill(Number(holder), 'SIGINT'));
     await first.reached();
     write('1');
     first.open();
@@ -138,7 +147,7 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     // The page is dirty already, so this write changes no time of the file.
     write('2');
     const pausedAt = Date.now();
-    await eventually('the time of a probe is over', WAIT_MS, () => Date.now() > pausedAt + 3_000);
+    await eventually('the time of a probe is over', WAIT_MS, () => Date.now() > pausedAt + PROBE_MS);
     second.open();
     expect(await backup).toMatch(/Saved volume shop_data on h. \(paused for .*is complete/s);
     expect(await whole('counter')).toMatchObject([{ ID: before?.ID }]);
