@@ -17,6 +17,7 @@ import {
 } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Snapshot, Work } from '../../worker/backup/restic.ts';
+import { idOf } from './choose.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
 /** People deploy during a backup. The state must not name an image or a home that came after the plan. */
@@ -92,13 +93,13 @@ async function saveAll(run: Run, time: number) {
 
 async function saveParts(run: Run, earlier: readonly Part[]): Promise<readonly Outcome[]> {
   const done = new Map<string, Outcome>();
-  const idOf = ({ kind, names, nodeId }: BackupJob) =>
+  const jobId = ({ kind, names, nodeId }: BackupJob) =>
     JSON.stringify([names, kind === 'image' ? '' : nodeId]);
   for (let plans = 1; ; plans += 1) {
     const jobs = await run.node.backup().plan(run);
-    const open = jobs.filter((job) => !done.has(idOf(job)));
+    const open = jobs.filter((job) => !done.has(jobId(job)));
     if (open.length === 0 || plans === MAX_PLANS) {
-      return jobs.map((job) => done.get(idOf(job)) ?? { job, key: '', error: 'it came during the backup' });
+      return jobs.map((job) => done.get(jobId(job)) ?? { job, key: '', error: 'it came during the backup' });
     }
     await eachOf(byNode(open), NODES_AT_ONCE, run.signal, async (ofNode) => {
       for (const job of ofNode) {
@@ -107,7 +108,7 @@ async function saveParts(run: Run, earlier: readonly Part[]): Promise<readonly O
           (error: unknown) => ({ job, key: '', error: readableMessage(error) }),
         );
         run.signal.throwIfAborted();
-        done.set(idOf(job), outcome);
+        done.set(jobId(job), outcome);
       }
     });
   }
@@ -138,10 +139,24 @@ async function savePart(run: Run, job: BackupJob, earlier: readonly Part[]): Pro
 }
 
 /** It does not wait for a lock, because the next backup tries again. */
-function prune(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
+async function prune(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
   const { restic, backups, signal } = run;
-  const ids = expired(snapshots, backups.series, backups.settings.keep);
-  return restic.whenUnlocked(workOf(run, 'removing old backups'), () => restic.forget(ids, signal), 1);
+  const nodes = await run.node.control().listNodes({ filters: {} }, run);
+  const { snapshotIds, spared } = expired(snapshots, {
+    series: backups.series,
+    keep: backups.settings.keep,
+    readyNodes: new Set(nodes.filter(({ status }) => status.state === 'ready').map(({ id }) => id)),
+  });
+  for (const backup of spared) {
+    run.tell({
+      Note: `Kept backup ${idOf(backup)}, because it has the last data of a node that is down or removed`,
+    });
+  }
+  return restic.whenUnlocked(
+    workOf(run, 'removing old backups'),
+    () => restic.forget(snapshotIds, signal),
+    1,
+  );
 }
 
 function workOf({ signal, tell }: Run, title: string): Work {

@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { backupTags, draftTags, expired, partTags, readBackups } from './catalog.ts';
 import type { Snapshot } from './restic.ts';
 
+const readyNodes = new Set(['n']);
+
 /** With a clock that runs backwards. */
 function backup(
   series: string,
@@ -38,7 +40,7 @@ it('only a complete backup pushes out another, and only of its own series', () =
       const good: string[] = [];
       for (const [index, isComplete] of outcomes.entries()) {
         snapshots = [...snapshots, ...backup('s', index + 1, isComplete)];
-        const gone = expired(snapshots, 's', keep);
+        const gone = expired(snapshots, { series: 's', keep, readyNodes }).snapshotIds;
         expect(gone.length > 0).toBe(isComplete);
         snapshots = snapshots.filter(({ id }) => !gone.includes(id));
         good.push(...(isComplete ? [`s${index + 1}`] : []));
@@ -54,5 +56,5 @@ it('only a complete backup pushes out another, and only of its own series', () =
 it('a backup whose part is not in the repository is incomplete', () => {
   const snapshots = [...backup('s', 1, true), ...backup('s', 2, true)].filter(({ id }) => id !== 'part s2');
   expect(readBackups(snapshots).map(({ isComplete }) => isComplete)).toEqual([true, false]);
-  expect(expired(snapshots, 's', 1)).toEqual([]);
+  expect(expired(snapshots, { series: 's', keep: 1, readyNodes }).snapshotIds).toEqual([]);
 });

@@ -82,19 +82,48 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
     .sort((a, b) => b.time - a.time);
 }
 
+export interface Retention {
+  readonly series: string;
+  readonly keep: number;
+  /** Every other node may have lost its disk. */
+  readonly readyNodes: ReadonlySet<string>;
+}
+
+export interface Expiry {
+  readonly snapshotIds: readonly string[];
+  /** Old backups that stay, because they have the last copy of a lost node's data. */
+  readonly spared: readonly Backup[];
+}
+
 /** The snapshots of the series that its last complete backups do not need. None unless the last backup is complete. */
-export function expired(snapshots: readonly Snapshot[], series: string, keep: number): readonly string[] {
+export function expired(snapshots: readonly Snapshot[], { series, keep, readyNodes }: Retention): Expiry {
   const own = snapshots.filter((snapshot) => firstValue(snapshot, 'series') === series);
   const backups = readBackups(own).toSorted((a, b) => b.number - a.number);
   if (backups[0]?.isComplete !== true) {
-    return [];
+    return { snapshotIds: [], spared: [] };
   }
   const oldest = backups.filter(({ isComplete }) => isComplete)[keep - 1]?.number ?? 0;
-  const kept = backups
-    .filter(({ number }) => number >= oldest)
-    .flatMap((backup) => [backup, ...backup.parts]);
+  const spared = lastOfLostNodes(backups, readyNodes).filter(({ number }) => number < oldest);
+  const kept = [...backups.filter(({ number }) => number >= oldest), ...spared].flatMap((backup) => [
+    backup,
+    ...backup.parts,
+  ]);
   const needed = new Set(kept.map(({ snapshotId }) => snapshotId));
-  return own.map(({ id }) => id).filter((id) => !needed.has(id));
+  return { snapshotIds: own.map(({ id }) => id).filter((id) => !needed.has(id)), spared };
+}
+
+/** After `node rm` a service begins empty elsewhere. Backups of that empty volume must not push out the data. */
+function lastOfLostNodes(newestFirst: readonly Backup[], readyNodes: ReadonlySet<string>): readonly Backup[] {
+  const last = new Map<string, Backup>();
+  for (const backup of newestFirst.toReversed()) {
+    const lost = backup.parts.filter(({ kind, nodeId }) => kind !== 'image' && !readyNodes.has(nodeId));
+    for (const { nodeId, paths } of lost) {
+      for (const name of paths.keys()) {
+        last.set(`${nodeId} ${name}`, backup);
+      }
+    }
+  }
+  return [...new Set(last.values())];
 }
 
 function readPart(snapshot: Snapshot): readonly Part[] {
