@@ -4,6 +4,7 @@ const files = (names: readonly string[]): string[] => names.map((name) => `test/
 /** Short in the usual run, and minutes each in `test/run.sh long`. */
 const LONGER = files([
   'backup_disaster',
+  'backup_leader',
   'backup_volumes',
   'certificates',
   'database',
@@ -24,6 +25,7 @@ const LONGER = files([
   'stack',
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
+  'worker/backup/restore_data.test.ts',
   'test/install/debian.test.ts',
   'test/install/cluster_up.test.ts',
   'test/install/move_from_swarm.test.ts',
@@ -39,6 +41,7 @@ const PAIRED = files([
   'autolock',
   'backup',
   'backup_disaster',
+  'backup_leader',
   'backup_locked',
   'backup_volumes',
   'certificates',

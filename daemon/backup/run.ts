@@ -4,6 +4,7 @@ import { Fields } from '../../shared/json_fields.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Restic } from '../../worker/backup/restic.ts';
 import { type Followed, followNode } from '../api/remote/follow_node.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
@@ -33,6 +34,11 @@ export async function orderFrom(
   order: object,
 ): Promise<Fields> {
   const { node, backups, signal } = run;
+  const { leader, leaderNodeId } = await node.managerState();
+  // A former leader still reaches the nodes, but it would pause their writers for a result that it cannot record.
+  if (!leader && leaderNodeId !== '') {
+    throw backupFailed('another manager leads now: try again');
+  }
   const tell: Followed['tell'] = ({ Progress }) => run.tell({ Progress: `${title}: ${Progress}` });
   const body = { ...order, target: backups.settings.target };
   run.tell({ Progress: title });

@@ -90,10 +90,10 @@ export class BackupMaker implements BackupService {
 
   async plan({ signal }: CallContext): Promise<readonly BackupJob[]> {
     const { store, raft, images, clock } = this.dependencies;
-    await poll({ ...REPORTS, clock, signal }, () => images.isComplete || undefined);
+    const leads = () => raft.status().raftId === raft.status().leaderId;
     await raft.readBarrier(signal);
-    const { raftId, leaderId } = raft.status();
-    if (raftId !== leaderId) {
+    await poll({ ...REPORTS, clock, signal }, () => images.isComplete || !leads() || undefined);
+    if (!leads()) {
       throw new SkeinError('unavailable', 'leader-changed', 'another manager leads now: try again');
     }
     return [...dataJobs(store.view), ...imageJobs(store.view, images.copies())];

@@ -25,9 +25,9 @@ export const KEYS = {
 
 const WRAPPER = `#!/bin/sh
 echo "$*" >>${FOLDER}/arguments
-for pass in draft files; do
+for pass in draft files restore; do
   gate=${FOLDER}/gate-$(hostname)-$pass
-  case $* in *--tag=skein-$pass*) while [ -e $gate ]; do touch $gate.reached; sleep 0.1; done ;; esac
+  case $* in *--tag=skein-$pass* | "$pass --no-lock"*) while [ -e $gate ]; do touch $gate.reached; sleep 0.1; done ;; esac
 done
 [ ! -e ${FOLDER}/partial ] || case $* in *--tag=skein-files*) ${FOLDER}/real "$@"; echo 'unreadable file' >&2; exit 3 ;; esac
 exec ${FOLDER}/real "$@"
@@ -63,8 +63,8 @@ export function resticArguments(): string {
   return readFileSync(`${FOLDER}/arguments`, 'utf8');
 }
 
-/** Keeps the host's restic from beginning its first (`draft`) or second (`files`) pass. */
-export function closeGate(host: Host, pass: 'draft' | 'files') {
+/** Keeps the host's restic from beginning its first (`draft`) or second (`files`) pass, or a restore. */
+export function closeGate(host: Host, pass: 'draft' | 'files' | 'restore') {
   const gate = `${FOLDER}/gate-${host}-${pass}`;
   const open = () => rmSync(gate, { force: true });
   rmSync(`${gate}.reached`, { force: true });
