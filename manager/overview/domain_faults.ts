@@ -5,8 +5,9 @@ import { beginningOf, shellWord } from '../../shared/text.ts';
 import type { CertificateStatus } from '../certificates/status.ts';
 import type { ReadView } from '../store/api.ts';
 import { type Route, rivalsFor } from '../store/routes.ts';
-import { MAX_TEXT_CHARACTERS } from './summaries.ts';
 
+/** Above the reasons of a CA, and above three problems of a proxy. */
+const MAX_TEXT_CHARACTERS = 1_500;
 /** Nobody renews a brought certificate, so people get three weeks, or a third of a short life. */
 const NOTICE_MS = 21 * 86_400_000;
 
@@ -55,9 +56,10 @@ export function* certificateFaults(
     }
   } else if (failure !== undefined) {
     const served = source === 'local' ? 'The local CA signs meanwhile.' : end;
+    const next = failure.retryAt > now ? `at ${timeText(failure.retryAt)}` : 'due';
     yield fault(
       hasExpired || source === 'local',
-      `The order has failed: ${sentence(failure.reason)} The next try is at ${timeText(failure.retryAt)}. ${served}`,
+      `The order has failed: ${sentence(failure.reason)} The next try is ${next}. ${served}`,
       renew,
     );
   } else if (hasExpired) {

@@ -1,10 +1,32 @@
-// Finds the domains that two services of a stack want, and those that move from one to another. Pure.
-import { type Domain, domainName } from '../../../shared/api/domain_label.ts';
-import type { Service, ServiceSpec } from '../../client/types.ts';
+// Finds the domains of a stack that collide with each other or with its ports, and those that move between its services. Pure.
+import { type Domain, domainName, ENTRY_PORTS } from '../../../shared/api/domain_label.ts';
+import type { Port, Service, ServiceSpec } from '../../client/types.ts';
 import { domainsOf, withDomains } from '../../service/spec/domains.ts';
 import { groupBy } from '../model.ts';
 
+export function hasDomains(spec: ServiceSpec | undefined): boolean {
+  return domainsOf(spec).length > 0;
+}
+
+export function isEntryPort({ PublishedPort = 0, Protocol }: Port): boolean {
+  return Protocol === 'tcp' && ENTRY_PORTS.includes(PublishedPort);
+}
+
+export function publishesEntryPort(spec: ServiceSpec | undefined): boolean {
+  return spec?.EndpointSpec?.Ports?.some(isEntryPort) === true;
+}
+
+export function withoutDomains(spec: ServiceSpec): ServiceSpec {
+  return withDomains(spec, [], domainsOf(spec));
+}
+
 export function domainProblems(specs: readonly ServiceSpec[]): readonly string[] {
+  const [routed, publisher] = [specs.find(hasDomains), specs.find(publishesEntryPort)];
+  if (routed !== undefined && publisher !== undefined) {
+    return [
+      `the domain of ${routed.Name} needs the ports 80 and 443: take them out of the ports of ${publisher.Name}`,
+    ];
+  }
   const uses = specs.flatMap((spec) => domainsOf(spec).map((domain) => ({ domain, name: spec.Name })));
   return [...groupBy(uses, ({ domain }) => domainName(domain))]
     .filter(([, users]) => users.length > 1)
@@ -25,15 +47,16 @@ export function withoutDomainsOfOthers(spec: ServiceSpec, owners: ReadonlyMap<st
   return withDomains(spec, [], domainsOf(spec).filter(isOfOther));
 }
 
-/** Updates that only give up the domains that move. After them, the steps may go in any order, also in a swap. */
+/** Updates that only give up domains: those that move, or all if a step needs their ports. So even a swap works. */
 export function handovers(
   steps: readonly { readonly spec: ServiceSpec; readonly stored: Service | undefined }[],
 ): readonly Service[] {
   const owners = domainOwners(steps.map(({ spec }) => spec));
+  const needsPorts = steps.some(({ spec }) => publishesEntryPort(spec));
   return steps
     .flatMap(({ stored }) => stored ?? [])
     .flatMap((stored) => {
-      const Spec = withoutDomainsOfOthers(stored.Spec, owners);
+      const Spec = needsPorts ? withoutDomains(stored.Spec) : withoutDomainsOfOthers(stored.Spec, owners);
       return Spec === stored.Spec ? [] : { ...stored, Spec };
     });
 }

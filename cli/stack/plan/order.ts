@@ -3,6 +3,10 @@ import { domainName } from '../../../shared/api/domain_label.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
 import { domainsOf } from '../../service/spec/domains.ts';
 import { dataMounts, dependenciesOf, groupBy } from '../model.ts';
+import { hasDomains, publishesEntryPort } from './domains.ts';
+
+/** Domains share these ports with each other, but not with a service that publishes one. */
+const ENTRY_CLAIM = 'port 80 or 443';
 
 interface Change {
   readonly spec: ServiceSpec;
@@ -31,10 +35,14 @@ export function inOrder<T extends Change>(
         .map((key) => [key, step] as const);
     }),
   );
+  const proxies = steps.filter(
+    ({ spec, stored }) => publishesEntryPort(stored?.Spec) && !publishesEntryPort(spec),
+  );
   const edges = steps.flatMap((step) =>
     [
       ...dependenciesOf(step.spec, byName).flatMap(({ name }) => byName.get(name) ?? []),
       ...fixedPorts(step.spec).flatMap((port) => givers.get(portKey(port)) ?? []),
+      ...(hasDomains(step.spec) ? proxies.filter((other) => other !== step) : []),
     ].map((first) => ({ first, step })),
   );
   const followers = groupBy(edges, ({ first }) => first.spec.Name);
@@ -87,9 +95,16 @@ export function rivalsOf(
         .map((claim) => [claim, spec.Name] as const);
     }),
   );
+  const specs = steps.map(({ spec }) => spec);
+  const routed = specs.find(hasDomains);
+  const entryUser = routed ?? specs.find(publishesEntryPort);
+  const blocksEntry = routed === undefined ? hasDomains : publishesEntryPort;
+  if (entryUser !== undefined) {
+    takers.set(ENTRY_CLAIM, entryUser.Name);
+  }
   return new Map(
     orphans.flatMap((orphan) =>
-      claims(orphan.Spec)
+      [...claims(orphan.Spec), ...(blocksEntry(orphan.Spec) ? [ENTRY_CLAIM] : [])]
         .filter((claim) => takers.has(claim))
         .map(
           (claim) =>

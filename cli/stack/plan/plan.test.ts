@@ -83,6 +83,7 @@ it.each([
   [{ a: { ...at('a.test'), deploy: at('b.test') } }, /differs from the one under deploy\.labels/],
   [{ a: at('a.test'), b: at('A.test:80') }, /s_a and s_b have the domain a\.test/],
   [{ b: at('a.test') }, /s_b needs the domain a\.test, which s_a still uses/],
+  [{ a: at('a.test'), b: { ports: ['443:443'] } }, /take them out of the ports of s_b/],
 ])('refuses the domains of %j', async (after, problem) => {
   expect((await planOf({ a: at('a.test') }, after)).problems).toEqual([expect.stringMatching(problem)]);
 });
@@ -96,6 +97,14 @@ it('frees only the domains that move, also in a swap', async () => {
     ['s_a', 'old.test'],
     ['s_b', undefined],
   ]);
+});
+
+it('replaces a proxy of the stack by domains in one deploy, and goes back', async () => {
+  const [proxy, a] = [{ ports: ['80:80'] }, at('a.test')];
+  expect((await planOf({ proxy }, { a }, true)).removedFirst).toMatchObject([{ ID: 's_proxy' }]);
+  expect((await planOf({ proxy }, { a, proxy: {} })).steps[0]?.spec.Name).toBe('s_proxy');
+  expect((await planOf({ a }, { proxy }, true)).removedFirst).toMatchObject([{ ID: 's_a' }]);
+  expect(handovers((await planOf({ a }, { a: {}, proxy })).steps)).toMatchObject([{ ID: 's_a' }]);
 });
 
 it('widens only the port that the file widens', async () => {

@@ -5,10 +5,10 @@ import { tellAddresses } from '../../domain/addresses.ts';
 import { CliError, EXIT_INTERRUPTED, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
 import { widthOf } from '../../format/cells.ts';
-import { domainsOf } from '../../service/spec/domains.ts';
 import { readTyped } from '../../typed_line.ts';
 import { type ClusterState, dependenciesOf, isJob, SILENT, type WantedStack } from '../model.ts';
 import { dataPlaces } from '../plan/data.ts';
+import { hasDomains } from '../plan/domains.ts';
 import { changesNothing, makePlan, namedServices, type Plan, type PlanOptions } from '../plan/plan.ts';
 import { dataLines, planJson, planLines, planSummary, remarkLines } from '../plan/text.ts';
 import { readCluster, withForeignData } from '../read_cluster.ts';
@@ -205,9 +205,7 @@ async function report({ api, stdout }: Context, plan: Plan, result: string): Pro
 }
 
 async function reportAddresses(context: Context, { steps }: Plan, { detach }: Flags): Promise<void> {
-  const services = new Set(
-    steps.filter(({ spec }) => domainsOf(spec).length > 0).map(({ spec }) => spec.Name),
-  );
+  const services = new Set(steps.filter(({ spec }) => hasDomains(spec)).map(({ spec }) => spec.Name));
   if (services.size > 0) {
     await tellAddresses(context, { services, waits: !detach, out: context.stdout });
   }

@@ -1,9 +1,15 @@
 // Lets the leader check each service of a plan before anything changes. It leaves out what only earlier steps make possible.
 import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
-import type { Service, ServiceSpec } from '../../client/types.ts';
+import type { Port, Service, ServiceSpec } from '../../client/types.ts';
 import { type ClusterState, DEPENDS_ON_LABEL, dependenciesOf, without } from '../model.ts';
-import { domainOwners, withoutDomainsOfOthers } from '../plan/domains.ts';
+import {
+  domainOwners,
+  isEntryPort,
+  publishesEntryPort,
+  withoutDomains,
+  withoutDomainsOfOthers,
+} from '../plan/domains.ts';
 import { fixedPorts, portKey } from '../plan/order.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { callEach } from '../read_cluster.ts';
@@ -22,12 +28,14 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   const networks = new Set(cluster.networks.map(({ Name }) => Name));
   const ownPorts = new Set(cluster.services.flatMap(({ Spec }) => fixedPorts(Spec)).map(portKey));
   const owners = domainOwners(cluster.services.map(({ Spec }) => Spec));
+  const hasProxy = cluster.services.some(({ Spec }) => publishesEntryPort(Spec));
+  const isOwn = (port: Port) => ownPorts.has(portKey(port)) || (owners.size > 0 && isEntryPort(port));
   const changed = plan.steps.filter(({ action }) => action !== 'keep');
   const updated = new Set(changed.flatMap(({ stored }) => stored?.Spec.Name ?? []));
   const trialSpec = (step: Step): ServiceSpec => {
     const spec = requestOf(step, ids);
     const Networks = spec.TaskTemplate.Networks?.filter(({ Target }) => networks.has(Target)) ?? [];
-    const Ports = spec.EndpointSpec?.Ports?.filter((port) => !ownPorts.has(portKey(port))) ?? [];
+    const Ports = spec.EndpointSpec?.Ports?.filter((port) => !isOwn(port)) ?? [];
     const isWhole = Networks.length === spec.TaskTemplate.Networks?.length && step.action !== 'replace';
     const labels = isWhole ? (spec.Labels ?? {}) : without(spec.Labels, VIRTUAL_IPS_LABEL);
     return {
@@ -46,7 +54,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     try {
       const { Warnings, Waiting, Obstacle } = await forecast(
         api,
-        withoutDomainsOfOthers(trialSpec(step), owners),
+        hasProxy ? withoutDomains(trialSpec(step)) : withoutDomainsOfOthers(trialSpec(step), owners),
         step.action === 'replace' ? undefined : step.stored,
       );
       warnings.push(...Warnings.map(named));
