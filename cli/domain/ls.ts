@@ -8,7 +8,7 @@ import { alignColumns } from '../format/table.ts';
 import { fetchDomains } from './read.ts';
 import { entryLines, faultLines } from './text.ts';
 
-const COLUMNS = { headers: { Name: 'DOMAIN' }, table: [], quiet: 'Name' };
+const COLUMNS = { headers: { Name: 'DOMAIN', Status: 'CERTIFICATE' }, table: [], quiet: 'Name' };
 const HEADERS = ['DOMAIN', 'SERVICE', 'REPLICAS', 'CERTIFICATE'];
 
 export const command = defineCommand({
@@ -17,6 +17,7 @@ export const command = defineCommand({
   aliases: ['domain ls', 'domain list'],
   examples: [
     ['domain ls', 'what is served, and why something is not'],
+    ["domain ls --format 'table {{.Name}}\\t{{.Status}}'", 'only the certificates'],
     ['domain ls --format json', 'a line for each domain, with its faults and entry nodes'],
   ],
   flags: {
@@ -29,7 +30,7 @@ export const command = defineCommand({
     if (flags.quiet || (flags.format || 'table') !== 'table') {
       const rows = list.Domains.map((domain) => {
         const { Nodes, Faults } = partOf(list, [domain]);
-        return { ...domain, Nodes, Faults };
+        return { ...domain, Status: certificateText(domain), Nodes, Faults };
       });
       printList(stdout, COLUMNS, flags, rows);
       return 0;

@@ -1,4 +1,4 @@
-// Asks a manager for the domains, for commands that have other things to show too.
+// Asks a manager for the domains.
 import { type DomainList, NO_DOMAINS } from '../../shared/api/domain_list.ts';
 import { ApiError, type Client } from '../client/client.ts';
 

@@ -1,4 +1,5 @@
 // Judges nodes, services and tasks: one word and one tone each. Pure.
+import { partOf } from '../../shared/api/domain_list.ts';
 import { lastFailures } from '../../shared/api/last_failures.ts';
 import { isNodeFaulty, type JudgedTask, serviceFaults } from '../../shared/api/faults.ts';
 import type { NodeSummary, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
@@ -152,4 +153,10 @@ function replicaHealth(service: ServiceSummary, tasks: readonly TaskSummary[]): 
 /** Newest first. */
 export function lastEnds(tasks: readonly TaskSummary[]): readonly TaskSummary[] {
   return tasks.filter(hasEnded).sort((a, b) => b.Since - a.Since);
+}
+
+/** The fault of an entry node belongs to that node. */
+export function hasDomainFault({ domains }: Cluster, { ID }: ServiceSummary): boolean {
+  const own = domains.Faults.length === 0 ? [] : domains.Domains.filter(({ ServiceID }) => ServiceID === ID);
+  return partOf(domains, own).Faults.some(({ Nodes }) => Nodes.length === 0);
 }

@@ -4,7 +4,7 @@ import { useFaultTime } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
 import { byName, groupBy } from '../model/cluster.ts';
-import { isJob, serviceHealth } from '../model/health.ts';
+import { hasDomainFault, isJob, serviceHealth } from '../model/health.ts';
 import { contains, count } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';
 import { useFilter } from '../parts/filter.tsx';
@@ -20,7 +20,9 @@ function useServices() {
   const services = byName(cluster.services.values()).filter(
     (service) =>
       contains(`${service.Name} ${service.Stack} ${service.Image}`, text) &&
-      (!faultsOnly || serviceHealth(cluster, service, now).tone === 'bad'),
+      (!faultsOnly ||
+        serviceHealth(cluster, service, now).tone === 'bad' ||
+        hasDomainFault(cluster, service)),
   );
   return { services, controls };
 }
@@ -91,6 +93,11 @@ function ServiceTable({ services }: { readonly services: readonly ServiceSummary
             (service) => (
               <>
                 <Status health={serviceHealth(cluster, service, now)} />
+                {hasDomainFault(cluster, service) && (
+                  <div>
+                    <Status health={{ tone: 'bad', word: 'domain' }} />
+                  </div>
+                )}
                 <BackupMark service={service} />
               </>
             ),

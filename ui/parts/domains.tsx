@@ -34,6 +34,7 @@ export function DomainSection({ title, list }: { readonly title: string; readonl
                 <span class="muted">:{Port || '?'}</span>
               </span>
             ),
+            'extra',
           ],
           ['Replicas', ({ Replicas, WantedReplicas }) => `${Replicas} of ${WantedReplicas}`, 'extra'],
           ['Certificate', certificateText, 'prose'],
@@ -50,9 +51,16 @@ export function DomainFaults({ list }: { readonly list: DomainList }) {
         rows={list.Faults.map((fault, at) => ({ ...fault, ID: String(at) }))}
         empty=""
         columns={[
-          ['Of', subjectOf, 'prose'],
           ['Severity', ({ Severity }) => <Status health={{ tone: 'bad', word: Severity }} />, 'extra'],
-          ['Problem', ({ Problem }) => Problem, 'prose'],
+          [
+            'Problem',
+            (fault) => (
+              <>
+                <b>{subjectOf(fault)}</b>: {fault.Problem}
+              </>
+            ),
+            'prose',
+          ],
         ]}
         detail={({ Nodes, Command }) =>
           Nodes.length === 0 ? (

@@ -6,7 +6,7 @@ import { dataMounts, dependenciesOf, groupBy } from '../model.ts';
 import { hasDomains, publishesEntryPort } from './domains.ts';
 
 /** Domains share these ports with each other, but not with a service that publishes one. */
-const ENTRY_CLAIM = 'port 80 or 443';
+const ENTRY_CLAIM = 'the ports 80 and 443';
 
 interface Change {
   readonly spec: ServiceSpec;
@@ -110,7 +110,7 @@ export function rivalsOf(
           (claim) =>
             [
               orphan,
-              `${takers.get(claim)} needs ${claim}, which ${orphan.Spec.Name} still uses: remove that with --prune, or keep it in the file`,
+              `${takers.get(claim)} needs ${claim}, which ${orphan.Spec.Name} still uses: remove that with --prune, or keep it in the file${claim === ENTRY_CLAIM ? ' without them' : ''}`,
             ] as const,
         ),
     ),
