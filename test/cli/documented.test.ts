@@ -28,7 +28,7 @@ function commandsIn(page: string): readonly string[] {
     blocks
       .flatMap((block) => block.replace(/\\\n\s*/g, '').split('\n'))
       .flatMap((line) => /^(?:(?:\w+#|[a-z]+ .*\|) +)?(skein .*)$/.exec(line)?.[1] ?? [])
-      .map((line) => line.replace(/ +(?:#|<) .*$/, ''))
+      .map((line) => line.replace(/ +[#<>] .*$/, ''))
       // The daemon is the test's own, also where a page names another host.
       .map((line) => line.replace(/ -H \S+/, ''))
       .filter((line) => !WRITES.test(line) && !CALLS_HOSTS.test(line) && !OUTPUT.test(line))

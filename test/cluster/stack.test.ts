@@ -50,30 +50,34 @@ async function makeServerImages(folder: StackFolder): Promise<void> {
   await folder.skein('tag web:1 busybox:musl');
 }
 
+async function trustLocalCa(folder: StackFolder): Promise<void> {
+  folder.write({ 'root.pem': await folder.skein('domain ca') });
+}
+
+/** Through h2, with a verified certificate. */
+async function curl(folder: StackFolder, ...words: readonly string[]): Promise<string> {
+  const way = ['--cacert', `${folder.path}/root.pem`, '--connect-to', `::${addressOf('h2')}:`];
+  return (await lab.exec('client', ['curl', '-fsS', '--noproxy', '*', ...way, ...words])).stdout;
+}
+
 describe.concurrent('skein stack', { timeout: 400_000 }, () => {
   test.runIf(hasServers)(
     'deploys, changes, breaks and rolls back the example, and loses no row',
     async ({ folder }) => {
       const rows: string[] = [];
       const sign = async (title: string) => {
+        await eventually('the domain', WAIT_MS, () => curl(folder, 'https://book.test/health'));
         rows.push(`it's row ${rows.length}`);
-        const { stdout } = await lab.exec('client', [
-          'curl',
-          '-fsS',
-          '-d',
-          rows.at(-1) ?? '',
-          `http://${addressOf('h2')}:8080/`,
-        ]);
+        const stdout = await curl(folder, 'https://book.test', '-d', rows.at(-1) ?? '');
         expect(stdout).toBe(`${title} ${rows.length}\n${rows.join('\n')}\n`);
       };
       await makeServerImages(folder);
       cpSync(`${projectRoot}deploy/examples/guestbook`, folder.path, { recursive: true });
-      folder.write({ '.env': 'DB_PASSWORD=hush-hush\n' });
+      folder.write({ '.env': 'DB_PASSWORD=hush-hush\nDOMAIN=book.test\n' });
       const first = await folder.skein('stack deploy book');
       expect(first).toMatch(/\.\/data \(volume .*\) of db: on h\d/);
-      await eventually('the published port', WAIT_MS, () =>
-        lab.exec('client', ['curl', '-fsSm2', `http://${addressOf('h2')}:8080/health`]),
-      );
+      expect(first).toContain('\nhttps://book.test (certificate: local CA, until ');
+      await trustLocalCa(folder);
       await sign('Guest book, visit');
       expect(await folder.skein('stack deploy book')).toContain('nothing to change');
 
@@ -177,6 +181,31 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     ] as const) {
       expect(JSON.stringify(await cluster.on(host).call('GET', path))).not.toMatch(/"files[_.]/);
     }
+  });
+
+  test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {
+    const at = (hostname: string, domain: string) => ({
+      ...BOX,
+      hostname,
+      labels: { 'skein.domain': domain },
+    });
+    folder.write(compose({ a: at('a', 'one.test:80'), b: at('b', 'two.test:80') }));
+    await folder.skein('stack deploy swap');
+    const before = await folder.taskIds('swap');
+    folder.write(compose({ a: at('a', 'two.test:80'), b: at('b', 'one.test:80') }));
+    const { Addresses } = JSON.parse(await folder.skein('stack deploy --format json swap'));
+    expect(Addresses).toContainEqual({ URL: 'https://one.test', Service: 'swap_b' });
+    await trustLocalCa(folder);
+    await eventually('the moved domain', WAIT_MS, async () =>
+      (await curl(folder, 'https://one.test')).includes('host=b'),
+    );
+    expect(await folder.taskIds('swap')).toEqual(before);
+    expect((await folder.attempt('stack deploy rival')).stderr).toMatch(
+      /one\.test belongs to service swap_b.*Nothing was changed/s,
+    );
+    expect((await folder.attempt('run --rm --label skein.domain=three.test web:1 true')).stderr).toContain(
+      'only services have domains',
+    );
   });
 
   test('changes nothing for a wrong file, and explains a service that fails', async ({ folder }) => {

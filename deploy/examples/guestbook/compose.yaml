@@ -1,4 +1,4 @@
-# A guest book: `curl -d hello HOST:8080` signs it, and `curl HOST:8080` reads it.
+# A guest book: `curl -d hello https://DOMAIN` signs it, and `curl https://DOMAIN` reads it.
 x-app: &app
   build: ./app
   init: true
@@ -11,7 +11,8 @@ services:
   web:
     <<: *app
     restart: unless-stopped
-    ports: ["8080:8080"]
+    labels:
+      skein.domain: ${DOMAIN:-guestbook.localhost}:8080
     volumes: ["./title.txt:/app/title.txt:ro"]
     depends_on:
       migrate: { condition: service_completed_successfully }
