@@ -36,11 +36,23 @@ export const command = defineCommand({
       return 0;
     }
     stdout.write(tableOf(list, widthOf(stdout)));
-    const notes = [...entryLines(list, widthOf(stderr)), ...faultLines(list, widthOf(stderr))];
+    const notes = [
+      ...entryLines(list, widthOf(stderr)),
+      ...unorderedLines(list, widthOf(stderr)),
+      ...faultLines(list, widthOf(stderr)),
+    ];
     stderr.write(notes.length === 0 ? '' : `\n${notes.join('\n')}\n`);
     return 0;
   },
 });
+
+/** Each reason once. That of a wildcard is among the faults. */
+function unorderedLines({ Domains }: DomainList, width: number): readonly string[] {
+  const notes = Domains.filter(({ Name }) => !Name.startsWith('*.')).flatMap(
+    ({ Certificate }) => Certificate?.Note ?? [],
+  );
+  return [...new Set(notes)].flatMap((note) => wrapped(`${note}.`, width));
+}
 
 /** A narrow terminal gets a block for each domain, because a cut name is of no use. */
 function tableOf({ Domains }: DomainList, width: number): string {

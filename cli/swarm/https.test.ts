@@ -32,3 +32,13 @@ it.each([
 ])('swarm %s is refused', async (line, message) => {
   expect(await swarm(line)).toEqual({ stderr: expect.stringContaining(message), body: undefined });
 });
+
+it('domain ls says once why private names are not ordered', async () => {
+  const daemon = await FakeDaemon.start();
+  onTestFinished(() => daemon.stop());
+  const Certificate = { Source: 'local', NotAfter: 0, Note: 'Only public names' };
+  const Domains = ['a.test', 'b.test'].map((Name) => ({ Name, Certificate, Order: null }));
+  daemon.answers = { 'GET /skein/domains': { json: { Domains, Nodes: [], Faults: [] } } };
+  const { stderr } = await skein(['domain', 'ls'], { host: daemon.host });
+  expect(stderr.match(/Only public names/g)).toHaveLength(1);
+});

@@ -44,7 +44,7 @@ export function whyNotOrdered(host: string, { directory }: AcmeSettings): string
     return 'a wildcard cannot be ordered over HTTP: bring its certificate as a secret';
   }
   return LETS_ENCRYPT.test(directory) && PRIVATE_NAME.test(host)
-    ? "Let's Encrypt signs only public names, so the local CA signs this one"
+    ? "Let's Encrypt signs only public names, so the local CA signs private ones"
     : undefined;
 }
 

@@ -48,7 +48,14 @@ function listed(route: Route, wanted: number, status: CertificateStatus | undefi
     Port: route.port || (route.replicas[0]?.port ?? 0),
     Replicas: route.replicas.length,
     WantedReplicas: wanted,
-    Certificate: status ? { Source: status.source, Issuer: status.issuer, NotAfter: status.notAfter } : null,
+    Certificate: status
+      ? {
+          Source: status.source,
+          Issuer: status.issuer,
+          NotAfter: status.notAfter,
+          ...(status.note !== undefined && { Note: status.note }),
+        }
+      : null,
     Order: status?.isOrdering
       ? { Error: status.failure?.reason ?? '', RetryAt: status.failure?.retryAt ?? 0 }
       : null,

@@ -6,6 +6,8 @@ export interface DomainCertificate {
   readonly Source: 'acme' | 'local' | 'secret';
   readonly Issuer: string;
   readonly NotAfter: number;
+  /** Why the name is not ordered although ACME is set up. */
+  readonly Note?: string;
 }
 
 export interface ListedDomain {
