@@ -1,8 +1,7 @@
 // The dispatcher's writes about nodes: ready, down, unknown to a new leader, leaving. It also orphans the tasks of nodes
 // that were down for a day.
 import type { Id } from '../../shared/model/meta.ts';
-import type { NodeProxy } from '../../shared/model/networks/entry.ts';
-import type { Node, NodeDescription } from '../../shared/model/node.ts';
+import type { Node, NodeDescription, NodeProxy } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { beginningOf } from '../../shared/text.ts';

@@ -24,10 +24,6 @@ export interface Route extends Domain {
   readonly lacksPort: boolean;
 }
 
-export function allRoutes(view: ReadView): readonly Route[] {
-  return view.servicesWithDomains().flatMap((service) => routesOf(view, service));
-}
-
 export function routesOf(view: ReadView, service: Service): readonly Route[] {
   const serving = view
     .tasksByService(service.id)

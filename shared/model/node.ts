@@ -2,7 +2,6 @@
 import { memo } from '../memo.ts';
 import { type IpAddress, parseIp } from './networks/cidr.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
-import type { NodeProxy } from './networks/entry.ts';
 import type { NodeEncryption } from './networks/network_keys.ts';
 import type { ResourceSet } from './placement/resources.ts';
 
@@ -66,6 +65,14 @@ export interface ManagerStatus {
   readonly reachability: RaftReachability;
   /** Since when the leader cannot reach it, epoch ms; absent while it can. */
   readonly unreachableSince?: number;
+}
+
+/** What an entry node last said about its proxy. */
+export interface NodeProxy {
+  /** Empty while it serves everything. */
+  readonly problem: string;
+  /** Of the ACME account whose challenges it answers. */
+  readonly thumbprint: string;
 }
 
 export interface Node {

@@ -3,10 +3,10 @@
 // address (`leaderAddress`).
 import type { AddressClaim, ClaimRefusal } from '../model/networks/address_claim.ts';
 import type { Id } from '../model/meta.ts';
-import type { EntryItem, NodeProxy } from '../model/networks/entry.ts';
+import type { EntryItem } from '../model/networks/entry.ts';
 import type { NodeEncryption } from '../model/networks/network_keys.ts';
 import type { NodeVolume, PathFinding } from '../model/volumes/node_volumes.ts';
-import type { NodeAvailability, NodeDescription, NodeRole } from '../model/node.ts';
+import type { NodeAvailability, NodeDescription, NodeProxy, NodeRole } from '../model/node.ts';
 import type { Config, Secret } from '../model/secret.ts';
 import type { Task, TaskStatus } from '../model/task.ts';
 import type { NetworkView } from '../model/networks/view.ts';

@@ -1,4 +1,4 @@
-// What entry nodes get from the leader to serve domains, and what they report.
+// What entry nodes get from the leader to serve domains.
 import { DEFAULT_STOP_GRACE_MS } from '../container.ts';
 import type { Id } from '../meta.ts';
 import type { ContainerTask } from '../task.ts';
@@ -40,14 +40,6 @@ export type EntryItem =
   | RoutedService
   | { readonly kind: 'certificate'; readonly id: string; readonly host: string; readonly pem: string }
   | { readonly kind: 'account'; readonly id: string; readonly thumbprint: string };
-
-/** What an entry node last said about its proxy. */
-export interface NodeProxy {
-  /** Empty while it serves everything. */
-  readonly problem: string;
-  /** Of the ACME account whose challenges it answers. */
-  readonly thumbprint: string;
-}
 
 /** How long the requests of a task may go on before its stop signal. */
 export function requestWaitMs({ spec }: ContainerTask): number {
