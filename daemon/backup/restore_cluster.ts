@@ -52,6 +52,10 @@ export async function restoreCluster(
     await restic.read(backup.snapshotId, FILENAMES.cluster, signal, (file) =>
       node.restore({ ...addresses, backup: file, secret, loss }),
     );
+  } else {
+    tell({
+      Note: `The state of the first restore stays, and missing data comes from backup ${idOf(backup)}. For another state, run \`skein swarm leave --force\` first`,
+    });
   }
   // The repository may have another address or other keys by now.
   const settings = (await stored())?.settings;
