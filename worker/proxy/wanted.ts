@@ -83,18 +83,18 @@ export function serviceOf(owner: string): string {
 
 const routeWords = memo(({ host, path, serviceId, serviceName, port, replicas }: ProxyRoute) => {
   const key = `${host}${path.replace(NOT_IN_PATH, percentEncoded).replace(/\/?$/, '/')}`;
-  const isValid =
-    HOST.test(host) &&
-    key.startsWith(`${host}/`) &&
-    key.length <= KEY_MAX_LENGTH &&
-    replicas.every(
-      ({ address, port }) => isIP(address) !== 0 && !address.includes('%') && port > 0 && port < 65_536,
-    );
-  if (!isValid) {
-    return undefined;
-  }
-  const servers = new Map(replicas.flatMap(serversOf));
-  return { key, owner: `${idWord(serviceId)}:${port}`, backend: { serviceName, servers } };
+  const servers = serversByName(replicas);
+  const isValid = HOST.test(host) && key.startsWith(`${host}/`) && key.length <= KEY_MAX_LENGTH;
+  return isValid && servers !== undefined
+    ? { key, owner: `${idWord(serviceId)}:${port}`, backend: { serviceName, servers } }
+    : undefined;
+});
+
+/** Many routes may share these replicas. Undefined if one is not valid. */
+const serversByName = memo((replicas: readonly ProxyReplica[]) => {
+  const isValid = ({ address, port }: ProxyReplica) =>
+    isIP(address) !== 0 && !address.includes('%') && port > 0 && port < 65_536;
+  return replicas.every(isValid) ? new Map(replicas.flatMap(serversOf)) : undefined;
 });
 
 /** The backup has no check. If all replicas count as down, HAProxy still tries them, because one may just have begun to listen. */
