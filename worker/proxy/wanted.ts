@@ -12,11 +12,14 @@ const PEM_BLOCK = /-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\s]+)-----END \1-----/
 /** Far below the length of a command, and of a line in a map. */
 const KEY_MAX_LENGTH = 4_096;
 
-/** Half of the idle connections close at this pace. So HAProxy closes them before a replica does, which could lose a POST. */
-const POOL = 'pool-purge-delay 100ms';
+/**
+ * Half of the idle connections close at this pace. So HAProxy closes them before a replica does, which could lose a POST.
+ * In version 2.6, an added server lacks the defaults. Without the size it would open a connection for each request.
+ */
+const POOL = 'pool-purge-delay 100ms pool-max-conn -1';
 /** Failed connections mark a replica as down, and checks bring it back. While it is up, checks are rare. */
 const CHECK =
-  'check inter 60s fastinter 1s downinter 1s rise 1 observe layer4 error-limit 2 on-error mark-down';
+  'check inter 60s fastinter 1s downinter 1s rise 1 fall 2 observe layer4 error-limit 2 on-error mark-down';
 
 export interface WantedServer {
   /** What follows its name, in the file and in `add server`. */

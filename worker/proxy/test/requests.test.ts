@@ -109,6 +109,23 @@ describe.each(PROGRAMS)('%s', (program) => {
     await expect.poll(promisify(two.server.getConnections.bind(two.server))).toBe(0);
   });
 
+  test('requests share their connections to an added replica', async () => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    const connections = new Set<unknown>();
+    web.server.on('request', ({ socket }) => connections.add(socket));
+    await rig.apply([route('a.test', 'web')]);
+    await rig.apply([route('a.test', 'web', web)]);
+    const agent = rig.agent();
+    const reuses = async () => {
+      await rig.ask('a.test', { agent });
+      await rig.ask('a.test', { agent });
+      return web.seen.length - connections.size;
+    };
+    await expect.poll(reuses).toBeGreaterThan(0);
+    await expect.poll(promisify(web.server.getConnections.bind(web.server))).toBe(0);
+  });
+
   test('a dead replica is skipped until it listens again', async () => {
     const rig = new Rig(program);
     const [one, two] = [rig.replica('one'), rig.replica('two')];
