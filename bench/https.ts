@@ -111,7 +111,7 @@ async function compareProxies(replica: string): Promise<string> {
     { name: 'skein', port: 443, pids: await proxyPids() },
     { name: 'HAProxy by hand', port: PORTS.haproxy, pids: [await rivals.haproxy(namespace, replica)] },
     { name: 'Traefik', port: PORTS.traefik, pids: [await rivals.traefik(namespace, replica)] },
-  ].map((proxy) => ({ ...proxy, rates: new Array<number>(), costs: new Array<number>() }));
+  ].map((proxy) => ({ ...proxy, rates: [] as number[], costs: [] as number[] }));
   await Promise.all(proxies.map(({ port }) => untilAnswer(HOST, 200, { port })));
   for (let round = 1; round <= Number(values.rounds); round += 1) {
     for (const { port, pids, rates, costs } of proxies) {
