@@ -13,7 +13,7 @@ ROOT_DISK_SIZE=1G
 PRODUCT_DISK_SIZE=1G
 # The last three are file servers for the tests of volumes.
 PACKAGES=(linux-image-cloud-amd64 apparmor bash busybox-static ca-certificates conmon crun curl e2fsprogs iputils-ping ipvsadm iproute2
-  iperf3 kmod libatomic1 libstdc++6 mount nftables runc tcpdump tini util-linux wrk nfs-kernel-server samba rpcbind)
+  haproxy iperf3 kmod libatomic1 libstdc++6 mount nftables runc tcpdump tini util-linux wrk nfs-kernel-server samba rpcbind)
 # The machines have virtio devices alone. Other drivers, and the modules in DROPPED_MODULES, are removed.
 KEPT_DRIVERS='block/virtio_blk|virtio/|net/(virtio_net|veth|dummy|tun|vxlan|net_failover|ifb|macvlan|bonding|ipvlan)|char/(hw_random|virtio_console)'
 DROPPED_MODULES='kernel/(sound|fs/(xfs|btrfs|ceph|gfs2|ocfs2|jfs|reiserfs|f2fs|ubifs|udf|hfs|hfsplus|afs|nilfs2|orangefs|erofs|squashfs|isofs)|net/(ceph|sunrpc/xprtrdma|sctp/none|tipc|rds|bluetooth|wireless|mac80211|can|openvswitch|9p|ipx|appletalk|batman-adv|rxrpc|dccp))/'

@@ -12,6 +12,7 @@ import { NPM_ENV, run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { type Host, lab, logOf, projectRoot, socketOf } from './support/lab.ts';
 import { service } from './support/services.ts';
+import { domainReaches } from './support/traffic.ts';
 
 const FIRST_RELEASE = '7555174';
 const RELEASE_1_0_0 = '53db2ae9';
@@ -291,9 +292,14 @@ describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, (
     // It applies entries again, so it has taken the leader's snapshot.
     await writesSnapshot(old);
     expect(await volumes(first)).toMatch(new RegExp(`^rows +${home} +copy`, 'm'));
+    const routed = `service create -d --no-resolve-image --mode global --name site --domain site.test:80 ${WEB_IMAGE}`;
+    await expect(skein(first, routed)).rejects.toThrow(/upgrade/);
 
     await upgrade(old);
+    await eventually('domains are allowed', 20_000, () => skein(first, routed));
+    await domainReaches(first, 'site.test', cluster.hosts.length);
     await upgrade(worker);
+    await domainReaches(worker, 'site.test', cluster.hosts.length);
     await expect.poll(() => volumes(first)).toMatch(new RegExp(`^rows +${home} +home`, 'm'));
     expect(await containersOf('db')).toEqual([db.ID]);
     expect(await containersOf('kept')).toEqual(before);

@@ -2,6 +2,7 @@
 // by cgroup v2, volumes on a server, and machines that are powered off, rebooted and cut off.
 import { describe, expect, test } from 'vitest';
 import { clientAddressCases } from '../cluster/support/address_cases.ts';
+import { Background } from '../cluster/support/background.ts';
 import { useCluster, WEB_IMAGE } from '../cluster/support/cluster.ts';
 import { run } from '../cluster/support/command.ts';
 import type { TaskJson } from '../cluster/support/engine.ts';
@@ -10,7 +11,7 @@ import { eventually } from '../cluster/support/eventually.ts';
 import { clientAddress, type Host, lab, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { measured } from '../cluster/support/measures.ts';
 import { MIB, service } from '../cluster/support/services.ts';
-import { askFromClient } from '../cluster/support/traffic.ts';
+import { askFromClient, domainReaches } from '../cluster/support/traffic.ts';
 import { hexOf, inNetwork, ipvsOf, rulesOf, shell, shellInNetworkOf } from './support/kernel.ts';
 import { storageCases } from './support/storage_cases.ts';
 
@@ -234,6 +235,24 @@ describe('the address of the client, through IPVS', () => {
 
 describe('an encrypted network', () => {
   wireCases(cluster);
+
+  test('a domain leads to all replicas, and only that of a plain network shows on the wire', async () => {
+    const label = (name: string, Labels: object) =>
+      cluster.on('h1').updateService(name, (spec) => ({ ...spec, Labels }));
+    const tcpdump = ['tcpdump', '--immediate-mode', '-lnAi', 'eth0', 'udp or proto 50'];
+    const capture = await Background.start('h2', tcpdump, 'listening on');
+    for (const name of ['vault', 'web']) {
+      await label(name, { 'skein.domain': `${name}.test:80` });
+      await domainReaches('h2', `${name}.test`, 3, `marker-of-${name}`);
+    }
+    await eventually('the plain marker', 20_000, async () =>
+      (await capture.read()).includes('marker-of-web'),
+    );
+    expect(await capture.end()).not.toContain('marker-of-vault');
+    await label('vault', {});
+    await label('web', {});
+  });
+
   if (isWhole) {
     lifeCases(cluster);
   }

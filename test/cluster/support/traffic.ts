@@ -3,6 +3,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { get } from 'node:http';
 import { beside, run } from './command.ts';
+import { eventually } from './eventually.ts';
 import { addressOf, type Host, namespaceOf } from './lab.ts';
 
 const ASK_TIMEOUT_MS = 10_000;
@@ -58,6 +59,26 @@ export async function askFromClient(host: Host, port: number): Promise<WebAnswer
     url,
   ]);
   return parseWeb(stdout);
+}
+
+/** The same by HTTPS, with any certificate. */
+async function askDomain(host: Host, name: string, query: string): Promise<WebAnswer> {
+  const curl = ['curl', '-fksS', '-m', String(ASK_TIMEOUT_MS / 1000), '--noproxy', '*'];
+  const target = [
+    '--resolve',
+    `${name}:443:${addressOf(host)}`,
+    `https://${name}/cgi-bin/index.cgi?${query}`,
+  ];
+  return parseWeb((await run('nsenter', [`--net=${namespaceOf('client')}`, ...curl, ...target])).stdout);
+}
+
+/** Asks until so many replicas have answered. */
+export async function domainReaches(host: Host, name: string, replicas: number, query = ''): Promise<void> {
+  const seen = new Set<string>();
+  await eventually(`${replicas} replicas behind ${name} at ${host}`, 20_000, async () => {
+    seen.add((await askDomain(host, name, query)).host);
+    return seen.size === replicas;
+  });
 }
 
 /** Runs a shell line inside a container (all its namespaces), given the pid of its first process. */
