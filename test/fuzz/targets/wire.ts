@@ -5,20 +5,20 @@ import type { ServiceDefinition } from '@grpc/proto-loader';
 import { type ModelObjects, TABLE_NAMES } from '../../../shared/model/objects.ts';
 import type { Random } from '../../../shared/random.ts';
 import { forwardedPeer } from '../../../shared/rpc/forwarded_peer.ts';
-import { backupJson } from '../../../shared/wire/calls/backup.ts';
+import { localJson } from '../../../shared/wire/calls/local_json.ts';
 import { decodeObject, encodeObject } from '../../../shared/wire/objects/objects.ts';
 import { storeCodec } from '../../../shared/wire/objects/store.ts';
 import { methodsOfAllTables } from '../../support/method_tables.ts';
 import { loadProtos, type Protos } from '../../support/proto_descriptions.ts';
 import { randomMessage } from '../random_message.ts';
-import { check, type FuzzTarget } from '../target.ts';
+import type { FuzzTarget } from '../target.ts';
 
 const SEEDS = 12;
 
 function seedsOf(protos: Protos, message: string) {
   // Random text is never JSON.
-  if (message === 'BackupJson') {
-    return () => [backupJson().encode({ names: ['data'], node: '', as: '' })];
+  if (message === 'BackupJson' || message === 'OverviewPart') {
+    return () => [localJson(message).encode({ names: ['data'], node: '', as: '' })];
   }
   return (random: Random) => Array.from({ length: SEEDS }, () => randomMessage(protos, message, random));
 }
@@ -28,7 +28,6 @@ function roundTrip(decode: (bytes: Buffer) => unknown, encode: (value: never) =>
   return (input: Buffer): void => {
     const value = decode(input);
     const again = encode(value as never);
-    check(again.length >= 0, 'an accepted message encodes again');
     decode(Buffer.from(again));
   };
 }
