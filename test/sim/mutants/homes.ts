@@ -36,7 +36,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'moves a volume without a pass after the stop',
     rules: ['moves-whole'],
-    seed: 1,
+    seed: 2,
     histories: { life: true, dataMoves: true, size: { managers: 3, workers: 1 } },
     breakIt: () =>
       patch(Attempt.prototype, 'pass', (original) => {
