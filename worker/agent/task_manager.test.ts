@@ -336,8 +336,6 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     const runs = (): boolean =>
       existsSync(probe) && /^State:\s+[^ZX]/m.test(readFileSync(`${probe}/status`, 'utf8'));
     expect(runs()).toBe(true);
-    // The runtime names the probe's process only after that has begun.
-    await expect.poll(() => existsSync(`${node.runtime.runDirectory(probed.id)}/probe.pid`)).toBe(true);
     log.push('stopping');
     await node.shutDown();
     log.push('stopped');

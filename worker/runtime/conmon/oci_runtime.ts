@@ -16,6 +16,7 @@ import type { RuntimeAbilities } from '../host/program_abilities.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 import { CrunFilters } from './crun_filters.ts';
 import { MonitorMounts } from './monitor_mounts.ts';
+import { runProbe } from './probe_process.ts';
 import { SealedCrun } from './sealed_crun.ts';
 
 /** One call takes 5 to 20 ms. A machine under full load may need a thousand times that, but not more. */
@@ -170,7 +171,7 @@ export class OciRuntime {
   /** Kills what still runs in the container and deletes it. A missing container is no error. */
   async delete(id: string): Promise<void> {
     const { file, args } = this.program(id);
-    const result = await this.call({ file, args: [...args, 'delete', '--force', id] }, CALL_TIMEOUT_MS);
+    const result = await this.call({ file, args: [...args, 'delete', '--force', id] });
     if (result.exitCode !== 0 && !/does not exist|No such file/i.test(result.output)) {
       throw runtimeFailed(`${this.programsOf(id).name} delete`, result.output);
     }
@@ -180,7 +181,11 @@ export class OciRuntime {
   async exec(id: string, command: ProbeCommand, signal: AbortSignal): Promise<ExecResult> {
     const { file, args } = this.program(id);
     const probe = ['exec', '--process', command.processFile, '--pid-file', command.pidFile, id];
-    return await this.call({ file, args: [...args, ...probe] }, command.timeoutMs, signal);
+    const line = { file, args: [...args, ...probe] };
+    const { clock } = this;
+    return await withTimeLimit({ clock, limitMs: command.timeoutMs, signal }, (over) =>
+      runProbe({ clock, pidFile: command.pidFile, run: (killed) => run(line, killed) }, over),
+    );
   }
 
   private pathOf(id: string): string {
@@ -194,7 +199,7 @@ export class OciRuntime {
   }
 
   private async expect(id: string, verb: string, line: CommandLine): Promise<void> {
-    const result = await this.call(line, CALL_TIMEOUT_MS);
+    const result = await this.call(line);
     if (result.exitCode !== 0 || result.timedOut) {
       throw runtimeFailed(
         `${this.programsOf(id).name} ${verb}`,
@@ -203,9 +208,8 @@ export class OciRuntime {
     }
   }
 
-  private call(line: CommandLine, limitMs: number, signal?: AbortSignal): Promise<ExecResult> {
-    const limit = { clock: this.clock, limitMs, ...(signal !== undefined && { signal }) };
-    return withTimeLimit(limit, (over) => run(line, over));
+  private call(line: CommandLine): Promise<ExecResult> {
+    return withTimeLimit({ clock: this.clock, limitMs: CALL_TIMEOUT_MS }, (over) => run(line, over));
   }
 }
 

@@ -1,5 +1,5 @@
 // Runs the health probes of a container, and reports each change of its health.
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
@@ -80,9 +80,6 @@ export async function monitorHealth(
       exitCode = result.timedOut ? -1 : result.exitCode;
       output = result.timedOut ? `Health check exceeded timeout (${settings.timeoutMs} ms)` : result.output;
       tail = result.timedOut ? undefined : result.tail;
-      if (result.timedOut) {
-        await endProbe(pidFile);
-      }
     } catch (error) {
       output = errorMessage(error);
       log.warn({ container: id, error: output }, 'a health probe could not run');
@@ -118,18 +115,4 @@ async function writeProbe(bundle: string, path: string, command: readonly string
   await writeFile(path, writeLongJson({ ...Object(process_), args: command, terminal: false }), {
     mode: 0o600,
   });
-}
-
-/** Kills the process in the container. Only the OCI runtime that started it has been killed so far. */
-async function endProbe(pidFile: string): Promise<void> {
-  try {
-    const pid = Number((await readFile(pidFile, 'utf8')).trim());
-    if (pid > 1) {
-      process.kill(pid, 'SIGKILL');
-    }
-  } catch {
-    // It has ended, or never began.
-  } finally {
-    await rm(pidFile, { force: true });
-  }
 }
