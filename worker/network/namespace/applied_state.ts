@@ -177,6 +177,11 @@ export class AppliedState {
     }
   }
 
+  /** Deletes the link of a removed task, if it is still there. */
+  removeLeaving(link: string): void {
+    this.kernel?.removeLeaving(link);
+  }
+
   /** Removes all links and closes. Their names would stay taken until the namespace has ended. */
   removeLinks(): void {
     this.kernel?.removeLinks();

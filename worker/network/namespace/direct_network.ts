@@ -2,7 +2,7 @@
 // namespace, no table and no drift: each interface lives and ends with its container.
 import { closeSync } from 'node:fs';
 import type { Id } from '../../../shared/model/meta.ts';
-import { openNamespace } from '../../kernel/namespace.ts';
+import { isNamespace, openNamespace } from '../../kernel/namespace.ts';
 import { NETLINK_ROUTE, NetlinkSocket } from '../../kernel/netlink/netlink_socket.ts';
 import { deleteLink } from '../../kernel/netlink/rtnetlink.ts';
 import { findLink } from '../../kernel/netlink/rtnetlink_read.ts';
@@ -74,11 +74,11 @@ export class DirectNetwork implements TaskNetwork {
     return Promise.resolve();
   }
 
-  /** The interface ends with the task's namespace, unless that lives on. */
-  detachTask(taskId: Id, lingers = false): void {
+  /** Deletes the interface at once. In a namespace that something keeps alive, it would go on answering for its address. */
+  detachTask(taskId: Id): void {
     const port = this.ports.get(taskId);
     this.ports.delete(taskId);
-    if (port === undefined || !lingers) {
+    if (port === undefined || !isNamespace(port.namespacePath)) {
       return;
     }
     const socket = new NetlinkSocket(port.namespacePath, NETLINK_ROUTE);

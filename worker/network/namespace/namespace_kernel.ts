@@ -88,6 +88,14 @@ export class NamespaceKernel {
     }
   }
 
+  /** Deletes a link whose end is expected, if it is still there. A newer link of that name stays. */
+  removeLeaving(name: string): void {
+    const index = this.indexes.get(name);
+    if (index !== undefined && this.leaving.has(index)) {
+      this.socket.execute([deleteLink(index, name)], GONE);
+    }
+  }
+
   /** Removes links explicitly, because a namespace ends late and its link names stay taken until then. */
   removeLinks(): void {
     this.apply(

@@ -32,6 +32,7 @@ import { Crowding } from './crowding.ts';
 import { GoneEndpoints } from './gone_endpoints.ts';
 import { HostPublication } from './host_publication.ts';
 import { LateCallers } from './late_callers.ts';
+import { LingeringLinks } from './lingering_links.ts';
 import { makeLink, resizeLink } from './link_maker.ts';
 import type { NamespaceKernel } from './namespace_kernel.ts';
 import { repairSettings } from './namespace_settings.ts';
@@ -82,6 +83,7 @@ export class NetworkNamespace implements TaskNetwork {
   private readonly staleFlows: StaleNetworkFlows;
   private readonly gone: GoneEndpoints;
   private readonly late: LateCallers;
+  private readonly lingering: LingeringLinks;
   private readonly crowding: Crowding;
   private retry: Timer | undefined;
   private limits: Timer | undefined;
@@ -98,6 +100,7 @@ export class NetworkNamespace implements TaskNetwork {
       refused: this.refused,
       makeLink: (kernel, link, action) => this.makeLink(kernel, link, action),
     });
+    this.lingering = new LingeringLinks({ clock, log, remove: (link) => this.applied.removeLeaving(link) });
     this.publication = new HostPublication(host);
     this.staleFlows = new StaleNetworkFlows(options.path);
     this.gone = new GoneEndpoints({
@@ -210,6 +213,7 @@ export class NetworkNamespace implements TaskNetwork {
     this.refused.forget(link);
     if (this.applied.isKnown) {
       this.applied.removeTask(link, taskObjects(port.attachment, this.mtu), lingers);
+      this.lingering.expectEnd(link);
     }
     if (this.applied.isOpen) {
       this.update();
@@ -271,6 +275,7 @@ export class NetworkNamespace implements TaskNetwork {
 
   private async end(): Promise<void> {
     this.closed = true;
+    this.lingering.stop();
     this.retry?.cancel();
     this.limits?.cancel();
     await this.runner.idle();

@@ -1,8 +1,9 @@
 // A container that ends in order has its last bytes delivered: real processes, real packets. Root only.
 import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connectSocket } from '../../kernel/sockets/socket.ts';
 import { Fabric, type Host, sh, checkNetworks } from '../test/fabric.ts';
 import { requestOf, serviceOf, viewOf } from '../test/views.ts';
@@ -100,6 +101,22 @@ describe.runIf(process.getuid?.() === 0)('data that a task wrote before it ended
     expect(await checkNetworks(host.plane)).toEqual({});
     await host.plane.farewell(id, LIMIT_MS);
     new Socket({ fd }).destroy();
+  });
+
+  it('leaves no link if something else keeps the namespace, and a restarted task keeps its new link', async () => {
+    const restarted = requestOf('taskd0000004', [[NET, '10.5.0.14']]);
+    const ended = requestOf('taske0000005', [[NET, '10.5.0.15']]);
+    for (const request of [restarted, ended]) {
+      const fd = openSync((await host.plane.attach(request, never)).netnsPath, 'r');
+      onTestFinished(() => closeSync(fd));
+    }
+    await host.plane.detach(restarted.taskId);
+    await host.plane.attach(restarted, never);
+    await host.plane.detach(ended.taskId);
+    const links = () => sh(join(host.execRoot, 'netns', `net-${NET}`), 'ip link');
+    await expect.poll(links, { interval: 500 }).not.toContain(`t-${ended.taskId}`);
+    expect(links()).toContain(`t-${restarted.taskId}`);
+    expect(await checkNetworks(host.plane)).toEqual({});
   });
 });
 
