@@ -17,5 +17,5 @@ it('a reader that comes late gets each step once, and the end of a long output',
   expect(messages.flatMap(({ steps }) => steps)).toMatchObject([{ title: 'RUN a', error: 'failed' }]);
   const output = messages.flatMap(({ outputs = [] }) => outputs.map(({ data }) => String(data))).join('');
   expect(output.length).toBeLessThan(10_000_000);
-  expect(output.replace(/x+/, '')).toBe('\n[output clipped]\nwhy');
+  expect(output.replaceAll('x'.repeat(1_000), '')).toBe('\n[output clipped]\nwhy');
 });
