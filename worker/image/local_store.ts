@@ -334,12 +334,17 @@ export class LocalImageStore implements ImageStore {
     options: CommitOptions,
   ): Promise<LocalImage> {
     const names = options.reference === '' ? [] : [parseReference(options.reference)];
-    return this.records.addition(async () => {
+    let isTidy = false;
+    const work = async () => {
       const base = this.records.recordFor(imageId);
       const createdAt = this.dependencies.clock.now();
       const parts = await addLayer(this.assembler, this.content, base, layer, { ...options, createdAt });
-      return this.records.add(parts, names);
-    });
+      const image = await this.records.add(parts, names);
+      // An empty layer is stored, but left out of the image.
+      isTidy = layer === undefined || parts.record.layers.length > base.layers.length;
+      return image;
+    };
+    return this.records.addition(work, () => isTidy);
   }
 
   cachedSteps(): ReadonlyMap<string, readonly string[]> {

@@ -25,7 +25,7 @@ export async function addLayer(
     base.layers.map(async ({ blob, mediaType }) => ({
       blob,
       mediaType,
-      sizeBytes: (await content.size(blob)) ?? 0,
+      sizeBytes: (await content.knownSize(blob)) ?? 0,
       isUnpacked: true,
     })),
   );

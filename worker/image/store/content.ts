@@ -25,6 +25,7 @@ export interface Blob {
 export class ContentStore {
   private readonly blobs: string;
   private readonly incoming: string;
+  private readonly sizes = new Map<string, number>();
 
   constructor(directory: string) {
     this.blobs = join(directory, 'blobs', 'sha256');
@@ -56,6 +57,15 @@ export class ContentStore {
       }
       throw error;
     }
+  }
+
+  /** Looks at each file only once. Every step of a build asks for the layers of all earlier steps. */
+  async knownSize(digest: string): Promise<number | undefined> {
+    const size = this.sizes.get(digest) ?? (await this.size(digest));
+    if (size !== undefined) {
+      this.sizes.set(digest, size);
+    }
+    return size;
   }
 
   /** @throws SkeinError `image-damaged` if the blob is missing */
@@ -124,6 +134,7 @@ export class ContentStore {
         throw damaged(what, `its digest is ${blob.digest}, not ${expected}`);
       }
       await rename(temporary, this.path(blob.digest));
+      this.sizes.delete(blob.digest);
       return blob;
     } catch (error) {
       await rm(temporary, { force: true });
@@ -168,6 +179,7 @@ export class ContentStore {
 
   async remove(digest: string): Promise<void> {
     await rm(this.path(digest), { force: true });
+    this.sizes.delete(digest);
   }
 
   async list(): Promise<string[]> {

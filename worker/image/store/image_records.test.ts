@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseReference } from '../../../shared/image_reference.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { ContentStore, digestOf } from './content.ts';
@@ -86,6 +86,16 @@ describe('the parts of an image', () => {
       await records.remove('web:1', REMOVAL);
       expect(await content.list()).toEqual([ID]);
     });
+    expect(await content.list()).toEqual([]);
+  });
+
+  it('are read after a step of a build only if a removal has waited for it', async () => {
+    await bring();
+    const list = vi.spyOn(content, 'list');
+    const step = (work) => records.addition(work, () => true);
+    await step(async () => undefined);
+    expect(list).not.toHaveBeenCalled();
+    await step(() => records.remove('web:1', REMOVAL));
     expect(await content.list()).toEqual([]);
   });
 

@@ -63,6 +63,8 @@ export class ImageRecords {
   private readonly wishes = new Set<HoldWish>();
   /** Running additions. Their blobs are not in the index yet, so nothing may be swept meanwhile. */
   private adding = 0;
+  /** There may be parts that no image needs. */
+  private isSweepDue = false;
 
   constructor(dependencies: ImageRecordsDependencies, options: ImageRecordsOptions) {
     this.content = dependencies.content;
@@ -138,8 +140,11 @@ export class ImageRecords {
     return Object.values(this.index.images).flatMap((record) => record.layers);
   }
 
-  /** Runs work that stores the parts of an image before it calls `add`. Nothing is swept until all such work has ended. */
-  async addition<T>(work: () => Promise<T>): Promise<T> {
+  /**
+   * Runs work that stores the parts of an image before it calls `add`. Nothing is swept until all such work has ended.
+   * @param isTidy whether the work has left no other parts. A sweep reads all of them, which each step of a build would pay.
+   */
+  async addition<T>(work: () => Promise<T>, isTidy: () => boolean = () => false): Promise<T> {
     // Waits for a running removal, which could delete parts that this work finds and relies on.
     await this.changes.run(async () => {
       this.adding += 1;
@@ -150,8 +155,9 @@ export class ImageRecords {
       throw explainFullDisk(error);
     } finally {
       this.adding -= 1;
+      this.isSweepDue ||= !isTidy();
       await this.changes
-        .run(() => this.sweep())
+        .run(() => (this.isSweepDue ? this.sweep() : Promise.resolve()))
         .catch((error: unknown) => {
           // The image is there all the same, and the next sweep deletes the rest.
           this.log.warn({ error: errorMessage(error) }, 'cannot delete the parts that no image needs');
@@ -340,6 +346,7 @@ export class ImageRecords {
   }
 
   private async sweep(): Promise<void> {
+    this.isSweepDue = true;
     // An addition may need the parts. The last one sweeps.
     if (this.adding === 0) {
       await sweepParts(this.index, {
@@ -347,6 +354,7 @@ export class ImageRecords {
         layers: this.layers,
         layerSizes: this.layerSizes,
       });
+      this.isSweepDue = false;
     }
   }
 
