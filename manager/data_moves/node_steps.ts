@@ -1,6 +1,6 @@
 // Carries the steps of a move to its two nodes, and relays the bytes between their rsync programs.
 import type { Duplex } from 'node:stream';
-import { inBatches } from '../../shared/async/batches.ts';
+import { pipeInBatches } from '../../shared/async/batches.ts';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
@@ -61,13 +61,9 @@ export class NodeSteps implements MoveSteps {
         this.pipe(from, ending.signal),
         this.pipe(to, ending.signal),
       ]);
-      source
-        .on('error', () => target.destroy())
-        .pipe(inBatches(this.dependencies.clock))
-        .on('data', (chunk: Buffer) => onBytes(chunk.length))
-        .pipe(target)
-        .on('error', () => source.destroy())
-        .pipe(source);
+      source.on('error', () => target.destroy()).on('data', (chunk: Buffer) => onBytes(chunk.length));
+      pipeInBatches(this.dependencies.clock, source, target);
+      target.on('error', () => source.destroy()).pipe(source);
       const [sent] = await Promise.all([
         this.ask(from, { step: 'send', ...pass }, limit),
         this.ask(to, { step: 'receive', ...pass }, limit),

@@ -1,6 +1,6 @@
 // Joins the chunks of a copy, because waking a reader for each costs more than its bytes do. Clients send 32 KiB at a time,
 // and TLS delivers 16 KiB.
-import { Transform } from 'node:stream';
+import { type Readable, Transform, type Writable } from 'node:stream';
 import type { Clock, Timer } from '../clock.ts';
 
 /** Half of a helper's pipe. */
@@ -37,4 +37,35 @@ export function inBatches(clock: Clock): Transform {
     },
   });
   return stream;
+}
+
+/** Like `pipe`, but the kernel gets the chunks in batches. They are not copied, so a long copy makes half the garbage. */
+export function pipeInBatches(clock: Clock, from: Readable, to: Writable): void {
+  if (from.readableEnded) {
+    to.end();
+    return;
+  }
+  let timer: Timer | undefined;
+  const passOn = (): void => {
+    timer?.cancel();
+    timer = undefined;
+    to.uncork();
+  };
+  from.on('data', (chunk: Buffer) => {
+    if (!to.writable) {
+      from.pause();
+      return;
+    }
+    if (timer === undefined) {
+      to.cork();
+      timer = clock.after(WAIT_MS, passOn);
+    }
+    if (!to.write(chunk) && to.writableLength >= BATCH_BYTES) {
+      from.pause();
+      passOn();
+    }
+  });
+  to.on('drain', () => from.resume());
+  from.once('end', () => to.end());
+  from.resume();
 }

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { inBatches } from '../../../shared/async/batches.ts';
+import { pipeInBatches } from '../../../shared/async/batches.ts';
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { assert } from '../../../shared/errors.ts';
@@ -127,7 +127,8 @@ export async function receive(
     const args = ['--server', '--daemon', `--config=${config}`, '.'];
     const rsync = start({ file: 'rsync', args, readFrom: [1], writeTo: [0], give: new Map([[3, lock]]) });
     const [input, output] = [pipeOf(rsync, 0), pipeOf(rsync, 1)];
-    output.pipe(stream).pipe(inBatches(clock)).pipe(input);
+    output.pipe(stream);
+    pipeInBatches(clock, stream, input);
     stream.once('close', () => hangUp(input, output));
     await Promise.all([rsync.exited, closed(output)]);
     signal.throwIfAborted();
