@@ -1,7 +1,7 @@
 // The guards that hold for all routes: the log of changes, and the limit of labels.
 import type { FastifyInstance } from 'fastify';
 import { pino } from 'pino';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type ApiBed, apiBed } from '../../test/support/api/api_bed.ts';
 import { buildApi } from './app.ts';
 
@@ -33,7 +33,7 @@ test.each<['POST' | 'DELETE', string, object, RegExp, number]>([
   lines.length = 0;
   await app.inject({ url: '/volumes' });
   await app.inject({ method, url, payload });
-  await vi.waitFor(() => expect(lines).toHaveLength(1));
+  await expect.poll(() => lines).toHaveLength(1);
   expect(JSON.parse(lines.join())).toMatchObject({
     client: 'unknown',
     method,

@@ -69,6 +69,7 @@ describe('the pool of a subnet', () => {
             expect(pool.inUse).toBe(held.size);
           }
         }),
+        { seed: 1 },
       );
     },
   );

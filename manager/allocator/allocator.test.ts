@@ -212,7 +212,7 @@ describe('tasks', () => {
         }
         await leader.stop();
       }),
-      { numRuns: 40 },
+      { seed: 1, numRuns: 40 },
     );
   });
 

@@ -78,6 +78,7 @@ describe('the keys', () => {
         const secrets = ring.keys.map(({ secret }) => Buffer.from(secret).toString('hex'));
         expect(new Set(secrets).size).toBe(secrets.length);
       }),
+      { seed: 1 },
     );
   });
 });

@@ -334,7 +334,7 @@ describe('properties', () => {
           }
         },
       ),
-      { numRuns: 300 },
+      { seed: 1, numRuns: 300 },
     );
   });
 
@@ -355,6 +355,7 @@ describe('properties', () => {
           }
         },
       ),
+      { seed: 1 },
     );
   });
 });

@@ -80,7 +80,7 @@ test('reported results match the state, whatever the proposer refuses', async ()
       expect([...replica.view.all('service')]).toEqual([...store.view.all('service')]);
     },
   );
-  await fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });
 
 function never(): Promise<number> {

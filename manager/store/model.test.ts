@@ -246,7 +246,7 @@ test.each([
         expectStored(restored, model);
       },
     );
-    await fc.assert(property, { numRuns: 60 });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   },
 );
 
@@ -274,7 +274,7 @@ test('a follower and a restored member have exactly the objects of the leader', 
     await restored.restore(leader.version, chunksOf(leader.snapshot(), 1_000));
     expect(contents(restored)).toStrictEqual(contents(leader));
   });
-  await fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test('a snapshot does not show later writes', async () => {

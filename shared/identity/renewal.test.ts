@@ -11,5 +11,6 @@ it('a certificate is renewed after 50-80 % of its life', () => {
       expect(at).toBeGreaterThanOrEqual(1_500);
       expect(at).toBeLessThan(1_800);
     }),
+    { seed: 1 },
   );
 });

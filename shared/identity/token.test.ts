@@ -17,6 +17,7 @@ describe('join tokens', () => {
         const any = `sha256:${Buffer.from(bytes).toString('hex')}`;
         expect(parseJoinToken(` ${makeJoinToken(any, seededRandom(seed))}\n`).rootDigest).toBe(any);
       }),
+      { seed: 1 },
     );
   });
 

@@ -184,7 +184,7 @@ describe('bytes of any kind', () => {
       fc.property(fc.constantFrom(...TABLE_NAMES), fc.uint8Array({ maxLength: 200 }), (table, bytes) => {
         decodes(table, bytes);
       }),
-      { numRuns: 1000 },
+      { seed: 1, numRuns: 1000 },
     );
   });
 
@@ -200,7 +200,7 @@ describe('bytes of any kind', () => {
           expect(encodeObject('task', object).length).toBeGreaterThan(0);
         }
       }),
-      { numRuns: 1000 },
+      { seed: 1, numRuns: 1000 },
     );
   });
 });

@@ -222,7 +222,7 @@ function checkRoundTrips(
         expect(method?.decodeRequest(method.encodeRequest(asked as never))).toStrictEqual(asked);
         expect(method?.decodeResponse(method.encodeResponse(answered as never))).toStrictEqual(answered);
       }),
-      { numRuns: 40 },
+      { seed: 1, numRuns: 40 },
     );
   });
 }

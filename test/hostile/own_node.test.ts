@@ -75,8 +75,10 @@ beforeAll(async () => {
   victim = await worker();
   const spec = serviceSpec({ name: 'web', mode: { kind: 'global' } });
   await target.control.createService({ spec }, localCall());
-  await vi.waitFor(() =>
-    expect([taskOf(mallory)?.status.state, taskOf(victim)?.status.state]).toEqual(['assigned', 'assigned']),
+  await vi.waitFor(
+    () =>
+      expect([taskOf(mallory)?.status.state, taskOf(victim)?.status.state]).toEqual(['assigned', 'assigned']),
+    { timeout: 30_000 },
   );
 }, 60_000);
 

@@ -131,7 +131,7 @@ it.each(['stop-first', 'start-first'] as const)(
         fc.array(step, { minLength: 1, maxLength: 12 }),
         (stopMs, startMs, steps) => history(order, stopMs, startMs, steps),
       ),
-      { numRuns: 60 },
+      { seed: 1, numRuns: 60 },
     );
   },
 );

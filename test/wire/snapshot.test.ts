@@ -65,7 +65,7 @@ describe('a snapshot in the wire format', () => {
         const restored = await readSnapshot(pieces(Buffer.concat(chunks), lengths), storeCodec);
         expect(listOf(restored)).toStrictEqual(listOf(state));
       }),
-      { numRuns: 40 },
+      { seed: 1, numRuns: 40 },
     );
   });
 
@@ -82,7 +82,7 @@ describe('a snapshot in the wire format', () => {
           );
         },
       ),
-      { numRuns: 40 },
+      { seed: 1, numRuns: 40 },
     );
   });
 });

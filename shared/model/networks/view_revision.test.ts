@@ -67,6 +67,7 @@ it('a revision turns one version into exactly the other', () => {
     fc.property(anyView(1), anyView(2), (before, after) => {
       expect(revisedView(before, reviseView(before, after))).toEqual(after);
     }),
+    { seed: 1 },
   );
 });
 

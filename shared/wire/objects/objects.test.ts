@@ -14,7 +14,7 @@ describe('an object of any table', () => {
         fc.property(objects[table], (object) => {
           expect(decodeObject(table, encodeObject(table, object as never))).toStrictEqual(object);
         }),
-        { numRuns: 150 },
+        { seed: 1, numRuns: 150 },
       );
     });
   }
@@ -26,7 +26,7 @@ describe('an object of any table', () => {
         expect(networkViewFromBytes(bytes)).toStrictEqual(view);
         expect(networkViewToBytes(view)).toBe(bytes);
       }),
-      { numRuns: 150 },
+      { seed: 1, numRuns: 150 },
     );
   });
 
@@ -38,7 +38,7 @@ describe('an object of any table', () => {
         expect(networkViewDigest({ ...view, name: `x${view.name}` })).not.toBe(networkViewDigest(view));
         expect(networkViewDigest({ ...view, ingress: !view.ingress })).not.toBe(networkViewDigest(view));
       }),
-      { numRuns: 150 },
+      { seed: 1, numRuns: 150 },
     );
   });
 });

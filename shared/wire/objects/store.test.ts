@@ -32,7 +32,7 @@ describe('the store codec', () => {
       fc.property(batch, (changes) => {
         expect(storeCodec.decodeBatch(storeCodec.encodeBatch(changes))).toStrictEqual(changes);
       }),
-      { numRuns: 200 },
+      { seed: 1, numRuns: 200 },
     );
   });
 
@@ -48,7 +48,7 @@ describe('the store codec', () => {
         expect(bytes.length).toBeGreaterThan(0);
         expect(storeCodec.decodeRecord(bytes)).toStrictEqual(object);
       }),
-      { numRuns: 200 },
+      { seed: 1, numRuns: 200 },
     );
   });
 

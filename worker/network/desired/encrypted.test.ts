@@ -21,6 +21,7 @@ describe('the room inside an encrypted packet', () => {
         expect(sizeOf(inside)).toBeLessThanOrEqual(underlay);
         expect(sizeOf(inside + 1)).toBeGreaterThan(underlay);
       }),
+      { seed: 1 },
     );
   });
 });

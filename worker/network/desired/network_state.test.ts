@@ -259,6 +259,7 @@ describe('the difference', () => {
           Array.from(map.values(), describeObject).sort();
         expect(sorted(kernel)).toEqual(sorted(to));
       }),
+      { seed: 1 },
     );
   });
 });

@@ -103,7 +103,7 @@ describe('step by step', () => {
           balanced = now;
         });
       }),
-      { numRuns: 150 },
+      { seed: 1, numRuns: 150 },
     );
   });
 

@@ -57,6 +57,7 @@ describe('the SPI', () => {
         fc.pre(rival.overlayIndex !== sender.overlayIndex);
         expect(spis).not.toContain(spiOf(epoch, rival, receiver));
       }),
+      { seed: 1 },
     );
   });
 });

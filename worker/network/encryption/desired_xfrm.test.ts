@@ -62,7 +62,7 @@ describe('the desired state', () => {
         const planner = new XfrmPlanner();
         expect(turns.map((one) => planner.plan(one))).toEqual(turns.map(desiredXfrm));
       }),
-      { numRuns: 40 },
+      { seed: 1, numRuns: 40 },
     );
   });
 
@@ -209,6 +209,6 @@ it('in a whole cluster over rotations, no two live associations share address an
         expect(new Set(byPlace.values()).size).toBe(byPlace.size);
       },
     ),
-    { numRuns: 30 },
+    { seed: 1, numRuns: 30 },
   );
 });

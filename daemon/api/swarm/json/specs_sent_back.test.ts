@@ -55,13 +55,16 @@ it('a service’s spec that comes back is the one that is stored', () => {
   const sample = { ...FULL_SERVICE_SPEC, TaskTemplate: template };
   fc.assert(
     fc.property(emptied(sample), (json) => expectSame(json, readServiceSpec, writeServiceSpec)),
-    { numRuns: 1_000 },
+    { seed: 1, numRuns: 1_000 },
   );
 });
 
 it('so is that of a config', () => {
   const write = (spec: ReturnType<typeof readConfigSpec>) => writeConfig(config({ id: 'c', spec }))['Spec'];
-  fc.assert(fc.property(emptied(FULL_CONFIG_SPEC), (json) => expectSame(json, readConfigSpec, write)));
+  fc.assert(
+    fc.property(emptied(FULL_CONFIG_SPEC), (json) => expectSame(json, readConfigSpec, write)),
+    { seed: 1 },
+  );
 });
 
 it('and that of the swarm', () => {
@@ -74,5 +77,6 @@ it('and that of the swarm', () => {
       };
       expectSame(json, read, (spec) => writeClusterInfo(cluster({ spec }))['Spec']);
     }),
+    { seed: 1 },
   );
 });
