@@ -92,7 +92,7 @@ describe('the parts of an image', () => {
   it('are read after a step of a build only if a removal has waited for it', async () => {
     await bring();
     const list = vi.spyOn(content, 'list');
-    const step = (work) => records.addition(work, () => true);
+    const step = (work: () => Promise<unknown>) => records.addition(work, () => true);
     await step(async () => undefined);
     expect(list).not.toHaveBeenCalled();
     await step(() => records.remove('web:1', REMOVAL));

@@ -22,7 +22,7 @@ it('kills a probe that the runtime names late, and not the process with the id o
   writeFileSync(pidFile, String(bystander.pid));
   const over = new AbortController();
 
-  async function run(signal) {
+  async function run(signal: AbortSignal) {
     over.abort();
     for (const text of ['', String(probe.pid)]) {
       await delay(50, undefined, { signal });
