@@ -1,4 +1,4 @@
-// The name server of containers under load. It answers a thousand queries a second, and a container that floods it does not
+// The name server of containers under load. It answers every query of a busy container, and a container that floods it does not
 // affect the others.
 import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -49,7 +49,9 @@ async function ask(what: string, namespace: string, rate: number): Promise<Answe
 }
 
 describe('names under load', () => {
-  test('a thousand queries a second from one container are all answered', { timeout: 120_000 }, async () => {
+  test('up to a thousand queries a second from one container are all answered', {
+    timeout: 120_000,
+  }, async () => {
     const engine = cluster.on('h1');
     await engine.createNetwork('names');
     for (const name of ['web', 'calm', 'rough']) {

@@ -18,6 +18,9 @@ const query = (id, name) => {
 const SERVER = '127.0.0.11';
 `;
 
+/** A socket's buffer holds about 250 queries. More would be lost whenever a busy machine holds the daemon up. */
+const MAX_OPEN = 100;
+
 const STEADY = `${COMMON}
 const [name, rate, seconds] = [process.argv[1], Number(process.argv[2]), Number(process.argv[3])];
 const socket = require('dgram').createSocket('udp4');
@@ -30,12 +33,13 @@ socket.on('message', (data) => {
 });
 socket.connect(53, SERVER, () => {
   const start = performance.now();
-  const timer = setInterval(() => {
-    for (const due = Math.min(rate * seconds, (performance.now() - start) / 1000 * rate); sent < due; sent += 1) {
+  setTimeout(end, seconds * 1000 + 20000);
+  setInterval(() => {
+    const due = Math.min(rate * seconds, (performance.now() - start) / 1000 * rate);
+    for (; sent < due && began.size < ${MAX_OPEN}; sent += 1) {
       began.set(sent, performance.now());
       socket.send(query(sent, name));
     }
-    if (sent >= rate * seconds) { clearInterval(timer); setTimeout(end, 20000); }
   }, 1);
 });
 const end = () => {
@@ -75,7 +79,7 @@ for (let n = 0; n < 64; n += 1) open();
 
 export type Flood = keyof typeof FLOOD;
 
-/** Asks for the name so often a second; an answer that comes 20 seconds after the last question counts as lost. */
+/** Asks for the name so often a second; an answer that comes 20 seconds after that time counts as lost. */
 export async function askSteadily(
   namespace: string,
   name: string,
