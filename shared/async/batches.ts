@@ -39,7 +39,7 @@ export function inBatches(clock: Clock): Transform {
   return stream;
 }
 
-/** Like `pipe`, but the kernel gets the chunks in batches. They are not copied, so a long copy makes half the garbage. */
+/** Like `pipe` into a socket, in batches. Unlike `inBatches` it joins no buffers, and so makes half the garbage. */
 export function pipeInBatches(clock: Clock, from: Readable, to: Writable): void {
   if (from.readableEnded) {
     to.end();

@@ -79,7 +79,7 @@ for (let n = 0; n < 64; n += 1) open();
 
 export type Flood = keyof typeof FLOOD;
 
-/** Asks for the name so often a second; an answer that comes 20 seconds after that time counts as lost. */
+/** Asks for the name `rate` times a second, for `seconds`. A query that is still open 20 seconds later counts as lost. */
 export async function askSteadily(
   namespace: string,
   name: string,

@@ -142,7 +142,7 @@ export class ImageRecords {
 
   /**
    * Runs work that stores the parts of an image before it calls `add`. Nothing is swept until all such work has ended.
-   * @param isTidy whether the work has left no other parts. A sweep reads all of them, which each step of a build would pay.
+   * @param isTidy asked after the work. True if the image uses every part that the work stored, so no sweep is needed.
    */
   async addition<T>(work: () => Promise<T>, isTidy: () => boolean = () => false): Promise<T> {
     // Waits for a running removal, which could delete parts that this work finds and relies on.

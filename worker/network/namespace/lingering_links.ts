@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 
-/** The kernel ends hundreds of namespaces in this time. */
+/** The kernel gets this long to do it, because deleting a link blocks skeind. */
 const PATIENCE_MS = 3_000;
 
 export interface LingeringLinksDependencies {
