@@ -69,14 +69,24 @@ describe.runIf(process.getuid?.() === 0)('connections of one client port through
     }
   });
 
-  it('follow one another, and no connection request must be sent again', async () => {
-    const sentAgain = () => sh(fabric.client, 'nstat -asz TcpExtTCPSynRetrans').match(/Retrans +\d+/)?.[0];
-    const before = sentAgain() ?? expect.unreachable();
-    for (const number of [1, 2, 3, 1, 2, 3]) {
-      const socket = connect(number);
-      expect(await next(socket)).toBe('10.77.0.250');
-      await close(socket);
-      expect(sentAgain()).toBe(before);
+  // A request that a host drops costs the client a second. A request that the replica refuses costs milliseconds: the
+  // replica has the last connection in TIME_WAIT, and the new timestamp seems older. The client resets that connection,
+  // and repeats its request. Linux draws the offsets of timestamps at boot, so the client also goes without an offset
+  // (mode 2) and back. One of these two changes meets the refusal on every boot.
+  it('follow one another, and no connection request goes unanswered', async () => {
+    const counter = (name: string) => Number(sh(fabric.client, `nstat -asz ${name}`).match(/ (\d+) /)?.[1]);
+    for (const timestampMode of [1, 2, 1]) {
+      sh(fabric.client, `echo ${timestampMode} >/proc/sys/net/ipv4/tcp_timestamps`);
+      for (const number of [1, 2, 3]) {
+        const repeatsBefore = counter('TcpExtTCPSynRetrans');
+        const resetsBefore = counter('TcpOutRsts');
+        const socket = connect(number);
+        expect(await next(socket)).toBe('10.77.0.250');
+        const repeats = counter('TcpExtTCPSynRetrans') - repeatsBefore;
+        const refusals = counter('TcpOutRsts') - resetsBefore;
+        expect(repeats).toBeLessThanOrEqual(refusals);
+        await close(socket);
+      }
     }
   });
 
