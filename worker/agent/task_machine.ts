@@ -82,7 +82,12 @@ export type TaskEvent =
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
   | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)
   | { readonly kind: 'healthy' }
-  | { readonly kind: 'unhealthy'; readonly lastLine?: string }
+  | {
+      readonly kind: 'unhealthy';
+      readonly lastLine?: string;
+      /** A stop could cut the first import or the recovery of its data. */
+      readonly mayBeLoading?: boolean;
+    }
   | { readonly kind: 'readiness'; readonly isReady: boolean }
   | {
       readonly kind: 'exited';

@@ -9,6 +9,7 @@ import type { ContainerTask, TaskState, TaskStatus } from '../../shared/model/ta
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
+import { keepsData } from './stack_data.ts';
 import { type PrepareDependencies, prepareTask } from './prepare_task.ts';
 import { TaskEvents } from './task_events.ts';
 import {
@@ -225,7 +226,7 @@ export class TaskRunner {
 
   private beginChecks(): void {
     this.probe(this.health, 'container is unhealthy', (passes, lastLine) =>
-      passes ? { kind: 'healthy' } : { kind: 'unhealthy', lastLine },
+      passes ? { kind: 'healthy' } : { kind: 'unhealthy', lastLine, mayBeLoading: keepsData(this.current) },
     );
     this.probe(this.findReadiness(), 'container is not ready', (isReady) => ({ kind: 'readiness', isReady }));
   }

@@ -168,6 +168,23 @@ describe('a task', () => {
     expect(said.at(-1)).toContain('report failed "unhealthy container"');
   });
 
+  it('with data is stopped for its health check only after it has passed once', () => {
+    const unhealthy: TaskEvent = { kind: 'unhealthy', lastLine: 'refused', mayBeLoading: true };
+    const life: readonly TaskEvent[] = [
+      ASSIGNED,
+      { kind: 'prepared' },
+      { kind: 'started', checksHealth: true },
+      unhealthy,
+      { kind: 'healthy' },
+      unhealthy,
+    ];
+    expect(transcript('running', life).slice(3)).toEqual([
+      'unhealthy -> report starting "health check has not passed yet: refused" [checking]',
+      'healthy -> report running [running]',
+      'unhealthy -> report running "unhealthy container", stop, grace-over in 10000 ms [stopping]',
+    ]);
+  });
+
   it('is replaced even if its killed container does not end', () => {
     const life: readonly TaskEvent[] = [
       ...RUNNING,

@@ -46,6 +46,7 @@ const RELEASE_PAUSE_MS = 2_000;
 
 const SHUTDOWN: Report = { state: 'shutdown', message: 'shutdown', error: '' };
 const UNHEALTHY: Report = { state: 'failed', message: 'started', error: UNHEALTHY_ERROR, unhealthy: true };
+const NEVER_HEALTHY_ERROR = 'health check has not passed yet';
 const UNREADY_ERROR = 'readiness check fails';
 
 /** The stages that wait for an event. In any other stage the event comes too late and is ignored. */
@@ -98,7 +99,9 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'readiness':
       return afterReadiness(machine, event.isReady);
     case 'unhealthy':
-      return failUnhealthy(machine, event.lastLine);
+      return event.mayBeLoading && !machine.isHealthy
+        ? awaitHealth(machine, event.lastLine)
+        : failUnhealthy(machine, event.lastLine);
     case 'exited':
       return afterExit(machine, event);
     case 'drained':
@@ -238,6 +241,12 @@ function becomeRunning(machine: TaskMachine): Step {
 /** A task that was told to end meanwhile has not failed. */
 function failed(machine: TaskMachine, outcome: Report): Step {
   return finish(machine, wantsEnd(machine) ? SHUTDOWN : outcome);
+}
+
+/** The task runs on without traffic. A deploy's time limit reports it. */
+function awaitHealth(machine: TaskMachine, lastLine = ''): Step {
+  const error = lastLine === '' ? NEVER_HEALTHY_ERROR : `${NEVER_HEALTHY_ERROR}: ${lastLine}`;
+  return { machine, actions: [{ kind: 'report', state: 'starting', message: 'starting', error }] };
 }
 
 /**
