@@ -210,6 +210,7 @@ export class Manager implements Startable {
               attempt: running.joinAttempt,
               readsCompactLog: true,
               keepsHomes: true,
+              keepsMarks: true,
             };
             return await remote.join(request, localContext(signal));
           } catch (error) {

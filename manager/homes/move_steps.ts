@@ -2,8 +2,10 @@
 import type { Id } from '../../shared/model/meta.ts';
 import { isDraining } from '../../shared/model/move.ts';
 import type { DataMove } from '../../shared/model/volumes/data_move.ts';
+import { markOf } from '../../shared/model/volumes/volume.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
 import type { WriteTransaction } from '../store/api.ts';
+import { issueMark, leftBehind, managersKnowMarks } from './marks.ts';
 import { MOVE_RECORD, type MoveRecord } from './move_records.ts';
 import { copyOn, putCopy, usersOn } from './records.ts';
 import { shutDown } from './release.ts';
@@ -43,7 +45,10 @@ export function stopUsers(tx: WriteTransaction, names: readonly string[], nodeId
   }
 }
 
-/** The old copy is left behind. */
+/**
+ * Makes data that has arrived on a node its home, as a new generation. The old copy is left behind.
+ * @param fromNodeId the home until now: the same node after a restore in place, and empty if there was none
+ */
 export function changeHome(
   tx: WriteTransaction,
   name: string,
@@ -52,9 +57,10 @@ export function changeHome(
 ): void {
   const old = copyOn(tx, name, fromNodeId);
   if (old !== undefined) {
-    putCopy(tx, name, { ...old, state: 'left' });
+    putCopy(tx, name, leftBehind(old));
   }
   const { writers = [], apart = [], backup } = old ?? {};
+  const earlier = old === undefined ? [] : [markOf(old)];
   putCopy(tx, name, {
     nodeId,
     hostname,
@@ -63,5 +69,6 @@ export function changeHome(
     writers,
     apart,
     ...(backup && { backup }),
+    ...(managersKnowMarks(tx) && { nextMark: issueMark(tx, name, nodeId, earlier) }),
   });
 }

@@ -11,6 +11,7 @@ import { memoryStore } from '../../test/support/memory_store.ts';
 import { cluster as clusterObject, node } from '../../test/support/objects.ts';
 import { waitingForLeader } from '../leader/leader_wait.ts';
 import { TestCluster, until } from '../raft/test/cluster.ts';
+import { putCopy } from '../homes/records.ts';
 import { MembershipService } from './service.ts';
 
 let cluster: TestCluster;
@@ -80,9 +81,9 @@ async function joining() {
   const peer = { kind: 'node', nodeId, role: 'manager', clusterId: 'c', address: '127.0.0.1' } as const;
   return {
     store,
-    join: (attempt: string, readsCompactLog = false, keepsHomes = false) =>
+    join: (attempt: string, readsCompactLog = false, keepsHomes = false, keepsMarks = false) =>
       service.join(
-        { address, attempt, readsCompactLog, keepsHomes },
+        { address, attempt, readsCompactLog, keepsHomes, keepsMarks },
         { peer, signal: new AbortController().signal },
       ),
     members: () => raft.status().members.map(({ raftId }) => raftId),
@@ -108,6 +109,23 @@ it('admits to a compact log only a manager that reads it', async () => {
   await expect(join('second')).rejects.toMatchObject({ code: 'earlier-release' });
   expect(members()).toEqual([1]);
   const { raftId } = await join('second', true);
+  expect(members()).toEqual([1, raftId]);
+});
+
+it('admits to a cluster with marks only a manager that keeps them', async () => {
+  const { store, join, members } = await joining();
+  const mark = { id: 'a', generation: 1, origin: 'n1' };
+  const home = {
+    nodeId: 'n1',
+    hostname: 'h1',
+    state: 'home',
+    storage: 'local',
+    writers: [],
+    apart: [],
+  } as const;
+  await store.update((tx) => putCopy(tx, 'rows', { ...home, mark }));
+  await expect(join('second', true, true)).rejects.toMatchObject({ code: 'earlier-release' });
+  const { raftId } = await join('second', true, true, true);
   expect(members()).toEqual([1, raftId]);
 });
 

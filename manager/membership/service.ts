@@ -11,7 +11,7 @@ import { leaderMoved } from '../../shared/rpc/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { Store } from '../store/api.ts';
 import { hasCompactLog } from '../store/commit/siblings.ts';
-import { excludesEarlierManagers } from '../store/newer_state.ts';
+import { excludesEarlierManagers, hasMarks } from '../store/newer_state.ts';
 import { earlierRelease, notAManager, notYourNode, outdatedJoin, unreachableMember } from './errors.ts';
 
 export interface MembershipServiceDependencies {
@@ -47,7 +47,8 @@ export class MembershipService implements RaftMembershipService {
     }
     if (
       (!request.readsCompactLog && hasCompactLog(store.view)) ||
-      (!request.keepsHomes && excludesEarlierManagers(store.view))
+      (!request.keepsHomes && excludesEarlierManagers(store.view)) ||
+      (!request.keepsMarks && hasMarks(store.view))
     ) {
       throw earlierRelease(node);
     }

@@ -1,6 +1,9 @@
 // Tells whether the store holds something that a manager before 1.1.0 would lose, or would open to everybody.
 import { isBound } from '../../shared/api/port_address.ts';
+import type { Feature } from '../../shared/model/features.ts';
+import { markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView } from './api.ts';
+import { hasCompactLog } from './commit/siblings.ts';
 import { clusterOf } from './the_cluster.ts';
 
 export function excludesEarlierManagers(view: ReadView): boolean {
@@ -13,4 +16,20 @@ export function excludesEarlierManagers(view: ReadView): boolean {
         hold !== undefined || [spec, previousSpec].some((one) => one?.endpoint?.ports.some(isBound)),
     )
   );
+}
+
+/** A manager before 1.2.0 would drop the marks of data from each record that it writes. */
+export function hasMarks(view: ReadView): boolean {
+  return [...view.all('volume')].some(({ copy }) => copy !== undefined && markOf(copy) !== undefined);
+}
+
+/** The newest feature that a further manager needs for this state. */
+export function neededFeature(view: ReadView): Feature | undefined {
+  if (hasMarks(view)) {
+    return 'data-marks';
+  }
+  if (excludesEarlierManagers(view)) {
+    return 'data-homes';
+  }
+  return hasCompactLog(view) ? 'compact-log' : undefined;
 }

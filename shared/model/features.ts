@@ -51,6 +51,8 @@ const FEATURES = [
   'backups',
   // Domains and their certificates. A node that lists it can be an entry node.
   'domains',
+  // The marks of data, and what came with them in 1.2.0. A node that lists it checks them before it starts a task.
+  'data-marks',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

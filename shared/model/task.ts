@@ -6,6 +6,7 @@ import type { Endpoint, TaskSpec } from './service.ts';
 import type { NetworkAttachment, PortConfig } from './networks/endpoint.ts';
 import type { Id, Labels, Meta } from './meta.ts';
 import type { GenericResource } from './placement/resources.ts';
+import type { ExpectedData } from './volumes/mark.ts';
 
 /** In the order in which a task moves through them. It never moves back. */
 export const TASK_STATES = [
@@ -119,6 +120,8 @@ interface TaskFields {
   readonly replaces?: Id;
   /** The named resources of its node that the scheduler gave to this task alone. */
   readonly namedResources?: readonly GenericResource[];
+  /** The data with a home that the task must find on its node. The scheduler writes it with the node. */
+  readonly data?: readonly ExpectedData[];
 }
 
 /** Runs a container on its node. */

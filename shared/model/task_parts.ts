@@ -8,7 +8,7 @@ export type OwnPart = Pick<
   'id' | 'meta' | 'name' | 'slot' | 'nodeId' | 'desiredState' | 'status' | 'networks'
 >;
 
-export type SharedPart = Omit<ContainerTask, keyof OwnPart | 'replaces' | 'namedResources'>;
+export type SharedPart = Omit<ContainerTask, keyof OwnPart | 'replaces' | 'namedResources' | 'data'>;
 
 /** A task without its shared part. That part comes from the stored task `like`, which may be its own earlier version. */
 export interface Sibling {
@@ -21,7 +21,12 @@ const MAX_PARTS_PER_SPEC = 8;
 
 /** A task that has nothing but the two parts. Nearly all tasks are plain. */
 export function isPlain(task: Task): task is ContainerTask & { replaces?: never } {
-  return task.work === 'container' && task.replaces === undefined && task.namedResources === undefined;
+  return (
+    task.work === 'container' &&
+    task.replaces === undefined &&
+    task.namedResources === undefined &&
+    task.data === undefined
+  );
 }
 
 /** The fields that every status has. */

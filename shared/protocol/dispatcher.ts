@@ -5,6 +5,7 @@ import type { AddressClaim, ClaimRefusal } from '../model/networks/address_claim
 import type { Id } from '../model/meta.ts';
 import type { EntryItem } from '../model/networks/entry.ts';
 import type { NodeEncryption } from '../model/networks/network_keys.ts';
+import type { MarkOrder, NodeMark } from '../model/volumes/mark.ts';
 import type { NodeVolume, PathFinding } from '../model/volumes/node_volumes.ts';
 import type { NodeAvailability, NodeDescription, NodeProxy, NodeRole } from '../model/node.ts';
 import type { Config, Secret } from '../model/secret.ts';
@@ -53,6 +54,8 @@ export type AgentMessage =
       readonly heldViews?: readonly HeldView[];
       /** Absent: the agent does not tell. */
       readonly volumes?: readonly NodeVolume[];
+      /** Only with `volumes`. Absent: the node keeps no marks. */
+      readonly marks?: readonly NodeMark[];
     }
   | { readonly kind: 'heartbeat' }
   | { readonly kind: 'describe'; readonly description: NodeDescription }
@@ -81,7 +84,13 @@ export type AgentMessage =
       readonly released: readonly Id[];
     }
   /** Volumes with data here that are new, were used or are gone; only to a manager that `takesVolumes`. */
-  | { readonly kind: 'volumes'; readonly volumes: readonly NodeVolume[]; readonly removed: readonly string[] }
+  | {
+      readonly kind: 'volumes';
+      readonly volumes: readonly NodeVolume[];
+      readonly removed: readonly string[];
+      /** All marks of the node, if one has changed. */
+      readonly marks?: readonly NodeMark[];
+    }
   | { readonly kind: 'path'; readonly finding: PathFinding }
   /** Like `released`, only to a leader that has sent entry items. Without `proxy`, the node serves no domain any more. */
   | { readonly kind: 'proxy'; readonly proxy?: NodeProxy }
@@ -162,6 +171,8 @@ export type DispatcherMessage =
   | { readonly kind: 'open-channel'; readonly channelId: Id; readonly manager: ManagerPeer }
   /** The agent answers with `path`; only to a node with the feature `stacks`. */
   | { readonly kind: 'find-path'; readonly path: string }
+  /** Only to a node that has reported marks. The leader repeats an order until a report shows its result. */
+  | { readonly kind: 'mark-data'; readonly orders: readonly MarkOrder[] }
   /** These claims are forgotten, whether they were held before or not. */
   | { readonly kind: 'claims-refused'; readonly refusals: readonly ClaimRefusal[] };
 

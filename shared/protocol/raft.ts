@@ -19,6 +19,8 @@ export interface RaftJoinRequest {
   readonly readsCompactLog: boolean;
   /** Set since 1.1.0. See `excludesEarlierManagers`. */
   readonly keepsHomes: boolean;
+  /** Set since 1.2.0. See `hasMarks`. */
+  readonly keepsMarks: boolean;
 }
 
 export interface RaftJoinResponse {

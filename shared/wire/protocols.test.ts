@@ -200,7 +200,13 @@ const manager: Cases<typeof managerMethods> = {
 
 const membership: Cases<typeof raftMembershipMethods> = {
   join: [
-    record({ address: some, attempt: values.text, readsCompactLog: fc.boolean(), keepsHomes: fc.boolean() }),
+    record({
+      address: some,
+      attempt: values.text,
+      readsCompactLog: fc.boolean(),
+      keepsHomes: fc.boolean(),
+      keepsMarks: fc.boolean(),
+    }),
     record({
       raftId: values.count,
       members: list(

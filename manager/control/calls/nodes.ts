@@ -7,8 +7,7 @@ import type { ControlService, ListRequest, Page, Reference } from '../../../shar
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { releaseNode } from '../../homes/release.ts';
 import type { WriteTransaction } from '../../store/api.ts';
-import { hasCompactLog } from '../../store/commit/siblings.ts';
-import { excludesEarlierManagers } from '../../store/newer_state.ts';
+import { neededFeature } from '../../store/newer_state.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { firstBatch, taskWeight } from '../../store/commit/weight.ts';
 import type { CallRunner } from '../call_runner.ts';
@@ -109,7 +108,7 @@ function validateNodeSpec(spec: NodeSpec): void {
 
 /** A node that has not described itself yet is checked when it joins raft. */
 function checkPromotion(tx: WriteTransaction, node: Node): void {
-  const needed = excludesEarlierManagers(tx) ? 'data-homes' : hasCompactLog(tx) ? 'compact-log' : undefined;
+  const needed = neededFeature(tx);
   const problem =
     needed && node.description && upgradeProblem([node], needed, 'the log of this cluster', 'manager');
   if (problem !== undefined) {

@@ -4,6 +4,7 @@ import type { Storage } from './storage.ts';
 import { isTerminal, type Task } from '../task.ts';
 import type { DataMove } from './data_move.ts';
 import type { BackupOutcome } from './backup.ts';
+import type { DataMark, DataTrouble } from './mark.ts';
 
 /** Of a volume in a spec, a service or the cluster. `false`: replicas may start without their data. */
 export const WAIT_LABEL = 'skein.wait-for-data';
@@ -35,6 +36,14 @@ export interface Copy {
   /** Names of services that read a copy of their own before this one became a home. They do not follow it. */
   readonly apart: readonly string[];
   readonly backup?: BackupOutcome;
+  /** The mark that the node has reported for this copy. */
+  readonly mark?: DataMark;
+  /** The mark that the node may put on this copy, and has not reported yet. */
+  readonly nextMark?: DataMark;
+  /** Of a home whose node does not have the data that was last written. */
+  readonly trouble?: DataTrouble;
+  /** When this home came from a backup of the state, until a task starts there. Nodes may know of a newer copy. */
+  readonly restoredAt?: number;
 }
 
 export interface Writer {
@@ -44,6 +53,11 @@ export interface Writer {
   readonly slot: number;
   /** The last ones that allowed the node. Only others can move the home, so a changed label of a node cannot. */
   readonly constraints: readonly string[];
+}
+
+/** Undefined until every manager knows marks. */
+export function markOf({ mark, nextMark }: Copy): DataMark | undefined {
+  return nextMark ?? mark;
 }
 
 export function isFolder(name: string): boolean {

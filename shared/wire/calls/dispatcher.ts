@@ -1,4 +1,5 @@
 // Codecs of the stream between an agent and the leader; assignments have a file of their own.
+import type { NodeMark } from '../../model/volumes/mark.ts';
 import type { NodeVolume } from '../../model/volumes/node_volumes.ts';
 import type { AgentMessage, DispatcherMessage } from '../../protocol/dispatcher.ts';
 import { decodeAssignments, encodeAssignments } from './assignment.ts';
@@ -20,6 +21,8 @@ import type { NodeVolume__Output } from '../generated/skein/v1/NodeVolume.ts';
 import type { Register__Output } from '../generated/skein/v1/Register.ts';
 import type { SessionInfo__Output } from '../generated/skein/v1/SessionInfo.ts';
 import type { StatusReport__Output } from '../generated/skein/v1/StatusReport.ts';
+import type { NodeVolumes__Output } from '../generated/skein/v1/NodeVolumes.ts';
+import { decodeMarkOrder, decodeNodeMark, encodeMarkOrder, encodeNodeMark } from '../objects/mark.ts';
 import { messages } from '../messages.ts';
 import { decodeNodeEncryption, encodeNodeEncryption } from '../objects/network_keys.ts';
 import { decodeNodeDescription, encodeNodeDescription, nodeAvailability, nodeRole } from '../objects/node.ts';
@@ -85,10 +88,7 @@ function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output
     case 'address-claims':
       return { ...NOTHING_OF_AGENT, attachments: encodeClaims(message) };
     case 'volumes':
-      return {
-        ...NOTHING_OF_AGENT,
-        volumes: { volumes: message.volumes.map(encodeVolume), removed: message.removed },
-      };
+      return { ...NOTHING_OF_AGENT, volumes: encodeVolumes(message.volumes, message.removed, message.marks) };
   }
 }
 
@@ -144,8 +144,8 @@ function decodeAgentMessage(wire: AgentMessage__Output): AgentMessage {
     case 'attachments':
       return decodeClaims(required(wire.attachments, 'AgentMessage.attachments'));
     case 'volumes': {
-      const { volumes, removed } = required(wire.volumes, 'AgentMessage.volumes');
-      return { kind: 'volumes', volumes: volumes.map(decodeVolume), removed };
+      const told = required(wire.volumes, 'AgentMessage.volumes');
+      return { kind: 'volumes', ...decodeVolumes(told), removed: told.removed };
     }
   }
 }
@@ -159,7 +159,7 @@ function encodeRegister(message: FromAgent<'register'>): Encoded<Register__Outpu
     takesChannels: message.takesChannels === true,
     takesRareAnswers: message.takesRareAnswers === true,
     heldViews: message.heldViews ?? [],
-    volumes: message.volumes && { volumes: message.volumes.map(encodeVolume), removed: [] },
+    volumes: message.volumes && encodeVolumes(message.volumes, [], message.marks),
   };
 }
 
@@ -175,8 +175,27 @@ function decodeRegister(wire: Register__Output): AgentMessage {
     ...(wire.heldViews.length > 0 && {
       heldViews: wire.heldViews.map(({ networkId, digest }) => ({ networkId, digest })),
     }),
-    ...(wire.volumes && { volumes: wire.volumes.volumes.map(decodeVolume) }),
+    ...(wire.volumes && decodeVolumes(wire.volumes)),
   };
+}
+
+function encodeVolumes(
+  volumes: readonly NodeVolume[],
+  removed: readonly string[],
+  marks: readonly NodeMark[] | undefined,
+): Encoded<NodeVolumes__Output> {
+  return {
+    volumes: volumes.map(encodeVolume),
+    removed,
+    marks: marks && { marks: marks.map(encodeNodeMark) },
+  };
+}
+
+function decodeVolumes({
+  volumes,
+  marks,
+}: NodeVolumes__Output): Pick<FromAgent<'volumes'>, 'volumes' | 'marks'> {
+  return { volumes: volumes.map(decodeVolume), ...(marks && { marks: marks.marks.map(decodeNodeMark) }) };
 }
 
 function encodeVolume({ name, createdAt, usedAt, storage }: NodeVolume): Encoded<NodeVolume__Output> {
@@ -226,6 +245,7 @@ const NOTHING_OF_DISPATCHER: Encoded<DispatcherMessage__Output> = {
   attachmentsRefused: undefined,
   openChannel: undefined,
   findPath: undefined,
+  markData: undefined,
 };
 
 function encodeDispatcherMessage(message: DispatcherMessage): Encoded<DispatcherMessage__Output> {
@@ -253,6 +273,8 @@ function encodeDispatcherMessage(message: DispatcherMessage): Encoded<Dispatcher
       return { ...NOTHING_OF_DISPATCHER, drained: { taskIds: message.taskIds } };
     case 'find-path':
       return { ...NOTHING_OF_DISPATCHER, findPath: { path: message.path } };
+    case 'mark-data':
+      return { ...NOTHING_OF_DISPATCHER, markData: { orders: message.orders.map(encodeMarkOrder) } };
     case 'status-ack':
       return { ...NOTHING_OF_DISPATCHER, statusAck: { sequence: message.sequence } };
     case 'claims-refused':
@@ -296,6 +318,10 @@ function decodeDispatcherMessage(wire: DispatcherMessage__Output): DispatcherMes
       return { kind: 'drained', taskIds: required(wire.drained, 'DispatcherMessage.drained').taskIds };
     case 'findPath':
       return { kind: 'find-path', path: required(wire.findPath, 'DispatcherMessage.find_path').path };
+    case 'markData': {
+      const { orders } = required(wire.markData, 'DispatcherMessage.mark_data');
+      return { kind: 'mark-data', orders: orders.map(decodeMarkOrder) };
+    }
     case 'statusAck': {
       const { sequence } = required(wire.statusAck, 'DispatcherMessage.status_ack');
       return { kind: 'status-ack', sequence: integer(sequence, 'StatusAck.sequence') };

@@ -27,17 +27,19 @@ export function decodeMember(wire: RaftMember__Output): RaftMember {
 
 export const joinRequest = bytesCodec(
   messages.message('RaftJoinRequest'),
-  ({ address, attempt, readsCompactLog, keepsHomes }: RaftJoinRequest) => ({
+  ({ address, attempt, readsCompactLog, keepsHomes, keepsMarks }: RaftJoinRequest) => ({
     address,
     attempt,
     readsCompactLog,
     keepsHomes,
+    keepsMarks,
   }),
   (wire): RaftJoinRequest => ({
     address: nonEmpty(wire.address, 'RaftJoinRequest.address'),
     attempt: wire.attempt,
     readsCompactLog: wire.readsCompactLog,
     keepsHomes: wire.keepsHomes,
+    keepsMarks: wire.keepsMarks,
   }),
 );
 

@@ -30,6 +30,7 @@ import type { ConfigReference as _skein_v1_ConfigReference, ConfigReference__Out
 import type { ConfigSpec as _skein_v1_ConfigSpec, ConfigSpec__Output as _skein_v1_ConfigSpec__Output } from './skein/v1/ConfigSpec.ts';
 import type { ContainerSpec as _skein_v1_ContainerSpec, ContainerSpec__Output as _skein_v1_ContainerSpec__Output } from './skein/v1/ContainerSpec.ts';
 import type { ContainerStatus as _skein_v1_ContainerStatus, ContainerStatus__Output as _skein_v1_ContainerStatus__Output } from './skein/v1/ContainerStatus.ts';
+import type { DataMark as _skein_v1_DataMark, DataMark__Output as _skein_v1_DataMark__Output } from './skein/v1/DataMark.ts';
 import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from './skein/v1/DataMove.ts';
 import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from './skein/v1/DataVersion.ts';
 import type { Describe as _skein_v1_Describe, Describe__Output as _skein_v1_Describe__Output } from './skein/v1/Describe.ts';
@@ -47,6 +48,7 @@ import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _s
 import type { EntryAccount as _skein_v1_EntryAccount, EntryAccount__Output as _skein_v1_EntryAccount__Output } from './skein/v1/EntryAccount.ts';
 import type { EntryCertificate as _skein_v1_EntryCertificate, EntryCertificate__Output as _skein_v1_EntryCertificate__Output } from './skein/v1/EntryCertificate.ts';
 import type { EntryItem as _skein_v1_EntryItem, EntryItem__Output as _skein_v1_EntryItem__Output } from './skein/v1/EntryItem.ts';
+import type { ExpectedData as _skein_v1_ExpectedData, ExpectedData__Output as _skein_v1_ExpectedData__Output } from './skein/v1/ExpectedData.ts';
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from './skein/v1/FindPath.ts';
@@ -69,6 +71,8 @@ import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_L
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
+import type { MarkOrder as _skein_v1_MarkOrder, MarkOrder__Output as _skein_v1_MarkOrder__Output } from './skein/v1/MarkOrder.ts';
+import type { MarkOrders as _skein_v1_MarkOrders, MarkOrders__Output as _skein_v1_MarkOrders__Output } from './skein/v1/MarkOrders.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
 import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
@@ -83,6 +87,8 @@ import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } f
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from './skein/v1/NodeCertificate.ts';
 import type { NodeDescription as _skein_v1_NodeDescription, NodeDescription__Output as _skein_v1_NodeDescription__Output } from './skein/v1/NodeDescription.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from './skein/v1/NodeEncryption.ts';
+import type { NodeMark as _skein_v1_NodeMark, NodeMark__Output as _skein_v1_NodeMark__Output } from './skein/v1/NodeMark.ts';
+import type { NodeMarks as _skein_v1_NodeMarks, NodeMarks__Output as _skein_v1_NodeMarks__Output } from './skein/v1/NodeMarks.ts';
 import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from './skein/v1/NodeProxy.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
@@ -195,7 +201,10 @@ export interface ProtoGrpcType {
       ContainerSpec: MessageTypeDefinition<_skein_v1_ContainerSpec, _skein_v1_ContainerSpec__Output>
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
       CopyState: EnumTypeDefinition
+      DataAcceptance: EnumTypeDefinition
+      DataMark: MessageTypeDefinition<_skein_v1_DataMark, _skein_v1_DataMark__Output>
       DataMove: MessageTypeDefinition<_skein_v1_DataMove, _skein_v1_DataMove__Output>
+      DataTrouble: EnumTypeDefinition
       DataVersion: MessageTypeDefinition<_skein_v1_DataVersion, _skein_v1_DataVersion__Output>
       Describe: MessageTypeDefinition<_skein_v1_Describe, _skein_v1_Describe__Output>
       Dispatcher: SubtypeConstructor<typeof grpc.Client, _skein_v1_DispatcherClient> & { service: _skein_v1_DispatcherDefinition }
@@ -214,6 +223,7 @@ export interface ProtoGrpcType {
       EntryAccount: MessageTypeDefinition<_skein_v1_EntryAccount, _skein_v1_EntryAccount__Output>
       EntryCertificate: MessageTypeDefinition<_skein_v1_EntryCertificate, _skein_v1_EntryCertificate__Output>
       EntryItem: MessageTypeDefinition<_skein_v1_EntryItem, _skein_v1_EntryItem__Output>
+      ExpectedData: MessageTypeDefinition<_skein_v1_ExpectedData, _skein_v1_ExpectedData__Output>
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FindPath: MessageTypeDefinition<_skein_v1_FindPath, _skein_v1_FindPath__Output>
@@ -236,6 +246,10 @@ export interface ProtoGrpcType {
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>
       ManagerStatus: MessageTypeDefinition<_skein_v1_ManagerStatus, _skein_v1_ManagerStatus__Output>
+      MarkAction: EnumTypeDefinition
+      MarkOrder: MessageTypeDefinition<_skein_v1_MarkOrder, _skein_v1_MarkOrder__Output>
+      MarkOrders: MessageTypeDefinition<_skein_v1_MarkOrders, _skein_v1_MarkOrders__Output>
+      MarkState: EnumTypeDefinition
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
@@ -254,6 +268,8 @@ export interface ProtoGrpcType {
       NodeCertificate: MessageTypeDefinition<_skein_v1_NodeCertificate, _skein_v1_NodeCertificate__Output>
       NodeDescription: MessageTypeDefinition<_skein_v1_NodeDescription, _skein_v1_NodeDescription__Output>
       NodeEncryption: MessageTypeDefinition<_skein_v1_NodeEncryption, _skein_v1_NodeEncryption__Output>
+      NodeMark: MessageTypeDefinition<_skein_v1_NodeMark, _skein_v1_NodeMark__Output>
+      NodeMarks: MessageTypeDefinition<_skein_v1_NodeMarks, _skein_v1_NodeMarks__Output>
       NodeMembership: EnumTypeDefinition
       NodeProxy: MessageTypeDefinition<_skein_v1_NodeProxy, _skein_v1_NodeProxy__Output>
       NodeRole: EnumTypeDefinition

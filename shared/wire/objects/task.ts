@@ -17,6 +17,7 @@ import type { ContainerStatus__Output } from '../generated/skein/v1/ContainerSta
 import type { Task__Output } from '../generated/skein/v1/Task.ts';
 import type { TaskState__Output } from '../generated/skein/v1/TaskState.ts';
 import type { TaskStatus__Output } from '../generated/skein/v1/TaskStatus.ts';
+import { decodeExpected, encodeExpected } from './mark.ts';
 import { decodeLogDriver, decodeMeta, encodeLogDriver, encodeMeta } from './meta.ts';
 import { decodeGeneric, encodeGeneric } from './resources.ts';
 import type { Encoded } from '../schema.ts';
@@ -128,6 +129,7 @@ export function encodeTask(task: Task): Encoded<Task__Output> {
     logDriver: task.logDriver && encodeLogDriver(task.logDriver),
     replaces: task.replaces,
     namedResources: task.namedResources?.map(encodeGeneric) ?? [],
+    data: task.data?.map(encodeExpected) ?? [],
     jobIteration: task.jobIteration,
     attachment: task.work === 'address-claim' ? encodeClaim(task.claim) : undefined,
   };
@@ -169,7 +171,12 @@ export function decodeSharedPart(wire: Task__Output): SharedPart {
 
 /** As `isPlain`: `decodeTask` would add nothing to the two parts. */
 export function isPlainOnWire(wire: Task__Output): boolean {
-  return wire.replaces === undefined && wire.namedResources.length === 0 && !wire.attachment;
+  return (
+    wire.replaces === undefined &&
+    wire.namedResources.length === 0 &&
+    wire.data.length === 0 &&
+    !wire.attachment
+  );
 }
 
 export function decodeTask(wire: Task__Output): Task {
@@ -180,6 +187,9 @@ export function decodeTask(wire: Task__Output): Task {
   }
   if (wire.namedResources.length > 0) {
     task.namedResources = wire.namedResources.map(decodeGeneric);
+  }
+  if (wire.data.length > 0) {
+    task.data = wire.data.map(decodeExpected);
   }
   if (wire.attachment) {
     const { networks } = task.spec;

@@ -1,7 +1,7 @@
 // Codec of the records of volumes and bound folders.
 import type { Storage } from '../../model/volumes/storage.ts';
 import type { Copy, Volume } from '../../model/volumes/volume.ts';
-import { enumCodec, integer, nonEmpty, required } from '../fields.ts';
+import { decodeTime, encodeTime, enumCodec, integer, nonEmpty, required } from '../fields.ts';
 import type { CopyState__Output } from '../generated/skein/v1/CopyState.ts';
 import type { Storage__Output } from '../generated/skein/v1/Storage.ts';
 import type { Volume__Output } from '../generated/skein/v1/Volume.ts';
@@ -10,6 +10,7 @@ import type { VolumeSpec__Output } from '../generated/skein/v1/VolumeSpec.ts';
 import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
 import type { Encoded } from '../schema.ts';
 import { decodeDataMove, encodeDataMove } from './data_move.ts';
+import { decodeMark, troubleCodec } from './mark.ts';
 import { decodeOutcome, encodeOutcome } from './backup.ts';
 
 export const storageCodec = enumCodec<Storage__Output, Storage>()({
@@ -25,12 +26,16 @@ const copyState = enumCodec<CopyState__Output, Copy['state']>()({
   COPY_STATE_LEFT: 'left',
 });
 
-function encodeCopy(copy: Copy): Encoded<VolumeCopy__Output> {
+function encodeCopy({ restoredAt, ...copy }: Copy): Encoded<VolumeCopy__Output> {
   return {
     ...copy,
     state: copyState.encode(copy.state),
     storage: storageCodec.encode(copy.storage),
     backup: copy.backup && encodeOutcome(copy.backup),
+    mark: copy.mark,
+    nextMark: copy.nextMark,
+    trouble: copy.trouble && troubleCodec.encode(copy.trouble),
+    restoredAtUs: restoredAt === undefined ? undefined : encodeTime(restoredAt),
   };
 }
 
@@ -47,6 +52,12 @@ function decodeCopy(wire: VolumeCopy__Output): Copy {
     })),
     apart: wire.apart,
     ...(wire.backup && { backup: decodeOutcome(wire.backup) }),
+    ...(wire.mark && { mark: decodeMark(wire.mark) }),
+    ...(wire.nextMark && { nextMark: decodeMark(wire.nextMark) }),
+    ...(wire.trouble !== undefined && { trouble: troubleCodec.decode(wire.trouble, 'VolumeCopy.trouble') }),
+    ...(wire.restoredAtUs !== undefined && {
+      restoredAt: decodeTime(wire.restoredAtUs, 'VolumeCopy.restored_at'),
+    }),
   };
 }
 

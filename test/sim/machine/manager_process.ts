@@ -162,7 +162,7 @@ export class ManagerProcess {
         );
         this.joinAttempt = `${this.dependencies.scope.name} at ${manager}`;
         return await remote.join(
-          { address, attempt: this.joinAttempt, readsCompactLog: true, keepsHomes: true },
+          { address, attempt: this.joinAttempt, readsCompactLog: true, keepsHomes: true, keepsMarks: true },
           this.context(),
         );
       } catch (error) {

@@ -36,6 +36,7 @@ import type {
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../../shared/model/task.ts';
 import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
 import {
   attachmentConfig,
@@ -230,6 +231,14 @@ export const addressClaim: Arbitrary<AddressClaim> = record<AddressClaim>({
   addresses: texts,
 });
 
+export const dataMark = record<DataMark>({ id, generation: count, origin: text });
+
+const expectedData = record<ExpectedData>({
+  name: id,
+  mark: dataMark,
+  accepts: fc.constantFrom('marked', 'unmarked', 'any'),
+});
+
 const containerTask: Arbitrary<ContainerTask> = record<ContainerTask>(
   {
     work: fc.constant('container'),
@@ -251,8 +260,9 @@ const containerTask: Arbitrary<ContainerTask> = record<ContainerTask>(
     jobIteration: count,
     namedResources: fc.constant([{ kind: 'gpu', value: 'GPU-a' }]),
     replaces: id,
+    data: fc.array(expectedData, { minLength: 1, maxLength: 2 }),
   },
-  ['endpoint', 'logDriver', 'jobIteration', 'replaces', 'namedResources'],
+  ['endpoint', 'logDriver', 'jobIteration', 'replaces', 'namedResources', 'data'],
 );
 
 const addressClaimTask: Arbitrary<AddressClaimTask> = fc
@@ -458,8 +468,12 @@ export const volume: Arbitrary<Volume> = record<Volume>(
         writers: fc.array(record<Writer>({ service: text, slot: fc.nat(), constraints: fc.array(text) })),
         apart: fc.array(text),
         backup: backupOutcome,
+        mark: dataMark,
+        nextMark: dataMark,
+        trouble: fc.constantFrom('missing', 'older', 'other'),
+        restoredAt: time,
       },
-      ['backup'],
+      ['backup', 'mark', 'nextMark', 'trouble', 'restoredAt'],
     ),
   },
   ['copy', 'move'],

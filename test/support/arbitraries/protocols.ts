@@ -18,6 +18,7 @@ import { CLAIM_REFUSALS, isRefusalCode } from '../../../shared/model/networks/ad
 import {
   addressClaim,
   config,
+  dataMark,
   nodeDescription,
   nodeEncryption,
   secret,
@@ -41,6 +42,16 @@ function kind<K extends string>(name: K): fc.Arbitrary<K> {
 
 const nodeVolumes = list(fc.record({ name: id, createdAt: time, usedAt: time }, plain));
 
+const nodeMarks = list(
+  fc.record(
+    { name: id, mark: dataMark, state: fc.constantFrom('current', 'left', 'removed', 'missing') },
+    plain,
+  ),
+);
+const markOrders = list(
+  fc.record({ action: fc.constantFrom('stamp', 'leave'), name: id, mark: dataMark }, plain),
+);
+
 export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
   fc.record(
     {
@@ -56,6 +67,7 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
     { ...plain, requiredKeys: ['kind', 'description', 'vtepAddress', 'address', 'takesRevisions'] },
   ),
   fc.record({ kind: kind('volumes'), volumes: nodeVolumes, removed: ids }, plain),
+  fc.record({ kind: kind('volumes'), volumes: nodeVolumes, removed: ids, marks: nodeMarks }, plain),
   fc.record({ kind: kind('heartbeat') }, plain),
   fc.record(
     { kind: kind('path'), finding: fc.record({ path: text, exists: fc.boolean(), dataId: text }, plain) },
@@ -185,6 +197,7 @@ export const dispatcherMessage: fc.Arbitrary<DispatcherMessage> = fc.oneof(
     plain,
   ),
   fc.record({ kind: kind('drained'), taskIds: ids }, plain),
+  fc.record({ kind: kind('mark-data'), orders: markOrders }, plain),
   fc.record({ kind: kind('find-path'), path: text }, plain),
   fc.record({ kind: kind('status-ack'), sequence: count }, plain),
   fc.record(

@@ -9,6 +9,7 @@ import type { StatusAck as _skein_v1_StatusAck, StatusAck__Output as _skein_v1_S
 import type { AttachmentsRefused as _skein_v1_AttachmentsRefused, AttachmentsRefused__Output as _skein_v1_AttachmentsRefused__Output } from '../../skein/v1/AttachmentsRefused.ts';
 import type { OpenChannel as _skein_v1_OpenChannel, OpenChannel__Output as _skein_v1_OpenChannel__Output } from '../../skein/v1/OpenChannel.ts';
 import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from '../../skein/v1/FindPath.ts';
+import type { MarkOrders as _skein_v1_MarkOrders, MarkOrders__Output as _skein_v1_MarkOrders__Output } from '../../skein/v1/MarkOrders.ts';
 
 export interface DispatcherMessage {
   'registered'?: (_skein_v1_Registered | null);
@@ -20,7 +21,8 @@ export interface DispatcherMessage {
   'attachmentsRefused'?: (_skein_v1_AttachmentsRefused | null);
   'openChannel'?: (_skein_v1_OpenChannel | null);
   'findPath'?: (_skein_v1_FindPath | null);
-  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel"|"findPath";
+  'markData'?: (_skein_v1_MarkOrders | null);
+  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel"|"findPath"|"markData";
 }
 
 export interface DispatcherMessage__Output {
@@ -33,5 +35,6 @@ export interface DispatcherMessage__Output {
   'attachmentsRefused'?: (_skein_v1_AttachmentsRefused__Output | null);
   'openChannel'?: (_skein_v1_OpenChannel__Output | null);
   'findPath'?: (_skein_v1_FindPath__Output | null);
-  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel"|"findPath";
+  'markData'?: (_skein_v1_MarkOrders__Output | null);
+  'variant'?: "registered"|"heartbeat"|"session"|"assignments"|"drained"|"statusAck"|"attachmentsRefused"|"openChannel"|"findPath"|"markData";
 }

@@ -6,6 +6,7 @@ export interface RaftJoinRequest {
   'attempt'?: (string);
   'readsCompactLog'?: (boolean);
   'keepsHomes'?: (boolean);
+  'keepsMarks'?: (boolean);
 }
 
 export interface RaftJoinRequest__Output {
@@ -13,4 +14,5 @@ export interface RaftJoinRequest__Output {
   'attempt': (string);
   'readsCompactLog': (boolean);
   'keepsHomes': (boolean);
+  'keepsMarks': (boolean);
 }

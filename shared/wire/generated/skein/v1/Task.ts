@@ -9,6 +9,7 @@ import type { Endpoint as _skein_v1_Endpoint, Endpoint__Output as _skein_v1_Endp
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from '../../skein/v1/LogDriver.ts';
 import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Output as _skein_v1_AttachmentClaim__Output } from '../../skein/v1/AttachmentClaim.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from '../../skein/v1/GenericResource.ts';
+import type { ExpectedData as _skein_v1_ExpectedData, ExpectedData__Output as _skein_v1_ExpectedData__Output } from '../../skein/v1/ExpectedData.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Task {
@@ -31,6 +32,7 @@ export interface Task {
   'jobIteration'?: (number | string | Long);
   'replaces'?: (string);
   'namedResources'?: (_skein_v1_GenericResource)[];
+  'data'?: (_skein_v1_ExpectedData)[];
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";
@@ -58,6 +60,7 @@ export interface Task__Output {
   'jobIteration'?: (number);
   'replaces'?: (string);
   'namedResources': (_skein_v1_GenericResource__Output)[];
+  'data': (_skein_v1_ExpectedData__Output)[];
   '_endpoint'?: "endpoint";
   '_logDriver'?: "logDriver";
   '_attachment'?: "attachment";

@@ -4,6 +4,9 @@ import type { CopyState as _skein_v1_CopyState, CopyState__Output as _skein_v1_C
 import type { Storage as _skein_v1_Storage, Storage__Output as _skein_v1_Storage__Output } from '../../skein/v1/Storage.ts';
 import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from '../../skein/v1/VolumeWriter.ts';
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from '../../skein/v1/BackupOutcome.ts';
+import type { DataMark as _skein_v1_DataMark, DataMark__Output as _skein_v1_DataMark__Output } from '../../skein/v1/DataMark.ts';
+import type { DataTrouble as _skein_v1_DataTrouble, DataTrouble__Output as _skein_v1_DataTrouble__Output } from '../../skein/v1/DataTrouble.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface VolumeCopy {
   'nodeId'?: (string);
@@ -13,7 +16,15 @@ export interface VolumeCopy {
   'writers'?: (_skein_v1_VolumeWriter)[];
   'apart'?: (string)[];
   'backup'?: (_skein_v1_BackupOutcome | null);
+  'mark'?: (_skein_v1_DataMark | null);
+  'nextMark'?: (_skein_v1_DataMark | null);
+  'trouble'?: (_skein_v1_DataTrouble);
+  'restoredAtUs'?: (number | string | Long);
   '_backup'?: "backup";
+  '_mark'?: "mark";
+  '_nextMark'?: "nextMark";
+  '_trouble'?: "trouble";
+  '_restoredAtUs'?: "restoredAtUs";
 }
 
 export interface VolumeCopy__Output {
@@ -24,5 +35,13 @@ export interface VolumeCopy__Output {
   'writers': (_skein_v1_VolumeWriter__Output)[];
   'apart': (string)[];
   'backup'?: (_skein_v1_BackupOutcome__Output | null);
+  'mark'?: (_skein_v1_DataMark__Output | null);
+  'nextMark'?: (_skein_v1_DataMark__Output | null);
+  'trouble'?: (_skein_v1_DataTrouble__Output);
+  'restoredAtUs'?: (number);
   '_backup'?: "backup";
+  '_mark'?: "mark";
+  '_nextMark'?: "nextMark";
+  '_trouble'?: "trouble";
+  '_restoredAtUs'?: "restoredAtUs";
 }

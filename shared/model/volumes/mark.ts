@@ -1,0 +1,54 @@
+// The identity of a piece of data. A home says on which node the data is, and a mark says which bytes those are. The store
+// has it, and so has the disk of the node.
+import type { Id } from '../meta.ts';
+
+/** A node reports so many marks at most. It is twice the number of volumes that it reports. */
+export const MAX_TOLD_MARKS = 2_000;
+
+export interface DataMark {
+  /** Stays the same through moves, restores and releases. */
+  readonly id: string;
+  /** Each of those raises it. */
+  readonly generation: number;
+  /** The node on which this generation began. A restored state may give a number again, and this tells the two apart. */
+  readonly origin: Id;
+}
+
+/** What a task must find on its node before it starts. */
+export interface ExpectedData {
+  /** Of a volume, or the path of a folder. */
+  readonly name: string;
+  readonly mark: DataMark;
+  /**
+   * `marked`: only data with this mark. `unmarked`: also data without any, because it has just arrived or is older than
+   * marks. `any`: the generation begins with this task, on whatever the node has.
+   */
+  readonly accepts: 'marked' | 'unmarked' | 'any';
+}
+
+/** How the data on a node differs from the data that was last written. */
+export type DataTrouble = 'missing' | 'older' | 'other';
+
+/** A mark on a node's disk, as the node reports it. */
+export interface NodeMark {
+  readonly name: string;
+  readonly mark: DataMark;
+  /** `left`: the node was told that this copy is no home any more. `removed`: a person has deleted the volume. */
+  readonly state: 'current' | 'left' | 'removed' | 'missing';
+}
+
+/** From the leader to a node. `stamp` marks data that has no mark. `leave` concerns only data with this very mark. */
+export interface MarkOrder {
+  readonly action: 'stamp' | 'leave';
+  readonly name: string;
+  readonly mark: DataMark;
+}
+
+export function isSameMark(one: DataMark | undefined, other: DataMark | undefined): boolean {
+  return (
+    one !== undefined &&
+    one.id === other?.id &&
+    one.generation === other.generation &&
+    one.origin === other.origin
+  );
+}

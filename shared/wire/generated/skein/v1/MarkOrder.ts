@@ -1,0 +1,16 @@
+// Original file: proto/dispatcher.proto
+
+import type { MarkAction as _skein_v1_MarkAction, MarkAction__Output as _skein_v1_MarkAction__Output } from '../../skein/v1/MarkAction.ts';
+import type { DataMark as _skein_v1_DataMark, DataMark__Output as _skein_v1_DataMark__Output } from '../../skein/v1/DataMark.ts';
+
+export interface MarkOrder {
+  'action'?: (_skein_v1_MarkAction);
+  'name'?: (string);
+  'mark'?: (_skein_v1_DataMark | null);
+}
+
+export interface MarkOrder__Output {
+  'action': (_skein_v1_MarkAction__Output);
+  'name': (string);
+  'mark': (_skein_v1_DataMark__Output | null);
+}
