@@ -5,6 +5,7 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { node } from '../support/objects.ts';
+import type { Machine } from './machine/executor.ts';
 import { Host, type HostOptions } from './machine/host.ts';
 import { addressOf, type ManagerProcess } from './machine/manager_process.ts';
 import type { Place } from './network/network.ts';
@@ -20,7 +21,7 @@ const ANSWER_MS = 12_000;
 export interface FleetDependencies {
   readonly world: World;
   readonly rpc: Rpc;
-  readonly raftChecks: RaftChecks;
+  readonly raftChecks: RaftChecks | undefined;
   readonly onManager: (host: Host, manager: ManagerProcess) => void;
   /** Called when a container starts, with all running ones including this one. */
   readonly onContainer: (task: Task, running: readonly Task[]) => void;
@@ -50,7 +51,7 @@ export class Fleet {
   }
 
   /** Adds a machine that is still switched off, at a new address or in place of a lost one. */
-  add(role: Role, seeds: readonly ManagerPeer[], inPlaceOf?: Place): Host {
+  add(role: Role, seeds: readonly ManagerPeer[], inPlaceOf?: Place, machine?: Machine): Host {
     this.made += 1;
     const { world, rpc, raftChecks } = this.dependencies;
     const place = inPlaceOf ?? this.made;
@@ -68,7 +69,7 @@ export class Fleet {
         hostOfNode: (nodeId) => this.hosts.find((each) => each.nodeId === nodeId),
         hostAt: (at) => this.hosts.find((each) => each.place === at),
         transfers: this.transfers,
-        wrap: (of, store) => raftChecks.machine(of.managerScope?.name ?? '', of.checking(store)),
+        wrap: (of, store) => raftChecks?.machine(of.managerScope?.name ?? '', of.checking(store)) ?? store,
         onManager: (of, manager) => {
           if (of.managerScope !== undefined) {
             this.byScope.set(of.managerScope, of);
@@ -84,6 +85,7 @@ export class Fleet {
         clusterId: 'cluster',
         role,
         seeds,
+        ...(machine && { machine }),
       },
     );
     this.hosts.push(host);

@@ -29,7 +29,6 @@ describe('no rule is broken', () => {
       completedRuns: 0,
       scheduledRuns: 0,
       moves: 0,
-      homecomings: 0,
       versionRolls: 0,
       prunedVersions: 0,
     };
@@ -48,7 +47,6 @@ describe('no rule is broken', () => {
     expect(total.snapshots).toBeGreaterThan(SEEDS / 4);
     expect(Math.min(total.completedRuns, total.scheduledRuns, total.moves)).toBeGreaterThan(SEEDS / 4);
     expect(Math.min(total.versionRolls, total.prunedVersions)).toBeGreaterThan(SEEDS / 4);
-    expect(total.homecomings).toBeGreaterThan(SEEDS);
     expect(total.broken).toBeGreaterThan(0);
     expect(total.attached).toBeGreaterThan(SEEDS * 5);
     expect(total.unattached).toBeGreaterThan(SEEDS / 4);

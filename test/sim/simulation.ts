@@ -8,7 +8,7 @@ import { applyFault, type FaultHost } from './faults/apply_fault.ts';
 import { Client } from './users/clients.ts';
 import { drawFaults, drawMachineFaults, type Fault, type FaultKind, faultLine } from './faults/faults.ts';
 import { compareStores, explainHistory } from './checks/final_checks.ts';
-import { drawSize, Fleet, type FleetSize, joinedNode } from './fleet.ts';
+import { drawSize, Fleet, type FleetDependencies, type FleetSize, joinedNode } from './fleet.ts';
 import type { Host } from './machine/host.ts';
 import { addressOf } from './machine/manager_process.ts';
 import { Network } from './network/network.ts';
@@ -30,6 +30,8 @@ const MACHINES_SHARE = 0.4;
 /** Sizes of snapshot chunks. Stores are small here, so with the last size a snapshot is one chunk. */
 const CHUNK_BYTES = [200, 500, 2_000, SNAPSHOT_CHUNK_BYTES];
 
+export type Observer = Pick<FleetDependencies, 'onManager' | 'onContainer'>;
+
 export interface SimulationOptions {
   readonly seed: number;
   /** Replaces the faults of the seed. */
@@ -44,8 +46,11 @@ export interface SimulationOptions {
   readonly life?: boolean;
   /** Whether hosts are probed. By default as `life`. */
   readonly probes?: boolean;
-  /** Whether volumes move too. It needs `life`. */
-  readonly dataMoves?: boolean;
+  /**
+   * For a caller that drives the cluster by itself after `comeUp`, and may move volumes. It takes the place of the checks
+   * of raft and the store, which cannot follow a restore of an older state.
+   */
+  readonly observer?: Observer;
   readonly onLine?: (line: string) => void;
 }
 
@@ -100,17 +105,17 @@ export class Simulation implements FaultHost {
     ({ managers: this.managers, workers: this.workers } = options.size ?? drawn);
     this.faultMs = randomInt(this.random, 8_000, 20_000);
     this.faults = options.faults ?? this.drawFaults(options);
-    this.fleet = this.makeFleet();
+    this.fleet = this.makeFleet(options.observer);
     this.operator = new Operator({ world: this.world, scope: this.harness, fleet: this.fleet });
     this.world.hasFeatures = options.life ?? options.seed % 2 === 0;
     this.world.hasProbes = options.probes ?? this.world.hasFeatures;
-    this.world.hasDataMoves = options.dataMoves ?? false;
-    this.storeChecks.homes.machineOf = (id) =>
-      this.fleet.hosts.find(({ nodeId }) => nodeId === id)?.containers;
+    this.world.hasDataMoves = options.observer !== undefined;
     this.life = this.world.hasFeatures
       ? new LifeUser({ world: this.world, scope: this.harness, fleet: this.fleet })
       : undefined;
-    this.world.afterEvent = (scope) => this.check(scope);
+    if (options.observer === undefined) {
+      this.world.afterEvent = (scope) => this.check(scope);
+    }
   }
 
   /** @param disaster runs after the faults of the seed, while clients still work */
@@ -155,7 +160,6 @@ export class Simulation implements FaultHost {
       workers: this.workers,
       replaced: this.operator.replaced,
       ...this.storeChecks.life.counts,
-      ...this.storeChecks.homes.counts,
       ...this.storeChecks.data.counts,
     };
   }
@@ -175,7 +179,7 @@ export class Simulation implements FaultHost {
     return [...faults, ...machines].toSorted((a, b) => a.at - b.at);
   }
 
-  private makeFleet(): Fleet {
+  private makeFleet(observer: Observer | undefined): Fleet {
     const snapshotEveryEntries = [15, 40, 150, 1_000][randomInt(this.random, 0, 3)] ?? 40;
     const keepEntries = [0, 5, 20][randomInt(this.random, 0, 2)] ?? 5;
     const transport = this.random.next() < 0.7 ? 'datagram' : 'stream';
@@ -191,12 +195,10 @@ export class Simulation implements FaultHost {
       {
         world,
         rpc,
-        raftChecks,
+        raftChecks: observer === undefined ? raftChecks : undefined,
         onManager: (host, manager) => storeChecks.watch(host.managerScope?.name ?? '', manager.parts.store),
-        onContainer: (task, running) => {
-          storeChecks.slots.started(task, running);
-          storeChecks.homes.started(task, running);
-        },
+        onContainer: (task, running) => storeChecks.slots.started(task, running),
+        ...observer,
       },
       { transport, raft, snapshotChunkBytes },
     );

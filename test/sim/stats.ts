@@ -22,8 +22,6 @@ export interface Stats {
   readonly completedRuns: number;
   readonly scheduledRuns: number;
   readonly moves: number;
-  /** Starts of stateful tasks that found data from before. */
-  readonly homecomings: number;
   readonly rebalances: number;
   /** Updates that took new versions of a secret or config, and old versions that were removed. */
   readonly versionRolls: number;

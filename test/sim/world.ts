@@ -51,10 +51,14 @@ export type Rule =
   | 'tasks-forward'
   | 'given-once'
   | 'secrets-where-used'
-  // Checked by `home_checks.ts`.
-  | 'starts-at-home'
-  | 'one-writer'
+  // Checked by `operator/ledger.ts`, and at the end of an operator's history.
+  | 'rows-served'
+  | 'one-server'
   | 'moves-whole'
+  | 'first-import'
+  | 'backups-last'
+  | 'no-needless-wait'
+  | 'safe-advice'
   // Checked by `life_checks.ts`.
   | 'job-once'
   | 'one-run-a-time'

@@ -6,7 +6,6 @@ import type { ReadView, StoreEvent } from '../../../manager/store/api.ts';
 import type { ReplicatedStore } from '../../../manager/store/store.ts';
 import { isTerminal, taskStateRank } from '../../../shared/model/task.ts';
 import type { AssignmentSet } from '../../../worker/agent/assignment_set.ts';
-import { HomeChecks } from './home_checks.ts';
 import { SlotChecks, startsFirst } from './slot_checks.ts';
 import { sortedJson } from '../sorted_json.ts';
 import { type Rule, Violation, type World } from '../world.ts';
@@ -20,7 +19,6 @@ export class StoreChecks {
   readonly life: LifeChecks;
   readonly data: VersionChecks;
   readonly slots: SlotChecks;
-  readonly homes: HomeChecks;
   private readonly world: World;
   private newest = 0;
   private readonly looked = new WeakSet<AssignmentSet>();
@@ -30,7 +28,6 @@ export class StoreChecks {
     this.life = new LifeChecks(world);
     this.data = new VersionChecks(world);
     this.slots = new SlotChecks(world);
-    this.homes = new HomeChecks(world);
   }
 
   watch(name: string, store: ReplicatedStore): void {
@@ -57,7 +54,6 @@ export class StoreChecks {
         this.life.follow(event.commit.changes);
         this.data.follow(store.view, event.commit.changes);
         this.slots.follow(store.view, event);
-        this.homes.follow(event.commit);
       }
     });
   }

@@ -4,7 +4,6 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { NodeVolume, PathFinding } from '../../../shared/model/volumes/node_volumes.ts';
 import { isContainerTask, isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
-import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import { type Random, randomInt } from '../../../shared/random.ts';
 import { dataUses } from '../../../shared/task_data.ts';
@@ -18,6 +17,7 @@ import {
 } from '../../../worker/agent/task_machine.ts';
 import { step } from '../../../worker/agent/task_step.ts';
 import { Grants } from '../../../worker/volume/move/grants.ts';
+import { DataDisk } from './data_disk.ts';
 
 /** What a machine keeps of a task: its container, if there is one, and the file with its last state. */
 interface Kept {
@@ -28,38 +28,29 @@ interface Kept {
 
 /** The containers and task files of one machine. */
 export class Machine {
+  /** The host name. */
+  readonly name: string;
   readonly kept = new Map<string, Kept>();
-  readonly volumes = new Set<string>();
-  /** Counts the writes to each volume. */
-  readonly files = new Map<string, number>();
-  /** The files that each move has brought. */
-  readonly staged = new Map<string, Map<string, number>>();
+  readonly data = new DataDisk();
+  /** The rows that each move has brought. */
+  readonly staged = new Map<string, Map<string, readonly number[]>>();
   /** The share of preparations and starts that fail. */
   failures = 0;
   private readonly onStart: (task: Task) => void;
 
   /** @param onStart called when a container runs */
-  constructor(onStart: (task: Task) => void) {
+  constructor(name: string, onStart: (task: Task) => void) {
+    this.name = name;
     this.onStart = onStart;
   }
 
   start(kept: Kept): void {
     kept.alive = true;
-    for (const { name } of dataUses(kept.task)) {
-      this.files.set(name, (this.files.get(name) ?? 0) + 1);
-    }
     this.onStart(kept.task);
   }
 
   writes(name: string): boolean {
     return this.running().some((task) => dataUses(task).some((use) => use.name === name));
-  }
-
-  /** A container that runs writes again right after. */
-  read(name: string): number {
-    const files = this.files.get(name) ?? 0;
-    this.files.set(name, files + Number(this.writes(name)));
-    return files;
   }
 
   powerLoss(): void {
@@ -127,11 +118,13 @@ export class Executor {
   }
 
   async dataVolumes(): Promise<readonly NodeVolume[]> {
-    return Array.from(this.machine.volumes, (name) => ({ name, createdAt: 0, usedAt: 0 }));
+    return this.machine.data.volumes.map((name) => ({ name, createdAt: 0, usedAt: 0 }));
   }
 
   async findPath(path: string): Promise<PathFinding> {
-    return { path, exists: false, dataId: '' };
+    const files = this.machine.data.visible.get(path);
+    const dataId = files?.rows.length ? `${this.machine.name}:${files.inode}` : '';
+    return { path, exists: files !== undefined, dataId };
   }
 
   onChange(listener: () => void): () => void {
@@ -139,10 +132,21 @@ export class Executor {
     return () => undefined;
   }
 
-  install(name: string, files: number): void {
-    this.machine.files.set(name, files);
-    this.machine.volumes.add(name);
+  install(name: string, rows: readonly number[]): void {
+    this.machine.data.install(name, rows);
     this.onVolume();
+  }
+
+  /** Like `volume rm`. @returns false if it is refused */
+  removeVolume(name: string): boolean {
+    const isRemoved = !this.isHeld(name) && this.machine.data.visible.delete(name);
+    this.onVolume();
+    return isRemoved;
+  }
+
+  /** Like `volume prune --all`. */
+  prune(): readonly string[] {
+    return this.machine.data.volumes.filter((name) => this.removeVolume(name));
   }
 
   /** Lets a container end by itself. */
@@ -155,6 +159,12 @@ export class Executor {
   }
 
   // ---- inside ----
+
+  private isHeld(name: string): boolean {
+    return [...this.machine.kept.values()].some(
+      ({ task }) => !isTerminal(task.status.state) && dataUses(task).some((use) => use.name === name),
+    );
+  }
 
   private assign(task: Task): void {
     const known = this.machine.kept.get(task.id);
@@ -221,8 +231,8 @@ export class Executor {
         this.report(kept, action);
         break;
       case 'prepare': {
-        for (const { name } of dataUses(kept.task).filter((use) => !isFolder(use.name))) {
-          this.machine.volumes.add(name);
+        for (const { name } of dataUses(kept.task)) {
+          this.machine.data.open(name);
           this.onVolume();
         }
         const fails = this.random.next() < this.machine.failures;

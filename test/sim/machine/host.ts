@@ -18,7 +18,7 @@ import { DatagramTransport } from '../network/datagram_transport.ts';
 import { SimDisk } from './disk.ts';
 import { type Executor, Machine } from './executor.ts';
 import { managerClock } from './manager_clock.ts';
-import { addressOf, ManagerProcess, type MemberRecord } from './manager_process.ts';
+import { addressOf, ManagerProcess, type MemberRecord, type SavedState } from './manager_process.ts';
 import type { Place } from '../network/network.ts';
 import { probesFrom } from '../network/probes.ts';
 import type { Rpc } from '../network/rpc.ts';
@@ -37,6 +37,8 @@ export interface HostOptions {
   readonly snapshotChunkBytes: number;
   readonly raft: Partial<ConsensusOptions>;
   readonly seeds: readonly ManagerPeer[];
+  /** Of a host that joins again with its name and its data. */
+  readonly machine?: Machine;
 }
 
 export interface HostDependencies {
@@ -75,6 +77,8 @@ export class Host {
   /** The member file; undefined until the manager has joined. */
   member: MemberRecord | undefined;
   bootstrap = false;
+  /** The state with which the next manager begins. */
+  private restored: SavedState | undefined;
   lives = 0;
   /** True while the machine has no power or its daemon is stopped. */
   down = false;
@@ -95,7 +99,7 @@ export class Host {
     this.managers = { list: options.seeds };
     const { world } = dependencies;
     const random = world.random(`host ${options.name.slice(1)}`);
-    this.containers = new Machine(dependencies.onContainer);
+    this.containers = options.machine ?? new Machine(options.name, dependencies.onContainer);
     this.disk = new SimDisk(world, world.random(`disk ${options.name.slice(1)}`));
     this.time = new HostTime(0.97 + 0.06 * random.next(), Math.floor((random.next() - 0.5) * 2_000));
     this.supervisor = new Scope(options.name);
@@ -188,6 +192,13 @@ export class Host {
     this.startManager(true);
   }
 
+  /** The first half of `swarm restore`: the manager begins alone, with that state. No agent runs yet. */
+  startFrom(saved: SavedState, raftId: number): void {
+    this.member = { raftId, members: [] };
+    this.restored = saved;
+    this.startManager();
+  }
+
   startManager(forceNewCluster = false): void {
     if (this.managerScope !== undefined || this.down || this.supervisor.dead) {
       return;
@@ -227,7 +238,8 @@ export class Host {
     this.enter(manager, scope, forceNewCluster).catch((error: unknown) => this.fatal(scope, error));
   }
 
-  private reach(nodeId: string): Executor | undefined {
+  /** The daemon of another node, if this one can talk to it now. */
+  reach(nodeId: string): Executor | undefined {
     const { world, rpc, hostOfNode } = this.dependencies;
     const { place = this.place, agent } = hostOfNode(nodeId) ?? {};
     const isOpen = rpc.network.isOpen(this.place, place) && rpc.network.isOpen(place, this.place);
@@ -267,7 +279,9 @@ export class Host {
       forceNewCluster,
       ...(!this.dependencies.world.hasFeatures && { holdMs: 0 }),
     };
-    await manager.start(this.member, address, this.bootstrap, raft);
+    const { restored } = this;
+    this.restored = undefined;
+    await manager.start(this.member, address, this.bootstrap, raft, restored);
     this.dependencies.world.log(this.name, `manager runs as ${manager.raft?.status().raftId}`);
   }
 
@@ -363,7 +377,7 @@ export class Host {
         place: this.place,
         nodeId: this.nodeId,
         clusterId: this.options.clusterId,
-        hostname: this.name,
+        hostname: this.containers.name,
       },
     );
     this.agent.start();

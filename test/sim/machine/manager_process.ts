@@ -53,6 +53,13 @@ export interface MemberRecord {
   readonly members: readonly RaftMember[];
 }
 
+/** What `swarm backup` saves. */
+export interface SavedState {
+  readonly index: number;
+  readonly term: number;
+  readonly chunks: readonly Uint8Array[];
+}
+
 export interface ManagerDependencies {
   readonly scope: Scope;
   readonly clock: Clock;
@@ -177,13 +184,27 @@ export class ManagerProcess {
     address: string,
     bootstrap: boolean,
     options: Partial<ConsensusOptions>,
+    restored?: SavedState,
   ): Promise<void> {
     const { clock, random, log, disk, scope, onFatal, nodeId } = this.dependencies;
     const view = disk.for(scope);
     const dataKey = await openDataKey(view, random, DIRECTORY);
     const { segmentBytes } = { segmentBytes: 16 * 1024, ...options };
-    const storage = new RaftStorage({ disk: view, random }, { directory: DIRECTORY, dataKey, segmentBytes });
+    const openStorage = () =>
+      new RaftStorage({ disk: view, random }, { directory: DIRECTORY, dataKey, segmentBytes });
     const { raftId, members } = member;
+    if (restored !== undefined) {
+      const { index, term, chunks } = restored;
+      const seed = openStorage();
+      await seed.load();
+      await seed.createFrom(
+        raftId,
+        { index, term, members: [{ raftId, nodeId, address, learner: false }] },
+        chunks,
+      );
+      await seed.close();
+    }
+    const storage = openStorage();
     const transport = this.dependencies.makeTransport();
     this.transport = transport;
     const raft = new ConsensusNode(

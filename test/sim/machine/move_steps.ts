@@ -1,10 +1,10 @@
-// Simulates the nodes' steps of a move. A volume's files are one number, which changes while a container runs on it. The
-// real `Grants` refuse old rounds.
+// Simulates the nodes' steps of a move. A volume's files are its rows. The real `Grants` refuse old rounds.
 import type { Clock } from '../../../shared/clock.ts';
 import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
 import type { MoveSteps } from '../../../shared/protocol/move_steps.ts';
 import { type Random, randomInt } from '../../../shared/random.ts';
 import { moveInterrupted, moveRefused, roundOver } from '../../../worker/volume/move/errors.ts';
+import { volumeNotFound } from '../../../worker/volume/errors.ts';
 import type { Executor, Machine } from './executor.ts';
 
 export interface StepSurroundings {
@@ -52,7 +52,7 @@ export function simulatedSteps(
       return clock.now();
     },
     copy: async ({ name }) => {
-      const files = await granted('source', (machine) => machine.read(name));
+      const files = await granted('source', (machine) => machine.data.visible.get(name)?.rows ?? raise(name));
       await granted('target', ({ staged }) => staged.set(id, new Map(staged.get(id)).set(name, files)));
       return true;
     },
@@ -75,7 +75,11 @@ export function simulatedSteps(
       at(nodeId, ({ grants, machine }) => {
         grants.end(id);
         machine.staged.delete(id);
-        return names.filter((name) => machine.volumes.has(name));
+        return names.filter((name) => machine.data.visible.has(name));
       }),
   };
+}
+
+function raise(name: string): never {
+  throw volumeNotFound(name);
 }

@@ -8,9 +8,9 @@ import { type Method, type Mutant, patch } from './mutant.ts';
 export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'stores no home',
-    rules: ['starts-at-home'],
+    rules: ['rows-served'],
     seed: 4,
-    histories: { life: true },
+    hasOperator: true,
     breakIt: () =>
       patch(Transaction.prototype, 'create', (original) => {
         return function create<T extends TableName>(this: Transaction, table: T, object: Tables[T]) {
@@ -20,9 +20,9 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'updates the only writer of a volume start-first',
-    rules: ['one-writer'],
+    rules: ['one-server'],
     seed: 2,
-    histories: { life: true },
+    hasOperator: true,
     breakIt: () =>
       patch(ServiceLoop.prototype, 'plan', (original) => {
         return function plan(this: ServiceLoop, id: string, view: ReadView, now: number) {
@@ -37,7 +37,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     name: 'moves a volume without a pass after the stop',
     rules: ['moves-whole'],
     seed: 2,
-    histories: { life: true, dataMoves: true, size: { managers: 3, workers: 1 } },
+    hasOperator: true,
     breakIt: () =>
       patch(Attempt.prototype, 'pass', (original) => {
         return function pass(this: Attempt, isFinal: boolean, bytes: number) {

@@ -10,6 +10,8 @@ export interface Mutant {
   readonly seed: number;
   /** Options for histories that show the defect, when few do. */
   readonly histories?: Omit<SimulationOptions, 'seed'>;
+  /** Whether an operator's histories show it. They take no options. */
+  readonly hasOperator?: true;
   /** Puts the defect in. Returns a function that takes it out. */
   readonly breakIt: () => () => void;
 }

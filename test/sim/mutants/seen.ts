@@ -2,6 +2,7 @@
 // it, the same history is fine. Histories change with the code. If a seed no longer shows the defect, the test
 // searches on from it and prints the new seed.
 import { expect, it } from 'vitest';
+import { operate } from '../operator/history.ts';
 import { simulate } from '../simulation.ts';
 import type { Violation } from '../world.ts';
 import type { Mutant } from './mutant.ts';
@@ -18,14 +19,15 @@ export function everyOneIsSeen(mutants: readonly Mutant[]): void {
   it.each(mutants)('$name', { timeout: TIMEOUT_MS }, async (mutant) => {
     const { seed, violation } = await firstSeen(mutant);
     expect(violation?.rule, `${violation?.message} (seed ${seed})`).toBeOneOf([...mutant.rules]);
-    expect(
-      (await simulate({ life: false, ...mutant.histories, seed })).violation,
-      `seed ${seed}, mended`,
-    ).toBeUndefined();
+    expect(await violationOf(mutant, seed), `seed ${seed}, mended`).toBeUndefined();
     if (seed !== mutant.seed) {
       process.stderr.write(`"${mutant.name}" shows at seed ${seed} now, no more at ${mutant.seed}\n`);
     }
   });
+}
+
+async function violationOf({ hasOperator, histories }: Mutant, seed: number): Promise<Violation | undefined> {
+  return (await (hasOperator ? operate({ seed }) : simulate({ life: false, ...histories, seed }))).violation;
 }
 
 /** The first history, from the mutant's seed on, that breaks any rule. */
@@ -36,7 +38,7 @@ async function firstSeen(
   try {
     const last = mutant.seed + MOST_HISTORIES - 1;
     for (let seed = mutant.seed; ; seed += 1) {
-      const { violation } = await simulate({ life: false, ...mutant.histories, seed });
+      const violation = await violationOf(mutant, seed);
       if (violation !== undefined || seed === last) {
         return { seed, violation };
       }

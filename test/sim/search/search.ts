@@ -1,6 +1,5 @@
 // Runs many seeds on several threads. After a violation the search continues. Any other error ends its thread, and
 // the same seed runs again to get the stack.
-import type { Stats } from '../stats.ts';
 import type { Rule } from '../world.ts';
 
 /** The part of one thread: the seeds from `from` to before `end`. */
@@ -14,7 +13,8 @@ export interface Share {
 /** The report of a thread about one seed. */
 export interface SeedResult {
   readonly seed: number;
-  readonly stats: Stats;
+  /** Counts, and the time from the last fault to rest. */
+  readonly stats: { readonly restMs: number };
   readonly violation: { readonly rule: Rule; readonly message: string } | undefined;
 }
 

@@ -1,20 +1,18 @@
 // Finds fewer faults that still break the same rule. It drops halves, then smaller parts, then single faults
 // (Zeller's delta debugging).
-import type { Fault } from '../faults/faults.ts';
-import { type Outcome, simulate } from '../simulation.ts';
 
 const MAX_RUNS = 300;
 
-export async function shorten(
-  outcome: Outcome,
-): Promise<{ readonly faults: readonly Fault[]; readonly runs: number }> {
-  const rule = outcome.violation?.rule;
-  let faults = outcome.faults;
+/** @param stillBreaks runs the history with these faults only */
+export async function shorten<T>(
+  all: readonly T[],
+  stillBreaks: (faults: readonly T[]) => Promise<boolean>,
+): Promise<{ readonly faults: readonly T[]; readonly runs: number }> {
+  let faults = all;
   let runs = 0;
-  const breaks = async (candidate: readonly Fault[]): Promise<boolean> => {
+  const breaks = (candidate: readonly T[]): Promise<boolean> => {
     runs += 1;
-    const again = await simulate({ seed: outcome.seed, faults: candidate });
-    return again.violation?.rule === rule;
+    return stillBreaks(candidate);
   };
   for (let size = Math.ceil(faults.length / 2); size >= 1 && runs < MAX_RUNS; ) {
     let dropped = false;

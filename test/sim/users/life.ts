@@ -10,7 +10,6 @@ import { serviceSpec, taskSpec } from '../../support/objects.ts';
 import { localContext } from '../machine/agent_process.ts';
 import { Violation, within } from '../world.ts';
 import type { OperatorDependencies } from './operator.ts';
-import { moveCall, statefulCall } from './stateful.ts';
 import { versionCall } from './versions.ts';
 
 const TURN_MS = 300;
@@ -60,7 +59,7 @@ export class LifeUser {
     const { world, scope } = this.dependencies;
     world.schedule(scope, TURN_MS, () => {
       this.endContainers();
-      for (const call of [this.call(), this.changeVersions(), this.useData(), this.moveData()]) {
+      for (const call of [this.call(), this.changeVersions()]) {
         if (call !== undefined) {
           void this.watch(call);
         }
@@ -99,17 +98,6 @@ export class LifeUser {
   private changeVersions(): Promise<unknown> | undefined {
     const leader = this.stopped ? undefined : this.dependencies.fleet.leader()?.manager;
     return leader && versionCall(leader.control, leader.parts.store.view, this.random.next());
-  }
-
-  private useData(): Promise<unknown> | undefined {
-    const leader = this.dependencies.fleet.leader()?.manager;
-    return leader && statefulCall(leader.control, leader.parts.store.view, this.random, this.stopped);
-  }
-
-  private moveData(): Promise<unknown> | undefined {
-    const { world, fleet } = this.dependencies;
-    const leader = world.hasDataMoves && !this.stopped ? fleet.leader()?.manager : undefined;
-    return leader && moveCall(leader.control, leader.parts.store.view, this.random);
   }
 
   private call(): Promise<unknown> | undefined {
@@ -162,12 +150,7 @@ export class LifeUser {
         localContext(),
       );
     }
-    const ref =
-      this.pick(
-        services.filter(
-          ({ spec }) => spec.mode.kind === 'replicated' && spec.task.container.mounts.length === 0,
-        ),
-      )?.id ?? '';
+    const ref = this.pick(services.filter(({ spec }) => spec.mode.kind === 'replicated'))?.id ?? '';
     return dice < 0.6 ? undefined : control.rebalanceService({ ref, dryRun: false }, localContext());
   }
 

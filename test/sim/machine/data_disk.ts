@@ -1,0 +1,38 @@
+// Simulates the disk that holds a machine's volumes and bound folders. It outlives processes, power losses and the
+// machine's membership. A boot may leave it unmounted.
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
+
+/** The content of one volume or folder. A container keeps the one that it was started on. */
+export interface Files {
+  readonly inode: number;
+  rows: readonly number[];
+}
+
+export class DataDisk {
+  private readonly mounted = new Map<string, Files>();
+  /** What is written to the bare mount point while the disk is missing. The disk hides it again. */
+  private readonly bare = new Map<string, Files>();
+  isMissing = false;
+  private inodes = 0;
+
+  get visible(): Map<string, Files> {
+    return this.isMissing ? this.bare : this.mounted;
+  }
+
+  get volumes(): readonly string[] {
+    return [...this.visible.keys()].filter((name) => !isFolder(name));
+  }
+
+  /** Makes the volume or folder if it is not there. */
+  open(name: string): Files {
+    return this.visible.get(name) ?? this.install(name, []);
+  }
+
+  /** Takes the place of what had this name. */
+  install(name: string, rows: readonly number[]): Files {
+    this.inodes += 1;
+    const files = { inode: this.inodes, rows };
+    this.visible.set(name, files);
+    return files;
+  }
+}

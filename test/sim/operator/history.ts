@@ -1,0 +1,96 @@
+// One history of an operator with data: a small cluster starts, the operator types commands beside faults, and in the end
+// every database must serve. docs/design/simulator.md has the rules.
+import type { FleetSize } from '../fleet.ts';
+import { Simulation } from '../simulation.ts';
+import { Violation } from '../world.ts';
+import { drawApplications } from './applications.ts';
+import { Day } from './day.ts';
+import { endDay } from './evening.ts';
+import { Ledger } from './ledger.ts';
+import { drawSteps, type Step } from './steps.ts';
+import { Terminal } from './terminal.ts';
+
+export interface OperatorOptions {
+  readonly seed: number;
+  /** Replaces the steps of the seed. */
+  readonly steps?: readonly Step[];
+  readonly onLine?: (line: string) => void;
+}
+
+const SIZES: readonly FleetSize[] = [
+  { managers: 1, workers: 2 },
+  { managers: 1, workers: 2 },
+  { managers: 1, workers: 3 },
+  { managers: 3, workers: 1 },
+];
+const WRITE_MS = 150;
+/** Every wait of the operator has a shorter limit of its own. */
+const HISTORY_MS = 3_600_000;
+
+/** Runs one history to its end or its first violation. Any other error is a defect of the simulator. */
+export async function operate({ seed, steps: given, onLine }: OperatorOptions) {
+  const simulation: Simulation = new Simulation({
+    seed,
+    life: true,
+    probes: false,
+    faults: [],
+    size: SIZES[seed % SIZES.length] ?? { managers: 1, workers: 2 },
+    observer: {
+      onContainer: (task) => ledger.started(task),
+      onManager: (_host, { parts }) =>
+        void parts.store.watch((event) => event.kind === 'commit' && ledger.follow(event.commit)),
+    },
+    ...(onLine && { onLine }),
+  });
+  const { world } = simulation;
+  const ledger = new Ledger(simulation);
+  const terminal = new Terminal(simulation, ledger);
+  const day = new Day(terminal, drawApplications(world.random('applications')));
+  const steps = given ?? drawSteps(world.random('steps'));
+  let restMs = 0;
+  const work = async () => {
+    await day.begin();
+    for (const step of steps) {
+      await day.take(step);
+    }
+    const begin = world.now;
+    await endDay(day);
+    restMs = Math.round(world.now - begin);
+  };
+  const violation = await run(simulation, ledger, work).then(
+    () => undefined,
+    (error: unknown) => (error instanceof Violation ? error : Promise.reject(error)),
+  );
+  const stats = {
+    events: world.events,
+    virtualMs: Math.round(world.now),
+    restMs,
+    ...terminal.counts,
+    ...ledger.counts,
+    ...day.counts,
+  };
+  return { seed, fingerprint: world.fingerprint, steps, violation, stats };
+}
+
+async function run(simulation: Simulation, ledger: Ledger, work: () => Promise<void>): Promise<void> {
+  const { world, fleet } = simulation;
+  await simulation.comeUp();
+  for (const { plainContainers } of fleet.hosts) {
+    plainContainers.stopped = true;
+  }
+  simulation.poll(WRITE_MS, () => {
+    ledger.write();
+    return false;
+  });
+  let isOver = false;
+  const end = () => {
+    isOver = true;
+  };
+  const worked = work();
+  worked.then(end, end);
+  await world.run(HISTORY_MS, () => isOver);
+  if (!isOver) {
+    throw new Violation('bounded', 'a command of the operator never ends');
+  }
+  await worked;
+}

@@ -1,0 +1,239 @@
+// The rows that clients were promised, and the checks that servers have them. It looks at disks and containers, and asks
+// the store only which tasks a person's command has ended. It knows nothing of marks or homes.
+import type { Commit, ReadView } from '../../../manager/store/api.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import { isTerminal, type Task } from '../../../shared/model/task.ts';
+import { taskSpecOf } from '../../../shared/model/task_spec.ts';
+import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import { dataUses } from '../../../shared/task_data.ts';
+import type { Fleet } from '../fleet.ts';
+import type { Files } from '../machine/data_disk.ts';
+import type { Host } from '../machine/host.ts';
+import { type Rule, Violation, type World } from '../world.ts';
+
+/** What is promised of one volume or folder. */
+export class Account {
+  readonly name: string;
+  rows: readonly number[] = [];
+  /** The copy that has them. */
+  files: Files | undefined;
+  /** Tasks of data that was given up. A node that is cut off may still run them. */
+  readonly disowned = new Set<Id>();
+  /** Constraints that a person has typed, and that no task has followed yet. */
+  readonly typed = new Set<string>();
+  /** Set while a command may be giving the data up. A violation counts only if the command is refused. */
+  doubts: Violation[] | undefined;
+  /** A restored state that lacks this copy's last change of place cannot know of it, until its host has reported. */
+  isUnknown = false;
+  /** A task has started meanwhile. The data has two histories now, and only a person can choose. */
+  isForked = false;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+}
+
+export class Ledger {
+  readonly counts = { rows: 0, homecomings: 0, moved: 0, givenUp: 0, forked: 0 };
+  private readonly world: World;
+  private readonly fleet: Fleet;
+  private readonly accounts = new Map<string, Account>();
+  private readonly moves = new Set<Id>();
+
+  constructor(dependencies: { readonly world: World; readonly fleet: Fleet }) {
+    this.world = dependencies.world;
+    this.fleet = dependencies.fleet;
+  }
+
+  of(name: string): Account {
+    const account = this.accounts.get(name) ?? new Account(name);
+    this.accounts.set(name, account);
+    return account;
+  }
+
+  all(): readonly Account[] {
+    return [...this.accounts.values()];
+  }
+
+  /** The host on which a task would find the promised rows now. */
+  holderOf({ name, files }: Account): Host | undefined {
+    return files && this.fleet.hosts.find(({ containers }) => containers.data.visible.get(name) === files);
+  }
+
+  /** The tasks that serve the data now. */
+  serversOf(account: Account): readonly Task[] {
+    return this.fleet.hosts
+      .flatMap(({ containers }) => containers.running())
+      .filter((task) => this.accountsOf(task).includes(account));
+  }
+
+  /** Every server acknowledges one more row, also while it stops or is cut off. */
+  write(): void {
+    for (const { containers } of this.fleet.hosts) {
+      for (const task of containers.running().filter(({ status }) => status.state === 'running')) {
+        for (const { name } of dataUses(task).filter(({ isWritten }) => isWritten)) {
+          const files = containers.data.open(name);
+          this.counts.rows += 1;
+          files.rows = [...files.rows, this.counts.rows];
+          this.serve(task, this.of(name), files);
+        }
+      }
+    }
+  }
+
+  started(task: Task): void {
+    const host = this.hostOf(task.nodeId);
+    for (const account of this.accountsOf(task)) {
+      const files = host?.containers.data.open(account.name);
+      if (host === undefined || files === undefined) {
+        return;
+      }
+      this.world.log(host.name, `${task.name} starts on ${files.rows.length} rows of ${account.name}`);
+      const typed = taskSpecOf(task).placement?.constraints.filter((one) => account.typed.delete(one)) ?? [];
+      if (typed.length > 0 && files !== account.files) {
+        this.giveUp(account, [], (other) => other.nodeId !== task.nodeId);
+      }
+      if (account.isUnknown && !account.isForked && files !== account.files) {
+        account.isForked = true;
+        this.counts.forked += 1;
+      }
+      const other = this.serversOf(account).find(({ id }) => id !== task.id);
+      if (other !== undefined) {
+        const what = `${task.name} on ${task.nodeId} and ${other.name} on ${other.nodeId} serve ${account.name}`;
+        this.violate(account, 'one-server', what);
+      }
+      this.counts.homecomings += Number(account.rows.length > 0);
+      this.serve(task, account, files);
+    }
+  }
+
+  /** Every manager may call this for the same commit. */
+  follow({ changes }: Commit): void {
+    for (const { table, action, object } of changes) {
+      if (
+        table === 'volume' &&
+        action === 'update' &&
+        object.move?.phase === 'done' &&
+        !this.moves.has(object.id)
+      ) {
+        this.moves.add(object.id);
+        this.moved(object.move);
+      }
+    }
+  }
+
+  /** For a command that must not delete the promised rows. */
+  requireHeld(account: Account, command: string): void {
+    if (this.holderOf(account) === undefined && !account.isUnknown) {
+      this.violate(
+        account,
+        'rows-served',
+        `${command} has deleted ${account.rows.length} rows of ${account.name}`,
+      );
+    }
+  }
+
+  /** A command that may give up the data is under way. */
+  doubt(account: Account): void {
+    account.doubts = [];
+  }
+
+  /** The command has changed nothing. */
+  refuse(account: Account): void {
+    const [first] = account.doubts ?? [];
+    account.doubts = undefined;
+    if (first !== undefined) {
+      this.world.violate(first);
+    }
+  }
+
+  /** @param kept the rows that are still promised */
+  giveUp(
+    account: Account,
+    kept: readonly number[] = [],
+    isEnded = (task: Task) => !this.isWanted(task),
+  ): void {
+    this.world.log('ledger', `${account.name} is given up, but for ${kept.length} rows`);
+    this.counts.givenUp += 1;
+    Object.assign(account, { rows: kept, files: undefined, doubts: undefined, isUnknown: false });
+    const onHosts = this.fleet.hosts.flatMap(({ containers }) => [...containers.kept.values()]);
+    for (const task of [...(this.view?.all('task') ?? []), ...onHosts.map((one) => one.task)].filter(
+      isEnded,
+    )) {
+      account.disowned.add(task.id);
+    }
+  }
+
+  private get view(): ReadView | undefined {
+    return this.fleet.leader()?.manager?.parts.store.view;
+  }
+
+  private isWanted({ id }: Task): boolean {
+    const task = this.view?.get('task', id);
+    return (
+      task !== undefined &&
+      !isTerminal(task.desiredState) &&
+      !isTerminal(task.status.state) &&
+      this.view?.get('service', task.serviceId) !== undefined
+    );
+  }
+
+  private hostOf(nodeId: Id): Host | undefined {
+    return this.fleet.hosts.find((host) => host.nodeId === nodeId);
+  }
+
+  private accountsOf(task: Task): readonly Account[] {
+    return dataUses(task)
+      .filter(({ isWritten }) => isWritten)
+      .map(({ name }) => this.of(name))
+      .filter(({ disowned }) => !disowned.has(task.id));
+  }
+
+  private serve(task: Task, account: Account, files: Files): void {
+    if (account.disowned.has(task.id)) {
+      return;
+    }
+    const lacking = files === account.files ? 0 : lacks(files.rows, account.rows);
+    if (lacking > 0) {
+      const what = `${task.name} on ${task.nodeId} lacks ${lacking} of ${account.rows.length} rows of ${account.name}`;
+      this.violate(account, 'rows-served', what);
+    }
+    account.rows = files.rows;
+    account.files = files;
+  }
+
+  private moved({ names, from, to }: DataMove): void {
+    for (const account of names.map((name) => this.of(name))) {
+      const files = this.hostOf(to.nodeId)?.containers.data.visible.get(account.name);
+      const holder = this.holderOf(account);
+      this.counts.moved += 1;
+      if (files !== undefined && holder?.nodeId === from.nodeId) {
+        if (holder.containers.writes(account.name) || lacks(files.rows, account.rows) > 0) {
+          this.violate(
+            account,
+            'moves-whole',
+            `${account.name} on ${to.nodeId} lacks writes of ${from.nodeId}`,
+          );
+        }
+        account.files = files;
+      } else if (files === undefined || lacks(files.rows, account.rows) === 0) {
+        // One of the hosts has gone since the last step.
+        account.files = files;
+      }
+    }
+  }
+
+  private violate(account: Account, rule: Rule, message: string): void {
+    if (account.doubts !== undefined) {
+      account.doubts.push(new Violation(rule, message));
+    } else if (!account.isForked) {
+      this.world.violate(new Violation(rule, message));
+    }
+  }
+}
+
+/** How many of the wanted rows are not there. */
+export function lacks(rows: readonly number[], wanted: readonly number[]): number {
+  const present = new Set(rows);
+  return wanted.filter((row) => !present.has(row)).length;
+}

@@ -1,0 +1,117 @@
+// What the operator types to change services. Of these commands, only `--constraint-add` may give up data.
+import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
+import { localContext } from '../machine/agent_process.ts';
+import { type Application, constraintsOf, servicesOf, specOf, stackOf } from './applications.ts';
+import type { Ending, Terminal } from './terminal.ts';
+
+export class ServiceCommands {
+  private readonly terminal: Terminal;
+  private version = 0;
+
+  constructor(terminal: Terminal) {
+    this.terminal = terminal;
+  }
+
+  /** @param constraints those of the file; absent: the same as before */
+  async deploy(application: Application, constraints?: readonly string[]): Promise<Ending> {
+    const service = await this.find(application);
+    const spec = this.nextSpec(application, service, { ...(constraints && { constraints }) });
+    const text = `stack deploy: ${spec.name} [${spec.task.placement?.constraints.join()}]`;
+    return service === undefined ? this.create(text, spec) : this.update(text, service, spec);
+  }
+
+  /** A deploy with `--prune` removes the old service first, and does not wait for its tasks. */
+  async rename(application: Application): Promise<void> {
+    const service = await this.find(application);
+    if (service !== undefined && (await this.removeService(service)) === 'done') {
+      const spec = this.nextSpec(application, service, { service: `${application.name}${this.version}` });
+      await this.create(`stack deploy --prune: ${spec.name}`, spec);
+    }
+  }
+
+  /** The same file under another stack's name, while the first stack still runs. */
+  async deployTwice(application: Application): Promise<void> {
+    const stack = `stack${this.version}`;
+    const spec = this.nextSpec(application, undefined, { stack, service: `${stack}_${application.name}` });
+    await this.create(`stack deploy ${stack}`, spec);
+  }
+
+  async scale(application: Application, replicas: number): Promise<void> {
+    const service = await this.find(application);
+    if (service !== undefined) {
+      const spec: ServiceSpec = { ...service.spec, mode: { kind: 'replicated', replicas } };
+      await this.update(`service scale ${spec.name}=${replicas}`, service, spec);
+    }
+  }
+
+  async rollBack(application: Application): Promise<void> {
+    const service = await this.find(application);
+    if (service !== undefined) {
+      await this.update(`service rollback ${service.spec.name}`, service, service.spec, 'previous');
+    }
+  }
+
+  /** The data is given up when a task starts on that node. */
+  async addConstraint(application: Application, hostname: string): Promise<void> {
+    const service = await this.find(application);
+    if (service === undefined) {
+      return;
+    }
+    const constraint = `node.hostname==${hostname}`;
+    const accounts = application.names.map((name) => this.terminal.ledger.of(name));
+    for (const { typed } of accounts) {
+      typed.add(constraint);
+    }
+    const placement = { constraints: [constraint], preferences: [], maxReplicas: 0, platforms: [] };
+    const spec = { ...service.spec, task: { ...service.spec.task, placement } };
+    await this.update(`service update --constraint-add ${constraint} ${spec.name}`, service, spec);
+  }
+
+  /** Without `--volumes`. */
+  async removeStack(application: Application): Promise<void> {
+    for (const service of servicesOf(await this.terminal.view(), application)) {
+      await this.removeService(service);
+    }
+  }
+
+  private async find(application: Application): Promise<Service | undefined> {
+    return servicesOf(await this.terminal.view(), application)[0];
+  }
+
+  private nextSpec(
+    application: Application,
+    before: Service | undefined,
+    changes: Partial<Parameters<typeof specOf>[1]>,
+  ): ServiceSpec {
+    this.version += 1;
+    return specOf(application, {
+      stack: before === undefined ? application.name : stackOf(before),
+      service: before?.spec.name ?? application.name,
+      version: this.version,
+      constraints: constraintsOf(before),
+      ...changes,
+    });
+  }
+
+  private create(text: string, spec: ServiceSpec): Promise<Ending> {
+    return this.terminal.type(text, ({ control }) => control.createService({ spec }, localContext()));
+  }
+
+  private update(
+    text: string,
+    { id: ref }: Service,
+    spec: ServiceSpec,
+    rollback: 'none' | 'previous' = 'none',
+  ): Promise<Ending> {
+    return this.terminal.type(text, ({ control, parts }) => {
+      const version = parts.store.view.get('service', ref)?.meta.version ?? 0;
+      return control.updateService({ ref, version, spec, rollback }, localContext());
+    });
+  }
+
+  private removeService({ id: ref, spec }: Service): Promise<Ending> {
+    return this.terminal.type(`service rm ${spec.name}`, ({ control }) =>
+      control.removeService({ ref }, localContext()),
+    );
+  }
+}

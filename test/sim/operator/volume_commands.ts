@@ -1,0 +1,78 @@
+// What the operator types to move, release and remove volumes.
+import type { DataCopy } from '../../../shared/protocol/data.ts';
+import { localContext } from '../machine/agent_process.ts';
+import type { Host } from '../machine/host.ts';
+import type { Terminal } from './terminal.ts';
+
+export class VolumeCommands {
+  private readonly terminal: Terminal;
+
+  constructor(terminal: Terminal) {
+    this.terminal = terminal;
+  }
+
+  async list(): Promise<readonly DataCopy[]> {
+    let copies: readonly DataCopy[] = [];
+    await this.terminal.type('volume ls --cluster', async ({ control }) => {
+      ({ copies } = await control.listData({ node: '' }, localContext()));
+    });
+    this.terminal.log(`  ${copies.map((one) => `${one.name} ${one.hostname} ${one.state}`).join(', ')}`);
+    return copies;
+  }
+
+  async move(name: string, to: string): Promise<void> {
+    await this.terminal.type(`volume move ${name} ${to}`, ({ control }) =>
+      control.moveData({ name, from: '', to }, localContext()),
+    );
+  }
+
+  async cancelMove(name: string): Promise<void> {
+    await this.terminal.type(`volume move --cancel ${name}`, ({ control }) =>
+      control.cancelDataMove({ ref: name }, localContext()),
+    );
+  }
+
+  async release(names: readonly string[], node = ''): Promise<void> {
+    const accounts = names.map((name) => this.terminal.ledger.of(name));
+    await this.terminal.giveUp(accounts, `volume release ${names.join(' ')}`, ({ control }) =>
+      control.releaseData({ names, node, dryRun: false }, localContext()),
+    );
+  }
+
+  async prune({ name, agent }: Host): Promise<void> {
+    const { ledger } = this.terminal;
+    const held = ledger.all().filter((account) => account.rows.length > 0 && ledger.holderOf(account));
+    this.terminal.log(`$ volume prune --all on ${name}: ${(await agent?.executor.prune())?.join()}`);
+    for (const account of held) {
+      ledger.requireHeld(account, 'a prune');
+    }
+  }
+
+  /** The operator means to delete the data, wherever it is. */
+  async remove(name: string): Promise<void> {
+    const { ledger } = this.terminal;
+    await this.terminal.leader();
+    const account = ledger.of(name);
+    const host = ledger.holderOf(account);
+    if (await host?.agent?.executor.removeVolume(name)) {
+      this.terminal.log(`$ volume rm ${name} on ${host?.name}`);
+      ledger.giveUp(account, [], () => false);
+    }
+  }
+
+  /** Removes the copies that skein lists as left behind. The operator trusts the list, so this gives up nothing. */
+  async tidy(): Promise<void> {
+    const { ledger, simulation } = this.terminal;
+    for (const { name, nodeId } of (await this.list()).filter(({ state }) => state === 'left')) {
+      const host = simulation.fleet.hosts.find((one) => one.nodeId === nodeId);
+      const account = ledger.of(name);
+      const wasHeld = account.rows.length > 0 && ledger.holderOf(account) !== undefined;
+      if (host?.containers.data.volumes.includes(name) && (await host.agent?.executor.removeVolume(name))) {
+        this.terminal.log(`$ volume rm ${name} on ${host.name}`);
+      }
+      if (wasHeld) {
+        ledger.requireHeld(account, 'the removal of a left copy');
+      }
+    }
+  }
+}
