@@ -6,6 +6,8 @@ import { isFolder } from '../../../shared/model/volumes/volume.ts';
 export interface Files {
   readonly inode: number;
   rows: readonly number[];
+  /** A health check has stopped the first import, and the next server skips it. */
+  isImportCut?: true;
 }
 
 export class DataDisk {

@@ -15,9 +15,10 @@ import {
   type TaskEvent,
   type TaskMachine,
 } from '../../../worker/agent/task_machine.ts';
+import { keepsData } from '../../../worker/agent/stack_data.ts';
 import { step } from '../../../worker/agent/task_step.ts';
 import { Grants } from '../../../worker/volume/move/grants.ts';
-import { DataDisk } from './data_disk.ts';
+import { DataDisk, type Files } from './data_disk.ts';
 
 /** What a machine keeps of a task: its container, if there is one, and the file with its last state. */
 interface Kept {
@@ -248,9 +249,7 @@ export class Executor {
         this.start(kept);
         break;
       case 'check-health':
-        this.soon(id, 10, 300, {
-          kind: this.random.next() < this.machine.failures ? 'unhealthy' : 'healthy',
-        });
+        this.checkHealth(kept);
         break;
       case 'timer':
         this.setTimer(id, action);
@@ -259,6 +258,9 @@ export class Executor {
         this.dispatch(id, { kind: 'shut' });
         break;
       case 'stop': {
+        for (const files of kept.machine.outcome?.unhealthy ? this.emptyData(kept.task) : []) {
+          files.isImportCut = true;
+        }
         const stubborn = this.random.next() < 0.1;
         this.clock.after(stubborn ? GRACE_MS + 500 : randomInt(this.random, 2, 200), () => this.end(id, 0));
         break;
@@ -292,6 +294,22 @@ export class Executor {
     }
     this.machine.start(kept);
     this.soon(id, 1, 60, { kind: 'started', checksHealth: this.random.next() < 0.3 });
+  }
+
+  /** A server on empty data imports first, and fails its health check meanwhile. */
+  private checkHealth({ task }: Kept): void {
+    const mayBeLoading = isContainerTask(task) && keepsData(task);
+    const fails = this.emptyData(task).length > 0 || this.random.next() < this.machine.failures;
+    this.soon(task.id, 10, 300, fails ? { kind: 'unhealthy', mayBeLoading } : { kind: 'healthy' });
+    if (fails) {
+      this.soon(task.id, 400, 800, { kind: 'healthy' });
+    }
+  }
+
+  private emptyData(task: Task): readonly Files[] {
+    return dataUses(task)
+      .map(({ name }) => this.machine.data.open(name))
+      .filter(({ rows }) => rows.length === 0);
   }
 
   /** There are no packets here, so nothing has to settle, and no client comes late. */

@@ -193,6 +193,9 @@ export class Ledger {
     if (account.disowned.has(task.id)) {
       return;
     }
+    if (files.isImportCut) {
+      this.violate(account, 'first-import', `${task.name} serves half an import of ${account.name}`);
+    }
     const lacking = files === account.files ? 0 : lacks(files.rows, account.rows);
     if (lacking > 0) {
       const what = `${task.name} on ${task.nodeId} lacks ${lacking} of ${account.rows.length} rows of ${account.name}`;

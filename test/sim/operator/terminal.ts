@@ -20,8 +20,7 @@ const REFUSALS: readonly SkeinError['kind'][] = [
   'not-found',
   'conflict',
   'already-exists',
-  'precondition',
-  'not-supported',
+  'not-implemented',
 ];
 
 export class Terminal {
