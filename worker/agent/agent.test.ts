@@ -170,6 +170,36 @@ describe('the agent', () => {
     await scene.agent.stop();
   });
 
+  it('tells a restored leader each acknowledged state that it lacks', async () => {
+    const at = (number: number, state: StatusUpdate['status']['state']) => {
+      const task = sampleTask(taskId(number));
+      return { ...task, status: { ...task.status, state } };
+    };
+    const onNode = [
+      at(1, 'shutdown'),
+      at(2, 'running'),
+      at(3, 'running'),
+      at(4, 'preparing'),
+      at(5, 'running'),
+    ];
+    const restored = [at(1, 'running'), at(2, 'running'), at(3, 'starting'), at(4, 'assigned')];
+    const { agent, clock, managers } = new Scene(onNode.map(({ id, status }) => ({ taskId: id, status })));
+    managers.leader = 'a:2377';
+    await agent.start();
+    await clock.advance(10);
+    managers.tell({ kind: 'status-ack', sequence: 1 });
+    await settle();
+    managers.fail();
+    managers.leader = 'b:2377';
+    await clock.advance(1_000);
+    managers.transcript.length = 0;
+    const changes = restored.map((task) => ({ action: 'update', item: { kind: 'task', task } }) as const);
+    managers.tell({ kind: 'assignments', mode: 'full', base: 0, sequence: 1, changes, more: false });
+    await settle();
+    expect(managers.transcript).toEqual(['status #1: task1 shutdown, task3 running, task4 preparing']);
+    await agent.stop();
+  });
+
   it('leaves a silent manager, and asks it again when no other one leads', async () => {
     scene.managers.leader = 'a:2377';
     await scene.agent.start();

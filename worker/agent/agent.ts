@@ -271,7 +271,7 @@ export class Agent implements Startable {
         this.dependencies.log.info({ manager: address, session: sessionId }, 'session with the leader');
         this.current = session;
         this.assignments = { ...this.assignments, sequence: -1 };
-        this.statuses.reset(this.dependencies.tasks.statuses());
+        this.statuses.reset();
         this.sendApplied();
         if (this.description !== description) {
           // It changed while the registration was on its way.
@@ -364,6 +364,9 @@ export class Agent implements Startable {
     // Views go first, because a task's network attachment waits for them.
     for (const view of delta.updatedViews) {
       this.dependencies.network.setView(view);
+    }
+    if (message.mode === 'full') {
+      this.statuses.catchUp(this.dependencies.tasks.statuses(), delta.set.tasks);
     }
     const updatedTasks = delta.updatedTasks.filter(isContainerTask);
     this.dependencies.tasks.apply({ ...delta, updatedTasks }, message.mode === 'full');

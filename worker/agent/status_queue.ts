@@ -1,7 +1,9 @@
 // Queues the states of tasks for the managers. Messages are numbered, and kept until they are acknowledged. The next
 // session sends the unacknowledged ones again. A long queue keeps only the newest state of each task.
+import type { Id } from '../../shared/model/meta.ts';
+import { same } from '../../shared/model/same.ts';
+import type { Task } from '../../shared/model/task.ts';
 import type { AgentMessage, StatusUpdate } from '../../shared/protocol/dispatcher.ts';
-import { isPassingStatus } from '../../shared/model/task.ts';
 
 /** A longer queue keeps only the newest update of each task. A node runs some hundred tasks. */
 const PENDING_MAX = 2_000;
@@ -32,19 +34,27 @@ export class StatusQueue {
     }
   }
 
-  /**
-   * Begins a new session. Unacknowledged updates are sent again, numbered from 1.
-   * @param present the states of all tasks. Passing ones are sent too, because the last leader may not have stored them.
-   */
-  reset(present: readonly StatusUpdate[] = []): void {
-    const passing = present.filter(({ status }) => isPassingStatus(status));
-    this.pending = newestPerTask([
-      ...passing,
-      ...this.inFlight.flatMap((message) => message.updates),
-      ...this.pending,
-    ]);
+  /** Begins a new session. Unacknowledged updates are sent again, numbered from 1. */
+  reset(): void {
+    this.pending = newestPerTask(this.unacknowledged());
     this.inFlight = [];
     this.sequence = 0;
+  }
+
+  /**
+   * Queues each state that the leader lacks, although an earlier leader may have acknowledged it. A leader does not
+   * store passing states at once, and a restored state is older than the node's.
+   * @param present the states of all tasks of this node
+   * @param assigned the tasks as the leader has them
+   */
+  catchUp(present: readonly StatusUpdate[], assigned: ReadonlyMap<Id, Task>): void {
+    const queued = new Set(this.unacknowledged().map(({ taskId }) => taskId));
+    for (const update of present) {
+      const stored = assigned.get(update.taskId)?.status;
+      if (stored !== undefined && !queued.has(update.taskId) && !same(stored, update.status)) {
+        this.add(update);
+      }
+    }
   }
 
   /** The messages to send now. */
@@ -66,6 +76,10 @@ export class StatusQueue {
   /** All messages up to this number are committed. */
   acknowledge(sequence: number): void {
     this.inFlight = this.inFlight.filter((message) => message.sequence > sequence);
+  }
+
+  private unacknowledged(): readonly StatusUpdate[] {
+    return [...this.inFlight.flatMap((message) => message.updates), ...this.pending];
   }
 }
 

@@ -23,7 +23,7 @@ export class TaskDatabase {
     this.directory = join(options.root, 'tasks');
   }
 
-  /** All tasks that can be read. A damaged file is logged and removed, because the managers send its task again. */
+  /** All tasks that can be read. A damaged file is logged and removed, and the managers' copy of its task counts. */
   async load(): Promise<readonly ContainerTask[]> {
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
     const tasks: ContainerTask[] = [];

@@ -74,7 +74,13 @@ export type TimerEvent =
   | 'release-due';
 
 export type TaskEvent =
-  | { readonly kind: 'assigned'; readonly desired: TaskState; readonly terms?: EndTerms }
+  | {
+      readonly kind: 'assigned';
+      readonly desired: TaskState;
+      /** The state that the leader has. */
+      readonly state?: TaskState;
+      readonly terms?: EndTerms;
+    }
   | { readonly kind: 'unassigned' }
   /** More of the image has arrived. */
   | { readonly kind: 'progressed'; readonly message: string }

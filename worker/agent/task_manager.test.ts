@@ -59,6 +59,19 @@ describe.runIf(canRunContainers)('a task of a node', () => {
     await second.shutDown();
   });
 
+  it('does not run again when a restored leader assigns it after the node forgot it', async () => {
+    const node = await TestNode.boot(host);
+    const task = shellTask(taskId(1), 'true');
+    node.assign({ ...task, status: { ...task.status, state: 'running' } });
+    await node.until('failed');
+    expect(node.states).toEqual(['task1 failed: the node no longer has the container of this task']);
+    expect(node.runtime.get(task.id)).toBeUndefined();
+    node.assign();
+    await node.tasks.endAll();
+    expect([readdirSync(join(host.root, 'tasks')), host.traces()]).toEqual([[], []]);
+    await node.shutDown();
+  });
+
   it('is rejected when its image is missing', async () => {
     const node = await TestNode.boot(host);
     const task = shellTask(taskId(1), 'true');

@@ -68,7 +68,12 @@ export class TaskRunner {
   assign(task: ContainerTask, { isUrgent = false, isRouted = false } = {}): void {
     this.isUrgent = isUrgent;
     this.current = { ...task, status: this.current.status };
-    this.dispatch({ kind: 'assigned', desired: task.desiredState, terms: endTermsOf(task, isRouted) });
+    this.dispatch({
+      kind: 'assigned',
+      desired: task.desiredState,
+      state: task.status.state,
+      terms: endTermsOf(task, isRouted),
+    });
   }
 
   /** Leaves the container as it is, and begins and reports nothing more. Resolves when running work has ended. */

@@ -47,6 +47,17 @@ const exited = (code: number, oomKilled = false): TaskEvent => ({
 });
 
 describe('a task', () => {
+  it.each(['starting', 'running'] as const)(
+    'that only the leader knows as %s fails, and does not run again',
+    (state) => {
+      expect(transcript('running', [{ kind: 'assigned', desired: 'running', state }, ...FREED])).toEqual([
+        'assigned(running) -> finish within 0 ms [finishing]',
+        'finished -> detach within 3000 ms [detaching]',
+        'detached -> report failed container-lost "the node no longer has the container of this task", release [releasing]',
+      ]);
+    },
+  );
+
   it('runs, drains, stops, and is forgotten', () => {
     const life: readonly TaskEvent[] = [
       ...RUNNING,

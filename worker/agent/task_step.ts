@@ -47,6 +47,12 @@ const RELEASE_PAUSE_MS = 2_000;
 const SHUTDOWN: Report = { state: 'shutdown', message: 'shutdown', error: '' };
 const UNHEALTHY: Report = { state: 'failed', message: 'started', error: UNHEALTHY_ERROR, unhealthy: true };
 const NEVER_HEALTHY_ERROR = 'health check has not passed yet';
+const LOST: Report = {
+  state: 'failed',
+  message: 'started',
+  error: 'the node no longer has the container of this task',
+  errorCode: CONTAINER_LOST,
+};
 const UNREADY_ERROR = 'readiness check fails';
 
 /** The stages that wait for an event. In any other stage the event comes too late and is ignored. */
@@ -80,7 +86,8 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'assigned': {
       // A task is never called back to life: desired states only move forward.
       const desired = later(machine.desired, event.desired);
-      return steer({ ...machine, desired, terms: event.terms ?? machine.terms });
+      const next = { ...machine, desired, terms: event.terms ?? machine.terms };
+      return isLost(next, event.state) ? failed(next, LOST) : steer(next);
     }
     case 'unassigned':
       return steer({ ...machine, removed: true, desired: 'remove' });
@@ -150,6 +157,14 @@ export function exitError(code: number, oomKilled: boolean, error: string): stri
 /** True when the last daemon was stopping the task because it failed its health check. */
 export function wasUnhealthy({ state, unhealthy }: TaskStatus): boolean {
   return !isTerminal(state) && unhealthy === true;
+}
+
+/**
+ * True if the leader says that the task has started, and the node knows nothing of that. The state was restored, or the
+ * node lost the task's file. A task runs only once, so the restart policy decides what follows.
+ */
+function isLost(machine: TaskMachine, stored: TaskState = machine.state): boolean {
+  return machine.stage === 'idle' && (stored === 'starting' || stored === 'running');
 }
 
 /** The desired state or the assignment changed: go on from where the task is. */
