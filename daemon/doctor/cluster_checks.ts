@@ -15,6 +15,7 @@ import { checkData, removalCost } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding } from './finding.ts';
+import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
 import type { BackupStatus } from '../../shared/api/backups.ts';
@@ -43,6 +44,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkManagers(cluster.nodes),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...checkData(cluster.copies ?? []),
+    ...checkSharing(cluster.copies ?? []),
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
     ...checkDomains(cluster.domains ?? NO_DOMAINS),
     ...checkMemory(cluster),

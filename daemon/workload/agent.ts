@@ -100,7 +100,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       network,
       entry,
       claims: parts.claims,
-      volumes: new NodeData({ volumes: parts.volumes, tasks }),
+      volumes: new NodeData({ clock, volumes: parts.volumes, tasks }),
       channels: new ChannelJoiner({
         log,
         dial: (address) => connections.channels(address),

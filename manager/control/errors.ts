@@ -35,6 +35,11 @@ export function precondition(message: string): SkeinError {
   return new SkeinError('invalid', 'precondition', message);
 }
 
+/** `second-server` (400): the service would be a second server on a database's files, or on an empty twin of them. */
+export function secondServer(message: string): SkeinError {
+  return new SkeinError('invalid', 'second-server', message);
+}
+
 /** `quorum-loss` (400): the call would leave the managers without a majority. */
 export function quorumLoss(message: string): SkeinError {
   return new SkeinError('invalid', 'quorum-loss', message);

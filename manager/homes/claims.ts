@@ -93,7 +93,7 @@ export function isScalingDown(view: ReadView, { serviceId, slot }: Task): boolea
 }
 
 /** A stack file has labels for the service and for its containers, and people mix them up. Both count. */
-function flagOf(label: string, use: DataUse, service: ServiceSpec | undefined): boolean | undefined {
+export function flagOf(label: string, use: DataUse, service: ServiceSpec | undefined): boolean | undefined {
   return labelFlag(label, use.labels, service?.labels, service?.task.container.labels);
 }
 

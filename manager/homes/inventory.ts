@@ -10,6 +10,7 @@ import { absence } from '../../shared/task_volumes.ts';
 import type { ReadView } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
 import { copyOn, isCopyRecord } from './records.ts';
+import { storedSharings } from './second_server.ts';
 import { awaitedHomes, replicaName } from './waiters.ts';
 import { allows, constraintsOf, type HomeSources, siteOf } from './whereabouts.ts';
 
@@ -17,6 +18,8 @@ import { allows, constraintsOf, type HomeSources, siteOf } from './whereabouts.t
 const MAX_COPIES = 10_000;
 /** In each list of one copy. */
 const MAX_NAMES = 100;
+/** Sentences about one name. Only its first copy has them. */
+const MAX_SHARINGS = 3;
 
 /** Tasks by the name of their data, then by the node that has it. */
 type Usage = Map<string, Map<Id, Task[]>>;
@@ -34,7 +37,23 @@ export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<D
     }
   });
   const usage = yield* usageOf(sources.view);
-  return { copies: yield* mapped(found, (one) => described(sources.view, one, usage)), omitted };
+  const sharing = yield* sharingByName(sources);
+  const copies = yield* mapped(found, (one): DataCopy => {
+    const texts = sharing.get(one.name);
+    sharing.delete(one.name);
+    return { ...described(sources.view, one, usage), ...(texts && { sharing: texts }) };
+  });
+  return { copies, omitted };
+}
+
+function* sharingByName(sources: HomeSources): Sliced<Map<string, readonly string[]>> {
+  const texts = new Map<string, readonly string[]>();
+  yield* visited([...sources.view.all('service')], (service) => {
+    for (const { name, text } of storedSharings(sources, service)) {
+      texts.set(name, [...(texts.get(name) ?? []), text].slice(0, MAX_SHARINGS));
+    }
+  });
+  return texts;
 }
 
 export function absenceOf(view: ReadView, nodeId: Id): string {

@@ -14,6 +14,7 @@ import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { inBatches } from '../store/commit/weight.ts';
 import { homeClaims, isScalingDown } from './claims.ts';
+import { withDatabase } from './one_server.ts';
 import {
   type CopyRecord,
   copyOn,
@@ -140,7 +141,7 @@ function keepRecord(
   } else if (told?.storage !== undefined && copy.state === 'left') {
     forgetCopy(tx, name, nodeId);
   } else if (told !== undefined) {
-    putCopy(tx, name, { ...copy, storage: told.storage ?? 'local' });
+    putCopy(tx, name, { ...withDatabase(tx, copy, told), storage: told.storage ?? 'local' });
   }
 }
 

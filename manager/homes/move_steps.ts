@@ -59,7 +59,7 @@ export function changeHome(
   if (old !== undefined) {
     putCopy(tx, name, leftBehind(old));
   }
-  const { writers = [], apart = [], backup } = old ?? {};
+  const { writers = [], apart = [], backup, isDatabase } = old ?? {};
   const earlier = old === undefined ? [] : [markOf(old)];
   putCopy(tx, name, {
     nodeId,
@@ -69,6 +69,7 @@ export function changeHome(
     writers,
     apart,
     ...(backup && { backup }),
+    ...(isDatabase && { isDatabase }),
     ...(managersKnowMarks(tx) && { nextMark: issueMark(tx, name, nodeId, earlier) }),
   });
 }

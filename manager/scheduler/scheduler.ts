@@ -13,7 +13,9 @@ import type { Random } from '../../shared/random.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { destinationOf, stillHolds } from '../homes/destination.ts';
 import { moveHold } from '../homes/move_records.ts';
+import { serverHold } from '../homes/second_server.ts';
 import { adoptFound, type HomeWriter, planHomes, weightWithHomes } from '../homes/settle.ts';
+import type { HomeSources } from '../homes/whereabouts.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { inBatches } from '../store/commit/weight.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -188,16 +190,15 @@ export class Scheduler implements Startable {
       }
       return { assignments: [], unplaced: unplaced.filter(isNews) };
     }
-    const preassigned = tasks[0] !== undefined && tasks[0].nodeId !== '' ? tasks[0] : undefined;
+    const sources = { view: store.view, places: volumes, storeNow: store.now() };
     try {
-      const { assignments, unplaced } =
+      const { free, seconds } = withoutSecondServers(sources, tasks, store.now());
+      const preassigned = free[0] !== undefined && free[0].nodeId !== '' ? free[0] : undefined;
+      const { assignments, unplaced: left } =
         preassigned === undefined
-          ? placeGroup(this.resources, tasks, now, {
-              view: store.view,
-              places: volumes,
-              storeNow: store.now(),
-            })
+          ? placeGroup(this.resources, free, now, sources)
           : confirmNode(this.resources, preassigned);
+      const unplaced = [...left, ...seconds];
       for (const one of unplaced) {
         this.noteUnplaced(one);
       }
@@ -280,6 +281,21 @@ export class Scheduler implements Startable {
   }
 }
 
+/** The end of the first server is no event of the second one's group, so that is tried again by the clock. */
+function withoutSecondServers(sources: HomeSources, tasks: readonly Task[], now: number) {
+  const free: Task[] = [];
+  const seconds: Unplaced[] = [];
+  for (const task of tasks) {
+    const explanation = serverHold(sources, task, now);
+    if (explanation === undefined) {
+      free.push(task);
+    } else {
+      seconds.push({ task, explanation, retryInMs: PASS_RETRY_MS });
+    }
+  }
+  return { free, seconds };
+}
+
 /** Assigns the tasks that still wait and whose node is still usable and allowed, and returns their ids. */
 function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id> {
   const { tx, places } = on;
@@ -304,6 +320,10 @@ function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id
       continue;
     }
     if (destination?.kind === 'home' && moveHold(tx, stored) !== undefined) {
+      continue;
+    }
+    // The first server may have got its node in this very pass.
+    if (serverHold({ view: tx, places }, stored, tx.now) !== undefined) {
       continue;
     }
     const message =

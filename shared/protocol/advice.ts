@@ -45,4 +45,6 @@ export interface DryRun extends Forecast {
   /** As it would be stored. */
   readonly spec: ServiceSpec;
   readonly warnings: readonly string[];
+  /** The real call is refused while this service of the same stack serves the database. `obstacle` says so. */
+  readonly rival?: string;
 }

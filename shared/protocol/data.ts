@@ -17,6 +17,8 @@ export interface DataCopy {
   readonly replicas: readonly string[];
   /** Services that use another copy of this name, although their constraints allow this home. */
   readonly apart: readonly string[];
+  /** Sentences about second copies of a program that write data of this name. Absent: there are none. */
+  readonly sharing?: readonly string[];
 }
 
 export interface DataList {

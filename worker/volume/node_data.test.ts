@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { storageOf } from '../../shared/model/volumes/storage.ts';
 import { containerSpec, task, taskSpec } from '../../test/support/objects.ts';
+import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { fileSystemOf } from '../kernel/mounts/mount_table.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
 import { NodeData } from './node_data.ts';
@@ -31,6 +32,7 @@ it('tells of each named volume and written path whether it is data of this node'
   ];
   const never = () => () => undefined;
   const data = new NodeData({
+    clock: new VirtualClock(),
     volumes: { list: async () => volumes, onChange: never },
     tasks: { list: () => [writer], get: () => writer, onStatus: never },
   });

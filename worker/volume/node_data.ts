@@ -1,6 +1,7 @@
 // Lists the data of this node for the leader: its named volumes, and the folders that its tasks bind. It examines paths in
 // the background, because a dead file server must not keep the node from registering.
 import { opendir, readFile, realpath, stat } from 'node:fs/promises';
+import type { Clock } from '../../shared/clock.ts';
 import {
   MAX_TOLD_VOLUMES,
   MAX_VOLUME_NAME,
@@ -15,9 +16,11 @@ import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { fileSystemOf } from '../kernel/mounts/mount_table.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
+import { DatabaseWatch } from './databases.ts';
 import type { LocalVolumes } from './local_volumes.ts';
 
 export interface NodeDataDependencies {
+  readonly clock: Clock;
   readonly volumes: Pick<LocalVolumes, 'list' | 'onChange'>;
   readonly tasks: {
     list(): readonly Task[];
@@ -30,11 +33,13 @@ export class NodeData {
   private readonly dependencies: NodeDataDependencies;
   private readonly listeners = new Set<() => void>();
   private readonly found = new Map<string, Storage>();
+  private readonly databases: DatabaseWatch;
   private isExamining = false;
   private isStale = true;
 
   constructor(dependencies: NodeDataDependencies) {
     this.dependencies = dependencies;
+    this.databases = new DatabaseWatch({ clock: dependencies.clock, onChange: () => this.tellListeners() });
   }
 
   /** Folders first, then the volumes that were used last. */
@@ -44,13 +49,14 @@ export class NodeData {
     const live = tasks.list().filter(({ status }) => !isTerminal(status.state));
     const folders = [...new Set(live.flatMap(foldersOf))];
     void this.examine(new Set([...folders, ...named.flatMap((volume) => boundPath(volume) ?? [])]));
-    return [
+    const data = [
       ...folders.flatMap((name) => {
         const storage = this.found.get(name);
         return storage === undefined ? [] : [told({ name, createdAt: 0, usedAt: 0 }, storage)];
       }),
       ...named.sort((a, b) => b.usedAt - a.usedAt).map((volume) => told(volume, this.storageOf(volume))),
     ].slice(0, MAX_TOLD_VOLUMES);
+    return this.databases.describe(data, named, live);
   }
 
   async findPath(path: string): Promise<PathFinding> {
@@ -77,6 +83,7 @@ export class NodeData {
       stopVolumes();
       stopTasks();
       this.listeners.delete(listener);
+      this.databases.stop();
     };
   }
 
@@ -102,6 +109,10 @@ export class NodeData {
       }
     }
     this.isExamining = false;
+    this.tellListeners();
+  }
+
+  private tellListeners(): void {
     for (const listener of this.listeners) {
       listener();
     }

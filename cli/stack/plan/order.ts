@@ -75,7 +75,21 @@ export function portProblems(steps: readonly Change[]): readonly string[] {
     );
 }
 
-/** The services outside the file that cannot run beside it, each with the reason. A renamed database is one. */
+/** The services outside the file that write data which a step begins to write. A renamed service is one. */
+export function predecessorsOf(steps: readonly Change[], orphans: readonly Service[]): ReadonlySet<Service> {
+  const written = (spec: ServiceSpec | undefined) =>
+    (spec === undefined ? [] : dataMounts(spec))
+      .filter(({ ReadOnly }) => !ReadOnly)
+      .map(({ Source }) => Source);
+  const taken = new Set(
+    steps.flatMap(({ spec, stored }) =>
+      written(spec).filter((name) => !written(stored?.Spec).includes(name)),
+    ),
+  );
+  return new Set(orphans.filter(({ Spec }) => written(Spec).some((name) => taken.has(name))));
+}
+
+/** The services outside the file that cannot run beside it, each with the reason. */
 export function rivalsOf(
   steps: readonly Change[],
   orphans: readonly Service[],
@@ -83,9 +97,6 @@ export function rivalsOf(
   const claims = (spec: ServiceSpec | undefined) => [
     ...fixedPorts(spec).map(portKey),
     ...domainsOf(spec).map((domain) => `the domain ${domainName(domain)}`),
-    ...(spec === undefined ? [] : dataMounts(spec))
-      .filter(({ ReadOnly }) => !ReadOnly)
-      .map(({ Source, Target }) => `${Source} at ${Target}`),
   ];
   const takers = new Map(
     steps.flatMap(({ spec, stored }) => {

@@ -47,12 +47,9 @@ it("keeps the autoscaler's number of replicas", async () => {
   expect(changesNothing(await planOf({ a: a(7) }, { a: a(2) }))).toBe(true);
 });
 
-it('never runs a renamed database beside the old one', async () => {
-  const db = { volumes: ['./data:/data'] };
-  expect((await planOf({ a: db }, { b: db })).problems).toEqual([
-    expect.stringContaining('which s_a still uses'),
-  ]);
-  expect(await planOf({ a: db, c: {} }, { b: db }, true)).toMatchObject({
+it.each(['/data', '/new'])('removes a renamed service before its successor writes %s', async (target) => {
+  const [a, b] = [{ volumes: ['./data:/data'] }, { volumes: [`./data:${target}`] }];
+  expect(await planOf({ a, c: {} }, { b }, true)).toMatchObject({
     problems: [],
     removedFirst: [{ ID: 's_a' }],
     removedLast: [{ ID: 's_c' }],

@@ -22,7 +22,7 @@ import {
 import { type DataPlace, dataPlaces, dataWarnings } from './data.ts';
 import { differences, modeOf } from './difference.ts';
 import { domainProblems } from './domains.ts';
-import { inOrder, portProblems, rivalsOf } from './order.ts';
+import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { hasGivenUp, isDown } from './standing.ts';
 
 /** `replace`: the mode changes, which an update cannot do. `retry` starts failed tasks anew, and `resume` continues a paused update. */
@@ -81,6 +81,8 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
   const orphans = present.filter(({ Spec }) => !names.has(Spec.Name));
   const [removed, left] = options.prune ? [orphans, []] : [[], orphans];
   const rivals = rivalsOf(steps, orphans);
+  const predecessors = predecessorsOf(steps, orphans);
+  const goesFirst = (service: Service) => rivals.has(service) || predecessors.has(service);
   const networks = new Map(cluster.networks.map((network) => [network.Name, network]));
   const data = dataByName(cluster);
   const shipped = new Set(
@@ -91,8 +93,8 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
   return {
     stack: cluster.stack,
     steps,
-    removedFirst: removed.filter((service) => rivals.has(service)),
-    removedLast: removed.filter((service) => !rivals.has(service)),
+    removedFirst: removed.filter(goesFirst),
+    removedLast: removed.filter((service) => !goesFirst(service)),
     networks: wanted.networks.filter(({ Name }) => !networks.has(Name)),
     payloads: wanted.payloads.filter(isNews),
     archives: wanted.archives.filter(({ name }) => !shipped.has(name)),

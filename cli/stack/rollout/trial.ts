@@ -20,6 +20,8 @@ interface Forecast {
   readonly Warnings: readonly string[];
   readonly Waiting: number;
   readonly Obstacle: string;
+  /** The service of this stack whose database the step would serve too. */
+  readonly Rival?: string;
 }
 
 /** @returns the plan with the leader's remarks */
@@ -52,13 +54,15 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   await callEach(changed, async (step) => {
     const named = (text: string) => `${step.spec.Name}: ${text.replace('Error response from daemon: ', '')}`;
     try {
-      const { Warnings, Waiting, Obstacle } = await forecast(
+      const { Warnings, Waiting, Obstacle, Rival } = await forecast(
         api,
         hasProxy ? withoutDomains(trialSpec(step)) : withoutDomainsOfOthers(trialSpec(step), owners),
         step.action === 'replace' ? undefined : step.stored,
       );
       warnings.push(...Warnings.map(named));
-      if (Waiting > 0 && !Obstacle.startsWith('waiting')) {
+      if (Rival !== undefined) {
+        problems.push(...rivalProblems(Rival, step, plan, named(Obstacle)));
+      } else if (Waiting > 0 && !Obstacle.startsWith('waiting')) {
         (stopsDeploy(Obstacle, step, plan) ? problems : warnings).push(named(Obstacle));
       }
     } catch (error) {
@@ -69,6 +73,17 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     }
   });
   return { ...plan, warnings, problems };
+}
+
+/** None if the deploy removes the first server before it sends the step. */
+function rivalProblems(rival: string, { spec }: Step, plan: Plan, refusal: string): readonly string[] {
+  if (rival === spec.Name || plan.removedFirst.some(({ Spec }) => Spec.Name === rival)) {
+    return [];
+  }
+  const isInFile = plan.steps.some((step) => step.spec.Name === rival);
+  return [
+    isInFile ? refusal : `${spec.Name} needs the database that ${rival} still uses: remove that with --prune`,
+  ];
 }
 
 /** A replica that waits already, for example for a dead node, must not keep new code from the others. */

@@ -15,6 +15,7 @@ import type {
 } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
+import { judgeServers } from '../../homes/second_server.ts';
 import { dataWarnings } from '../../homes/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -24,7 +25,7 @@ import type { CallRunner, ControlDependencies } from '../call_runner.ts';
 import { withPortAddresses } from '../checks/addresses.ts';
 import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from '../defaults.ts';
-import { outOfSequence } from '../errors.ts';
+import { outOfSequence, secondServer } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
 import { withLocalIds } from './foreign_references.ts';
 import { afterRequest } from './jobs.ts';
@@ -99,7 +100,7 @@ export class ServiceCalls {
     let warnings: readonly string[] = [];
     const service = await this.calls.writeObject(context, 'service', (tx) => {
       const decided = decideCreation(tx, request, id, tx.now);
-      warnings = this.warningsOf(tx, decided);
+      warnings = this.admit(tx, decided);
       tx.create('service', decided.service);
       return id;
     });
@@ -113,7 +114,7 @@ export class ServiceCalls {
     let warnings: readonly string[] = [];
     const updated = await this.calls.writeObject(context, 'service', (tx) => {
       const decided = decideUpdate(tx, request, tx.now);
-      warnings = this.warningsOf(tx, decided);
+      warnings = this.admit(tx, decided);
       // Written even if nothing differs, because clients wait for the next version.
       tx.update('service', decided.service);
       return decided.service.id;
@@ -142,9 +143,28 @@ export class ServiceCalls {
     const { clock, store } = this.calls;
     const decided = await this.calls.read(context, (view) => decide(view, clock.now()));
     const { service } = decided;
-    const warnings = this.warningsOf(store.view, decided);
+    const { warnings: shared, refusal } = judgeServers({ view: store.view, places: this.places }, service);
+    if (refusal?.rival === '') {
+      throw secondServer(refusal.text);
+    }
+    const warnings = [...this.warningsOf(store.view, decided), ...shared];
     const simulated = this.forecast(service, scanService(store, service.id), store.view);
-    return { spec: service.spec, warnings, ...(await inSlices(clock, simulated, context.signal)) };
+    const forecast = await inSlices(clock, simulated, context.signal);
+    const held = refusal && {
+      waiting: Math.max(1, forecast.waiting),
+      obstacle: refusal.text,
+      rival: refusal.rival,
+    };
+    return { spec: service.spec, warnings, ...forecast, ...held };
+  }
+
+  /** @returns the warnings @throws SkeinError `second-server` */
+  private admit(view: ReadView, decided: ServiceResult): readonly string[] {
+    const { warnings, refusal } = judgeServers({ view, places: this.places }, decided.service);
+    if (refusal !== undefined) {
+      throw secondServer(refusal.text);
+    }
+    return [...this.warningsOf(view, decided), ...warnings];
   }
 
   private warningsOf(view: ReadView, { service, warnings }: ServiceResult): readonly string[] {

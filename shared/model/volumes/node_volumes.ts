@@ -16,6 +16,8 @@ export interface NodeVolume {
   readonly createdAt: number;
   /** When a container last began or stopped using it. */
   readonly usedAt: number;
+  /** Whether its files are those of a database server. Absent: it has none, or the node has not looked. */
+  readonly isDatabase?: boolean;
 }
 
 /** What a node has at a path that the leader asked for. */

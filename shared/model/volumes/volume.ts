@@ -44,6 +44,8 @@ export interface Copy {
   readonly trouble?: DataTrouble;
   /** When this home came from a backup of the state, until a task starts there. Nodes may know of a newer copy. */
   readonly restoredAt?: number;
+  /** The node has seen the files of a database server in it. */
+  readonly isDatabase?: true;
 }
 
 export interface Writer {

@@ -55,6 +55,7 @@ export const dryRun = bytesCodec(
     nodes: [...run.nodes],
     refusals: run.refusals.map(encodeVerdict),
     notes: [...run.notes],
+    rival: run.rival ?? '',
   }),
   (wire): DryRun => ({
     spec: decodeServiceSpec(required(wire.spec, 'DryRun.spec')),
@@ -71,5 +72,6 @@ export const dryRun = bytesCodec(
     refusals: wire.refusals.map(decodeVerdict),
     omittedRefusals: wire.omittedRefusals,
     notes: wire.notes,
+    ...(wire.rival !== '' && { rival: wire.rival }),
   }),
 );

@@ -198,8 +198,10 @@ function decodeVolumes({
   return { volumes: volumes.map(decodeVolume), ...(marks && { marks: marks.marks.map(decodeNodeMark) }) };
 }
 
-function encodeVolume({ name, createdAt, usedAt, storage }: NodeVolume): Encoded<NodeVolume__Output> {
+function encodeVolume(volume: NodeVolume): Encoded<NodeVolume__Output> {
+  const { name, createdAt, usedAt, storage, isDatabase } = volume;
   return {
+    isDatabase,
     name,
     createdAtUs: encodeTime(createdAt),
     usedAtUs: encodeTime(usedAt),
@@ -214,6 +216,7 @@ function decodeVolume(wire: NodeVolume__Output): NodeVolume {
     createdAt: decodeTime(wire.createdAtUs, 'NodeVolume.created_at'),
     usedAt: decodeTime(wire.usedAtUs, 'NodeVolume.used_at'),
     ...(storage !== 'local' && { storage }),
+    ...(wire.isDatabase !== undefined && { isDatabase: wire.isDatabase }),
   };
 }
 

@@ -36,6 +36,7 @@ function encodeCopy({ restoredAt, ...copy }: Copy): Encoded<VolumeCopy__Output> 
     nextMark: copy.nextMark,
     trouble: copy.trouble && troubleCodec.encode(copy.trouble),
     restoredAtUs: restoredAt === undefined ? undefined : encodeTime(restoredAt),
+    isDatabase: copy.isDatabase === true,
   };
 }
 
@@ -51,6 +52,7 @@ function decodeCopy(wire: VolumeCopy__Output): Copy {
       constraints,
     })),
     apart: wire.apart,
+    ...(wire.isDatabase && { isDatabase: true }),
     ...(wire.backup && { backup: decodeOutcome(wire.backup) }),
     ...(wire.mark && { mark: decodeMark(wire.mark) }),
     ...(wire.nextMark && { nextMark: decodeMark(wire.nextMark) }),

@@ -40,7 +40,12 @@ function kind<K extends string>(name: K): fc.Arbitrary<K> {
   return fc.constant(name);
 }
 
-const nodeVolumes = list(fc.record({ name: id, createdAt: time, usedAt: time }, plain));
+const nodeVolumes = list(
+  fc.record(
+    { name: id, createdAt: time, usedAt: time, isDatabase: fc.boolean() },
+    { ...plain, requiredKeys: ['name', 'createdAt', 'usedAt'] },
+  ),
+);
 
 const nodeMarks = list(
   fc.record(

@@ -11,6 +11,7 @@ export interface DataCopy {
   'users'?: (string)[];
   'replicas'?: (string)[];
   'apart'?: (string)[];
+  'sharing'?: (string)[];
 }
 
 export interface DataCopy__Output {
@@ -22,4 +23,5 @@ export interface DataCopy__Output {
   'users': (string)[];
   'replicas': (string)[];
   'apart': (string)[];
+  'sharing': (string)[];
 }

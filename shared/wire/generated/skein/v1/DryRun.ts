@@ -13,6 +13,7 @@ export interface DryRun {
   'refusals'?: (_skein_v1_NodeVerdict)[];
   'omittedRefusals'?: (number);
   'notes'?: (string)[];
+  'rival'?: (string);
 }
 
 export interface DryRun__Output {
@@ -24,4 +25,5 @@ export interface DryRun__Output {
   'refusals': (_skein_v1_NodeVerdict__Output)[];
   'omittedRefusals': (number);
   'notes': (string)[];
+  'rival': (string);
 }

@@ -8,6 +8,8 @@ export interface NodeVolume {
   'createdAtUs'?: (number | string | Long);
   'usedAtUs'?: (number | string | Long);
   'storage'?: (_skein_v1_Storage);
+  'isDatabase'?: (boolean);
+  '_isDatabase'?: "isDatabase";
 }
 
 export interface NodeVolume__Output {
@@ -15,4 +17,6 @@ export interface NodeVolume__Output {
   'createdAtUs': (number);
   'usedAtUs': (number);
   'storage': (_skein_v1_Storage__Output);
+  'isDatabase'?: (boolean);
+  '_isDatabase'?: "isDatabase";
 }

@@ -20,6 +20,7 @@ export interface VolumeCopy {
   'nextMark'?: (_skein_v1_DataMark | null);
   'trouble'?: (_skein_v1_DataTrouble);
   'restoredAtUs'?: (number | string | Long);
+  'isDatabase'?: (boolean);
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";
@@ -39,6 +40,7 @@ export interface VolumeCopy__Output {
   'nextMark'?: (_skein_v1_DataMark__Output | null);
   'trouble'?: (_skein_v1_DataTrouble__Output);
   'restoredAtUs'?: (number);
+  'isDatabase': (boolean);
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";

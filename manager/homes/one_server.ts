@@ -1,0 +1,204 @@
+// One database, one server. Finds the first copy of a program that a task would run beside, on the same files or on an
+// empty twin of them. The scheduler, the control API and the doctor ask here, through second_server.ts. Pure.
+import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import type { Mount } from '../../shared/model/container.ts';
+import { isJob } from '../../shared/model/job.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import { isTerminal, type Task } from '../../shared/model/task.ts';
+import { containerSpecOf } from '../../shared/model/task_spec.ts';
+import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
+import { type Copy, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
+import { type DataUse, dataUses, nameFor, sourceOf } from '../../shared/task_data.ts';
+import type { ReadView } from '../store/api.ts';
+import { isOnDownNode } from '../store/lost_task.ts';
+import { flagOf, isSingle } from './claims.ts';
+import { managersKnowMarks } from './marks.ts';
+import { hasOwnCommand, isDatabaseTarget, isSameCommand, isSameImage, isServerImage } from './programs.ts';
+import { copiesOf, isOnNode, writerOf } from './records.ts';
+import { nextTask } from './warnings.ts';
+import { allows, constraintsOf, type Seeker, type Site, siteOf } from './whereabouts.ts';
+
+/** Data that a task writes, and may not share. */
+export interface Written extends DataUse {
+  readonly isDatabase: boolean;
+  /** The records of its homes, planned or in use. */
+  readonly homes: readonly Copy[];
+  /** As the spec has them, with placeholders. */
+  readonly sources: readonly string[];
+}
+
+/** Another service with the same program and the same data. */
+export interface Rival {
+  readonly service: Service;
+  /** Its tasks that have a node and write the data. */
+  readonly tasks: readonly Task[];
+  /** Its spec asks for such a task. */
+  readonly willWrite: boolean;
+  /** The home names it as a writer, and not the task that asks. It keeps its place between two tasks. */
+  readonly isOwner: boolean;
+}
+
+/** The record keeps what the node has seen, because the rule must also hold while that node is down. */
+export function withDatabase(view: ReadView, copy: Copy, { isDatabase }: NodeVolume): Copy {
+  const { isDatabase: _, ...rest } = copy;
+  if (isDatabase === undefined || !managersKnowMarks(view)) {
+    return copy;
+  }
+  return isDatabase ? { ...rest, isDatabase } : rest;
+}
+
+export function writtenData({ view, places, task, service }: Seeker): readonly Written[] {
+  const container = containerSpecOf(task);
+  return dataUses(task)
+    .filter((use) => use.isWritten && flagOf(SHARED_WRITES_LABEL, use, service) !== true)
+    .map((use) => {
+      const { name } = use;
+      const mounts = container.mounts.filter((mount) => isMountOf(task, mount, name));
+      const homes = copiesOf(view, name).filter(
+        ({ state, storage }) => state !== 'left' && storage !== 'none',
+      );
+      const isDatabase =
+        homes.some((home) => home.isDatabase) ||
+        mounts.some(({ target }) => isDatabaseTarget(container, target)) ||
+        [...places.nodesWith(name)].some((nodeId) => places.get(nodeId, name)?.isDatabase);
+      const sources = mounts.map((mount) => sourceOf(mount)?.name ?? name);
+      return { ...use, isDatabase, homes, sources };
+    });
+}
+
+/** The home of a service that had one replica and has several now. Those that began with several have no home. */
+export function outgrownHome({ task, service }: Seeker, data: Written): Copy | undefined {
+  const hasSeveral = service.mode.kind === 'replicated' && !isSingle(service);
+  return hasSeveral && !data.isPerSlot ? ownHomes(task, data)[0] : undefined;
+}
+
+/** Another replica of the task's service that has a place at its home. */
+export function siblingAtHome({ view, task }: Seeker, data: Written): Task | undefined {
+  return ownHomes(task, data)
+    .flatMap(({ nodeId }) => view.tasksByNode(nodeId))
+    .filter((other) => other.serviceId === task.serviceId && other.slot !== task.slot)
+    .find((other) => mayWrite(view, other, data.name));
+}
+
+/** A task of a removed service that has not ended yet. A service that was renamed leaves one. */
+export function predecessor({ view, task }: Seeker, { name, homes }: Written): Task | undefined {
+  return homes
+    .flatMap(({ nodeId }) => view.tasksByNode(nodeId))
+    .filter(({ serviceId }) => serviceId !== task.serviceId && view.get('service', serviceId) === undefined)
+    .find((other) => !isOnDownNode(view, other) && mayWrite(view, other, name));
+}
+
+export function rivalsOf(seeker: Seeker, data: Written): readonly Rival[] {
+  const { view, task } = seeker;
+  if (!data.isDatabase && data.homes.length === 0) {
+    return [];
+  }
+  const recorded = data.homes.flatMap(({ writers }) => writers);
+  const services = [
+    ...[data.name, ...data.sources].flatMap((name) => view.servicesByData(name)),
+    ...recorded.flatMap(({ service }) => view.byName('service', service)),
+  ];
+  const rivals: Rival[] = [];
+  for (const service of new Map(services.map((one) => [one.id, one])).values()) {
+    const isCandidate = service.id !== task.serviceId && isSameProgram(seeker, service.spec, data);
+    const rival = isCandidate ? asRival(seeker, service, data) : undefined;
+    if (rival !== undefined && !runsApart(seeker, rival, data)) {
+      rivals.push(rival);
+    }
+  }
+  return rivals;
+}
+
+/** False for a job, which ends by itself, and for a service at 0 replicas. */
+export function wantsToRun({ mode }: ServiceSpec): boolean {
+  return mode.kind === 'global' || (mode.kind === 'replicated' && mode.replicas > 0);
+}
+
+/** Undefined if the service neither writes the data nor will, or if its label lets others write too. */
+function asRival({ view, task }: Seeker, service: Service, data: Written): Rival | undefined {
+  const { spec } = service;
+  const use = writing(nextTask(view, service, task.slot), data.name);
+  if (use !== undefined && flagOf(SHARED_WRITES_LABEL, use, spec) === true) {
+    return undefined;
+  }
+  const all = use?.isPerSlot ? view.tasksBySlot(service.id, task.slot) : view.tasksByService(service.id);
+  const tasks = all.filter((other) => mayWrite(view, other, data.name));
+  const willWrite = use !== undefined && wantsToRun(spec);
+  const isOwner =
+    willWrite && data.homes.some((home) => writerOf(home, spec.name) && !writerOf(home, task.serviceName));
+  return willWrite || tasks.length > 0 ? { service, tasks, willWrite, isOwner } : undefined;
+}
+
+/**
+ * An application and its workers share an image and their files by design, so for other data the command must be the same too.
+ * A job with a command of its own is a tool, such as a dump or a change of owners.
+ */
+function isSameProgram({ task, service }: Seeker, other: ServiceSpec, { isDatabase }: Written): boolean {
+  const mine = containerSpecOf(task);
+  const theirs = other.task.container;
+  const isTool = (isJob(service.mode) && hasOwnCommand(mine)) || (isJob(other.mode) && hasOwnCommand(theirs));
+  if (!isSameCommand(mine, theirs) && (isTool || !isDatabase)) {
+    return false;
+  }
+  // A built image is named after its stack, so the name in the file counts too.
+  const isNamesake = stackOf(service) !== undefined && nameInFile(service) === nameInFile(other);
+  return isSameImage(mine, theirs) || isNamesake || (isServerImage(mine) && isServerImage(theirs));
+}
+
+/**
+ * True if the task has files of its own by design. It has a home of its own, or its constraints keep it from the other's
+ * nodes. A database's members come in one stack. From elsewhere, such constraints lead to an empty twin.
+ */
+function runsApart({ view, task, service }: Seeker, rival: Rival, data: Written): boolean {
+  const { spec } = rival.service;
+  const theirHomes = data.homes.filter((home) => writerOf(home, spec.name) !== undefined);
+  const taken = [...theirHomes, ...rival.tasks].map(({ nodeId }) => nodeId);
+  const sites = taken.length > 0 ? sitesOf(view, taken) : allowedSites(view, spec);
+  const reachable = sites.filter((site) => allows(view, constraintsOf(task), site));
+  const own = ownHomes(task, data);
+  const kept = own.filter((home) => allows(view, constraintsOf(task), home));
+  if (kept.length > 0) {
+    return !reachable.some((site) => kept.some(({ nodeId }) => nodeId === site.nodeId));
+  }
+  const isOfStack = stackOf(service) !== undefined && stackOf(service) === stackOf(spec);
+  const isMeant = !data.isDatabase || isOfStack || own.length > 0 || theirHomes.length === 0;
+  return isMeant && reachable.length === 0;
+}
+
+export function allowedSites(view: ReadView, { task }: ServiceSpec): readonly Site[] {
+  const all = Array.from(view.all('node'), ({ id }) => siteOf(view, id));
+  return all.filter((site) => allows(view, task.placement?.constraints ?? [], site));
+}
+
+export function stackOf({ labels }: ServiceSpec): string | undefined {
+  return labels[STACK_LABEL];
+}
+
+function nameInFile(spec: ServiceSpec): string | undefined {
+  const stack = stackOf(spec);
+  return stack === undefined ? undefined : spec.name.slice(stack.length);
+}
+
+function sitesOf(view: ReadView, nodeIds: readonly Id[]): readonly Site[] {
+  return [...new Set(nodeIds)].map((nodeId) => siteOf(view, nodeId));
+}
+
+function ownHomes({ serviceName }: Task, { homes }: Written): readonly Copy[] {
+  return homes.filter((home) => writerOf(home, serviceName) !== undefined);
+}
+
+/** A task that was given up on a node that is down does not count. It counts again once its node is back. */
+function mayWrite(view: ReadView, task: Task, name: string): boolean {
+  const isLost = isTerminal(task.desiredState) && isOnDownNode(view, task);
+  return isOnNode(task) && !isLost && writing(task, name) !== undefined;
+}
+
+function writing(task: Task, name: string): DataUse | undefined {
+  return dataUses(task).find((use) => use.name === name && use.isWritten);
+}
+
+function isMountOf(task: Task, mount: Mount, name: string): boolean {
+  const source = sourceOf(mount);
+  return source !== undefined && nameFor(task, source.name) === name;
+}

@@ -1,0 +1,280 @@
+// One database, one server: the real control API and loops, with simulated agents on n1, n2 and n3.
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { checkSharing } from '../../daemon/doctor/sharing_checks.ts';
+import type { Mount } from '../../shared/model/container.ts';
+import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
+import { serviceSpec, taskSpec } from '../support/objects.ts';
+import { Loops } from './harness.ts';
+import { CONTEXT, OperatedLoops } from './operated.ts';
+
+const DATA: Mount = { type: 'volume', source: 'data', target: '/d', readOnly: false };
+const POSTGRES: Mount = { ...DATA, target: '/var/lib/postgresql/data/' };
+const SHARED = { 'skein.shared-writes': 'true' };
+const JOB = { kind: 'replicated-job', maxConcurrent: 1, totalCompletions: 1 } as const;
+
+interface Wish {
+  readonly mount?: Mount;
+  readonly image?: string;
+  readonly args?: readonly string[];
+  readonly replicas?: number;
+  readonly mode?: ServiceSpec['mode'];
+  readonly labels?: Record<string, string>;
+  readonly constraints?: readonly string[];
+}
+
+function specOf(wish: Wish = {}): Partial<ServiceSpec> {
+  const { mount = DATA, image = 'box:1', args = [], replicas = 1, labels = {}, constraints = [] } = wish;
+  return {
+    mode: wish.mode ?? { kind: 'replicated', replicas },
+    labels,
+    task: taskSpec({
+      container: { ...taskSpec().container, image, args, mounts: [mount] },
+      placement: { constraints, preferences: [], maxReplicas: 0, platforms: [] },
+    }),
+  };
+}
+
+let loops: OperatedLoops;
+beforeEach(async () => {
+  loops = new OperatedLoops();
+  await loops.start(3);
+});
+afterEach(() => loops.stop());
+
+const pass = () => loops.clock.advance(40_000);
+const where = (name: string) => loops.running(name).map(({ nodeId }) => nodeId);
+const errors = (name: string) =>
+  loops
+    .tasks(name)
+    .map(({ status }) => status.error)
+    .join('');
+const doctor = async () =>
+  checkSharing((await loops.api.listData({ node: '' }, CONTEXT)).copies).map(({ problem }) => problem);
+
+async function create(name: string, wish?: Wish): Promise<string> {
+  const { warnings } = await loops.api.createService(
+    { spec: serviceSpec({ name, ...specOf(wish) }) },
+    CONTEXT,
+  );
+  await pass();
+  return warnings.join();
+}
+
+async function update(name: string, wish: Wish): Promise<string> {
+  const { spec, meta } = loops.service(name);
+  const request = {
+    ref: name,
+    version: meta.version,
+    spec: { ...spec, ...specOf(wish) },
+    rollback: 'none',
+  } as const;
+  const { warnings } = await loops.api.updateService(request, CONTEXT);
+  await pass();
+  return warnings.join();
+}
+
+/** As an earlier release has stored it, or the autoscaler. */
+const store = (name: string, wish?: Wish) => Loops.prototype.create.call(loops, name, specOf(wish));
+const rewrite = (name: string, wish: Wish) =>
+  Loops.prototype.change.call(loops, loops.service(name).id, specOf(wish));
+
+async function seeDatabase(nodeId: string, name = 'data'): Promise<void> {
+  loops.volumes.replace(nodeId, []);
+  loops.volumes.change(nodeId, [{ name, createdAt: 0, usedAt: 0, isDatabase: true }], []);
+  await loops.settle();
+}
+
+async function database(wish: Wish = {}, name = 'db'): Promise<string> {
+  await create(name, wish);
+  const [home = ''] = where(name);
+  await seeDatabase(home, wish.mount?.source);
+  return home;
+}
+
+describe.each([
+  ['a volume', DATA],
+  ['a bound folder', { type: 'bind', source: '/srv/db', target: '/d', readOnly: false } as const],
+])('a database in %s', (_, mount) => {
+  it('refuses a further replica, also while its home is down and under another leader', async () => {
+    const home = await database({ mount });
+    await expect(update('db', { mount, replicas: 2 })).rejects.toMatchObject({ code: 'second-server' });
+    await loops.setNode(home, { state: 'down' });
+    loops.volumes.clear();
+    await loops.changeLeader();
+    await expect(update('db', { mount, replicas: 2 })).rejects.toThrow('`skein service scale db=1`');
+  });
+
+  it('refuses the same image in another service, until the advice is followed', async () => {
+    const home = await database({ mount });
+    const second = { mount: { ...mount, target: '/new' }, image: 'docker.io/library/box:2', args: ['-c'] };
+    await expect(create('new', second)).rejects.toThrow('`skein service scale db=0`');
+    await update('db', { mount, replicas: 0 });
+    await create('new', second);
+    expect(where('new')).toEqual([home]);
+    await expect(update('db', { mount })).rejects.toThrow('is the database of new');
+  });
+
+  it('lets a stored second server wait, and starts it once the first is gone', async () => {
+    const home = await database({ mount });
+    await store('new', { mount });
+    await loops.endAll('db', 'failed');
+    await pass();
+    expect([where('db'), where('new')]).toEqual([[home], []]);
+    expect(errors('new')).toContain('is the database of db');
+    expect(await doctor()).toEqual([expect.stringContaining('new would be a second server')]);
+    await loops.remove('db');
+    await pass();
+    expect([where('new'), await doctor()]).toEqual([[home], []]);
+  });
+});
+
+it.each([
+  ['an empty twin', { constraints: ['node.id==n2'] }],
+  ['a global service', { mode: { kind: 'global' } }],
+  ['several replicas', { replicas: 3 }],
+  ['a job with the same command', { mode: JOB }],
+] as const)('another service is refused as %s', async (_, wish) => {
+  await database({ constraints: ['node.id==n1'] });
+  await expect(create('new', wish)).rejects.toMatchObject({ code: 'second-server' });
+});
+
+it.each([
+  ['another image', { image: 'backup:1' }],
+  ['a reader', { mount: { ...DATA, readOnly: true } }],
+  ['a job with a command of its own', { mode: JOB, args: ['chown'] }],
+  ['a service with the label', { labels: SHARED }],
+])('%s runs beside a database, and lets it restart', async (_, wish) => {
+  const home = await database();
+  expect(await create('side', wish)).toBe('');
+  await loops.endAll('db', 'failed');
+  await pass();
+  expect([where('db'), where('side'), await doctor()]).toEqual([[home], [home], []]);
+});
+
+it('knows a renamed stack whose image is built, and a server of another image', async () => {
+  await database({ image: 'old-db:1', labels: { [STACK_LABEL]: 'old' } }, 'old_db');
+  await expect(create('new_db', { image: 'new-db:2', labels: { [STACK_LABEL]: 'new' } })).rejects.toThrow(
+    'old_db',
+  );
+  await update('old_db', { image: 'postgres:16' });
+  await expect(create('gis', { image: 'postgis/postgis:16' })).rejects.toThrow('old_db');
+});
+
+it('a dry run names a first server of the same stack, which the deploy may remove', async () => {
+  const labels = { [STACK_LABEL]: 's' };
+  await database({ labels }, 's_db');
+  const tryOut = (wish: Wish) =>
+    loops.api.tryCreateService({ spec: serviceSpec({ name: 's_new', ...specOf(wish) }) }, CONTEXT);
+  expect(await tryOut({ labels })).toMatchObject({ rival: 's_db', waiting: 1 });
+  await expect(tryOut({})).rejects.toMatchObject({ code: 'second-server' });
+});
+
+it('starts one of two servers that come together, before any file exists', async () => {
+  await Promise.all([store('a', { mount: POSTGRES }), store('b', { mount: POSTGRES })]);
+  await pass();
+  expect([...where('a'), ...where('b')]).toHaveLength(1);
+});
+
+it('a replica that was asked for before the report waits for it', async () => {
+  await create('db');
+  const [home = ''] = where('db');
+  await loops.change('db', { mode: { kind: 'replicated', replicas: 4 } });
+  await loops.clock.advance(2_000);
+  await seeDatabase(home);
+  await pass();
+  expect(where('db')).toEqual([home]);
+  expect(errors('db')).toContain('is a database');
+  await update('db', { replicas: 1 });
+  expect([where('db'), errors('db')]).toEqual([[home], '']);
+});
+
+it('stops no second server that runs, and still takes updates of it', async () => {
+  await create('db');
+  const [home = ''] = where('db');
+  await create('new');
+  await rewrite('db', { replicas: 2 });
+  await pass();
+  await seeDatabase(home);
+  await update('db', { replicas: 2, labels: { team: 'a' } });
+  expect([where('db').length, where('new')]).toEqual([2, [home]]);
+  expect(await doctor()).toHaveLength(2);
+});
+
+it('a successor of a removed service starts only after that has ended', async () => {
+  await create('old');
+  const { id } = loops.service('old');
+  loops.behaviour = { ...loops.behaviour, stopMs: 10_000 };
+  await loops.remove('old');
+  await loops.create('new', specOf({ image: 'other:1' }));
+  await loops.clock.advance(5_000);
+  expect(loops.store.view.tasksByService(id)).toHaveLength(1);
+  expect(errors('new')).toContain('until old.1 has ended');
+  await pass();
+  expect(where('new')).toHaveLength(1);
+});
+
+it('refuses a further replica of a database on a file server', async () => {
+  const driver = { name: '', options: { type: 'nfs', device: ':/x', o: 'addr=nas.example' } };
+  const mount = { ...POSTGRES, volume: { noCopy: false, labels: {}, driver } };
+  await create('db', { mount });
+  await expect(update('db', { mount, replicas: 2 })).rejects.toMatchObject({ code: 'second-server' });
+  await expect(create('new', { mount })).rejects.toMatchObject({ code: 'second-server' });
+});
+
+describe('a clustered database works', () => {
+  it.each([
+    ['as a global service', { mode: { kind: 'global' } }, {}, 3],
+    ['if it began with several replicas', { replicas: 2 }, { replicas: 3 }, 3],
+    [
+      'with a volume for each slot',
+      { mount: { ...POSTGRES, source: 'd{{.Task.Slot}}' } },
+      { replicas: 3 },
+      3,
+    ],
+    ['with the label', {}, { replicas: 3, labels: SHARED }, 3],
+  ] as const)('%s', async (_, first, then, count) => {
+    await create('db', { mount: POSTGRES, ...first });
+    await update('db', { mount: POSTGRES, ...first, ...then });
+    await loops.endAll('db', 'failed');
+    await pass();
+    expect([where('db').length, await doctor()]).toEqual([count, []]);
+  });
+
+  it('as services of one stack, each on its node', async () => {
+    for (const node of ['n1', 'n2']) {
+      await create(`s_${node}`, {
+        mount: POSTGRES,
+        labels: { [STACK_LABEL]: 's' },
+        constraints: [`node.id==${node}`],
+      });
+    }
+    await loops.endAll('s_n1', 'failed');
+    await pass();
+    expect([where('s_n1'), where('s_n2'), await doctor()]).toEqual([['n1'], ['n2'], []]);
+  });
+});
+
+describe('for other data, the command and the doctor', () => {
+  it('name the split of a service that grows', async () => {
+    await create('web');
+    expect(await update('web', { replicas: 2 })).toContain('write a separate copy');
+    expect(where('web')).toHaveLength(2);
+    expect(await doctor()).toEqual([expect.stringContaining('volume data is on')]);
+  });
+
+  it('name the other writer', async () => {
+    await create('old');
+    expect(await create('new')).toContain('old and new run the same program');
+    expect(where('new')).toEqual(where('old'));
+    expect(await doctor()).toEqual([expect.stringContaining('old and new')]);
+  });
+
+  it('say nothing of replicas on one node, or of a worker beside its application', async () => {
+    const constraints = ['node.id==n1'];
+    await create('web', { constraints });
+    expect(await update('web', { constraints, replicas: 2 })).toBe('');
+    expect(await create('worker', { args: ['work'] })).toBe('');
+    expect(await doctor()).toEqual([]);
+  });
+});
