@@ -73,8 +73,8 @@ async function restoreGroup(
   for (const name of answer.strings('Aside')) {
     run.tell({ Note: `The copy that ${group.hostname} had is now ${dataText(name)}` });
   }
+  await untilReported(run, group.nodeId, fetches);
   if (!isNew) {
-    await untilReported(run, group.nodeId, fetches);
     await run.node.backup().commitRestore({ ...group, data: found.map(({ data }) => data) }, run);
   }
   for (const { data, backup } of found) {
@@ -85,7 +85,7 @@ async function restoreGroup(
   return [...lacks.values()];
 }
 
-/** An older report of the node may still be on its way. It lacks the volumes, which would end their new homes. */
+/** So that the next command finds the volumes. On a node without marks, an older report would also end their new homes. */
 async function untilReported(run: Run, nodeId: string, fetches: readonly Fetch[]): Promise<void> {
   await poll({ ...REPORT_WAIT, clock: run.clock, signal: run.signal }, async () => {
     const { copies } = await run.node.control().listData({ node: nodeId }, run);

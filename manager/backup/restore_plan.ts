@@ -2,7 +2,8 @@
 import { SkeinError } from '../../shared/errors.ts';
 import { isPerNode } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { dataText } from '../../shared/model/volumes/volume.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { dataText, waitsForData } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { invalid, precondition } from '../control/errors.ts';
@@ -11,7 +12,15 @@ import { isNodeAway, localHomes, mountOf } from '../homes/backups.ts';
 import { isSingle } from '../homes/claims.ts';
 import { activeMoveOf } from '../homes/move_records.ts';
 import { changeHome, stopUsers } from '../homes/move_steps.ts';
-import { bindingCopies, type CopyRecord, copiesOf, forgetCopy, putCopy, usersOn } from '../homes/records.ts';
+import {
+  bindingCopies,
+  type CopyRecord,
+  copiesOf,
+  copyOn,
+  forgetCopy,
+  hasStarted,
+  usersOn,
+} from '../homes/records.ts';
 import { hostsText, listed } from '../homes/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
@@ -45,25 +54,48 @@ export function planRestore(view: ReadView, wish: RestoreWish): readonly Restore
   });
 }
 
-/** The node has the data by now. The old home becomes a left copy, and its tasks are replaced. */
-export function commitRestore(tx: WriteTransaction, { data, nodeId, hostname }: RestoreGroup): void {
-  for (const { name, from } of data) {
-    const homes = bindingCopies(tx, name).map((copy) => copy.nodeId);
-    const isUnchanged = from === '' ? homes.every((id) => id === nodeId) : homes.includes(from);
-    if (!isUnchanged || activeMoveOf(tx, name) !== undefined || tx.get('node', nodeId) === undefined) {
-      const message = `the home of ${dataText(name)} has changed meanwhile, so the restored copy on ${hostname} is not used: try again`;
-      throw new SkeinError('conflict', 'home-changed', message);
-    }
-    if (homes.length === 0) {
-      putCopy(tx, name, { nodeId, hostname, state: 'home', storage: 'local', writers: [], apart: [] });
-    } else if (from !== '' && from !== nodeId) {
-      stopUsers(tx, [name], from);
-      changeHome(tx, name, from, { nodeId, hostname });
-      if (tx.get('node', from) === undefined) {
-        forgetCopy(tx, name, from);
-      }
+/**
+ * The node has the data by now. It begins a new generation there, the old home becomes a left copy, and the tasks of the
+ * old home are replaced. That includes those that waited for their data, because they expect the old generation.
+ */
+export function commitRestore(tx: WriteTransaction, group: RestoreGroup): void {
+  const { nodeId, hostname } = group;
+  for (const data of group.data) {
+    checkUnchanged(tx, data, group);
+    const { name } = data;
+    // A volume that was just removed may have had its record when the restore began.
+    const from = [data.from, nodeId].find((id) => isHomeOn(tx, name, id)) ?? '';
+    stopUsers(tx, [name], from || nodeId);
+    changeHome(tx, name, from, { nodeId, hostname });
+    if (from !== '' && tx.get('node', from) === undefined) {
+      forgetCopy(tx, name, from);
     }
   }
+}
+
+/** A restore may take hours, so this repeats what the plan relied on. */
+function checkUnchanged(view: ReadView, { name, from, wasLost }: RestoredData, site: Site): void {
+  const homes = bindingCopies(view, name).map((copy) => copy.nodeId);
+  const unused = `so the restored copy on ${site.hostname} is not used`;
+  const isUnchanged =
+    homes.length === 0 || (from === '' ? homes.every((id) => id === site.nodeId) : homes.includes(from));
+  if (!isUnchanged || activeMoveOf(view, name) !== undefined || view.get('node', site.nodeId) === undefined) {
+    const message = `the home of ${dataText(name)} has changed meanwhile, ${unused}: try again`;
+    throw new SkeinError('conflict', 'home-changed', message);
+  }
+  if (wasLost && from !== site.nodeId && homes.includes(from) && !isLost(view, name, from)) {
+    const message = `${siteOf(view, from).hostname} is back with ${dataText(name)}, which is newer than the backup, ${unused}`;
+    throw new SkeinError('conflict', 'home-returned', message);
+  }
+}
+
+function isHomeOn(view: ReadView, name: string, nodeId: Id): boolean {
+  return bindingCopies(view, name).some((copy) => copy.nodeId === nodeId);
+}
+
+/** True if the home's node is away, or no longer has the data. */
+function isLost(view: ReadView, name: string, nodeId: Id): boolean {
+  return isNodeAway(view, nodeId) || copyOn(view, name, nodeId)?.trouble !== undefined;
 }
 
 function wantedCopy(view: ReadView, { names, as }: RestoreWish, asked: Site | undefined): Wanted {
@@ -94,16 +126,13 @@ function wantedBy(
   const named = new Set(names.flatMap((name) => onlyGroup(view, name, groups) ?? []));
   const homeless = names.filter((name) => ![...named].some((group) => group.names.includes(name)));
   const wanted = Array.from(named, ({ names: all, home }): Wanted => {
-    if (isNodeAway(view, home.nodeId)) {
-      return { names: all, home };
-    }
-    const rest = all.filter((name) => !names.includes(name));
+    const rest = all.filter((name) => !names.includes(name) && !isLost(view, name, home.nodeId));
     if (rest.length > 0 && asked !== undefined && asked.nodeId !== home.nodeId) {
       throw precondition(
         `${listed(rest.map(dataText))} must be on the same node: name all of them, or leave out --node`,
       );
     }
-    return { names: all.filter((name) => names.includes(name)), home };
+    return { names: all.filter((name) => !rest.includes(name)), home };
   });
   return homeless.length === 0 ? wanted : [...wanted, { names: homeless, home: undefined }];
 }
@@ -115,7 +144,7 @@ function onlyGroup<G extends Wanted & { home: Site }>(
   groups: readonly G[],
 ): G | undefined {
   const all = groups.filter(({ names }) => names.includes(name));
-  const meant = all.length > 1 ? all.filter(({ home }) => isNodeAway(view, home.nodeId)) : all;
+  const meant = all.length > 1 ? all.filter(({ home }) => isLost(view, name, home.nodeId)) : all;
   if (all.length > 1 && meant.length !== 1) {
     throw invalid(
       `${dataText(name)} has homes on ${hostsText(all.map(({ home }) => home))}: restore it with --as and --node`,
@@ -149,6 +178,7 @@ function describe(view: ReadView, name: string, home: Site | undefined): Restore
   return {
     name,
     from: home?.nodeId ?? '',
+    wasLost: home !== undefined && isLost(view, name, home.nodeId),
     otherHomes,
     labels: volume?.labels ?? {},
     options: volume?.driver?.options ?? {},
@@ -193,9 +223,11 @@ function useObstacle(view: ReadView, names: readonly string[], site: Site): stri
   if (names.some(isOtherHome)) {
     return `${site.hostname} is the home of other data of that name: choose another node with --node`;
   }
-  const users = [
-    ...new Set(names.flatMap((name) => usersOn(view, name, site.nodeId)).map((task) => task.serviceName)),
-  ];
+  const tasks = names.flatMap((name) => usersOn(view, name, site.nodeId));
+  // A task that has not started at a lost home will only find that it must wait.
+  const isHeld = (task: Task) =>
+    waitsForData(task) || (!hasStarted(task) && names.some((name) => isLost(view, name, site.nodeId)));
+  const users = [...new Set(tasks.filter((task) => !isHeld(task)).map((task) => task.serviceName))];
   return users.length === 0
     ? ''
     : `it is in use on ${site.hostname}: run \`skein service scale ${users.map((name) => `${name}=0`).join(' ')}\` first, or restore it beside the present copy with --as`;

@@ -53,6 +53,8 @@ export interface RestoredData {
   readonly name: string;
   /** The present home. Empty: none. */
   readonly from: Id;
+  /** That home was away, or lacked the data. If it is back when the files have arrived, it stays the home. */
+  readonly wasLost: boolean;
   /** Services that run apart have other data under the same name. */
   readonly otherHomes: readonly Id[];
   /** Of the volume, as its services define it. */

@@ -6,10 +6,13 @@ import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
+import { bindingCopies, forgetCopy, putCopy } from '../../manager/homes/records.ts';
 import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
 import { inSlices } from '../../shared/async/slices.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { Fields } from '../../shared/json_fields.ts';
+import { markOf, WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
+import type { RestoreGroup } from '../../shared/protocol/backup.ts';
 import { taskSpec } from '../support/objects.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
@@ -110,4 +113,52 @@ it('a lost group is restored together, and only once', async () => {
   expect(where('db')).toBe(group.nodeId);
   expect(backupStatus(loops.store.view).Data.some(({ GoodAt }) => GoodAt > 0)).toBe(true);
   await expect(loops.store.update((tx) => commitRestore(tx, group))).rejects.toThrow('has changed');
+});
+
+const planOf = (name: string) =>
+  planRestore(loops.store.view, { names: [name], node: '', as: '' })[0] ?? expect.fail('no plan');
+const commit = (group: RestoreGroup) => loops.store.update((tx) => commitRestore(tx, group));
+const homeOf = (name: string) => bindingCopies(loops.store.view, name)[0] ?? expect.fail('no home');
+
+it('a restore does not replace a home that has come back meanwhile', async () => {
+  await create('db', ['a']);
+  const [before] = loops.running('db');
+  const home = where('db');
+  await loops.setNode(home, { state: 'down' });
+  const group = planOf('a');
+  await loops.setNode(home, { state: 'ready' });
+  await expect(commit(group)).rejects.toMatchObject({ code: 'home-returned' });
+  await loops.clock.advance(60_000);
+  expect([loops.running('db')[0]?.id, homeOf('a').nodeId]).toEqual([before?.id, home]);
+});
+
+it('a restore in place replaces a task that only waits for its data, and begins a generation', async () => {
+  await create('db', ['a', 'b']);
+  const home = where('db');
+  expect(planOf('a').obstacle).toContain('it is in use');
+  const [task = expect.fail('no task')] = loops.running('db');
+  const mark = { id: 'x', generation: 1, origin: home };
+  await loops.store.update((tx) => {
+    tx.update('task', { ...task, status: { ...task.status, state: 'preparing', errorCode: WAITS_FOR_DATA } });
+    for (const name of ['a', 'b']) {
+      const { nextMark: _, ...copy } = homeOf(name);
+      putCopy(tx, name, { ...copy, mark, trouble: 'missing' });
+    }
+  });
+  const group = planOf('a');
+  expect([group.obstacle, group.nodeId, group.data.length]).toEqual(['', home, 2]);
+  await commit(group);
+  await loops.clock.advance(60_000);
+  expect(loops.running('db').map(({ id, nodeId }) => [id === task.id, nodeId])).toEqual([[false, home]]);
+  expect([markOf(homeOf('a'))?.generation, homeOf('a').trouble]).toEqual([2, undefined]);
+});
+
+it('a restore goes on if the record of a removed volume ends meanwhile', async () => {
+  await create('db', ['a']);
+  const home = where('db');
+  await loops.remove('db');
+  const group = planOf('a');
+  await loops.store.update((tx) => forgetCopy(tx, 'a', home));
+  await commit(group);
+  expect(homeOf('a').nodeId).toBe(home);
 });
