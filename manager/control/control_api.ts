@@ -81,7 +81,7 @@ export class ControlApi implements ControlService {
     this.renewCertificate = (request, context) => renewCertificate(runner, request, context);
     this.updateCluster = async (request, context) => cluster.update(request, context);
 
-    const nodes = new NodeCalls(runner);
+    const nodes = new NodeCalls(runner, dependencies.volumes);
     this.listNodes = async (request, context) => nodes.list(request, context);
     this.countNodes = (context) => nodes.count(context);
     this.getNode = (request, context) => nodes.get(request, context);

@@ -75,7 +75,7 @@ export class Trial {
     const plans =
       places[0]?.slot === 0
         ? Array.from(tasks.keys(), (task) => confirmNode(resources, task))
-        : [placeGroup(resources, [...tasks.keys()], this.now, this.sources, this.service.spec)];
+        : [placeGroup(resources, [...tasks.keys()], this.now, this.sources, this.service)];
     for (const { assignments, unplaced } of plans) {
       this.obstacle = this.waiting.length === 0 ? (unplaced[0]?.explanation ?? this.obstacle) : this.obstacle;
       for (const { task, nodeId } of assignments) {

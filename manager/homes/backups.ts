@@ -1,10 +1,8 @@
 // Says how each home is backed up, and how that last went. It reads only the store, so every manager can answer. Pure.
 import type { BackupFacts, BackupStatus, DataBackup } from '../../shared/api/backups.ts';
-import { humanDuration } from '../../shared/formats/units.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
 import {
   BACKUP_LABEL,
   type BackupOutcome,
@@ -12,11 +10,9 @@ import {
   NO_OUTCOME,
 } from '../../shared/model/volumes/backup.ts';
 import { labelFlag, nameFor, sourceOf } from '../../shared/task_data.ts';
-import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { homeClaims } from './claims.ts';
-import { type CopyRecord, copiesOf, isCopyRecord, writerOf } from './records.ts';
+import { type CopyRecord, isCopyRecord, writerOf } from './records.ts';
 
 /** The web page shows the data of so many replicas of a service. */
 const MAX_SHOWN_SLOTS = 100;
@@ -95,26 +91,6 @@ export function backupsOfService(view: ReadView, service: Service): readonly Dat
     .filter(isCopyRecord)
     .filter((home) => isLocalHome(home) && writerOf(home.copy, name) !== undefined)
     .map((home) => dataBackup(view, home));
-}
-
-/** Continues the text of a task that waits for a lost node. It is never stored, because it has an age. */
-export function restoreAdvice(view: ReadView, task: Task, now: number): string {
-  const lost = homeClaims(view, task)
-    .flatMap(({ name }) => copiesOf(view, name).map((copy) => ({ name, copy })))
-    .filter((home) => isLocalHome(home) && isNodeAway(view, home.copy.nodeId));
-  if (lost.length === 0 || clusterOf(view)?.backups === undefined) {
-    return '';
-  }
-  // The state in a backup is older than the record of that backup.
-  if (lost.some(({ copy }) => isLostNode(view, copy.nodeId))) {
-    return '. `skein backup restore` brings back what the backup has';
-  }
-  const saved = lost.find(({ copy }) => copy.backup?.goodAt);
-  if (saved?.copy.backup === undefined) {
-    return '. It has no backup';
-  }
-  const age = humanDuration(now - saved.copy.backup.goodAt).toLowerCase();
-  return `. Its last backup is ${age} old: \`skein volume restore ${shellWord(saved.name)}\` brings that back`;
 }
 
 function nameOf(view: ReadView, { id }: Service, slot: number, mount: Mount): string | undefined {

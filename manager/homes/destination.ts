@@ -1,7 +1,7 @@
 // Decides where a task must run so that it has all of its data. It does not ask whether that node can take it. Pure.
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
-import type { ServiceSpec } from '../../shared/model/service.ts';
+import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { homeClaims } from './claims.ts';
 import { type Group, groupAround } from './group.ts';
@@ -18,17 +18,17 @@ export type Destination =
 
 export const FREE: Destination = { kind: 'free' };
 
-/** @param spec of the task's service, if that is not stored yet */
-export function destinationOf({ view, places }: HomeSources, task: Task, spec?: ServiceSpec): Destination {
-  const claims = homeClaims(view, task, spec);
-  const service = claims.length === 0 ? undefined : (spec ?? view.get('service', task.serviceId)?.spec);
+/** @param changed the task's service, if that is not stored yet */
+export function destinationOf({ view, places }: HomeSources, task: Task, changed?: Service): Destination {
+  const claims = homeClaims(view, task, changed?.spec);
+  const service = claims.length === 0 ? undefined : (changed ?? view.get('service', task.serviceId))?.spec;
   if (service === undefined) {
     return FREE;
   }
   const find = (role: 'writer' | 'follower') =>
     claims
       .filter((claim) => claim.role === role)
-      .map((claim) => whereabouts({ view, places, task, service }, claim));
+      .map((claim) => whereabouts({ view, places, task, service, changed }, claim));
   const written = find('writer');
   // The data that a task writes counts before the data that it reads.
   const data = written.some(isSomewhere) ? written : [...written, ...find('follower')];

@@ -3,10 +3,9 @@ import { placementAllows } from '../../shared/model/placement/placement_allows.t
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { absence } from '../../shared/task_volumes.ts';
-import { shellWord } from '../../shared/text.ts';
+import { releasedWays, waysText } from './advice.ts';
 import { destinationOf } from './destination.ts';
-import { replicaName } from './waiters.ts';
-import { choiceText, hostsText } from './waits.ts';
+import { choiceText, replicaName } from './waiters.ts';
 import type { HomeSources, Site } from './whereabouts.ts';
 
 export function outlook(sources: HomeSources, task: Task, released: Site): string {
@@ -16,7 +15,7 @@ export function outlook(sources: HomeSources, task: Task, released: Site): strin
     case 'free':
       return `${name} no longer depends on ${released.hostname}.`;
     case 'choice':
-      return `${name} ${choiceText(task, destination.data)}.`;
+      return `${name} ${choiceText(sources.view, task, destination.data)}.`;
     case 'home':
       return destination.site.nodeId === released.nodeId
         ? `${name} stays with its data on ${released.hostname}, because its constraints or its other data keep it there.`
@@ -34,10 +33,9 @@ export function outlook(sources: HomeSources, task: Task, released: Site): strin
       if (hasNode) {
         return `${name} starts without the data on another node.`;
       }
-      const back = `skein service update --constraint-add ${shellWord(`node.hostname==${released.hostname}`)} ${task.serviceName}`;
       return old.size === 0
         ? `${name} waits, because no other node suits it.`
-        : `${name} waits, because no node without an old copy suits it. Remove the copy on ${hostsText([...old.values()])} to begin empty there, or return to the data with \`${back}\`.`;
+        : `${name} waits, because no node without an old copy suits it: ${waysText(releasedWays(sources.view, task, released, destination.data))}.`;
     }
   }
 }

@@ -8,6 +8,7 @@ import { homeClaims } from './claims.ts';
 import { moveRecords } from './move_records.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
 import type { HomeWriter } from './settle.ts';
+import { outlivesNode } from './spares.ts';
 import type { HomeSources } from './whereabouts.ts';
 
 /** The copy stays behind. The tasks that depend on it are replaced, and begin anew on another node. */
@@ -20,9 +21,10 @@ export function releaseHome(tx: WriteTransaction, name: string, copy: Copy): voi
   putCopy(tx, name, { ...copy, state: 'left' });
 }
 
-/** For a node that a person removes. */
-export function releaseNode(tx: WriteTransaction, nodeId: Id): void {
-  for (const { spec, copy } of recordsOn(tx, nodeId)) {
+/** For a node that a person removes. A home with a backup or a copy stays, so that its tasks wait for that. */
+export function releaseNode({ tx, places }: HomeWriter, nodeId: Id): void {
+  const ending = recordsOn(tx, nodeId).filter((record) => !outlivesNode({ view: tx, places }, record));
+  for (const { spec, copy } of ending) {
     if (copy.state === 'home' && copy.storage === 'local') {
       // The record keeps the task from an older copy on another node.
       putCopy(tx, spec.name, { ...copy, state: 'left', writers: [] });

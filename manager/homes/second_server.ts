@@ -135,7 +135,7 @@ function sharingsOf(sources: HomeSources, service: Service, stored?: Service): r
   if (spec.task.container.mounts.length === 0 || (spec.mode.kind === 'replicated' && !wantsToRun(spec))) {
     return [];
   }
-  const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec };
+  const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
   const sharings: Sharing[] = [];
   for (const data of writtenData(seeker)) {
     const { name, isDatabase } = data;

@@ -1,38 +1,112 @@
-// Finds the tasks that wait for their data, for events, metrics and the web page. It reads only the store, so every
+// Finds the tasks that wait for their data, and joins the fact and the advice for each. It needs only the store, so every
 // manager can answer. Pure.
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { waitsForData } from '../../shared/model/volumes/volume.ts';
+import type { Way } from '../../shared/protocol/data.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
-import { homeClaims, tieOf } from './claims.ts';
+import {
+  type AdviceSources,
+  choiceWays,
+  foundWays,
+  homeWays,
+  silentWriterWays,
+  troubleWays,
+  waysText,
+} from './advice.ts';
+import { isNodeAway } from './backups.ts';
+import { claimsOf, homeClaims, isAtHome, tieOf } from './claims.ts';
 import { bindingCopies, isOnNode, writerOf } from './records.ts';
-import { silenceText } from './waits.ts';
-import { allows, constraintsOf, type Site, siteOf } from './whereabouts.ts';
+import { choiceFact, foundFact, homeFact, silentWriterFact } from './waits.ts';
+import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
 
 export interface DataWait {
   readonly task: Task;
   /** Host name of the awaited node. Empty if there is not exactly one. */
   readonly node: string;
+  /** The fact and the advice. */
   readonly text: string;
+  /** The advice, best first. */
+  readonly ways: readonly Way[];
 }
 
 export function replicaName({ serviceName, slot }: Task): string {
   return slot === 0 ? serviceName : `${serviceName}.${slot}`;
 }
 
-export function dataWaitOf(view: ReadView, task: Task): DataWait | undefined {
-  const silence = silenceText(view, task);
-  if (silence !== undefined) {
-    const silent = [task, ...view.tasksBySlot(task.serviceId, task.slot)].find(
-      (one) => isOnNode(one) && isOnDownNode(view, one),
-    );
-    return { task, node: siteOf(view, (silent ?? task).nodeId).hostname, text: silence };
+/** These three are what the scheduler stores in a task that it cannot place. */
+export function homeWaitText(view: ReadView, site: Site, names: readonly string[], obstacle = ''): string {
+  return advised(homeFact(view, site, names, obstacle), homeWays({ view }, site, names));
+}
+
+export function foundWaitText(
+  view: ReadView,
+  task: Task,
+  site: Site,
+  data: readonly Whereabouts[],
+  obstacle = '',
+): string {
+  return advised(foundFact(view, site, data, obstacle), foundWays(view, task, site));
+}
+
+export function choiceText(view: ReadView, task: Task, data: readonly Whereabouts[]): string {
+  return advised(choiceFact(data), choiceWays(view, task, data));
+}
+
+/** The advice for a lost node is made for each reader, because it has the age of a backup. */
+export function dataWaitOf(sources: AdviceSources, task: Task): DataWait | undefined {
+  const { view } = sources;
+  const silence = silenceOf(sources, task);
+  if (silence !== undefined || !waitsForData(task)) {
+    return silence;
   }
-  if (!waitsForData(task)) {
+  if (isOnNode(task)) {
+    const site = siteOf(view, task.nodeId);
+    return waitOf(task, site, task.status.error, troubleWays(sources, site, namesAtHome(view, task)));
+  }
+  const homes = awaitedHomes(view, task);
+  const home = homes.find(({ nodeId }) => isNodeAway(view, nodeId)) ?? homes[0];
+  const names = homes.filter(({ nodeId }) => nodeId === home?.nodeId).map(({ name }) => name);
+  if (home !== undefined && isNodeAway(view, home.nodeId)) {
+    return waitOf(task, home, homeFact(view, home, names), homeWays(sources, home, names));
+  }
+  const text = task.status.error;
+  return home !== undefined && names.length === homes.length
+    ? { task, node: home.hostname, text, ways: homeWays(sources, home, names) }
+    : { task, node: '', text, ways: choiceWays(view, task, []) };
+}
+
+/** Why a task that has a node does not serve. Undefined unless it waits for a node that is down. */
+function silenceOf(sources: AdviceSources, task: Task): DataWait | undefined {
+  const { view } = sources;
+  const tie = isTerminal(task.desiredState) || !isOnNode(task) ? undefined : tieOf(view, task);
+  const isSilent = (one: Task) => isOnNode(one) && isOnDownNode(view, one);
+  if (tie === undefined) {
     return undefined;
   }
-  const [node = '', other] = new Set(awaitedHomes(view, task).map(({ hostname }) => hostname));
-  return { task, node: other === undefined ? node : '', text: task.status.error };
+  if (tie.hasHome && isSilent(task)) {
+    const site = siteOf(view, task.nodeId);
+    const names = namesAtHome(view, task);
+    return waitOf(task, site, homeFact(view, site, names), homeWays(sources, site, names));
+  }
+  const awaited = task.desiredState === 'ready' ? view.tasksBySlot(task.serviceId, task.slot) : [task];
+  const writer = awaited.find((one) => isSilent(one) && tieOf(view, one)?.isExclusive);
+  const site = writer && siteOf(view, writer.nodeId);
+  return site && waitOf(task, site, silentWriterFact(view, site), silentWriterWays(view, site));
+}
+
+function namesAtHome(view: ReadView, task: Task): readonly string[] {
+  return claimsOf(view, task)
+    .filter((claim) => isAtHome(view, task, claim))
+    .map(({ name }) => name);
+}
+
+function waitOf(task: Task, { hostname }: Site, fact: string, ways: readonly Way[]): DataWait {
+  return { task, node: hostname, text: advised(fact, ways), ways };
+}
+
+function advised(fact: string, ways: readonly Way[]): string {
+  return `${fact}: ${waysText(ways)}`;
 }
 
 /** The stored homes of a task that has no node. */
@@ -65,5 +139,5 @@ export function waitsBegunBy(view: ReadView, change: StoreChange): readonly Data
     (change.action !== 'update' || change.previous.status.error !== change.object.status.error)
       ? [change.object]
       : tasksOfTurnedNode(view, change);
-  return tasks.flatMap((task) => dataWaitOf(view, task) ?? []);
+  return tasks.flatMap((task) => dataWaitOf({ view, now: change.object.meta.updatedAt }, task) ?? []);
 }

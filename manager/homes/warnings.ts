@@ -18,7 +18,7 @@ export function dataWarnings(sources: HomeSources, service: Service): readonly s
   if (service.spec.task.container.mounts.length === 0) {
     return [];
   }
-  const tasks = nextTasks(sources, service);
+  const tasks = nextTasks(sources.view, service);
   const moves = new Set(tasks.flatMap((task) => moveWarnings(sources, service, task)));
   const all = [...labelWarnings(service), ...orderWarnings(sources, service, tasks), ...moves];
   return all.length > MAX_WARNINGS
@@ -43,18 +43,22 @@ function orderWarnings({ view }: HomeSources, { spec }: Service, tasks: readonly
     : [];
 }
 
-function moveWarnings(sources: HomeSources, { spec }: Service, task: Task): readonly string[] {
+function moveWarnings(sources: HomeSources, service: Service, task: Task): readonly string[] {
+  const { spec } = service;
   return homeClaims(sources.view, task, spec)
-    .map((claim) => whereabouts({ ...sources, task, service: spec }, claim))
+    .map((claim) => whereabouts({ ...sources, task, service: spec, changed: service }, claim))
     .filter(({ excluded }) => excluded.length > 0)
     .map(({ name, excluded, sites }) => {
-      const instead = sites.length === 1 ? `uses the copy on ${hostsText(sites)}` : 'starts without it';
+      const instead =
+        sites.length === 1
+          ? `uses the copy on ${hostsText(sites)}, without what was written at the home`
+          : 'starts without it';
       return `the constraints exclude ${hostsText(excluded)}, the home of ${dataText(name)}. The data stays there, and ${spec.name} ${instead}`;
     });
 }
 
 /** A task of the new spec for each slot, on the node where the slot is now. */
-function nextTasks({ view }: HomeSources, service: Service): readonly Task[] {
+export function nextTasks(view: ReadView, service: Service): readonly Task[] {
   const { mode } = service.spec;
   const replicas = mode.kind === 'replicated' ? Math.max(1, mode.replicas) : 1;
   return Array.from({ length: Math.min(replicas, MAX_SLOTS) }, (_, index) =>

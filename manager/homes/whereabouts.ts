@@ -4,7 +4,7 @@ import { type Constraint, parseConstraints } from '../../shared/model/placement/
 import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
-import type { ServiceSpec } from '../../shared/model/service.ts';
+import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
@@ -12,6 +12,7 @@ import { foldersAbove, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { type Claim, isSingle } from './claims.ts';
+import { managersKnowMarks } from './marks.ts';
 import {
   bindingCopies,
   copiesOf,
@@ -31,6 +32,8 @@ export interface HomeSources {
 export interface Seeker extends HomeSources {
   readonly task: Task;
   readonly service: ServiceSpec;
+  /** The service with that spec, if it is not stored yet. */
+  readonly changed?: Service | undefined;
 }
 
 /** A node, which may have left the cluster. */
@@ -115,12 +118,19 @@ function isAbout({ key, value }: Constraint, { nodeId, hostname }: Site): boolea
   return actual === undefined ? undefined : actual.toLowerCase() === value.toLowerCase();
 }
 
-/** True if a person has added a constraint that excludes the site, and has not taken it back. */
-function isSentAway({ view, task, service }: Seeker, site: Site, before: readonly string[] = []): boolean {
-  const old = new Set(before);
-  const present = new Set(service.task.placement?.constraints);
-  const added = constraintsOf(task).filter((one) => present.has(one) && !old.has(one));
-  return !allows(view, added, site);
+/** True if a person has typed a constraint that excludes the site, and has not taken it back. */
+function isSentAway(seeker: Seeker, site: Site, before: readonly string[] = []): boolean {
+  const { view, task, changed = view.get('service', task.serviceId) } = seeker;
+  const present = seeker.service.task.placement?.constraints ?? [];
+  const excluding = constraintsOf(task).filter(
+    (one) => present.includes(one) && !before.includes(one) && !allows(view, [one], site),
+  );
+  // During an upgrade nothing says who added a constraint. But the leader refuses a deploy that excludes a home.
+  const isTyped = (one: string) =>
+    managersKnowMarks(view)
+      ? changed?.typedConstraints?.includes(one)
+      : !changed?.updateStatus?.state.startsWith('rollback');
+  return excluding.some(isTyped);
 }
 
 /** Of several homes, those whose services still exist count. */

@@ -30,7 +30,7 @@ export function* clusterMetrics(
     failed.push([labels, failures.get(service.id) ?? 0]);
     const withData = service.spec.task.container.mounts.some(sourceOf) ? view.tasksByService(service.id) : [];
     yield* visited(withData, (task) => {
-      const node = dataWaitOf(view, task)?.node;
+      const node = dataWaitOf({ view }, task)?.node;
       if (node !== undefined) {
         waiting.set(labelText({ service: service.spec.name, slot: String(task.slot), home: node }), 1);
       }

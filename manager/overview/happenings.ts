@@ -6,7 +6,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/api/overview.ts';
 import { replicaName, waitsBegunBy } from '../homes/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
-import { imageName, MAX_TEXT_CHARACTERS, nodeName } from './summaries.ts';
+import { imageName, MAX_TEXT_CHARACTERS, MAX_WAIT_CHARACTERS, nodeName } from './summaries.ts';
 
 export type Happening = Omit<Moment, 'Serial' | 'Time'>;
 type Words = Pick<Moment, 'Text' | 'Fault'> & { readonly Kind?: 'leader' };
@@ -20,7 +20,8 @@ export function happeningsOf(view: ReadView, change: StoreChange): readonly Happ
       Kind: 'task',
       ID: task.serviceId,
       Name: replicaName(task),
-      ...fault(text),
+      Text: text.slice(0, MAX_WAIT_CHARACTERS),
+      Fault: true,
     }),
   );
   return [...ofChangedObject(view, change), ...waits];

@@ -18,11 +18,13 @@ import { countTasks } from '../control/calls/services.ts';
 import { isUpToDate } from '../control/calls/tasks.ts';
 import { dataWaitOf } from '../homes/waiters.ts';
 import type { ReadView } from '../store/api.ts';
-import { backupsOfService, restoreAdvice } from '../homes/backups.ts';
+import { backupsOfService } from '../homes/backups.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */
 export const MAX_TEXT_CHARACTERS = 500;
+/** A wait for data has commands, which must not be cut. */
+export const MAX_WAIT_CHARACTERS = 2_000;
 
 export function nodeName(node: Node): string {
   return node.description?.hostname || node.spec.name || node.id;
@@ -96,8 +98,8 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
 
 export function summarizeTask(view: ReadView, task: ContainerTask, now: number): TaskSummary {
   const { status } = task;
-  const wait = dataWaitOf(view, task);
-  const error = wait === undefined ? status.error : wait.text + restoreAdvice(view, task, now);
+  const wait = dataWaitOf({ view, now }, task);
+  const error = wait?.text.slice(0, MAX_WAIT_CHARACTERS) ?? status.error.slice(0, MAX_TEXT_CHARACTERS);
   const hasEnded = isTerminal(status.state);
   const { nanoCpus = 0, memoryBytes = 0 } = task.spec.resources?.reservations ?? {};
   return {
@@ -109,7 +111,7 @@ export function summarizeTask(view: ReadView, task: ContainerTask, now: number):
     DesiredState: task.desiredState,
     Since: status.timestamp,
     ...(wait !== undefined && { WaitsForData: true }),
-    ...(error !== '' && { Error: error.slice(0, MAX_TEXT_CHARACTERS) }),
+    ...(error !== '' && { Error: error }),
     ...(hasEnded && status.container !== undefined && { ExitCode: status.container.exitCode }),
     ...(isUnhealthy(status) && { Unhealthy: true }),
     ...(status.blockedBy !== undefined && { Blocked: true }),

@@ -11,7 +11,7 @@ import { beginningOf } from '../../shared/text.ts';
 import { claimsOf } from '../homes/claims.ts';
 import { destinationOf } from '../homes/destination.ts';
 import { bindingCopies } from '../homes/records.ts';
-import { silenceText } from '../homes/waits.ts';
+import { dataWaitOf } from '../homes/waiters.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
@@ -19,7 +19,6 @@ import { HomePlacement } from './home_placement.ts';
 import { FAILURE_MEMORY_MS, type NodeEntry } from './node_entry.ts';
 import { objections } from './objections.ts';
 import { ServiceLoads } from './service_loads.ts';
-import { restoreAdvice } from '../homes/backups.ts';
 
 /** Nodes in one answer. The others have more against them. */
 export const MAX_EXPLAINED_NODES = 200;
@@ -59,9 +58,9 @@ export function explainTask(task: Task, sources: DataSources, now: number): Task
   if (task.nodeId !== '' && own === undefined) {
     return { ...brief, state: 'ended', summary: 'Its node was removed from the cluster.' };
   }
-  const silence = silenceText(sources.view, task);
-  if (silence !== undefined) {
-    return { ...brief, state: 'waiting', summary: `It ${silence}${restoreAdvice(sources.view, task, now)}.` };
+  const wait = dataWaitOf({ ...sources, now }, task);
+  if (wait !== undefined && task.nodeId !== '') {
+    return { ...brief, state: 'waiting', summary: `It ${wait.text}.` };
   }
   // The scheduler's own bookings must not change.
   const freed = own?.copy(new ServiceLoads());
@@ -150,7 +149,9 @@ function whyWaiting(question: Question): string {
   const found =
     destination.kind === 'free' ? undefined : new HomePlacement(question, terms).find(task, destination);
   if (found?.kind === 'waits') {
-    return `${found.code === undefined ? 'Is' : 'It'} ${found.explanation}.`;
+    return found.code === undefined
+      ? `Is ${found.explanation}.`
+      : `It ${dataWaitOf(question, task)?.text ?? found.explanation}.`;
   }
   if (weighed.every(({ against }) => against.length > 0)) {
     const only = weighed.length === 1 ? weighed[0] : undefined;

@@ -17,7 +17,7 @@ import { once } from '../../shared/once.ts';
 import { isSingle } from '../homes/claims.ts';
 import { type Destination, isSomewhere } from '../homes/destination.ts';
 import { moveHold } from '../homes/move_records.ts';
-import { choiceText, foundWaitText, homeWaitText } from '../homes/waits.ts';
+import { choiceText, foundWaitText, homeWaitText } from '../homes/waiters.ts';
 import type { Findings } from '../store/path_survey.ts';
 import { type DataNode, type DataSources, type Terms, without } from './data_placement.ts';
 import { type Filter, refusal } from './filters.ts';
@@ -92,7 +92,7 @@ export class HomePlacement {
       case 'home':
         return this.atHome(task, destination);
       case 'choice':
-        return waitsForData(choiceText(task, destination.data));
+        return waitsForData(choiceText(this.on.view, task, destination.data));
       case 'first':
         return this.stackWaitMs() > 0
           ? { kind: 'waits', explanation: '', retryInMs: this.stackWaitMs() }
@@ -145,7 +145,7 @@ export class HomePlacement {
     const entry = site && resources.get(site.nodeId);
     const obstacle = entry && this.refusal(entry)?.explain(1, this.demand);
     const explanation =
-      site === undefined ? choiceText(task, data) : foundWaitText(view, site, data, obstacle);
+      site === undefined ? choiceText(view, task, data) : foundWaitText(view, task, site, data, obstacle);
     return { kind: 'waits', explanation, code: WAITS_FOR_DATA, retryInMs: LOOK_AGAIN_MS };
   }
 
@@ -196,7 +196,7 @@ export class HomePlacement {
       return { kind: 'home', entry };
     }
     // Without any suitable node, the usual placement explains why.
-    return suitable.length === 0 ? { kind: 'anywhere' } : waitsForData(choiceText(task, data));
+    return suitable.length === 0 ? { kind: 'anywhere' } : waitsForData(choiceText(view, task, data));
   }
 
   private refusal(entry: NodeEntry): Filter | undefined {

@@ -1,7 +1,7 @@
 // Plans where tasks go: an assignment for each task that found a node, and an explanation for each that did not. Planning
 // books what it assigns in `NodeResources`, so that groups planned one after another see each other.
 import type { Id } from '../../shared/model/meta.ts';
-import type { ServiceSpec } from '../../shared/model/service.ts';
+import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { type Destination, destinationOf, FREE } from '../homes/destination.ts';
 import { DataPlacement, type DataSources, type Terms, type Wait } from './data_placement.ts';
@@ -32,14 +32,14 @@ export interface PlacementPlan {
 /**
  * Places tasks of equal demand (see `groupKey`).
  * @param sources absent: no task has data anywhere
- * @param spec of the tasks' service, if that is not stored yet
+ * @param changed the tasks' service, if that is not stored yet
  */
 export function placeGroup(
   resources: NodeResources,
   group: readonly Task[],
   now: number,
   sources?: Omit<DataSources, 'resources'>,
-  spec?: ServiceSpec,
+  changed?: Service,
 ): PlacementPlan {
   const first = group[0];
   if (first === undefined) {
@@ -54,7 +54,7 @@ export function placeGroup(
   const plan =
     sources === undefined || demand.spec.container.mounts.length === 0
       ? spreadOut(resources, group, { demand, filters, now })
-      : placeWithData({ ...sources, resources }, group, { demand, filters, now }, spec);
+      : placeWithData({ ...sources, resources }, group, { demand, filters, now }, changed);
   return devices.length === 0
     ? plan
     : { ...plan, unplaced: plan.unplaced.map((one) => ({ retryInMs: LOOK_AGAIN_MS, ...one })) };
@@ -65,11 +65,11 @@ function placeWithData(
   sources: DataSources,
   tasks: readonly Task[],
   terms: Terms,
-  spec: ServiceSpec | undefined,
+  changed: Service | undefined,
 ): PlacementPlan {
   const homes = new HomePlacement(sources, terms);
   const copies = new DataPlacement(sources, terms);
-  const destinations = new Map(tasks.map((task) => [task, destinationOf(sources, task, spec)]));
+  const destinations = new Map(tasks.map((task) => [task, destinationOf(sources, task, changed)]));
   const assignments: Assignment[] = [];
   const unplaced: Unplaced[] = [];
   const rest: Task[] = [];

@@ -138,6 +138,8 @@ export interface Service {
   readonly endpoint?: Endpoint;
   readonly updateStatus?: UpdateStatus;
   readonly hold?: Hold;
+  /** Constraints of the spec that a person has typed into `service update`. Only these give up the home of data. */
+  readonly typedConstraints?: readonly string[];
   /** The runs of a job, newest first. Absent before the first. */
   readonly runs?: readonly JobRun[];
   /** Present while the managers follow a schedule for the service. */

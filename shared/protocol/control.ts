@@ -120,6 +120,8 @@ export interface ControlService {
       readonly version: number;
       readonly spec: ServiceSpec;
       readonly rollback: 'none' | 'previous';
+      /** A person has typed the change into `service update`. Only then may new constraints give up the home of data. */
+      readonly isTyped?: true;
     },
     context: CallContext,
   ): Promise<{ readonly service: Service; readonly warnings: readonly string[] }>;

@@ -2,6 +2,16 @@
 import type { Id } from '../model/meta.ts';
 import type { DataMove, MoveProgress } from '../model/volumes/data_move.ts';
 
+/** One thing that a person can do about data. */
+export interface Way {
+  /** `return` and `move` keep all data. `restore`, `dump` and `copy` lose the latest writes. `remove` is for a left copy. */
+  readonly kind: 'return' | 'move' | 'restore' | 'dump' | 'copy' | 'choose' | 'give-up' | 'remove';
+  /** A clause in the imperative, which has the commands. */
+  readonly text: string;
+  /** For a shell on a manager, in order. `NODE` is for the person to fill in. None if no command of skein does it. */
+  readonly commands: readonly string[];
+}
+
 /** A volume or a bound folder on one node. */
 export interface DataCopy {
   readonly name: string;

@@ -69,7 +69,7 @@ async function waits(name = 'db'): Promise<string> {
 async function update(over: Partial<ServiceSpec>, name = 'db'): Promise<string> {
   const { spec, meta } = loops.service(name);
   const request = { ref: name, version: meta.version, spec: { ...spec, ...over }, rollback: 'none' } as const;
-  const { warnings } = await loops.api.updateService(request, CONTEXT);
+  const { warnings } = await loops.api.updateService({ ...request, isTyped: true }, CONTEXT);
   await pass(10_000);
   return warnings.join();
 }
@@ -293,14 +293,12 @@ describe('only a person changes a home', () => {
     expect([where(), await waits()]).toEqual(['', expect.stringContaining('constraints not satisfied')]);
   });
 
-  it.each(['release', 'node rm'])('%s starts the task anew, and not on an older copy', async (way) => {
+  it('a release starts the task anew, and not on an older copy', async () => {
     const home = await database();
     const stale = elsewhere(home);
     tell(stale);
     await loops.setNode(home, { state: 'down' });
-    await (way === 'release'
-      ? loops.store.update((tx) => copiesOf(tx, 'data').map((copy) => releaseHome(tx, 'data', copy)))
-      : loops.api.removeNode({ ref: home, force: false }, CONTEXT));
+    await loops.store.update((tx) => copiesOf(tx, 'data').map((copy) => releaseHome(tx, 'data', copy)));
     await pass();
     expect(where()).toBe(elsewhere(home, stale));
   });

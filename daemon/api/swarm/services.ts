@@ -113,11 +113,15 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
   const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
   const pinned =
     rollback === 'none' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+  // `service update` of skein and of docker sends credentials, or says where they are. A deploy from a file may do so too.
+  const namesAuth = query.string('registryAuthFrom') === 'spec' || registryAuthHeader(request) !== undefined;
+  const isTyped = rollback === 'none' && namesAuth && !isFromStackFile(json);
   const update = {
     ref,
     version,
     spec: isFromStackFile(json) ? withManagedReplicas(pinned.spec, stored.spec) : pinned.spec,
     rollback: rollback === 'previous' ? 'previous' : 'none',
+    ...(isTyped && { isTyped }),
   } as const;
   return { update, warnings: pinned.warnings };
 }

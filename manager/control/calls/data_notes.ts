@@ -1,11 +1,10 @@
-// Says where a replica's data is when the replica runs on another node, or waits for its own.
-// `service ps` shows it in the column for errors. The
-// note is computed for each request and never stored.
+// Says where the data of a replica without a home is when it runs on another node, and what a replica waits for.
+// `service ps` shows it in the column for errors. The note is computed for each request and never stored.
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.ts';
 import { absence, dataVolumes, ranWithData } from '../../../shared/task_volumes.ts';
-import { restoreAdvice } from '../../homes/backups.ts';
+import { copyOn } from '../../homes/records.ts';
 import { dataWaitOf } from '../../homes/waiters.ts';
 import type { ReadView } from '../../store/api.ts';
 import { SplitMap } from '../../store/tables/split_map.ts';
@@ -23,8 +22,7 @@ export function dataNoter(view: ReadView, places: VolumePlaces, now: number): (t
     return search.nodeId;
   };
   return (task) => {
-    const wait = dataWaitOf(view, task);
-    const error = wait && wait.text + restoreAdvice(view, task, now);
+    const error = dataWaitOf({ view, places, now }, task)?.text;
     return error === undefined
       ? withDataNote(task, view, places, absentWith)
       : { ...task, status: { ...task.status, error, errorCode: WAITS_FOR_DATA } };
@@ -39,7 +37,8 @@ function withDataNote(
 ): Task {
   const isPlaced = task.nodeId !== '' && task.slot > 0 && task.desiredState === 'running';
   const volumes = isPlaced && task.status.error === '' ? dataVolumes(task) : [];
-  const [first] = volumes;
+  // At its home, a task has the data that was moved or restored there, or that a person has chosen.
+  const first = volumes.find(({ name }) => (copyOn(view, name, task.nodeId)?.state ?? 'left') === 'left');
   if (first === undefined) {
     return task;
   }

@@ -10,6 +10,7 @@ import type { WriteTransaction } from '../../store/api.ts';
 import { neededFeature } from '../../store/newer_state.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { firstBatch, taskWeight } from '../../store/commit/weight.ts';
+import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner } from '../call_runner.ts';
 import { invalid, outOfSequence, precondition } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
@@ -32,9 +33,11 @@ const FILTERS: FilterRules<Node> = {
 
 export class NodeCalls {
   private readonly calls: CallRunner;
+  private readonly places: VolumePlaces;
 
-  constructor(calls: CallRunner) {
+  constructor(calls: CallRunner, places: VolumePlaces) {
     this.calls = calls;
+    this.places = places;
   }
 
   async list(request: ListRequest & Page, context: CallContext): Promise<readonly Node[]> {
@@ -78,7 +81,7 @@ export class NodeCalls {
       const node = resolve(tx, 'node', request.ref);
       checkRemoval(node, request.force, tx.managers(), this.calls.membership.status());
       checkRoomToRevoke(tx);
-      releaseNode(tx, node.id);
+      releaseNode({ tx, places: this.places }, node.id);
       forgetNode(tx, node);
       return node.id;
     });

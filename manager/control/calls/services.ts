@@ -16,6 +16,7 @@ import type {
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../homes/second_server.ts';
+import { exclusionProblem, withTypedConstraints } from '../../homes/constraint_change.ts';
 import { dataWarnings } from '../../homes/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -25,7 +26,7 @@ import type { CallRunner, ControlDependencies } from '../call_runner.ts';
 import { withPortAddresses } from '../checks/addresses.ts';
 import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from '../defaults.ts';
-import { outOfSequence, secondServer } from '../errors.ts';
+import { outOfSequence, precondition, secondServer } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
 import { withLocalIds } from './foreign_references.ts';
 import { afterRequest } from './jobs.ts';
@@ -186,7 +187,9 @@ function decideCreation(
   const local = withLocalIds(view, withPortAddresses(request.spec).spec);
   const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
-  return { service: afterRequest(undefined, { id, meta: NO_META, spec, specVersion: 1 }, now), warnings };
+  const service = { id, meta: NO_META, spec, specVersion: 1 };
+  checkHomes(view, undefined, service, now);
+  return { service: afterRequest(undefined, service, now), warnings };
 }
 
 function decideUpdate(view: ReadView, request: UpdateRequest, now: number): ServiceResult {
@@ -206,8 +209,22 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
     ...addressed.warnings,
     ...versionNotes(view, service.spec, changed.spec),
   ];
+  const isTyped = request.isTyped === true && request.rollback === 'none';
+  if (!isTyped) {
+    checkHomes(view, service, changed, now);
+  }
   const held = withHold(view, service, withHistory(service, changed, view, now), now);
-  return { service: afterRequest(service, held, now), warnings };
+  return {
+    service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
+    warnings,
+  };
+}
+
+function checkHomes(view: ReadView, stored: Service | undefined, changed: Service, now: number): void {
+  const problem = exclusionProblem({ view, now }, stored, changed);
+  if (problem !== undefined) {
+    throw precondition(problem);
+  }
 }
 
 function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {

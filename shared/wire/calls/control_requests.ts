@@ -169,12 +169,14 @@ export const updateServiceRequest = bytesCodec(
     version: request.version,
     spec: encodeServiceSpec(request.spec),
     rollback: rollback.encode(request.rollback),
+    isTyped: request.isTyped === true,
   }),
   (wire): RequestOf<'updateService'> => ({
     ref: wire.ref,
     version: integer(wire.version, 'UpdateServiceRequest.version'),
     spec: decodeServiceSpec(required(wire.spec, 'UpdateServiceRequest.spec')),
     rollback: rollback.decode(wire.rollback, 'UpdateServiceRequest.rollback'),
+    ...(wire.isTyped && { isTyped: true }),
   }),
 );
 

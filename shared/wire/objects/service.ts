@@ -208,6 +208,7 @@ export function encodeService(service: Service): Encoded<Service__Output> {
       specVersion: service.hold.specVersion,
       sinceUs: encodeTime(service.hold.since),
     },
+    typedConstraints: [...(service.typedConstraints ?? [])],
     promotedVersion: service.promotedVersion,
     history: (service.history ?? []).map(encodeServiceVersion),
     runs: (service.runs ?? []).map(encodeJobRun),
@@ -246,6 +247,9 @@ export function decodeService(wire: Service__Output): Service {
       specVersion: integer(wire.hold.specVersion, 'Hold.spec_version'),
       since: decodeTime(wire.hold.sinceUs, 'Hold.since'),
     };
+  }
+  if (wire.typedConstraints.length > 0) {
+    service.typedConstraints = wire.typedConstraints;
   }
   if (wire.rebalance) {
     service.rebalance = decodeRebalance(wire.rebalance);

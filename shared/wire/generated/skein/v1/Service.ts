@@ -28,6 +28,7 @@ export interface Service {
   'promotedVersion'?: (number | string | Long);
   'history'?: (_skein_v1_ServiceVersion)[];
   'hold'?: (_skein_v1_Hold | null);
+  'typedConstraints'?: (string)[];
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";
@@ -55,6 +56,7 @@ export interface Service__Output {
   'promotedVersion'?: (number);
   'history': (_skein_v1_ServiceVersion__Output)[];
   'hold'?: (_skein_v1_Hold__Output | null);
+  'typedConstraints': (string)[];
   '_previousSpec'?: "previousSpec";
   '_previousSpecVersion'?: "previousSpecVersion";
   '_endpoint'?: "endpoint";

@@ -9,6 +9,7 @@ export interface UpdateServiceRequest {
   'version'?: (number | string | Long);
   'spec'?: (_skein_v1_ServiceSpec | null);
   'rollback'?: (_skein_v1_ServiceRollback);
+  'isTyped'?: (boolean);
 }
 
 export interface UpdateServiceRequest__Output {
@@ -16,4 +17,5 @@ export interface UpdateServiceRequest__Output {
   'version': (number);
   'spec': (_skein_v1_ServiceSpec__Output | null);
   'rollback': (_skein_v1_ServiceRollback__Output);
+  'isTyped': (boolean);
 }

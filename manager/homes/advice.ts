@@ -1,0 +1,351 @@
+// The one place that decides what a person can type when data is out of reach. Each list of ways begins with the one that
+// keeps most data, and ends with giving up. It states no facts about tasks: `waits.ts` does. Pure.
+import { humanDuration } from '../../shared/formats/units.ts';
+import { domainsOf } from '../../shared/model/networks/domains.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
+import type { Way } from '../../shared/protocol/data.ts';
+import { absence } from '../../shared/task_volumes.ts';
+import { shellWord } from '../../shared/text.ts';
+import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
+import { isLostNode, isNodeAway, methodOf } from './backups.ts';
+import { cargoOf } from './move_plan.ts';
+import { type CopyRecord, copyOn } from './records.ts';
+import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
+import { listed } from './waits.ts';
+import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
+
+/** A command names so many volumes, and a way changes so many services. */
+const MAX_NAMED = 8;
+
+export interface AdviceSources extends SpareSources {
+  /** Absent for a text that is stored, because an age would soon be wrong. */
+  readonly now?: number;
+}
+
+/** Data at its home, and the next task of each replica that depends on it. */
+interface Case extends AdviceSources {
+  readonly home: Site;
+  readonly names: readonly string[];
+  readonly tasks: readonly Task[];
+}
+
+export function waysText(ways: readonly Way[]): string {
+  return ways.map(({ text }) => text).join(', or ');
+}
+
+/** For data whose home cannot run its tasks. */
+export function homeWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
+  const on = caseOf(sources, home, names);
+  const rescue = isNodeAway(on.view, home.nodeId) ? rescueWays(on) : moveWays(on);
+  return [returnWay(on), ...rescue, giveUpWay(on)];
+}
+
+/** For data that is missing, older or another on a node that is up. */
+export function troubleWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
+  const on = caseOf(sources, home, names);
+  const disk = way('return', `bring its disk or its files back on ${home.hostname}`);
+  return [disk, ...rescueWays(on), giveUpWay(on)];
+}
+
+/** For folders that are no home yet, so that there is nothing to release. */
+export function foundWays(view: ReadView, task: Task, site: Site): readonly Way[] {
+  const back = returnWay({ view, home: site, names: [], tasks: [task] });
+  return [back, way('choose', 'name another node in a constraint')];
+}
+
+/** For a task whose data no single node has. */
+export function choiceWays(view: ReadView, task: Task, data: readonly Whereabouts[]): readonly Way[] {
+  const homes = data.flatMap(({ name, sites }) =>
+    sites
+      .filter(({ nodeId }) => copyOn(view, name, nodeId)?.state === 'home')
+      .map((site) => ({ name, site })),
+  );
+  const [first] = homes;
+  const apart = homes.find(({ name, site }) => name !== first?.name && site.nodeId !== first?.site.nodeId);
+  const together = apart && moveWays(caseOf({ view }, apart.site, [apart.name]), first?.site);
+  const pin = `skein service update --constraint-add node.hostname==NODE ${task.serviceName}`;
+  return [...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];
+}
+
+/** For a task whose earlier writer of shared storage is silent. */
+export function silentWriterWays(view: ReadView, writer: Site): readonly Way[] {
+  const removal = `skein node rm --force ${referenceOf(view, writer)}`;
+  return [way('return', 'bring it back'), way('give-up', 'switch it off and run', [removal])];
+}
+
+/** For a change that is refused, because the constraints of this task exclude the home. */
+export function exclusionWays(
+  sources: AdviceSources,
+  task: Task,
+  home: Site,
+  names: readonly string[],
+): readonly Way[] {
+  const on = caseOf(sources, home, names);
+  const { view } = on;
+  const target = otherNodes(on).find((site) => allows(view, constraintsOf(task), site));
+  const along = isNodeAway(view, home.nodeId) ? backupWays(on, target) : moveWays(on, target);
+  const stay = way('return', `keep to constraints that allow ${home.hostname}`);
+  const own = on.tasks.find(({ serviceName }) => serviceName === task.serviceName);
+  if (own === undefined) {
+    return [...along, stay, giveUpWay(on)];
+  }
+  const change = updateCommand(
+    task.serviceName,
+    constraintsOf(own).filter((one) => !constraintsOf(task).includes(one)),
+    constraintsOf(task).filter((one) => !constraintsOf(own).includes(one)),
+  );
+  const what = names.some(isFolder)
+    ? 'copy the files yourself, or give them up, and run'
+    : 'give up the data with';
+  return [...along, stay, way('give-up', what, [change])];
+}
+
+/** For a replica that waits after a release, because only nodes with an old copy suit it. */
+export function releasedWays(
+  view: ReadView,
+  task: Task,
+  released: Site,
+  data: readonly Whereabouts[],
+): readonly Way[] {
+  const old = data.flatMap(({ name, avoided }) => avoided.map((site) => ({ name, site })));
+  const removals = old
+    .filter(({ site }) => site.nodeId === old[0]?.site.nodeId)
+    .map(({ name, site }) => removalWay(view, name, site));
+  return [
+    way('copy', 'return to the data with', [pinCommand(view, task, released)]),
+    {
+      kind: 'give-up',
+      text: `begin empty: ${removals.map(({ text }) => text).join(', and ')}`,
+      commands: removals.flatMap(({ commands }) => commands),
+    },
+  ];
+}
+
+/** How to get rid of a copy that was left behind. skein deletes no bound folder, and nothing on a node that is away. */
+export function removalWay(view: ReadView, name: string, site: Site): Way {
+  const which = `--node ${referenceOf(view, site)} ${shellWord(name)}`;
+  if (isNodeAway(view, site.nodeId)) {
+    return way('remove', 'forget it with', [`skein volume release ${which}`]);
+  }
+  return isFolder(name)
+    ? way('remove', `empty the folder on ${site.hostname} and run`, [`skein volume release ${which}`])
+    : way('remove', 'delete it with', [`skein volume rm ${which}`]);
+}
+
+function caseOf(sources: AdviceSources, home: Site, names: readonly string[]): Case {
+  const { tasks } = cargoOf(sources.view, names, home.nodeId);
+  const ofEachService = new Map(tasks.map((task) => [task.serviceName, task]));
+  return { ...sources, home, names, tasks: [...ofEachService.values()].slice(0, MAX_NAMED) };
+}
+
+function returnWay(on: Case): Way {
+  const { view, home, names, tasks } = on;
+  const node = view.get('node', home.nodeId);
+  const isBack = names.length > 0 && names.every((name) => namesakeWith(on, name, home) !== undefined);
+  if (node === undefined) {
+    const text = isBack ? `wait until skein has found the data on the new ${home.hostname}` : undefined;
+    return way('return', text ?? 'let it join again under that name');
+  }
+  if (node.status.state !== 'ready') {
+    return isBack
+      ? way('return', 'remove the old entry of that host, which has joined again, with', [
+          `skein node rm --force ${node.id}`,
+        ])
+      : way('return', 'bring it back');
+  }
+  if (node.spec.availability !== 'active') {
+    return way('return', 'run', [`skein node update --availability active ${referenceOf(view, home)}`]);
+  }
+  const allowing = unpinCommands(view, tasks, home);
+  return allowing.length > 0
+    ? way('return', 'allow that node with', allowing)
+    : way('return', 'change the node or the service');
+}
+
+/** @param target absent: the person chooses */
+function moveWays(on: Case, target?: Site): readonly Way[] {
+  const [name] = on.names;
+  if (name === undefined || cargoOf(on.view, on.names, on.home.nodeId).names.some(isFolder)) {
+    return [];
+  }
+  const move = `skein volume move ${shellWord(name)} ${target ? referenceOf(on.view, target) : 'NODE'}`;
+  return [way('move', 'move the data with', [...freeingCommands(on, target), move])];
+}
+
+/** The ways that lose the latest writes. */
+function rescueWays(on: Case): readonly Way[] {
+  const { view, home, names, tasks } = on;
+  const backups = backupWays(on);
+  const [name = ''] = names;
+  const spare = sparesOf(on, name, home).find(
+    (site) =>
+      site.hostname !== home.hostname &&
+      otherNodes(on).some(({ nodeId }) => nodeId === site.nodeId) &&
+      names.every((one) => sparesOf(on, one, home).some(({ nodeId }) => nodeId === site.nodeId)),
+  );
+  if (spare === undefined || tasks.length === 0) {
+    return backups;
+  }
+  const pins = tasks.map((task) => pinCommand(view, task, spare));
+  const copy = way('copy', `go on from the copy on ${spare.hostname}, without the later writes, with`, pins);
+  const [own, left] = [recordOf(view, name, home), recordOf(view, name, spare)];
+  const isNewerThanBackup =
+    own !== undefined &&
+    left !== undefined &&
+    backedUpAt(view, own) < own.meta.createdAt &&
+    own.meta.createdAt <= left.meta.updatedAt;
+  return isNewerThanBackup ? [copy, ...backups] : [...backups, copy];
+}
+
+/** @param target absent: the restore chooses */
+function backupWays(on: Case, target?: Site): readonly Way[] {
+  const { view, home, names, now } = on;
+  // The state in a backup is older than the record of that backup.
+  if (isLostNode(view, home.nodeId) && clusterOf(view)?.backups !== undefined) {
+    return [way('restore', 'bring back what the backup has with', ['skein backup restore'])];
+  }
+  const saved = names
+    .flatMap((name) => recordOf(view, name, home) ?? [])
+    .filter((one) => backedUpAt(view, one));
+  const files = saved.filter((record) => methodOf(view, record).kind !== 'dump');
+  const [record] = files.length > 0 ? files : saved;
+  if (record === undefined) {
+    return [];
+  }
+  const age = now === undefined ? '' : humanDuration(now - backedUpAt(view, record)).toLowerCase();
+  const whose = age && `, whose last backup is ${age} old`;
+  if (files.length === 0) {
+    return [dumpWay(on, record, whose)];
+  }
+  const restored = isNodeAway(view, home.nodeId) ? [record] : files;
+  const what =
+    files.length < names.length ? listed(files.map(({ spec }) => dataText(spec.name))) : 'the data';
+  const commands = restoreCommands(on, restored, target);
+  return [{ kind: 'restore', text: `restore ${what}${whose}: ${commandsText(commands)}`, commands }];
+}
+
+/** A restore takes the whole group of a node that is away. On a node that is up, no task may have the data meanwhile. */
+function restoreCommands(
+  on: Case,
+  records: readonly CopyRecord[],
+  target: Site | undefined,
+): readonly string[] {
+  const { view, home, tasks } = on;
+  const node = target === undefined ? '' : `--node ${referenceOf(view, target)} `;
+  const restore = `skein volume restore ${node}${wordsOf(records.map(({ spec }) => spec.name))}`;
+  if (isNodeAway(view, home.nodeId)) {
+    return [...freeingCommands(on, target), restore];
+  }
+  const running = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []).filter(replicasOf);
+  return running.length === 0
+    ? [restore]
+    : [scaleCommand(running, () => 0), restore, scaleCommand(running, replicasOf)];
+}
+
+/** Only its program can load a dump, so that starts empty first. A visitor could then run its application's installer. */
+function dumpWay(on: Case, { spec, copy }: CopyRecord, whose: string): Way {
+  const database = copy.writers[0]?.service ?? 'data';
+  const save = `skein volume restore --stdout ${shellWord(spec.name)} > ${database}.dump`;
+  const applications = applicationsOf(on);
+  const stop = applications.length === 0 ? [] : [scaleCommand(applications, () => 0)];
+  const empty = [...freeingCommands(on), ...giveUpWay(on).commands];
+  const stopText = `stop its application${stop.length === 0 ? '' : ` with ${commandsText(stop)}`}`;
+  return {
+    kind: 'dump',
+    text: `load the data from a dump${whose} (save it with \`${save}\`; ${stopText}, so that no visitor finds an empty database; start ${database} empty with ${commandsText(empty)}; load the file, and start the application)`,
+    commands: [save, ...stop, ...empty],
+  };
+}
+
+/** The services that visitors reach, and that share a network with the data's services. */
+function applicationsOf({ view, tasks }: Case): readonly Service[] {
+  const own = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []);
+  const networksOf = ({ spec }: Service) => spec.task.networks.map(({ target }) => target);
+  const networks = new Set(own.flatMap(networksOf));
+  return [...view.all('service')]
+    .filter((service) => !own.includes(service) && replicasOf(service) > 0)
+    .filter(({ spec }) => domainsOf(spec).length > 0 || (spec.endpoint?.ports.length ?? 0) > 0)
+    .filter((service) => networksOf(service).some((id) => networks.has(id)))
+    .slice(0, MAX_NAMED);
+}
+
+function giveUpWay({ view, home, names }: Case): Way {
+  const hasOtherHome = (name: string) =>
+    view.byName('volume', name).some(({ copy }) => copy?.state === 'home' && copy.nodeId !== home.nodeId);
+  const node = names.some(hasOtherHome) ? `--node ${referenceOf(view, home)} ` : '';
+  return way('give-up', 'give up the data with', [`skein volume release ${node}${wordsOf(names)}`]);
+}
+
+/** Removes the constraints that keep the tasks from the target, or from every other node. */
+function freeingCommands(on: Case, target?: Site): readonly string[] {
+  const [fewest = []] = (target === undefined ? otherNodes(on) : [target])
+    .map((site) => unpinCommands(on.view, on.tasks, site))
+    .sort((a, b) => a.join().length - b.join().length);
+  return fewest;
+}
+
+function unpinCommands(view: ReadView, tasks: readonly Task[], site: Site): readonly string[] {
+  return tasks
+    .filter((task) => unmetOn(view, task, site).length > 0)
+    .map((task) => updateCommand(task.serviceName, unmetOn(view, task, site), []));
+}
+
+/** Only a constraint that is new gives up a home. */
+function pinCommand(view: ReadView, task: Task, site: Site): string {
+  const byName = `node.hostname==${site.hostname}`;
+  const isUsable = referenceOf(view, site) !== site.nodeId && !constraintsOf(task).includes(byName);
+  return updateCommand(task.serviceName, unmetOn(view, task, site), [
+    isUsable ? byName : `node.id==${site.nodeId}`,
+  ]);
+}
+
+function unmetOn(view: ReadView, task: Task, site: Site): readonly string[] {
+  return constraintsOf(task).filter((one) => !allows(view, [one], site));
+}
+
+/** Detached, because the service may not run before the next command. */
+function updateCommand(service: string, removed: readonly string[], added: readonly string[]): string {
+  const flags = [
+    ...removed.map((one) => `--constraint-rm ${shellWord(one)}`),
+    ...added.map((one) => `--constraint-add ${shellWord(one)}`),
+  ];
+  return `skein service update -d ${flags.join(' ')} ${service}`;
+}
+
+function scaleCommand(services: readonly Service[], count: (service: Service) => number): string {
+  return `skein service scale ${services.map((one) => `${one.spec.name}=${count(one)}`).join(' ')}`;
+}
+
+function replicasOf({ spec: { mode } }: Service): number {
+  return mode.kind === 'replicated' ? mode.replicas : 0;
+}
+
+/** The nodes besides the home that take tasks. */
+function otherNodes({ view, home }: Case): readonly Site[] {
+  return [...view.all('node')]
+    .filter((node) => node.id !== home.nodeId && absence(node) === undefined)
+    .map(({ id }) => siteOf(view, id));
+}
+
+/** The host name, unless another node has it too. */
+function referenceOf(view: ReadView, { nodeId, hostname }: Site): string {
+  const isShared = [...view.all('node')].some(
+    ({ id, description }) => id !== nodeId && description?.hostname === hostname,
+  );
+  return isShared ? nodeId : shellWord(hostname);
+}
+
+function wordsOf(names: readonly string[]): string {
+  return names.slice(0, MAX_NAMED).map(shellWord).join(' ');
+}
+
+function way(kind: Way['kind'], words: string, commands: readonly string[] = []): Way {
+  return { kind, text: commands.length === 0 ? words : `${words} ${commandsText(commands)}`, commands };
+}
+
+function commandsText(commands: readonly string[]): string {
+  return commands.map((command) => `\`${command}\``).join(', then ');
+}

@@ -1,0 +1,95 @@
+// Judges new constraints of a service against the homes of its data. Only those that a person types into `service update` may
+// give up a home. Any other change that excludes one is refused. Pure.
+import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { type Copy, dataText, isFolder } from '../../shared/model/volumes/volume.ts';
+import type { ReadView } from '../store/api.ts';
+import { type AdviceSources, exclusionWays, waysText } from './advice.ts';
+import { type Claim, homeClaims } from './claims.ts';
+import { managersKnowMarks } from './marks.ts';
+import { activeMoveOf } from './move_records.ts';
+import { bindingCopies, writerOf } from './records.ts';
+import { listed } from './waits.ts';
+import { nextTask, nextTasks } from './warnings.ts';
+import { allows, constraintsOf } from './whereabouts.ts';
+
+/** @returns the changed service, which remembers the typed constraints that may send it away from its data */
+export function withTypedConstraints(
+  view: ReadView,
+  stored: Service,
+  changed: Service,
+  isTyped: boolean,
+): Service {
+  const { typedConstraints: earlier = [], ...service } = changed;
+  const before = stored.spec.task.placement?.constraints ?? [];
+  const typedConstraints = (service.spec.task.placement?.constraints ?? []).filter((one) =>
+    before.includes(one) ? earlier.includes(one) : isTyped && maySendAway(view, service, one),
+  );
+  return typedConstraints.length > 0 && managersKnowMarks(view) ? { ...service, typedConstraints } : service;
+}
+
+/**
+ * Why a change that nobody typed is refused, and what to do. Undefined if it excludes no home that was allowed before.
+ * @param stored absent for a new service
+ */
+export function exclusionProblem(
+  sources: AdviceSources,
+  stored: Service | undefined,
+  changed: Service,
+): string | undefined {
+  const { view } = sources;
+  const isConstrained = (changed.spec.task.placement?.constraints.length ?? 0) > 0;
+  for (const task of isConstrained ? nextTasks(view, changed) : []) {
+    const excluded = homeClaims(view, task, changed.spec).flatMap((claim) => {
+      const known = constraintsFor(view, stored, task.slot, claim.name);
+      const added = constraintsOf(task).filter((one) => !known.includes(one));
+      const target = activeMoveOf(view, claim.name)?.move.to;
+      const movesAlong = target !== undefined && allows(view, added, target);
+      return homesOf(view, task, claim)
+        .filter((home) => !movesAlong && !allows(view, added, home))
+        .map((home) => ({ name: claim.name, home }));
+    });
+    const home = excluded[0]?.home;
+    if (home !== undefined) {
+      const names = excluded.filter((one) => one.home.nodeId === home.nodeId).map(({ name }) => name);
+      const ways = exclusionWays(sources, task, home, names);
+      const limit = ways.some(({ kind }) => kind === 'move')
+        ? ''
+        : `, and \`skein volume move\` takes no ${names.some(isFolder) ? 'bound folder' : 'volume from there now'}`;
+      return `the constraints exclude ${home.hostname}, the home of ${listed(names.map(dataText))}${limit}. First ${waysText(ways)}`;
+    }
+  }
+  return undefined;
+}
+
+/** False if the service has no data, or if the constraint allows all its homes. A later label of a node then moves nothing. */
+function maySendAway(view: ReadView, service: Service, constraint: string): boolean {
+  return nextTasks(view, service).some((task) =>
+    homeClaims(view, task, service.spec).some(({ name }) => {
+      const own = bindingCopies(view, name).filter((copy) => writerOf(copy, task.serviceName) !== undefined);
+      return own.length === 0 || own.some((copy) => !allows(view, [constraint], copy));
+    }),
+  );
+}
+
+/** Those under which the stored service uses the data. */
+function constraintsFor(
+  view: ReadView,
+  stored: Service | undefined,
+  slot: number,
+  name: string,
+): readonly string[] {
+  const task = stored && nextTask(view, stored, slot);
+  return task && homeClaims(view, task).some((claim) => claim.name === name) ? constraintsOf(task) : [];
+}
+
+/** Services with other names may have homes of their own. But in a stack, a renamed service takes over the only one. */
+function homesOf(view: ReadView, task: Task, { name, role }: Claim): readonly Copy[] {
+  const homes = bindingCopies(view, name).filter(({ state }) => state === 'home');
+  const own = homes.filter((copy) => writerOf(copy, task.serviceName) !== undefined);
+  const isOrphan = ({ writers }: Copy) =>
+    writers.every(({ service }) => view.byName('service', service).length === 0);
+  const inherits = role === 'writer' && STACK_LABEL in task.labels && homes.length === 1;
+  return own.length === 0 && inherits ? homes.filter(isOrphan) : own;
+}

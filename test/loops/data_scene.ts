@@ -1,0 +1,152 @@
+// For tests: a database on the loops of `operated.ts`, and a person who types the commands that skein advises.
+// The part of the nodes in a move or a restore succeeds at once.
+import { readSettings } from '../../daemon/api/backups/json.ts';
+import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
+import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
+import { Mover } from '../../manager/data_moves/mover.ts';
+import { copiesOf } from '../../manager/homes/records.ts';
+import { Fields } from '../../shared/json_fields.ts';
+import { silentLogger } from '../../shared/log.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
+import { isFolder, waitsForData } from '../../shared/model/volumes/volume.ts';
+import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
+import { taskSpec } from '../support/objects.ts';
+import { CONTEXT, OperatedLoops } from './operated.ts';
+
+const QUICK_STEPS: MoveSteps = {
+  offer: async () => ({ volumes: [], shipped: [], bytes: 0, diskBytes: 0 }),
+  accept: async () => undefined,
+  mark: async () => 1,
+  copy: async () => true,
+  flush: async () => undefined,
+  install: async () => [],
+  confirm: async () => undefined,
+  end: async () => [],
+};
+
+export function using(sources: readonly string[], ...constraints: string[]): Partial<ServiceSpec> {
+  const mounts = sources.map(
+    (source, index) =>
+      ({ type: isFolder(source) ? 'bind' : 'volume', source, target: `/${index}`, readOnly: false }) as const,
+  );
+  const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] };
+  return {
+    mode: { kind: 'replicated', replicas: 1 },
+    task: taskSpec({ container: { ...taskSpec().container, mounts }, placement }),
+  };
+}
+
+/** The commands that a text has in backticks, behind `from`. */
+export function commandsIn(text: string, from = ''): readonly string[] {
+  return Array.from(text.slice(text.indexOf(from)).matchAll(/`(skein [^`]+)`/g), ([, line = '']) => line);
+}
+
+export class DataScene extends OperatedLoops {
+  private readonly mover = new Mover({
+    store: this.store,
+    clock: this.clock,
+    volumes: this.volumes,
+    log: silentLogger,
+    steps: () => QUICK_STEPS,
+  });
+
+  override async start(nodes: number): Promise<void> {
+    await super.start(nodes);
+    await this.mover.start();
+  }
+
+  override async stop(): Promise<void> {
+    await this.mover.stop();
+    await super.stop();
+  }
+
+  pass(): Promise<void> {
+    return this.clock.advance(60_000);
+  }
+
+  where(name = 'db'): string {
+    return this.running(name)
+      .map(({ nodeId }) => nodeId)
+      .join();
+  }
+
+  copies(name = 'data'): Readonly<Record<string, string>> {
+    return Object.fromEntries(copiesOf(this.store.view, name).map(({ nodeId, state }) => [nodeId, state]));
+  }
+
+  /** What `service ps` says of the tasks that wait for data. */
+  async waits(name = 'db'): Promise<string> {
+    const tasks = await this.api.listTasks({ filters: { service: [name] } }, CONTEXT);
+    return tasks
+      .filter(waitsForData)
+      .map(({ status }) => status.error)
+      .join();
+  }
+
+  async backUp(...names: readonly string[]): Promise<void> {
+    const asked = {
+      Target: { Repository: '/backups', Environment: { RESTIC_PASSWORD: 'sesame-1' } },
+      Passphrase: 'sesame-2',
+    };
+    const settings = readSettings(new Fields(asked, 'Backup'), undefined);
+    await changeBackups(this.store, { kind: 'set', settings }, 'series');
+    const data = names.map((name) => ({ name, nodeId: this.where(), error: '' }));
+    await recordBackup(this.store, { startedAt: this.store.now(), error: '', pruneError: '', data });
+  }
+
+  async type(...lines: readonly string[]): Promise<void> {
+    for (const line of lines) {
+      const [, noun, verb, ...words] = Array.from(line.matchAll(/'([^']*)'|\S+/g), (one) => one[1] ?? one[0]);
+      await this.call(`${noun} ${verb}`, words);
+      await this.pass();
+    }
+  }
+
+  private async call(command: string, words: readonly string[]): Promise<unknown> {
+    const values = (flag: string) => words.filter((_, index) => words[index - 1] === flag);
+    const [node = ''] = values('--node');
+    const names = node === '' ? words : words.slice(2);
+    const last = words.at(-1) ?? '';
+    switch (command) {
+      case 'service update':
+        return this.constrain(last, values('--constraint-rm'), values('--constraint-add'));
+      case 'service scale':
+        for (const [name = '', count] of words.map((word) => word.split('='))) {
+          await this.change(name, { mode: { kind: 'replicated', replicas: Number(count) } });
+        }
+        return undefined;
+      case 'node update':
+        return this.setNode(last, { availability: 'active' });
+      case 'node rm':
+        return this.api.removeNode({ ref: last, force: words.includes('--force') }, CONTEXT);
+      case 'volume move':
+        return this.api.moveData({ name: words[0] ?? '', from: '', to: last }, CONTEXT);
+      case 'volume release':
+        return this.api.releaseData({ names, node, dryRun: false }, CONTEXT);
+      case 'volume restore':
+        return this.restore(names, node);
+      default:
+        throw new Error(`the scene cannot type skein ${command}`);
+    }
+  }
+
+  private constrain(ref: string, removed: readonly string[], added: readonly string[]): Promise<unknown> {
+    const { spec, meta } = this.service(ref);
+    const { placement = { constraints: [], preferences: [], maxReplicas: 0, platforms: [] } } = spec.task;
+    const constraints = [...placement.constraints.filter((one) => !removed.includes(one)), ...added];
+    const task = { ...spec.task, placement: { ...placement, constraints } };
+    return this.api.updateService(
+      { ref, version: meta.version, spec: { ...spec, task }, rollback: 'none', isTyped: true },
+      CONTEXT,
+    );
+  }
+
+  private async restore(names: readonly string[], node: string): Promise<void> {
+    for (const group of planRestore(this.store.view, { names, node, as: '' })) {
+      if (group.obstacle !== '') {
+        throw new Error(group.obstacle);
+      }
+      await this.store.update((tx) => commitRestore(tx, group));
+    }
+  }
+}

@@ -1,0 +1,158 @@
+// Of all changes of constraints, only a typed one gives up a home: the real control API and loops, with simulated agents.
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import { serviceSpec } from '../support/objects.ts';
+import { commandsIn, DataScene, using } from './data_scene.ts';
+import { policy } from './harness.ts';
+import { CONTEXT } from './operated.ts';
+
+const IN_STACK = { labels: { 'com.docker.stack.namespace': 'app' } };
+
+let scene: DataScene;
+beforeEach(async () => {
+  scene = new DataScene();
+  await scene.start(3);
+});
+afterEach(() => scene.stop());
+
+const refusalOf = (call: Promise<unknown>) =>
+  call.then(
+    () => expect.fail('the change was accepted'),
+    (error: Error) => error.message,
+  );
+
+function request(rollback: 'none' | 'previous', over = {}) {
+  const { spec, meta } = scene.service('db');
+  return { ref: 'db', version: meta.version, spec: { ...spec, ...over }, rollback };
+}
+
+/** The previous spec names n1, where an old copy is. */
+async function moveAway(): Promise<void> {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.change('db', using(['data']));
+  await scene.type('skein volume move data n2');
+}
+
+describe.each([
+  ['in one release', FEATURE_PLUGINS],
+  ['during an upgrade', FEATURE_PLUGINS.filter(({ name }) => name !== 'data-marks')],
+])('%s', (_, features) => {
+  beforeEach(async () => {
+    await scene.store.update((tx) =>
+      [...tx.all('node')].map((node) => tx.update('node', { ...node, role: 'manager' })),
+    );
+    await scene.setFeatures(features);
+  });
+
+  it.each([
+    ['a deploy', () => scene.api.updateService(request('none', using(['data'], 'node.id==n1')), CONTEXT)],
+    ['a dry run', () => scene.api.tryUpdateService(request('none', using(['data'], 'node.id==n1')), CONTEXT)],
+    ['a rollback', () => scene.api.updateService(request('previous'), CONTEXT)],
+    ['a typed rollback', () => scene.api.updateService({ ...request('previous'), isTyped: true }, CONTEXT)],
+  ])('%s that excludes the home is refused, and passes after the move that it names', async (_, change) => {
+    await moveAway();
+    const refusal = await refusalOf(change());
+    await scene.pass();
+    expect([scene.where(), commandsIn(refusal)[0]]).toEqual(['n2', 'skein volume move data n1']);
+    await scene.type('skein volume move data n1');
+    await change();
+    await scene.pass();
+    expect(scene.where()).toBe('n1');
+  });
+
+  it('a typed constraint gives up the home, and its dry run says so', async () => {
+    await moveAway();
+    const typed = { ...request('none', using(['data'], 'node.id==n3')), isTyped: true } as const;
+    expect(await scene.api.tryUpdateService(typed, CONTEXT)).toMatchObject({
+      waiting: 0,
+      warnings: [expect.stringContaining('starts without it')],
+    });
+    await scene.api.updateService(typed, CONTEXT);
+    await scene.pass();
+    expect(scene.copies()).toEqual({ n1: 'left', n2: 'left', n3: 'home' });
+    expect('typedConstraints' in scene.service('db')).toBe(features === FEATURE_PLUGINS);
+  });
+
+  it('an automatic rollback waits, and does not start on the old copy', async () => {
+    const update = policy({ failureAction: 'rollback', monitorMs: 600_000 });
+    await scene.create('db', { ...using(['data'], 'node.id==n1'), update });
+    const { task } = serviceSpec(using(['data']));
+    await scene.change('db', { task: { ...task, forceUpdate: 1 } });
+    await scene.type('skein volume move data n2');
+    await scene.endAll('db', 'failed');
+    await scene.pass();
+    expect(scene.service('db').updateStatus?.state).toMatch(/^rollback/);
+    expect([scene.where(), scene.copies()]).toEqual(['', { n1: 'left', n2: 'home' }]);
+    await scene.type(commandsIn(await scene.waits())[0] ?? '');
+    expect(scene.where()).toBe('n2');
+  });
+});
+
+it('a later update does not end the wait that an automatic rollback began', async () => {
+  await moveAway();
+  await scene.store.update((tx) => {
+    const stored = scene.service('db');
+    tx.update('service', { ...stored, spec: stored.previousSpec ?? stored.spec, specVersion: 9 });
+  });
+  await scene.pass();
+  await scene.type('skein service update --constraint-add node.role==worker db');
+  expect([scene.where(), scene.copies()]).toEqual(['', { n1: 'left', n2: 'home' }]);
+});
+
+it('a typed constraint that was taken back counts no more', async () => {
+  await scene.create('db', using(['data']));
+  await scene.type(
+    'skein service update --constraint-add node.hostname==typo db',
+    'skein service update --constraint-rm node.hostname==typo db',
+  );
+  expect(scene.service('db').typedConstraints).toBeUndefined();
+  expect(await refusalOf(scene.api.updateService(request('previous'), CONTEXT))).toContain('volume move');
+});
+
+it('the refusal first frees the service of its old constraint', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  const deploy = () => scene.change('db', using(['data'], 'node.id==n3'));
+  await scene.type(...commandsIn(await refusalOf(deploy())).slice(0, 2));
+  await deploy();
+  expect([scene.where(), scene.copies()]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
+});
+
+it('the refusal for a folder names the typed update', async () => {
+  await scene.create('db', using(['/srv/db'], 'node.id==n1'));
+  const deploy = () => scene.change('db', using(['/srv/db'], 'node.id==n3'));
+  await scene.type(...commandsIn(await refusalOf(deploy()), 'First'));
+  await deploy();
+  expect(scene.where()).toBe('n3');
+});
+
+it('the refusal for a dead home names the restore on a node that suits', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.backUp('data');
+  await scene.setNode('n1', { state: 'down' });
+  const deploy = () => scene.change('db', using(['data'], 'node.id==n3'));
+  await scene.type(...commandsIn(await refusalOf(deploy()), 'First').slice(0, 2));
+  await deploy();
+  expect(scene.where()).toBe('n3');
+});
+
+it.each([
+  ['under its old name', 'db'],
+  ['under a new name in a stack', 'renamed'],
+])('a service that is created %s is refused away from its data', async (_, name) => {
+  await scene.create('db', { ...using(['data'], 'node.id==n1'), ...IN_STACK });
+  await scene.pass();
+  await scene.remove('db');
+  const create = () => scene.create(name, { ...using(['data'], 'node.id==n3'), ...IN_STACK });
+  await scene.type(commandsIn(await refusalOf(create()))[0] ?? '');
+  await create();
+  await scene.pass();
+  expect([scene.where(name), scene.copies()]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
+});
+
+it('a service that waits for a changed label still takes new code', async () => {
+  await scene.setNode('n1', { labels: { db: 'yes' } });
+  await scene.create('db', using(['data'], 'node.labels.db==yes'));
+  await scene.setNode('n1', { labels: {} });
+  await scene.change('db', { labels: { release: '2' } });
+  expect(scene.service('db').spec.labels).toEqual({ release: '2' });
+});
