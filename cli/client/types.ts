@@ -250,6 +250,7 @@ export interface Task extends ObjectMeta {
   readonly Replaces?: string;
   readonly BlockedBy?: string;
   readonly WaitsForData?: boolean;
+  readonly Paused?: boolean;
 }
 
 export interface Network {

@@ -88,7 +88,8 @@ function taskRow(task: Task, name: string, node: string, noTrunc: boolean, now: 
   };
 }
 
-/** A task that waits for its image says how far it has come. */
-function progressOf({ Status: { State, Message = '' } }: Task): string {
-  return State === 'preparing' && Message !== '' && Message !== State ? ` (${printable(Message)})` : '';
+/** A task that waits for its image says how far it has come, and a running one says that it is paused. */
+function progressOf({ Status: { State, Message = '' }, Paused }: Task): string {
+  const isProgress = State === 'preparing' && Message !== '' && Message !== State;
+  return isProgress || Paused ? ` (${printable(Message)})` : '';
 }

@@ -10,7 +10,7 @@ import type { NodeDescription } from '../../shared/model/node.ts';
 import { type ContainerTask, isReplicaName } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { hostOptionsOf, swapOf, taskLabels } from '../../worker/agent/task_container.ts';
-import type { ContainerView, WaitCondition } from '../../worker/plain_container/api.ts';
+import { type ContainerView, isUp, type WaitCondition } from '../../worker/plain_container/api.ts';
 import { Consoles } from '../../worker/plain_container/consoles.ts';
 import { readContainerLog } from '../../worker/plain_container/container_log.ts';
 import { notRunning } from '../../worker/plain_container/errors.ts';
@@ -199,8 +199,7 @@ function newestOf(
   views: readonly ContainerView[],
   tasks: readonly ContainerTask[],
 ): ContainerView | undefined {
-  const rank = ({ status, record }: ContainerView): number =>
-    (status === 'running' ? 1e15 : 0) + record.createdAt;
+  const rank = ({ status, record }: ContainerView): number => (isUp(status) ? 1e15 : 0) + record.createdAt;
   return views
     .filter(({ taskId }) => tasks.some(({ id }) => id === taskId))
     .sort((one, other) => rank(other) - rank(one))[0];
@@ -258,7 +257,7 @@ function viewOf(
     },
     taskId: task.id,
     ...(info.health !== undefined && { health: info.health }),
-    status: phase,
+    status: phase === 'running' && info.isPaused ? 'paused' : phase,
     pid: phase === 'running' ? info.pid : 0,
   };
 }

@@ -51,6 +51,9 @@ export function isPassingStatus({ state, message, error }: TaskStatus): boolean 
 /** The `errorCode` of a task whose container vanished while no daemon ran, as in a reboot. */
 export const CONTAINER_LOST = 'container-lost';
 
+/** The `errorCode` of a task whose container a backup has paused. It is no error, so only the message has a text. */
+export const PAUSED_FOR_BACKUP = 'paused-for-backup';
+
 /** Docker's error of a task that failed its health check. */
 export const UNHEALTHY_ERROR = 'unhealthy container';
 

@@ -51,7 +51,7 @@ export class TaskManager implements Startable {
   private readonly assignmentListeners = new Set<() => void>();
   private readonly forgottenListeners = new Set<() => void>();
   private assignments: AssignmentSet = EMPTY_SET;
-  private stopListening: (() => void) | undefined;
+  private stopListening: readonly (() => void)[] = [];
   /** Tasks whose newest state could not be written to disk. */
   private readonly unsaved = new Set<Id>();
   private savingAgain: Timer | undefined;
@@ -69,9 +69,10 @@ export class TaskManager implements Startable {
    */
   async start(): Promise<void> {
     const { runtime, images, network, database } = this.dependencies;
-    this.stopListening = runtime.onExit((id, exit) =>
-      this.runners.get(id)?.dispatch({ kind: 'exited', ...exit }),
-    );
+    this.stopListening = [
+      runtime.onExit((id, exit) => this.runners.get(id)?.dispatch({ kind: 'exited', ...exit })),
+      runtime.living.onHold((id, isHeld) => this.runners.get(id)?.notePause(isHeld)),
+    ];
     const tasks = await database.load();
     const known = new Set(tasks.map((task) => task.id));
     for (const { id } of runtime.list()) {
@@ -101,7 +102,9 @@ export class TaskManager implements Startable {
    */
   async stop(): Promise<void> {
     this.stopping = true;
-    this.stopListening?.();
+    for (const stop of this.stopListening) {
+      stop();
+    }
     const { clock, log, database } = this.dependencies;
     const stopped = Promise.all([...this.runners.values()].map((runner) => runner.stop()));
     if (!(await endsWithin(clock, STOP_LIMIT_MS, stopped))) {

@@ -5,7 +5,12 @@ import type { Timer } from '../../shared/clock.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
-import type { ContainerTask, TaskState, TaskStatus } from '../../shared/model/task.ts';
+import {
+  type ContainerTask,
+  PAUSED_FOR_BACKUP,
+  type TaskState,
+  type TaskStatus,
+} from '../../shared/model/task.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
@@ -94,7 +99,22 @@ export class TaskRunner {
     } else {
       this.beginChecks();
     }
+    // A backup's pause has ended with the last daemon.
+    this.notePause(false);
     this.assign(this.current);
+  }
+
+  /** The machine does not know of pauses, because they change no step. */
+  notePause(isPaused: boolean): void {
+    const { errorCode, ...status } = this.current.status;
+    if (status.state === 'running' && !status.unhealthy && isPaused !== (errorCode === PAUSED_FOR_BACKUP)) {
+      const pause = { message: 'paused for a backup', errorCode: PAUSED_FOR_BACKUP };
+      this.current = {
+        ...this.current,
+        status: { ...status, ...(isPaused ? pause : { message: 'started' }) },
+      };
+      this.dependencies.onStatus(this.current);
+    }
   }
 
   dispatch(event: TaskEvent): void {

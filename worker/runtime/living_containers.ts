@@ -33,6 +33,9 @@ const COUNTING = ['cpu', 'cpuacct', 'memory', 'pids', 'blkio', 'io'] as const;
 /** A prepared task waits for its restart delay, or until the task before it has stopped: 10 s by default. */
 const START_WAIT = { everyMs: 100, limitMs: 15_000 } as const;
 
+/** Most pauses of a backup are shorter. */
+const PAUSE_WAIT = { everyMs: 100, limitMs: 15_000 } as const;
+
 const END_WAIT = { everyMs: 10, limitMs: 2_000 } as const;
 
 /** See `CounterPlaces` of worker/measures. */
@@ -50,6 +53,7 @@ export interface HeldContainer {
 
 export class LivingContainers {
   private readonly dependencies: LivingContainersDependencies;
+  private readonly holdListeners = new Set<(id: string, isHeld: boolean) => void>();
 
   constructor(dependencies: LivingContainersDependencies) {
     this.dependencies = dependencies;
@@ -73,17 +77,27 @@ export class LivingContainers {
     if (states.infoOf(id)?.isPaused !== true) {
       const freezer = freezerOf(host, cgroupsPath);
       const endGuard = freezer && (await guardPause(run(id), freezer, limitMs));
-      release = () => this.resume(id).finally(endGuard);
+      release = () =>
+        this.resume(id)
+          .finally(endGuard)
+          .finally(() => this.tellHold(id, false));
       await this.pause(id).catch(async (error: unknown) => {
         await release();
         throw error;
       });
+      this.tellHold(id, true);
     }
     const pauses = this.pausesOf(id);
     return {
       release,
       isUnbroken: async () => (await isFrozen(host, cgroupsPath)) && this.pausesOf(id) === pauses,
     };
+  }
+
+  /** Returns a function that removes the listener. */
+  onHold(listener: (id: string, isHeld: boolean) => void): () => void {
+    this.holdListeners.add(listener);
+    return () => this.holdListeners.delete(listener);
   }
 
   /** How often it was paused since skeind started. */
@@ -114,6 +128,12 @@ export class LivingContainers {
       { clock, ...START_WAIT },
       () => (states.get(id)?.phase ?? 'exited') === 'exited' || isRunning() || undefined,
     );
+  }
+
+  /** Waits, up to a limit, while the container is paused. */
+  async whilePaused(id: string): Promise<void> {
+    const { clock, states } = this.dependencies;
+    await poll({ clock, ...PAUSE_WAIT }, () => states.infoOf(id)?.isPaused !== true || undefined);
   }
 
   /** Without the limits that this host lacks. */
@@ -187,6 +207,12 @@ export class LivingContainers {
   async endsSoon(id: string, init: ProcessIdentity | undefined): Promise<boolean> {
     const hasEnded = () => init === undefined || this.initOf(id)?.pid !== init.pid || undefined;
     return (await poll({ clock: this.dependencies.clock, ...END_WAIT }, hasEnded)) === true;
+  }
+
+  private tellHold(id: string, isHeld: boolean): void {
+    for (const listener of this.holdListeners) {
+      listener(id, isHeld);
+    }
   }
 
   private async unlessEnded(id: string, work: () => Promise<void>): Promise<void> {

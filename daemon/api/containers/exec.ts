@@ -16,6 +16,8 @@ import { requireDetachKeys } from '../streams/detach_keys.ts';
 import { readUpgradeBody, takeConnection } from '../streams/hijack.ts';
 import { frame } from '../streams/log_stream.ts';
 import type { ExecSessions, ExecView } from '../../../worker/runtime/exec/exec_sessions.ts';
+import type { ContainerView } from '../../../worker/plain_container/api.ts';
+import type { LivingContainers } from '../../../worker/runtime/living_containers.ts';
 import type { RouteTools } from '../route_group.ts';
 
 const MAX_CHARACTERS = 0xffff;
@@ -24,6 +26,7 @@ export interface ExecBackend extends ContainerSource {
   /** Commands in containers of both kinds. */
   readonly execs: ExecSessions;
   readonly images: ImageStore;
+  readonly living: LivingContainers;
 }
 
 export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, upgrades }: RouteTools): void {
@@ -31,9 +34,7 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
 
   app.post('/containers/:id/exec', async (request, reply) => {
     const json = body(request, 'ExecConfig');
-    const view = findContainer(backend, parameter(request, 'id')).view();
-    const { record, taskId } = view;
-    requireGoing(view, 'exec');
+    const { record, taskId } = await going(parameter(request, 'id'));
     const spec = readExec(json);
     requireDetachKeys(spec.detachKeys);
     const id = execs.create(taskId ?? record.id, { ...spec, container: inherited(record, backend.images) });
@@ -93,8 +94,19 @@ export function execRoutes(app: FastifyInstance, backend: ExecBackend, { log, up
   /** The container may have been paused since the command was made. */
   async function startable(id: string): Promise<ExecView> {
     const exec = await execs.get(id);
-    requireGoing(findContainer(backend, exec.containerId).view(), 'exec');
+    await going(exec.containerId);
     return exec;
+  }
+
+  /** Only a backup pauses a task, and it resumes the task by itself. */
+  async function going(reference: string): Promise<ContainerView> {
+    let view = findContainer(backend, reference).view();
+    if (view.taskId !== undefined && view.status === 'paused') {
+      await backend.living.whilePaused(view.taskId);
+      view = findContainer(backend, reference).view();
+    }
+    requireGoing(view, 'exec');
+    return view;
   }
 
   /** From here on errors go to the client as output, since the answer has begun. */
