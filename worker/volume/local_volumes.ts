@@ -28,6 +28,7 @@ import {
 import { fill } from './fill.ts';
 import { Mounter } from './mounter.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
+import { SideWork } from './side_work.ts';
 import { VolumeMounts } from './volume_mounts.ts';
 import { freeProject, limitSize } from './size_limit.ts';
 import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_records.ts';
@@ -47,6 +48,7 @@ export interface LocalVolumesDependencies {
 }
 
 export class LocalVolumes {
+  readonly sideWork = new SideWork();
   private readonly emit: EmitEvent;
   private readonly clock: Clock;
   private readonly log: Logger;
@@ -220,6 +222,7 @@ export class LocalVolumes {
 
   /** Ends all use of volumes by `holder`. */
   async release(holder: string): Promise<void> {
+    this.sideWork.release(holder);
     await this.unmount(holder);
     for (const [name, holders] of this.holders) {
       if (holders.delete(holder)) {

@@ -42,6 +42,7 @@ export class MoveSource {
       for (const name of round.names) {
         volumes.hold(name, holderOf(round));
       }
+      await volumes.sideWork.claim(round.names, holderOf(round));
       refuseUsers(this.users(round).filter(isContainerId));
       const found = await Promise.all(round.names.map((name) => volumes.inspect(name)));
       const folders = found.map(({ mountpoint }) => mountpoint);

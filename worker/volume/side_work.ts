@@ -1,0 +1,59 @@
+// Lets work beside the containers, such as a backup, give way to a move. A backup pauses writers and changes the times of
+// files, and a move takes either for a fault.
+import { ChildAbort } from '../../shared/async/child_abort.ts';
+import { SkeinError } from '../../shared/errors.ts';
+
+interface Running {
+  readonly names: readonly string[];
+  readonly abort: ChildAbort;
+  readonly ended: Promise<unknown>;
+}
+
+export class SideWork {
+  private readonly running = new Set<Running>();
+  /** Names of volumes, by the holder that moves them. */
+  private readonly claims = new Map<string, readonly string[]>();
+
+  /** @throws SkeinError `volume-moving`, at once or when a move begins */
+  async run<T>(
+    names: readonly string[],
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    if ([...this.claims.values()].some((claimed) => overlap(claimed, names))) {
+      throw moving();
+    }
+    const abort = new ChildAbort(signal);
+    const ended = work(abort.signal);
+    const running = { names, abort, ended };
+    this.running.add(running);
+    try {
+      return await ended;
+    } finally {
+      this.running.delete(running);
+      abort.release();
+    }
+  }
+
+  /** Resolves when all side work on these volumes has ended. None begins until `release`. */
+  async claim(names: readonly string[], holder: string): Promise<void> {
+    this.claims.set(holder, names);
+    const inTheWay = [...this.running].filter((one) => overlap(one.names, names));
+    for (const { abort } of inTheWay) {
+      abort.abort(moving());
+    }
+    await Promise.allSettled(inTheWay.map(({ ended }) => ended));
+  }
+
+  release(holder: string): void {
+    this.claims.delete(holder);
+  }
+}
+
+function overlap(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((name) => others.includes(name));
+}
+
+function moving(): SkeinError {
+  return new SkeinError('conflict', 'volume-moving', 'it is being moved');
+}
