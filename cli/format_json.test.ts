@@ -18,6 +18,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
   logout: 'says that it worked',
   completion: 'writes a script for the shell',
   commit: ID,
+  'backup forget': 'says that it worked',
   'backup off': 'says that it worked',
   'backup restore': 'says in words what it restores: volume ls --cluster has the data',
   'backup resume': 'says that it worked',

@@ -253,6 +253,7 @@ const CONTAINER: Group = {
 const BACKUP: Group = {
   summary: 'Manage backups of data, images and state',
   entries: {
+    forget: leaf('Remove backups from the repository', () => import('./backup/forget.ts')),
     ls: leaf('List the backups in the repository', () => import('./backup/ls.ts'), 'list'),
     now: leaf('Back up the state, the data and the images', () => import('./backup/now.ts')),
     off: leaf('Stop making backups, and forget the target', () => import('./backup/off.ts')),

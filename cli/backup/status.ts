@@ -1,6 +1,6 @@
 // skein backup status: the settings, and the last backup of each home. It does not ask the repository.
-import { type BackupFacts, type BackupStatus, backupState } from '../../shared/api/backups.ts';
-import { humanDuration, naturalOrder } from '../../shared/formats/units.ts';
+import { type BackupFacts, type BackupStatus, backupState, leftOutLines } from '../../shared/api/backups.ts';
+import { humanDuration, naturalOrder, shortId } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
 import { printable } from '../format/cells.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
@@ -16,14 +16,14 @@ export const command = defineCommand({
     const print = flags.format === undefined ? undefined : objectPrinter(stdout, flags.format);
     const status = await api.get<BackupStatus>('/skein/backups');
     if (print === undefined) {
-      stdout.write(`${settingsText(status, now())}\n${dataTable(status, now())}`);
+      stdout.write(`${settingsText(status, now())}\n${dataTable(status, now())}${leftOutList(status)}`);
     }
     print?.(status);
     return 0;
   },
 });
 
-function settingsText({ Cluster }: BackupStatus, now: number): string {
+function settingsText({ Cluster, PausedTasks = [] }: BackupStatus, now: number): string {
   if (Cluster === undefined) {
     return "Backups have no target: see 'skein backup set --help'.\n";
   }
@@ -31,11 +31,32 @@ function settingsText({ Cluster }: BackupStatus, now: number): string {
   const failures = `${Cluster.Error}\n${Cluster.PruneError}`.split('\n').filter((line) => line !== '');
   return alignColumns([
     `Target:\t${printable(Cluster.Repository)}`,
-    `Schedule:\t${printable(Cluster.Schedule)}, keep ${Cluster.Keep}`,
+    ...(Cluster.RepositoryID === undefined
+      ? []
+      : [`Repository:\t${printable(shortId(Cluster.RepositoryID))}`]),
+    `Schedule:\t${printable(Cluster.Schedule)}, keep ${keepText(Cluster)}`,
     `Next:\t${Cluster.Paused ? "after 'skein backup resume'" : next}`,
     `Last complete:\t${ageOf(Cluster, now)}`,
+    ...(PausedTasks.length === 0 ? [] : [`Paused now:\t${printable(PausedTasks.join(', '))}`]),
     ...failures.map((line) => `Failed:\t${printable(line)}`),
   ]);
+}
+
+function keepText(cluster: NonNullable<BackupStatus['Cluster']>): string {
+  const periods = Object.entries({
+    hourly: cluster.KeepHourly,
+    daily: cluster.KeepDaily,
+    weekly: cluster.KeepWeekly,
+    monthly: cluster.KeepMonthly,
+  }).filter(([, count = 0]) => count > 0);
+  return cluster.AppendOnly
+    ? 'all (append-only)'
+    : [cluster.Keep, ...periods.map(([unit, count]) => `${count} ${unit}`)].join(', ');
+}
+
+function leftOutList(status: BackupStatus): string {
+  const lines = leftOutLines(status).map((line) => `Left out ${printable(line)}\n`);
+  return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
 
 function dataTable({ Data }: BackupStatus, now: number): string {
@@ -45,7 +66,9 @@ function dataTable({ Data }: BackupStatus, now: number): string {
       data.Node,
       data.Method,
       data.Method === 'excluded' ? '-' : backupState(data, now),
-      ageOf(data, now),
+      data.EarlierAt === undefined
+        ? ageOf(data, now)
+        : `${humanDuration(now - data.EarlierAt)} ago (earlier data)`,
     ]
       .map(printable)
       .join('\t'),

@@ -6,6 +6,7 @@ import type { BackupStatus, ListedBackup } from '../../shared/api/backups.ts';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { errorMessage } from '../../shared/errors.ts';
+import { shortId } from '../../shared/formats/units.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { BackupSettings } from '../../shared/model/volumes/backup.ts';
@@ -14,9 +15,12 @@ import type { CallContext } from '../../shared/protocol/peer.ts';
 import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import { NodeBackups, type NodeBackupsDependencies } from '../../worker/backup/node_backups.ts';
+import { isSamePlace } from '../../worker/backup/target.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
 import { idOf, type Moment } from './choose.ts';
+import { forgetNamed } from './forget.ts';
 import { makeBackup } from './make_backup.ts';
+import { contentsOf, openKnown, openOrCreate } from './repository.ts';
 import { type ClusterRestore, restoreCluster } from './restore_cluster.ts';
 import { restoreHomes } from './restore_homes.ts';
 import type { BackupNode, Run } from './run.ts';
@@ -33,9 +37,16 @@ export interface BackupsDependencies extends NodeBackupsDependencies {
   readonly node: BackupNode;
 }
 
+export interface SetRequest {
+  readonly update: (before: BackupSettings | undefined) => BackupSettings;
+  readonly namesTarget: boolean;
+  /** The target may have no repository, or another than before. */
+  readonly isNewRepository: boolean;
+}
+
 interface Turn {
   /** `scheduled` gives way to a person. */
-  readonly what: 'backup' | 'scheduled' | 'restore' | 'change of settings';
+  readonly what: 'backup' | 'scheduled' | 'restore' | 'change of settings' | 'removal of backups';
   readonly abort: ChildAbort;
   readonly ended: Promise<unknown>;
 }
@@ -69,14 +80,35 @@ export class Backups implements Startable {
     return this.dependencies.node.backup().getStatus(contextOf(signal));
   }
 
-  /** Stores the settings only if the repository opens with them. */
-  set(update: (before: BackupSettings | undefined) => BackupSettings, { signal }: Followed): Promise<void> {
+  /** Stores a target only if the repository opens with its keys. Other settings do not touch the repository. */
+  set(request: SetRequest, { signal, tell }: Followed): Promise<void> {
     const manager = this.dependencies.node.backup();
     return this.alone('change of settings', signal, async (limited) => {
-      const settings = update((await manager.getSettings(contextOf(limited))).backups?.settings);
-      await this.here.open(settings.target).openOrCreate(limited);
-      await manager.change({ kind: 'set', settings }, contextOf(limited));
+      const { backups } = await manager.getSettings(contextOf(limited));
+      const settings = request.update(backups?.settings);
+      if (!request.namesTarget && !request.isNewRepository) {
+        return manager.change({ kind: 'set', settings }, contextOf(limited));
+      }
+      const restic = this.here.open(settings.target);
+      const { id, isNew } =
+        backups !== undefined &&
+        isSamePlace(backups.settings.target, settings.target) &&
+        !request.isNewRepository
+          ? { id: await openKnown(restic, backups, limited), isNew: false }
+          : await openOrCreate(restic, limited);
+      const snapshots = isNew ? [] : await restic.snapshots(limited);
+      const contents = contentsOf(id, snapshots, this.dependencies.node.status().clusterId);
+      await manager.change({ kind: 'set', settings, contents }, contextOf(limited));
+      tell({
+        Note: `${isNew ? 'Made the new' : 'Found the'} repository ${shortId(id)} at ${settings.target.repository}`,
+      });
     });
+  }
+
+  forget(ids: readonly string[], { signal, tell }: Followed): Promise<void> {
+    return this.alone('removal of backups', signal, async (limited) =>
+      forgetNamed(await this.runOf({ signal: limited, tell }), ids),
+    );
   }
 
   change(kind: 'resume' | 'off', { signal }: Followed): Promise<void> {
@@ -110,9 +142,20 @@ export class Backups implements Startable {
 
   restoreCluster(request: ClusterRestore, { signal, tell }: Followed): Promise<ListedBackup> {
     const dependencies = { ...this.dependencies, restic: this.here.open(request.target) };
-    return this.alone('restore', signal, async (limited) =>
-      listed(await restoreCluster(dependencies, request, { signal: limited, tell })),
-    );
+    return this.alone('restore', signal, async (limited) => {
+      const backup = await restoreCluster(dependencies, request, { signal: limited, tell });
+      // The state in a backup does not know that backup, or any later one.
+      const { restic, node } = dependencies;
+      const [id, snapshots] = await Promise.all([restic.repositoryId(limited), restic.snapshots(limited)]);
+      const contents = contentsOf(id, snapshots, backup.clusterId);
+      await node
+        .backup()
+        .change({ kind: 'contents', contents }, contextOf(limited))
+        .catch((error: unknown) =>
+          dependencies.log.warn({ error: errorMessage(error) }, 'cannot record what the repository has'),
+        );
+      return listed(backup);
+    });
   }
 
   private async runOf({ signal, tell }: Followed): Promise<Run> {
@@ -156,11 +199,20 @@ export class Backups implements Startable {
   private async keepSchedule(): Promise<void> {
     const { clock, log } = this.dependencies;
     const { signal } = this.ending;
+    let lastProblem = '';
     while (!signal.aborted) {
+      let problem = '';
       const isDue = await clock
         .sleep(CHECK_MS, signal)
         .then(() => this.isDue())
-        .catch(() => false);
+        .catch((error: unknown) => {
+          problem = errorMessage(error);
+          return false;
+        });
+      if (problem !== '' && problem !== lastProblem && !signal.aborted) {
+        log.warn({ error: problem }, 'cannot tell whether a backup is due');
+      }
+      lastProblem = problem;
       if (isDue && this.turn === undefined) {
         await this.make({ signal, tell: () => undefined }, 'scheduled').then(
           ({ ID }) => log.info({ backup: ID }, 'made a backup'),

@@ -4,7 +4,18 @@ import { backupsUpTo, lastPart } from './choose.ts';
 
 function backup(clusterId: string, time: number, ...nodes: readonly string[]): Backup {
   const paths = new Map([['data', '/data']]);
-  const parts = nodes.map((nodeId) => ({ snapshotId: '', key: '', kind: 'files', nodeId, paths }) as const);
+  const parts = nodes.map(
+    (nodeId) =>
+      ({
+        snapshotId: '',
+        key: '',
+        kind: 'files',
+        marks: new Map(),
+        without: new Map(),
+        nodeId,
+        paths,
+      }) as const,
+  );
   return {
     snapshotId: `${clusterId}${time}`,
     clusterId,

@@ -18,6 +18,15 @@ export function timeOf({ time }: Backup): string {
   return new Date(time).toISOString().replace(/\.\d+/, '');
 }
 
+/** @param id its beginning */
+export function namedBackup(all: readonly Backup[], id: string): Backup {
+  const [named, twin] = all.filter(({ snapshotId }) => snapshotId.startsWith(id));
+  if (named === undefined || twin !== undefined) {
+    throw backupFailed(`not exactly one backup has the id ${id}: see \`skein backup ls\``);
+  }
+  return named;
+}
+
 /**
  * The backups of one cluster up to the moment, newest first.
  * @param clusterId empty: the only cluster of the repository
@@ -27,10 +36,7 @@ export function backupsUpTo(
   { backup, at }: Moment,
   clusterId: string,
 ): readonly [Backup, ...Backup[]] {
-  const [named, twin] = backup === '' ? [] : all.filter(({ snapshotId }) => snapshotId.startsWith(backup));
-  if (backup !== '' && (named === undefined || twin !== undefined)) {
-    throw backupFailed(`not exactly one backup has the id ${backup}: see \`skein backup ls\``);
-  }
+  const named = backup === '' ? undefined : namedBackup(all, backup);
   const cluster = named?.clusterId ?? clusterId;
   // People copy times that have whole seconds.
   const isEarly = ({ time }: Backup) =>

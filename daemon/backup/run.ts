@@ -29,7 +29,7 @@ export interface Run extends Followed, CallContext {
 export async function orderFrom(
   run: Run,
   nodeId: Id,
-  verb: 'save' | 'restore',
+  verb: 'save' | 'restore' | 'unlock',
   title: string,
   order: object,
 ): Promise<Fields> {

@@ -1,16 +1,26 @@
-// Judges the backups: data without one, a failed one, and an old one. Pure.
+// Judges the backups: data without one, a failed one, an old one, and what they leave out. Pure.
 import { namesText } from '../../shared/formats/amount_text.ts';
-import { type BackupState, type BackupStatus, backupState } from '../../shared/api/backups.ts';
+import {
+  type BackupState,
+  type BackupStatus,
+  backupState,
+  type DataBackup,
+  GAP_REASONS,
+  type GapReason,
+} from '../../shared/api/backups.ts';
+import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { type Finding, spanText } from './finding.ts';
 
-export function* checkBackups({ Cluster, Data }: BackupStatus, now: number): Generator<Finding> {
+/** People take these for data that a backup has. The others are notes. */
+const SURPRISES: readonly GapReason[] = ['replicas', 'global', 'file', 'template'];
+
+export function* checkBackups(status: BackupStatus, now: number): Generator<Finding> {
+  const { Cluster, Data, PausedTasks = [] } = status;
+  const wanted = Data.filter(({ Method }) => Method !== 'excluded');
+  const textOf = (data: readonly DataBackup[]) => namesText(data.map(({ Name }) => dataText(Name)));
   const dataThatIs = (state: BackupState) =>
-    namesText(
-      Data.filter((one) => one.Method !== 'excluded' && backupState(one, now) === state).map(({ Name }) =>
-        dataText(Name),
-      ),
-    );
+    textOf(wanted.filter((one) => one.EarlierAt === undefined && backupState(one, now) === state));
   if (Cluster?.Paused) {
     yield finding(
       'warning',
@@ -27,8 +37,25 @@ export function* checkBackups({ Cluster, Data }: BackupStatus, now: number): Gen
     );
   }
   if (Cluster === undefined) {
+    const saved = textOf(wanted.filter(({ GoodAt }) => GoodAt > 0));
+    if (saved !== '') {
+      yield finding(
+        'note',
+        `Backups are off. Their former target has the last one of ${saved}.`,
+        'set --help',
+      );
+    }
     return;
   }
+  const anew = textOf(wanted.filter(({ EarlierAt }) => EarlierAt !== undefined));
+  if (anew !== '') {
+    const problem = `The backups of ${anew} have earlier data, and not yet the present one. \`skein volume restore\` brings the earlier data back.`;
+    yield finding('note', problem, 'ls');
+  }
+  if (PausedTasks.length > 0) {
+    yield finding('note', `A backup has paused ${namesText(PausedTasks)}.`, 'status');
+  }
+  yield* checkLeftOut(status);
   const age =
     Cluster.GoodAt === 0
       ? 'There is no complete backup.'
@@ -46,6 +73,20 @@ export function* checkBackups({ Cluster, Data }: BackupStatus, now: number): Gen
   }
   if (Cluster.PruneError !== '') {
     yield finding('note', `Old backups were not removed: ${Cluster.PruneError}`, 'ls');
+  }
+}
+
+/** A person who has set the label knows. */
+function* checkLeftOut({ LeftOut = [] }: BackupStatus): Generator<Finding> {
+  for (const reason of new Set(LeftOut.map(({ Reason }) => Reason).filter((one) => one !== 'label'))) {
+    const names = LeftOut.filter(({ Reason }) => Reason === reason).map(
+      ({ Name, Service }) => `${Name} of ${Service}`,
+    );
+    yield finding(
+      SURPRISES.includes(reason) ? 'warning' : 'note',
+      `Backups leave out ${namesText(names)}, because ${GAP_REASONS[reason]}. If that is right, set the label ${BACKUP_LABEL}=false or mount it read-only.`,
+      'status',
+    );
   }
 }
 

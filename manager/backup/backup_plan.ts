@@ -4,9 +4,13 @@ import { hasFeature } from '../../shared/model/features.ts';
 import type { ImagePin, KeptImage } from '../../shared/model/image.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
+import { isOver } from '../../shared/model/volumes/data_move.ts';
+import { unsavedText } from '../../shared/model/volumes/backup.ts';
+import { markOf } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { isNodeAway, localHomes, methodOf } from '../homes/backups.ts';
-import { usersOn } from '../homes/records.ts';
+import { moveRecords } from '../homes/move_records.ts';
+import { type CopyRecord, usersOn } from '../homes/records.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
 import { groupHomes, type HomeGroup } from './groups.ts';
@@ -40,14 +44,14 @@ export function imageJobs(view: ReadView, copies: readonly ImageCopy[]): readonl
     const names = [image.id, ...made.sort()];
     const isBetter = names.length > (jobs.get(image.id)?.names.length ?? 0);
     if (place.obstacle === '' && isBetter && (made.length > 0 || pinned.has(image.id))) {
-      jobs.set(image.id, { kind: 'image', names, ...place });
+      jobs.set(image.id, { kind: 'image', names, data: [], ...place });
       likenesses.add(image.likeness);
     }
   }
   for (const { spec, pin } of services.flatMap(({ spec }) => pinsOf(spec).map((pin) => ({ spec, pin })))) {
     if (!jobs.has(pin.id) && !likenesses.has(pin.likeness)) {
       const obstacle = `${spec.name} needs it, but no node that is up and has this release keeps it`;
-      jobs.set(pin.id, { kind: 'image', names: [pin.id], ...siteOf(view, pin.nodeId), obstacle });
+      jobs.set(pin.id, { kind: 'image', names: [pin.id], data: [], ...siteOf(view, pin.nodeId), obstacle });
     }
   }
   return [...jobs.values()];
@@ -86,9 +90,37 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
             .filter(({ serviceId, status }) => serviceId === method.serviceId && status.state === 'running')
             .map(({ id }) => ({ taskId: id, command: method.command }))
         : [];
-    const key = JSON.stringify([dump]);
-    const names = [...(jobs.get(key)?.names ?? []), name].sort();
-    jobs.set(key, { kind: dump === undefined ? 'files' : 'dump', names, ...place, ...(dump && { dump }) });
+    const obstacle = place.obstacle || obstacleOf(view, home);
+    const key = JSON.stringify([dump, obstacle]);
+    const mark = markOf(home.copy);
+    const data = [
+      ...(jobs.get(key)?.data ?? []),
+      { name, ...(mark && { mark }), without: method.kind === 'files' ? method.without : [] },
+    ].sort((a, b) => (a.name < b.name ? -1 : 1));
+    jobs.set(key, {
+      kind: dump === undefined ? 'files' : 'dump',
+      names: data.map((one) => one.name),
+      data,
+      ...place,
+      obstacle,
+      ...(dump && { dump }),
+      ...(place.obstacle === '' && isMoving(view, home) && { isMoving: true }),
+    });
   }
   return [...jobs.values()];
+}
+
+/** Data that is not the one last written must never become the last good backup of its generation. */
+function obstacleOf(view: ReadView, home: CopyRecord): string {
+  if (isMoving(view, home)) {
+    return 'it is being moved';
+  }
+  return home.copy.trouble === undefined ? '' : unsavedText(home.copy.trouble);
+}
+
+/** The node refuses to save a volume until it has learned that the move is over. */
+function isMoving(view: ReadView, { spec, copy }: CopyRecord): boolean {
+  return moveRecords(view).some(
+    ({ move }) => move.names.includes(spec.name) && (!isOver(move) || move.untidy.includes(copy.nodeId)),
+  );
 }

@@ -1,29 +1,51 @@
 // Writes what the store knows of backups: the settings, the outcomes, and the nodes that a restore has given up.
-import { managerUpgradeProblem } from '../../shared/model/features.ts';
+import { type Feature, managerUpgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { type BackupOutcome, type ClusterBackups, NO_OUTCOME } from '../../shared/model/volumes/backup.ts';
-import type { BackupChange, BackupReport } from '../../shared/protocol/backup.ts';
-import { nextTime } from '../../shared/schedule/times.ts';
+import {
+  type BackupOutcome,
+  type BackupSettings,
+  type ClusterBackups,
+  markText,
+  NO_OUTCOME,
+} from '../../shared/model/volumes/backup.ts';
+import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
+import type { BackupChange, BackupReport, RepositoryContents } from '../../shared/protocol/backup.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { notSupported, precondition } from '../control/errors.ts';
 import { localHomes } from '../homes/backups.ts';
 import { copyOn, putCopy } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
+import { lastSavedAt, nextAfter, oldAfter, savedNames, withGoodAt } from './outcomes.ts';
 
 const MAX_ERROR_LENGTH = 500;
 /** Records in one transaction. */
 const BATCH = 50;
+const NO_CONTENTS: RepositoryContents = { id: '', completeAt: 0, data: [] };
 
 /** @param series is used if the cluster has none */
 export async function changeBackups(store: Store, change: BackupChange, series: Id): Promise<void> {
-  const before = clusterOf(store.view)?.backups?.settings.target.repository;
-  await store.update((tx) => putBackups(tx, changed(tx, change, series)));
-  if (clusterOf(store.view)?.backups?.settings.target.repository !== before) {
-    const data = localHomes(store.view).map(({ spec, copy }) => ({ name: spec.name, nodeId: copy.nodeId }));
-    await putOutcomes(store, data, () => NO_OUTCOME);
+  const before = clusterOf(store.view)?.backups;
+  const contents = contentsAfter(change, before);
+  await store.update((tx) => {
+    const backups = changed(tx, change, series);
+    putBackups(tx, backups && contents ? withContents(tx, backups, contents) : backups);
+  });
+  const schedule = clusterOf(store.view)?.backups?.settings.schedule;
+  if (contents === undefined || schedule === undefined) {
+    return;
   }
+  const byName = new Map<string, RepositoryContents['data']>();
+  for (const one of contents.data) {
+    byName.set(one.name, [...(byName.get(one.name) ?? []), one]);
+  }
+  const isSame = change.kind !== 'set' || isSameTarget(before, change.settings);
+  const homes = localHomes(store.view).map(({ spec, copy }) => ({ name: spec.name, nodeId: copy.nodeId }));
+  await putOutcomes(store, homes, ({ name, nodeId }, copy) => {
+    const home = { nodeId, mark: markText(markOf(copy)), goodAt: copy.backup?.goodAt ?? 0 };
+    return withGoodAt(isSame ? copy.backup : undefined, lastSavedAt(home, byName.get(name) ?? []), schedule);
+  });
 }
 
 export async function recordBackup(store: Store, report: BackupReport): Promise<void> {
@@ -32,13 +54,13 @@ export async function recordBackup(store: Store, report: BackupReport): Promise<
     return;
   }
   const dueAt = nextAfter(schedule, store.now());
-  // The next backup gets half a period, and as much time as this one took.
-  const oldAt = Math.round((dueAt + nextAfter(schedule, dueAt)) / 2) + store.now() - report.startedAt;
+  // The next backup may take as long as this one.
+  const oldAt = oldAfter(schedule, store.now()) + store.now() - report.startedAt;
   const outcome = (error: string, before = NO_OUTCOME): BackupOutcome =>
     error === ''
       ? { goodAt: report.startedAt, oldAt, error }
       : { ...before, error: beginningOf(error, MAX_ERROR_LENGTH) };
-  await putOutcomes(store, report.data, ({ error }, before) => outcome(error, before));
+  await putOutcomes(store, report.data, ({ error }, copy) => outcome(error, copy.backup));
   await store.update((tx) => {
     const backups = clusterOf(tx)?.backups;
     const pruneError = beginningOf(report.pruneError, MAX_ERROR_LENGTH);
@@ -63,7 +85,9 @@ export function noteRestore(tx: WriteTransaction, series: Id, lost: readonly Nod
       labels: spec.labels,
     })),
   ].filter(({ nodeId, labels }) => tx.volumesByNode(nodeId).length + Object.keys(labels).length > 0);
-  const backups = { ...cluster.backups, series, isPaused: true };
+  // The state may come from a copy of the repository, which has another id.
+  const { repositoryId: _, ...stored } = cluster.backups;
+  const backups = { ...stored, series, isPaused: true };
   tx.update('cluster', { ...cluster, backups, ...(lostNodes.length > 0 && { lostNodes }) });
 }
 
@@ -86,24 +110,50 @@ export async function inheritLabels(store: Store): Promise<void> {
   }
 }
 
+function isSameTarget(before: ClusterBackups | undefined, { target }: BackupSettings): boolean {
+  return before?.settings.target.repository === target.repository;
+}
+
+/** Undefined: the store knows them. Nothing is known of a new target that was not opened. */
+function contentsAfter(
+  change: BackupChange,
+  before: ClusterBackups | undefined,
+): RepositoryContents | undefined {
+  if (change.kind === 'set') {
+    return change.contents ?? (isSameTarget(before, change.settings) ? undefined : NO_CONTENTS);
+  }
+  return change.kind === 'contents' ? change.contents : undefined;
+}
+
+function withContents(
+  tx: WriteTransaction,
+  before: ClusterBackups,
+  contents: RepositoryContents,
+): ClusterBackups {
+  const { repositoryId: _id, saved: _saved, ...backups } = before;
+  const isKnown = managerUpgradeProblem(tx.managers(), 'backup-rules', '') === undefined;
+  return {
+    ...backups,
+    outcome: withGoodAt(backups.outcome, contents.completeAt, backups.settings.schedule),
+    ...(isKnown && contents.id !== '' && { repositoryId: contents.id }),
+    ...(isKnown && contents.data.length > 0 && { saved: savedNames(contents.data) }),
+  };
+}
+
 function changed(tx: WriteTransaction, change: BackupChange, series: Id): ClusterBackups | undefined {
   const before = clusterOf(tx)?.backups;
   if (change.kind === 'set') {
-    const problem =
-      before === undefined ? managerUpgradeProblem(tx.managers(), 'backups', 'a backup target') : undefined;
-    if (problem !== undefined) {
-      throw notSupported(problem);
-    }
     const { settings } = change;
-    const isSame = before?.settings.target.repository === settings.target.repository;
+    requireUpgrade(tx, before, settings);
     return {
+      ...before,
       settings,
       series: before?.series ?? series,
       isPaused: before?.isPaused ?? false,
       // A backup that gave way to this change stays due.
       dueAt:
         before?.settings.schedule === settings.schedule ? before.dueAt : nextAfter(settings.schedule, tx.now),
-      outcome: isSame ? before.outcome : NO_OUTCOME,
+      outcome: before !== undefined && isSameTarget(before, settings) ? before.outcome : NO_OUTCOME,
       pruneError: '',
     };
   }
@@ -113,7 +163,27 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
   if (before === undefined) {
     throw precondition('backups have no target: see `skein backup set --help`');
   }
-  return { ...before, isPaused: false, dueAt: nextAfter(before.settings.schedule, tx.now) };
+  return change.kind === 'resume'
+    ? { ...before, isPaused: false, dueAt: nextAfter(before.settings.schedule, tx.now) }
+    : before;
+}
+
+function requireUpgrade(
+  tx: WriteTransaction,
+  before: ClusterBackups | undefined,
+  settings: BackupSettings,
+): void {
+  const needs: readonly (readonly [isUsed: boolean, Feature, part: string])[] = [
+    [before === undefined, 'backups', 'a backup target'],
+    [settings.periods !== undefined, 'backup-rules', 'keeping backups by hours, days, weeks or months'],
+    [settings.isAppendOnly === true, 'backup-rules', 'an append-only target'],
+  ];
+  for (const [isUsed, feature, part] of needs) {
+    const problem = isUsed ? managerUpgradeProblem(tx.managers(), feature, part) : undefined;
+    if (problem !== undefined) {
+      throw notSupported(problem);
+    }
+  }
 }
 
 function putBackups(tx: WriteTransaction, backups: ClusterBackups | undefined): void {
@@ -125,20 +195,16 @@ function putBackups(tx: WriteTransaction, backups: ClusterBackups | undefined): 
 async function putOutcomes<T extends { readonly name: string; readonly nodeId: Id }>(
   store: Store,
   data: readonly T[],
-  outcomeOf: (one: T, before: BackupOutcome | undefined) => BackupOutcome,
+  outcomeOf: (one: T, copy: Copy) => BackupOutcome,
 ): Promise<void> {
   for (let at = 0; at < data.length; at += BATCH) {
     await store.update((tx) => {
       for (const one of data.slice(at, at + BATCH)) {
         const copy = copyOn(tx, one.name, one.nodeId);
         if (copy !== undefined) {
-          putCopy(tx, one.name, { ...copy, backup: outcomeOf(one, copy.backup) });
+          putCopy(tx, one.name, { ...copy, backup: outcomeOf(one, copy) });
         }
       }
     });
   }
-}
-
-function nextAfter(expression: string, time: number): number {
-  return nextTime({ expression, timeZone: 'UTC' }, time, time);
 }

@@ -3,23 +3,18 @@ import type { BackupFacts, BackupStatus, DataBackup } from '../../shared/api/bac
 import type { Mount } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
-import {
-  BACKUP_LABEL,
-  type BackupOutcome,
-  DUMP_LABEL,
-  NO_OUTCOME,
-} from '../../shared/model/volumes/backup.ts';
-import { labelFlag, nameFor, sourceOf } from '../../shared/task_data.ts';
+import { PAUSED_FOR_BACKUP } from '../../shared/model/task.ts';
+import { hasFeature } from '../../shared/model/features.ts';
+import { type BackupOutcome, NO_OUTCOME } from '../../shared/model/volumes/backup.ts';
+import { nameFor, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
+import { leftOutData } from './backup_gaps.ts';
+import { type Method, wishOf } from './backup_labels.ts';
 import { type CopyRecord, isCopyRecord, writerOf } from './records.ts';
 
 /** The web page shows the data of so many replicas of a service. */
 const MAX_SHOWN_SLOTS = 100;
-
-export type Method =
-  | { readonly kind: 'files' | 'excluded' }
-  | { readonly kind: 'dump'; readonly serviceId: Id; readonly command: string };
 
 function isLocalHome({ copy }: Pick<CopyRecord, 'copy'>): boolean {
   return copy.state === 'home' && copy.storage === 'local';
@@ -42,8 +37,15 @@ export function methodOf(view: ReadView, { spec, copy }: CopyRecord): Method {
   const wishes = copy.writers.flatMap(({ service: name, slot }) =>
     view.byName('service', name).map((service) => wishOf(service, mountOf(view, service, slot, spec.name))),
   );
-  const first = (kind: Method['kind']) => wishes.find((wish) => wish.kind === kind);
-  return first('files') ?? first('dump') ?? first('excluded') ?? { kind: 'files' };
+  const [files, ...others] = wishes.filter((wish) => wish.kind === 'files');
+  if (files === undefined) {
+    return wishes.find(({ kind }) => kind === 'dump') ?? wishes[0] ?? { kind: 'files', without: [] };
+  }
+  const node = view.get('node', copy.nodeId);
+  // A node of 1.1.0 saves everything.
+  const isAble = node === undefined || hasFeature(node, 'backup-rules');
+  const isAgreed = (path: string) => isAble && others.every(({ without }) => without.includes(path));
+  return { kind: 'files', without: files.without.filter(isAgreed) };
 }
 
 export function mountOf(view: ReadView, service: Service, slot: number, name: string): Mount | undefined {
@@ -56,8 +58,14 @@ export function backupStatus(view: ReadView): BackupStatus {
     ...(backups && {
       Cluster: {
         Repository: backups.settings.target.repository,
+        ...(backups.repositoryId !== undefined && { RepositoryID: backups.repositoryId }),
         Schedule: backups.settings.schedule,
         Keep: backups.settings.keep,
+        KeepHourly: backups.settings.periods?.hourly ?? 0,
+        KeepDaily: backups.settings.periods?.daily ?? 0,
+        KeepWeekly: backups.settings.periods?.weekly ?? 0,
+        KeepMonthly: backups.settings.periods?.monthly ?? 0,
+        AppendOnly: backups.settings.isAppendOnly === true,
         Paused: backups.isPaused,
         NextAt: backups.dueAt,
         PruneError: backups.pruneError,
@@ -65,7 +73,18 @@ export function backupStatus(view: ReadView): BackupStatus {
       },
     }),
     Data: localHomes(view).map((home) => dataBackup(view, home)),
+    LeftOut: leftOutData(view),
+    PausedTasks: backups === undefined ? [] : pausedTasks(view),
   };
+}
+
+function pausedTasks(view: ReadView): readonly string[] {
+  const nodeIds = new Set(localHomes(view).map(({ copy }) => copy.nodeId));
+  return [...nodeIds]
+    .filter((nodeId) => !isNodeAway(view, nodeId))
+    .flatMap((nodeId) => view.tasksByNode(nodeId))
+    .filter(({ status }) => status.state === 'running' && status.errorCode === PAUSED_FOR_BACKUP)
+    .map(({ serviceName, slot, nodeId }) => `${serviceName}.${slot || nodeId}`);
 }
 
 function factsOf({ goodAt, oldAt, error }: BackupOutcome = NO_OUTCOME): BackupFacts {
@@ -74,7 +93,18 @@ function factsOf({ goodAt, oldAt, error }: BackupOutcome = NO_OUTCOME): BackupFa
 
 export function dataBackup(view: ReadView, home: CopyRecord): DataBackup {
   const { spec, copy } = home;
-  return { Name: spec.name, Node: copy.hostname, Method: methodOf(view, home).kind, ...factsOf(copy.backup) };
+  const method = methodOf(view, home);
+  const earlier = copy.backup?.goodAt
+    ? undefined
+    : clusterOf(view)?.backups?.saved?.find(({ name }) => name === spec.name);
+  return {
+    Name: spec.name,
+    Node: copy.hostname,
+    Method: method.kind,
+    ...factsOf(copy.backup),
+    ...(method.kind === 'files' && method.without.length > 0 && { Without: method.without }),
+    ...(earlier && { EarlierAt: earlier.time }),
+  };
 }
 
 /** Of the data that the service writes. */
@@ -97,19 +127,4 @@ function nameOf(view: ReadView, { id }: Service, slot: number, mount: Mount): st
   const source = sourceOf(mount)?.name;
   const [task] = view.tasksBySlot(id, slot);
   return source === undefined || task === undefined ? source : nameFor(task, source);
-}
-
-/** A volume's labels go first. */
-function wishOf({ id, spec }: Service, mount: Mount | undefined): Method {
-  for (const labels of [mount?.volume?.labels, spec.labels, spec.task.container.labels]) {
-    const isWanted = labelFlag(BACKUP_LABEL, labels);
-    const command = labels?.[DUMP_LABEL];
-    if (command && isWanted !== false) {
-      return { kind: 'dump', serviceId: id, command };
-    }
-    if (isWanted !== undefined) {
-      return { kind: isWanted ? 'files' : 'excluded' };
-    }
-  }
-  return { kind: 'files' };
 }

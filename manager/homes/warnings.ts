@@ -5,6 +5,7 @@ import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
+import { excludeWarnings } from './backup_labels.ts';
 import { homeClaims, tieOf } from './claims.ts';
 import { hostsText } from './waits.ts';
 import { type HomeSources, whereabouts } from './whereabouts.ts';
@@ -20,7 +21,12 @@ export function dataWarnings(sources: HomeSources, service: Service): readonly s
   }
   const tasks = nextTasks(sources.view, service);
   const moves = new Set(tasks.flatMap((task) => moveWarnings(sources, service, task)));
-  const all = [...labelWarnings(service), ...orderWarnings(sources, service, tasks), ...moves];
+  const all = [
+    ...labelWarnings(service),
+    ...excludeWarnings(service.spec),
+    ...orderWarnings(sources, service, tasks),
+    ...moves,
+  ];
   return all.length > MAX_WARNINGS
     ? [...all.slice(0, MAX_WARNINGS), 'more data stays behind: see `skein volume ls --cluster`']
     : all;

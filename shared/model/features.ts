@@ -51,6 +51,8 @@ const FEATURES = [
   'backups',
   // Domains and their certificates. A node that lists it can be an entry node.
   'domains',
+  // Retention by periods, the repository's id, and append-only targets. A node that lists it leaves out subfolders.
+  'backup-rules',
   // The marks of data, and what came with them in 1.2.0. A node that lists it checks them before it starts a task.
   'data-marks',
 ] as const;

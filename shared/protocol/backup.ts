@@ -3,6 +3,7 @@
 import type { BackupStatus } from '../api/backups.ts';
 import type { Id, Labels } from '../model/meta.ts';
 import type { BackupSettings, ClusterBackups } from '../model/volumes/backup.ts';
+import type { DataMark } from '../model/volumes/mark.ts';
 import type { CallContext } from './peer.ts';
 
 export interface BackupRequest {
@@ -16,20 +17,49 @@ export interface BackupPart {
   readonly data: Uint8Array;
 }
 
+/** What the repository has of this cluster. */
+export interface RepositoryContents {
+  readonly id: string;
+  /** Of the last complete backup, or 0. */
+  readonly completeAt: number;
+  /** The last backup of each generation. `mark` is empty for data without one. */
+  readonly data: readonly {
+    readonly name: string;
+    readonly nodeId: Id;
+    readonly mark: string;
+    readonly time: number;
+  }[];
+}
+
 export type BackupChange =
-  | { readonly kind: 'set'; readonly settings: BackupSettings }
+  /** `contents` is absent if the target was not opened. */
+  | { readonly kind: 'set'; readonly settings: BackupSettings; readonly contents?: RepositoryContents }
+  | { readonly kind: 'contents'; readonly contents: RepositoryContents }
   | { readonly kind: 'resume' | 'off' };
+
+/** More about a volume or folder of a job. */
+export interface JobData {
+  readonly name: string;
+  /** Absent while the home has none. */
+  readonly mark?: DataMark;
+  /** The paths below it that are left out. */
+  readonly without: readonly string[];
+}
 
 /** What one node saves as one snapshot. */
 export interface BackupJob {
   readonly kind: 'files' | 'dump' | 'image';
   /** Volumes and folders. Of an image: its id, then its names. */
   readonly names: readonly string[];
+  /** Empty for an image. */
+  readonly data: readonly JobData[];
   readonly nodeId: Id;
   readonly hostname: string;
   readonly dump?: { readonly taskId: Id; readonly command: string };
   /** Why it cannot be done. Empty if it can. */
   readonly obstacle: string;
+  /** The obstacle is a move, so it will pass. */
+  readonly isMoving?: true;
 }
 
 export interface BackupReport {

@@ -14,7 +14,8 @@ import { BackupMaker, type BackupMakerDependencies } from '../../manager/backup/
 import { backupStatus } from '../../manager/homes/backups.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { Fields } from '../../shared/json_fields.ts';
-import { partTags, readBackups } from '../../worker/backup/catalog.ts';
+import { systemRandom } from '../../shared/random.ts';
+import { partOf, partTags, readBackups } from '../../worker/backup/catalog.ts';
 import type { SaveOrder } from '../../worker/backup/node_backups.ts';
 import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
 import { taskSpec } from '../support/objects.ts';
@@ -30,6 +31,7 @@ let loops: OperatedLoops;
 let nodes: Server;
 let snapshots: readonly Snapshot[];
 let leaderId: number;
+let repositoryId: string;
 let serial = 0;
 const during = { order: vi.fn(), state: vi.fn() };
 
@@ -41,6 +43,8 @@ function add(tags: readonly string[]): string {
 }
 
 const restic: Partial<Restic> = {
+  repositoryId: async () => repositoryId,
+  keyIds: async () => [],
   snapshots: async () => snapshots,
   whenUnlocked: (_work, work) => work(),
   backup: async (_source, tags) => {
@@ -54,7 +58,13 @@ const restic: Partial<Restic> = {
 
 function save(order: SaveOrder) {
   const key = `part${serial}`;
-  add(partTags(order.series, { ...order, key, paths: new Map(order.names.map((name) => [name, '/data'])) }));
+  add(
+    partTags(order.series, {
+      ...partOf(order),
+      key,
+      paths: new Map(order.names.map((name) => [name, '/data'])),
+    }),
+  );
   return { Key: key };
 }
 
@@ -65,6 +75,7 @@ function runOn(raftId: number): Run {
     raftId === leaderId ? store.update(work) : Promise.reject(new Error('another manager leads'));
   const manager = new BackupMaker({
     clock,
+    random: systemRandom,
     store: { view: store.view, now: () => store.now(), update },
     raft: { readBarrier: async () => undefined, status: () => ({ raftId, leaderId }) },
     images: {
@@ -109,6 +120,7 @@ async function backUp() {
 
 beforeEach(async () => {
   [loops, snapshots, leaderId] = [new OperatedLoops(), [], 1];
+  repositoryId = 'first';
   during.order.mockReset();
   during.state.mockReset();
   nodes = createServer(async (request, answer) => {

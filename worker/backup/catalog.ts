@@ -1,6 +1,7 @@
-// What the tags of skein's snapshots mean, and which snapshots may be forgotten. A backup ends with a snapshot of the
-// cluster's state, which names its good parts. No other snapshot is ever restored, because it may be half of something. Pure.
+// What the tags of skein's snapshots mean. A backup ends with a snapshot of the cluster's state, which names its good
+// parts. No other snapshot is ever restored, because it may be half of something. Pure.
 import { unescape as percentDecoded } from 'node:querystring';
+import { markText } from '../../shared/model/volumes/backup.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import type { Snapshot } from './restic.ts';
 
@@ -15,6 +16,10 @@ export interface Part {
   readonly nodeId: string;
   /** By name: where the files were. Empty for dumps and images. */
   readonly paths: ReadonlyMap<string, string>;
+  /** By name: its generation, as `markText` writes it. Data without a mark has no entry. */
+  readonly marks: ReadonlyMap<string, string>;
+  /** By name: the paths below it that a label has left out. */
+  readonly without: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface Backup {
@@ -33,9 +38,21 @@ export function draftTags(series: string): readonly string[] {
   return ['skein-draft', tag('series', series)];
 }
 
+/** What a part takes from its job. */
+export function partOf({ kind, nodeId, data }: Pick<BackupJob, 'kind' | 'nodeId' | 'data'>) {
+  return {
+    kind,
+    nodeId,
+    marks: new Map(
+      data.filter(({ mark }) => mark !== undefined).map(({ name, mark }) => [name, markText(mark)]),
+    ),
+    without: new Map(data.map(({ name, without }) => [name, without])),
+  };
+}
+
 export function partTags(
   series: string,
-  { key, kind, nodeId, paths }: Omit<Part, 'snapshotId'>,
+  { key, kind, nodeId, paths, marks, without }: Omit<Part, 'snapshotId'>,
 ): readonly string[] {
   return [
     `skein-${kind}`,
@@ -44,6 +61,8 @@ export function partTags(
     tag('node', nodeId),
     ...Array.from(paths.keys(), (name) => tag('name', name)),
     ...[...paths].flatMap(([name, path]) => (path === '' ? [] : tag(tag('path', name), path))),
+    ...Array.from(marks, ([name, mark]) => tag(tag('mark', name), mark)),
+    ...[...without].flatMap(([name, all]) => all.map((path) => tag(tag('without', name), path))),
   ];
 }
 
@@ -72,7 +91,7 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
       return {
         snapshotId: snapshot.id,
         clusterId: firstValue(snapshot, 'cluster'),
-        series: firstValue(snapshot, 'series'),
+        series: seriesOf(snapshot),
         number: Number(firstValue(snapshot, 'number')) || 0,
         time: Number(firstValue(snapshot, 'time')) || 0,
         isComplete: snapshot.tags.includes('complete') && keys.every((key) => parts.has(key)),
@@ -82,57 +101,25 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
     .sort((a, b) => b.time - a.time);
 }
 
-export interface Retention {
-  readonly series: string;
-  readonly keep: number;
-  /** Every other node may have lost its disk. */
-  readonly readyNodes: ReadonlySet<string>;
-}
-
-export interface Expiry {
-  readonly snapshotIds: readonly string[];
-  /** Old backups that stay, because they have the last copy of a lost node's data. */
-  readonly spared: readonly Backup[];
-}
-
-/** The snapshots of the series that its last complete backups do not need. None unless the last backup is complete. */
-export function expired(snapshots: readonly Snapshot[], { series, keep, readyNodes }: Retention): Expiry {
-  const own = snapshots.filter((snapshot) => firstValue(snapshot, 'series') === series);
-  const backups = readBackups(own).toSorted((a, b) => b.number - a.number);
-  if (backups[0]?.isComplete !== true) {
-    return { snapshotIds: [], spared: [] };
-  }
-  const oldest = backups.filter(({ isComplete }) => isComplete)[keep - 1]?.number ?? 0;
-  const spared = lastOfLostNodes(backups, readyNodes).filter(({ number }) => number < oldest);
-  const kept = [...backups.filter(({ number }) => number >= oldest), ...spared].flatMap((backup) => [
-    backup,
-    ...backup.parts,
-  ]);
-  const needed = new Set(kept.map(({ snapshotId }) => snapshotId));
-  return { snapshotIds: own.map(({ id }) => id).filter((id) => !needed.has(id)), spared };
-}
-
-/** After `node rm` a service begins empty elsewhere. Backups of that empty volume must not push out the data. */
-function lastOfLostNodes(newestFirst: readonly Backup[], readyNodes: ReadonlySet<string>): readonly Backup[] {
-  const last = new Map<string, Backup>();
-  for (const backup of newestFirst.toReversed()) {
-    const lost = backup.parts.filter(({ kind, nodeId }) => kind !== 'image' && !readyNodes.has(nodeId));
-    for (const { nodeId, paths } of lost) {
-      for (const name of paths.keys()) {
-        last.set(`${nodeId} ${name}`, backup);
-      }
-    }
-  }
-  return [...new Set(last.values())];
+export function seriesOf(snapshot: Snapshot): string {
+  return firstValue(snapshot, 'series');
 }
 
 function readPart(snapshot: Snapshot): readonly Part[] {
+  const byName = <T>(read: (name: string) => T) =>
+    valuesOf(snapshot, 'name').map((name) => [name, read(name)] as const);
   return KINDS.filter((kind) => snapshot.tags.includes(`skein-${kind}`)).map((kind) => ({
     snapshotId: snapshot.id,
     key: firstValue(snapshot, 'part'),
     kind,
     nodeId: firstValue(snapshot, 'node'),
-    paths: new Map(valuesOf(snapshot, 'name').map((name) => [name, firstValue(snapshot, tag('path', name))])),
+    paths: new Map(byName((name) => firstValue(snapshot, tag('path', name)))),
+    marks: new Map(
+      byName((name) => firstValue(snapshot, tag('mark', name))).filter(([, mark]) => mark !== ''),
+    ),
+    without: new Map(
+      byName((name) => valuesOf(snapshot, tag('without', name))).filter(([, all]) => all.length > 0),
+    ),
   }));
 }
 

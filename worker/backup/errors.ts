@@ -16,3 +16,17 @@ export function programMissing(program: string, debianPackage: string, hostname:
   const message = `${program} is not installed on ${hostname}: run \`apt-get install ${debianPackage}\` there`;
   return new SkeinError('conflict', 'backup-program-missing', message);
 }
+
+/** `repository-locked` (conflict): another restic has a lock, or has left one. */
+export function repositoryLocked(reason: string): SkeinError {
+  return new SkeinError('conflict', 'repository-locked', reason);
+}
+
+/** `repository-closed` (conflict): restic finds no repository. It may be missing, or out of reach. */
+export function repositoryClosed(reason: string): SkeinError {
+  return new SkeinError('conflict', 'repository-closed', reason);
+}
+
+export function hasCode(error: unknown, code: 'repository-locked' | 'repository-closed'): boolean {
+  return error instanceof SkeinError && error.code === code;
+}

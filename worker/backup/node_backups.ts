@@ -14,9 +14,10 @@ import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalImageStore } from '../image/local_store.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
-import { draftTags, FILENAMES, partTags } from './catalog.ts';
+import { draftTags, FILENAMES, partOf, partTags } from './catalog.ts';
 import { dumpOf } from './dump.ts';
 import { backupFailed } from './errors.ts';
+import { omittedPaths } from './omitted.ts';
 import { type Input, Restic, type ResticFolders, type Work } from './restic.ts';
 import { type Fetch, restoreData } from './restore_data.ts';
 import { saveFiles } from './save_files.ts';
@@ -33,11 +34,13 @@ export interface NodeBackupsDependencies {
   readonly images: LocalImageStore;
 }
 
-export interface SaveOrder extends Pick<BackupJob, 'kind' | 'names' | 'nodeId' | 'dump'> {
+export interface SaveOrder extends Pick<BackupJob, 'kind' | 'names' | 'data' | 'nodeId' | 'dump'> {
   readonly target: BackupTarget;
   readonly series: string;
   /** The last good snapshot of these files, or empty. */
   readonly parent: string;
+  /** Of the repository. */
+  readonly keyIds: readonly string[];
   readonly maxPauseMs: number;
 }
 
@@ -64,7 +67,11 @@ export class NodeBackups {
   save(order: SaveOrder, work: Work): Promise<Saved> {
     const restic = this.open(order.target);
     const once = () =>
-      order.kind === 'files' ? this.saveData(restic, order, work) : this.saveStream(restic, order, work);
+      order.kind === 'files'
+        ? this.dependencies.volumes.sideWork.run(order.names, work.signal, (signal) =>
+            this.saveData(restic, order, { ...work, signal }),
+          )
+        : this.saveStream(restic, order, work);
     return this.queue.run(() => restic.whenUnlocked(work, once));
   }
 
@@ -92,9 +99,10 @@ export class NodeBackups {
       let key = '';
       const nextTags = () => {
         key = newId(random);
-        return partTags(series, { ...order, key, paths });
+        return partTags(series, { ...partOf(order), key, paths });
       };
-      const backup = { data, parent, draftTags: draftTags(series), nextTags, maxPauseMs };
+      const omitted = { ...(await omittedPaths(order.data, paths)), keyIds: order.keyIds };
+      const backup = { data, parent, omitted, draftTags: draftTags(series), nextTags, maxPauseMs };
       const pausedMs = await saveFiles({ ...this.dependencies, restic }, backup, work);
       return { key, pausedMs };
     } finally {
@@ -130,7 +138,11 @@ export class NodeBackups {
     const input: Input = (signal) =>
       dump === undefined ? images.save(names) : dumpOf(runtime.execs, dump.taskId, dump.command, signal);
     const key = newId(random);
-    const tags = partTags(order.series, { ...order, key, paths: new Map(names.map((name) => [name, ''])) });
+    const tags = partTags(order.series, {
+      ...partOf(order),
+      key,
+      paths: new Map(names.map((name) => [name, ''])),
+    });
     await restic.backup(
       { filename: dump === undefined ? FILENAMES.image : FILENAMES.dump, input },
       tags,

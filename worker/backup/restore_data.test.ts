@@ -91,7 +91,7 @@ describe.runIf(process.getuid?.() === 0)('a restore', () => {
 
   it.runIf(hasRestic)('fails on a full disk, and on a damaged repository', { timeout: 240_000 }, async () => {
     sh('mkdir app; head -c 4000000 /dev/urandom >app/row');
-    await restic.openOrCreate(WORK.signal);
+    await restic.create(WORK.signal);
     const id = await restic.backup({ paths: [`${root}/app`], parent: '' }, [], WORK);
     const damage =
       'dd if=/dev/zero of=$(ls -S repository/data/*/* | head -1) seek=9 count=1 conv=notrunc status=none';

@@ -32,6 +32,7 @@ it('a writer resumes when the leader goes away during the second pass', async ()
     {
       data: [{ path: '/not/there', isVolume: true }],
       parent: '',
+      omitted: { folders: [], files: [], keyIds: [] },
       draftTags: ['first'],
       nextTags: () => ['second'],
       maxPauseMs: 300_000,

@@ -5,7 +5,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { runTool } from '../volume/tool.ts';
 import { backupFailed } from './errors.ts';
-import type { Restic, Work } from './restic.ts';
+import type { Omitted, Restic, Work } from './restic.ts';
 import { type DataPath, isWithin, runningOf, withWritersPaused, writersAmong } from './writers.ts';
 
 /** A writer that restarts spoils a pause. */
@@ -13,11 +13,14 @@ const MAX_PAUSES = 3;
 /** Some file systems keep whole seconds. */
 const TIME_STEP_MS = 1_000;
 const TOOL_MS = 3_600_000;
+/** With the seconds that restic gets to end, writers resume within 15 s. */
+const STALL_MS = 10_000;
 
 export interface FileBackup {
   readonly data: readonly DataPath[];
   /** The last good snapshot of these folders, or empty. */
   readonly parent: string;
+  readonly omitted: Omitted;
   readonly draftTags: readonly string[];
   /** Each try has other tags, so that a spoilt one is never taken for the good one. */
   readonly nextTags: () => readonly string[];
@@ -31,7 +34,7 @@ export async function saveFiles(
     runtime,
     restic,
   }: { readonly clock: Clock; readonly runtime: ContainerRuntime; readonly restic: Restic },
-  { data, parent, draftTags, nextTags, maxPauseMs }: FileBackup,
+  { data, parent, omitted, draftTags, nextTags, maxPauseMs }: FileBackup,
   work: Work,
 ): Promise<number> {
   const all = [...new Set(data.map(({ path }) => path))];
@@ -39,7 +42,7 @@ export async function saveFiles(
   const since = clock.now() - TIME_STEP_MS;
   // After this, the next write to a mapped page changes the times of its file.
   await runTool(clock, ['sync', '--file-system', ...paths], { timeoutMs: TOOL_MS, signal: work.signal });
-  const draft = await restic.backup({ paths, parent, mayMissFiles: true }, draftTags, work);
+  const draft = await restic.backup({ paths, parent, omitted, mayMissFiles: true }, draftTags, work);
   const late = () =>
     backupFailed(
       `the second pass took more than ${maxPauseMs / 1_000} s: raise --max-pause, or use a dump command`,
@@ -51,7 +54,8 @@ export async function saveFiles(
       withWritersPaused(runtime, data, { limitMs: maxPauseMs, signal }, async () => {
         const onProgress = (text: string) => work.onProgress(`second pass, ${text}`);
         await markChanged(clock, paths, since, signal);
-        await restic.backup({ paths, parent: draft }, nextTags(), { signal, onProgress });
+        const source = { paths, parent: draft, omitted, ...(writers.length > 0 && { stallMs: STALL_MS }) };
+        await restic.backup(source, nextTags(), { signal, onProgress });
         await markChanged(clock, paths, since, signal);
       }),
     );

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { requireProgram } from './restic.ts';
+import { requireProgram } from './restic_process.ts';
 import { checkTarget, invocationOf, withoutSecrets } from './target.ts';
 
 function target(repository: string, more = {}) {

@@ -67,6 +67,12 @@ export function checkTarget(target: BackupTarget): void {
   }
 }
 
+/** Whatever their keys. */
+export function isSamePlace(one: BackupTarget, other: BackupTarget): boolean {
+  const place = ({ repository }: BackupTarget) => `${repository}/`.replace(/\/+/g, '/');
+  return place(one) === place(other);
+}
+
 export function invocationOf(target: BackupTarget): Invocation {
   const { environment, sshKey, knownHosts, caCert } = target;
   const sftp = sftpOf(target.repository);

@@ -12,11 +12,12 @@ import { body, callContext, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { answerWithProgress } from '../streams/progress.ts';
 import {
+  readBackupIds,
   readClusterRestore,
   readFetch,
   readMoment,
   readSaveOrder,
-  readSettings,
+  readSetRequest,
   readTarget,
   readWish,
 } from './json.ts';
@@ -63,7 +64,14 @@ export function resticRoutes(
   app.get('/skein/backups', (_request, reply) => backups().status(callContext(reply).signal));
   app.post(
     '/skein/backups/set',
-    atLeader((fields, followed) => backups().set((before) => readSettings(fields, before), followed)),
+    atLeader(async (fields, followed) => {
+      await backups().set(readSetRequest(fields), followed);
+      return (await backups().status(followed.signal)).Cluster;
+    }),
+  );
+  app.post(
+    '/skein/backups/forget',
+    atLeader((fields, followed) => backups().forget(readBackupIds(fields), followed)),
   );
   app.post(
     '/skein/backups/off',
@@ -92,6 +100,10 @@ export function resticRoutes(
   app.post(
     '/skein/backups/node/save',
     here((fields, followed) => backups().here.save(readSaveOrder(fields), workOf(followed))),
+  );
+  app.post(
+    '/skein/backups/node/unlock',
+    here((fields, { signal }) => backups().here.open(readTarget(fields)).unlock(signal)),
   );
   app.post(
     '/skein/backups/node/restore',

@@ -4,14 +4,16 @@ import {
   type BackupSettings,
   type BackupTarget,
   MIN_PASSPHRASE_CHARACTERS,
+  type Periods,
 } from '../../../shared/model/volumes/backup.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
-import type { RestoreWish } from '../../../shared/protocol/backup.ts';
+import type { JobData, RestoreWish } from '../../../shared/protocol/backup.ts';
 import { timesProblem } from '../../../shared/schedule/times.ts';
 import { backupInvalid } from '../../../worker/backup/errors.ts';
 import type { SaveOrder } from '../../../worker/backup/node_backups.ts';
 import type { Fetch } from '../../../worker/backup/restore_data.ts';
+import type { SetRequest } from '../../backup/backups.ts';
 import type { Moment } from '../../backup/choose.ts';
 import type { ClusterRestore } from '../../backup/restore_cluster.ts';
 
@@ -63,7 +65,51 @@ export function readSettings(fields: Fields, before: BackupSettings | undefined)
   if (Object.values(target.environment).includes(passphrase)) {
     throw backupInvalid('SKEIN_PASSPHRASE must differ from the other passwords, because workers get those');
   }
-  return { target, passphrase, schedule, keep, maxPauseMs };
+  const periods = readPeriods(fields, before?.periods);
+  const isAppendOnly = fields.optionalBoolean('AppendOnly') ?? before?.isAppendOnly;
+  return {
+    target,
+    passphrase,
+    schedule,
+    keep,
+    ...(Object.values(periods).some((count) => count > 0) && { periods }),
+    ...(isAppendOnly && { isAppendOnly }),
+    maxPauseMs,
+  };
+}
+
+function readPeriods(fields: Fields, before: Periods | undefined): Periods {
+  const count = (name: string, present = 0) => {
+    const value = fields.optionalUnsigned(name) ?? present;
+    if (value > MAX_KEPT) {
+      throw backupInvalid(`keep backups of at most ${MAX_KEPT} hours, days, weeks or months`);
+    }
+    return value;
+  };
+  return {
+    hourly: count('KeepHourly', before?.hourly),
+    daily: count('KeepDaily', before?.daily),
+    weekly: count('KeepWeekly', before?.weekly),
+    monthly: count('KeepMonthly', before?.monthly),
+  };
+}
+
+export function readSetRequest(fields: Fields): SetRequest {
+  return {
+    update: (before) => readSettings(fields, before),
+    namesTarget: fields.has('Target'),
+    isNewRepository: fields.boolean('NewRepository'),
+  };
+}
+
+export function readBackupIds(fields: Fields): readonly string[] {
+  const ids = fields.strings('IDs');
+  if (ids.length === 0 || ids.length > MAX_KEPT || ids.some((id) => !/^[\da-f]{8,64}$/.test(id))) {
+    throw backupInvalid(
+      `name 1 to ${MAX_KEPT} backups by their whole IDs, as \`skein backup ls\` shows them`,
+    );
+  }
+  return ids;
 }
 
 export function readMoment(fields: Fields): Moment {
@@ -105,12 +151,25 @@ export function readSaveOrder(fields: Fields): SaveOrder {
   return {
     kind: fields.word('Kind', ['files', 'dump', 'image']),
     names,
+    data: fields.objects('Data').map(readJobData),
+    keyIds: fields.strings('KeyIDs'),
     nodeId: fields.string('NodeID'),
     ...(dump && { dump: { taskId: dump.string('TaskID'), command: dump.string('Command') } }),
     target: readTarget(fields),
     series: fields.string('Series'),
     parent: fields.string('Parent'),
     maxPauseMs: fields.unsigned('MaxPauseMs'),
+  };
+}
+
+function readJobData(fields: Fields): JobData {
+  const mark = fields.object('Mark');
+  return {
+    name: fields.string('Name'),
+    ...(mark && {
+      mark: { id: mark.string('ID'), generation: mark.unsigned('Generation'), origin: mark.string('Origin') },
+    }),
+    without: fields.strings('Without'),
   };
 }
 

@@ -1,10 +1,13 @@
 // What the cluster stores about backups by restic. The repository alone says which backups exist. Times are epoch ms.
 import type { Id, Labels } from '../meta.ts';
+import type { DataMark, DataTrouble } from './mark.ts';
 
 /** Of a volume in a spec, or a service. `false` leaves the data out, and `true` saves its files. */
 export const BACKUP_LABEL = 'skein.backup';
 /** A shell command in the container. Its output is saved instead of the files. */
 export const DUMP_LABEL = 'skein.backup.dump';
+/** Paths inside the data that are left out, apart by commas. */
+export const EXCLUDE_LABEL = 'skein.backup.exclude';
 /** A shorter passphrase can be guessed, even though scrypt makes that slow. */
 export const MIN_PASSPHRASE_CHARACTERS = 8;
 
@@ -20,6 +23,14 @@ export interface BackupTarget {
   readonly caCert: string;
 }
 
+/** How many hours, days, weeks and months keep their last complete backup. */
+export interface Periods {
+  readonly hourly: number;
+  readonly daily: number;
+  readonly weekly: number;
+  readonly monthly: number;
+}
+
 export interface BackupSettings {
   readonly target: BackupTarget;
   /** Seals the cluster's state. No worker gets it. */
@@ -27,6 +38,10 @@ export interface BackupSettings {
   readonly schedule: string;
   /** Complete backups. */
   readonly keep: number;
+  /** Absent if all are 0. */
+  readonly periods?: Periods;
+  /** The server deletes nothing, so skein does not try. */
+  readonly isAppendOnly?: true;
   readonly maxPauseMs: number;
 }
 
@@ -39,6 +54,12 @@ export interface BackupOutcome {
   readonly error: string;
 }
 
+export interface SavedName {
+  /** Of a volume, or the path of a folder. */
+  readonly name: string;
+  readonly time: number;
+}
+
 export interface ClusterBackups {
   readonly settings: BackupSettings;
   /** The cluster forgets only snapshots of its own series. A restored cluster begins a new one. */
@@ -49,6 +70,10 @@ export interface ClusterBackups {
   readonly outcome: BackupOutcome;
   /** Why old backups could not be removed after the last one. */
   readonly pruneError: string;
+  /** restic's id. Absent until a leader of 1.2.0 or later has opened the repository. */
+  readonly repositoryId?: string;
+  /** The last backup of each name, whatever its generation. It outlives the homes. Absent if there is none. */
+  readonly saved?: readonly SavedName[];
 }
 
 /** A node that a restore has given up with its disk. A new machine of that name has none of its data. */
@@ -63,3 +88,18 @@ export interface LostNode {
 export type Loss = 'managers' | 'all';
 
 export const NO_OUTCOME: BackupOutcome = { goodAt: 0, oldAt: 0, error: '' };
+
+/** Names a generation in the repository. Empty for none. */
+export function markText(mark: DataMark | undefined): string {
+  return mark === undefined ? '' : `${mark.id}.${mark.generation}.${mark.origin}`;
+}
+
+/** Why data is not saved. */
+export function unsavedText(trouble: DataTrouble): string {
+  const fact = {
+    missing: 'its data is missing',
+    older: 'the node has only an older copy',
+    other: 'the node has other data of that name',
+  }[trouble];
+  return `${fact}, so its earlier backups stay the last ones: see \`skein doctor\``;
+}

@@ -9,6 +9,7 @@ import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Out
 import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from './skein/v1/BackupOutcome.ts';
+import type { BackupPeriods as _skein_v1_BackupPeriods, BackupPeriods__Output as _skein_v1_BackupPeriods__Output } from './skein/v1/BackupPeriods.ts';
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { BroughtCertificate as _skein_v1_BroughtCertificate, BroughtCertificate__Output as _skein_v1_BroughtCertificate__Output } from './skein/v1/BroughtCertificate.ts';
@@ -127,6 +128,7 @@ import type { RestartPolicy as _skein_v1_RestartPolicy, RestartPolicy__Output as
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from './skein/v1/RevokedNode.ts';
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from './skein/v1/RootCa.ts';
 import type { RootRotation as _skein_v1_RootRotation, RootRotation__Output as _skein_v1_RootRotation__Output } from './skein/v1/RootRotation.ts';
+import type { SavedName as _skein_v1_SavedName, SavedName__Output as _skein_v1_SavedName__Output } from './skein/v1/SavedName.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from './skein/v1/ScheduleStatus.ts';
 import type { SeccompOptions as _skein_v1_SeccompOptions, SeccompOptions__Output as _skein_v1_SeccompOptions__Output } from './skein/v1/SeccompOptions.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from './skein/v1/Secret.ts';
@@ -188,6 +190,7 @@ export interface ProtoGrpcType {
       AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
       AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
       BackupOutcome: MessageTypeDefinition<_skein_v1_BackupOutcome, _skein_v1_BackupOutcome__Output>
+      BackupPeriods: MessageTypeDefinition<_skein_v1_BackupPeriods, _skein_v1_BackupPeriods__Output>
       BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       BroughtCertificate: MessageTypeDefinition<_skein_v1_BroughtCertificate, _skein_v1_BroughtCertificate__Output>
@@ -328,6 +331,7 @@ export interface ProtoGrpcType {
       RootRotation: MessageTypeDefinition<_skein_v1_RootRotation, _skein_v1_RootRotation__Output>
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
+      SavedName: MessageTypeDefinition<_skein_v1_SavedName, _skein_v1_SavedName__Output>
       ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>
       SeccompMode: EnumTypeDefinition
       SeccompOptions: MessageTypeDefinition<_skein_v1_SeccompOptions, _skein_v1_SeccompOptions__Output>

@@ -17,6 +17,7 @@ import type { AttachmentsRefused as _skein_v1_AttachmentsRefused, AttachmentsRef
 import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from './skein/v1/BackupOutcome.ts';
+import type { BackupPeriods as _skein_v1_BackupPeriods, BackupPeriods__Output as _skein_v1_BackupPeriods__Output } from './skein/v1/BackupPeriods.ts';
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { BroughtCertificate as _skein_v1_BroughtCertificate, BroughtCertificate__Output as _skein_v1_BroughtCertificate__Output } from './skein/v1/BroughtCertificate.ts';
@@ -139,6 +140,7 @@ import type { RouteGroup as _skein_v1_RouteGroup, RouteGroup__Output as _skein_v
 import type { RouteName as _skein_v1_RouteName, RouteName__Output as _skein_v1_RouteName__Output } from './skein/v1/RouteName.ts';
 import type { RouteReplica as _skein_v1_RouteReplica, RouteReplica__Output as _skein_v1_RouteReplica__Output } from './skein/v1/RouteReplica.ts';
 import type { RoutedService as _skein_v1_RoutedService, RoutedService__Output as _skein_v1_RoutedService__Output } from './skein/v1/RoutedService.ts';
+import type { SavedName as _skein_v1_SavedName, SavedName__Output as _skein_v1_SavedName__Output } from './skein/v1/SavedName.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from './skein/v1/ScheduleStatus.ts';
 import type { SeccompOptions as _skein_v1_SeccompOptions, SeccompOptions__Output as _skein_v1_SeccompOptions__Output } from './skein/v1/SeccompOptions.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from './skein/v1/Secret.ts';
@@ -205,6 +207,7 @@ export interface ProtoGrpcType {
       AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
       AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
       BackupOutcome: MessageTypeDefinition<_skein_v1_BackupOutcome, _skein_v1_BackupOutcome__Output>
+      BackupPeriods: MessageTypeDefinition<_skein_v1_BackupPeriods, _skein_v1_BackupPeriods__Output>
       BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       BroughtCertificate: MessageTypeDefinition<_skein_v1_BroughtCertificate, _skein_v1_BroughtCertificate__Output>
@@ -348,6 +351,7 @@ export interface ProtoGrpcType {
       RoutedService: MessageTypeDefinition<_skein_v1_RoutedService, _skein_v1_RoutedService__Output>
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
+      SavedName: MessageTypeDefinition<_skein_v1_SavedName, _skein_v1_SavedName__Output>
       ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>
       SeccompMode: EnumTypeDefinition
       SeccompOptions: MessageTypeDefinition<_skein_v1_SeccompOptions, _skein_v1_SeccompOptions__Output>

@@ -1,7 +1,8 @@
 // Codec of the settings and outcomes of backups.
-import type { BackupOutcome, ClusterBackups } from '../../model/volumes/backup.ts';
+import type { BackupOutcome, ClusterBackups, Periods } from '../../model/volumes/backup.ts';
 import { decodeDuration, decodeTime, encodeDuration, encodeTime, integer, required } from '../fields.ts';
 import type { BackupOutcome__Output } from '../generated/skein/v1/BackupOutcome.ts';
+import type { BackupPeriods__Output } from '../generated/skein/v1/BackupPeriods.ts';
 import type { ClusterBackups__Output } from '../generated/skein/v1/ClusterBackups.ts';
 import type { Encoded } from '../schema.ts';
 
@@ -18,18 +19,22 @@ export function decodeOutcome(wire: BackupOutcome__Output): BackupOutcome {
 }
 
 export function encodeBackups(backups: ClusterBackups): Encoded<ClusterBackups__Output> {
-  const { target, passphrase, schedule, keep, maxPauseMs } = backups.settings;
+  const { target, passphrase, schedule, keep, periods, isAppendOnly, maxPauseMs } = backups.settings;
   return {
     target,
     passphrase,
     schedule,
     keep,
+    periods,
+    isAppendOnly: isAppendOnly === true,
     maxPauseNs: encodeDuration(maxPauseMs),
     series: backups.series,
     isPaused: backups.isPaused,
     dueAtUs: encodeTime(backups.dueAt),
     outcome: encodeOutcome(backups.outcome),
     pruneError: backups.pruneError,
+    repositoryId: backups.repositoryId ?? '',
+    saved: (backups.saved ?? []).map(({ name, time }) => ({ name, timeUs: encodeTime(time) })),
   };
 }
 
@@ -44,6 +49,8 @@ export function decodeBackups(wire: ClusterBackups__Output): ClusterBackups {
       passphrase: wire.passphrase,
       schedule: wire.schedule,
       keep: integer(wire.keep, 'ClusterBackups.keep'),
+      ...(wire.periods && { periods: decodePeriods(wire.periods) }),
+      ...(wire.isAppendOnly && { isAppendOnly: true }),
       maxPauseMs: decodeDuration(wire.maxPauseNs),
     },
     series: wire.series,
@@ -51,5 +58,18 @@ export function decodeBackups(wire: ClusterBackups__Output): ClusterBackups {
     dueAt: decodeTime(wire.dueAtUs, 'ClusterBackups.due_at'),
     outcome: decodeOutcome(required(wire.outcome, 'ClusterBackups.outcome')),
     pruneError: wire.pruneError,
+    ...(wire.repositoryId !== '' && { repositoryId: wire.repositoryId }),
+    ...(wire.saved.length > 0 && {
+      saved: wire.saved.map(({ name, timeUs }) => ({ name, time: decodeTime(timeUs, 'SavedName.time') })),
+    }),
+  };
+}
+
+function decodePeriods({ hourly, daily, weekly, monthly }: BackupPeriods__Output): Periods {
+  return {
+    hourly: integer(hourly, 'BackupPeriods.hourly'),
+    daily: integer(daily, 'BackupPeriods.daily'),
+    weekly: integer(weekly, 'BackupPeriods.weekly'),
+    monthly: integer(monthly, 'BackupPeriods.monthly'),
   };
 }

@@ -70,6 +70,8 @@ import type {
   BackupTarget,
   ClusterBackups,
   LostNode,
+  Periods,
+  SavedName,
 } from '../../../shared/model/volumes/backup.ts';
 
 export const meta: Arbitrary<Meta> = record<Meta>({ version: count, createdAt: time, updatedAt: time });
@@ -307,26 +309,36 @@ export const nodeEncryption: Arbitrary<NodeEncryption> = record<NodeEncryption>(
 
 const backupOutcome = record<BackupOutcome>({ goodAt: time, oldAt: time, error: text });
 
-const backups = record<ClusterBackups>({
-  settings: record<BackupSettings>({
-    target: record<BackupTarget>({
-      repository: text,
-      environment: annotations.labels,
-      sshKey: text,
-      knownHosts: text,
-      caCert: text,
-    }),
-    passphrase: text,
-    schedule: text,
-    keep: amount,
-    maxPauseMs: fc.nat(),
-  }),
-  series: id,
-  isPaused: fc.boolean(),
-  dueAt: time,
-  outcome: backupOutcome,
-  pruneError: text,
-});
+const backups = record<ClusterBackups>(
+  {
+    settings: record<BackupSettings>(
+      {
+        target: record<BackupTarget>({
+          repository: text,
+          environment: annotations.labels,
+          sshKey: text,
+          knownHosts: text,
+          caCert: text,
+        }),
+        passphrase: text,
+        schedule: text,
+        keep: amount,
+        periods: record<Periods>({ hourly: amount, daily: amount, weekly: amount, monthly: amount }),
+        isAppendOnly: fc.constant(true),
+        maxPauseMs: fc.nat(),
+      },
+      ['periods', 'isAppendOnly'],
+    ),
+    series: id,
+    isPaused: fc.boolean(),
+    dueAt: time,
+    outcome: backupOutcome,
+    pruneError: text,
+    repositoryId: id,
+    saved: fc.array(record<SavedName>({ name: text, time }), { minLength: 1 }),
+  },
+  ['repositoryId', 'saved'],
+);
 
 export const cluster: Arbitrary<Cluster> = record<Cluster>(
   {

@@ -2,6 +2,8 @@
 
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from '../../skein/v1/BackupTarget.ts';
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from '../../skein/v1/BackupOutcome.ts';
+import type { BackupPeriods as _skein_v1_BackupPeriods, BackupPeriods__Output as _skein_v1_BackupPeriods__Output } from '../../skein/v1/BackupPeriods.ts';
+import type { SavedName as _skein_v1_SavedName, SavedName__Output as _skein_v1_SavedName__Output } from '../../skein/v1/SavedName.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ClusterBackups {
@@ -15,6 +17,11 @@ export interface ClusterBackups {
   'dueAtUs'?: (number | string | Long);
   'outcome'?: (_skein_v1_BackupOutcome | null);
   'pruneError'?: (string);
+  'periods'?: (_skein_v1_BackupPeriods | null);
+  'isAppendOnly'?: (boolean);
+  'repositoryId'?: (string);
+  'saved'?: (_skein_v1_SavedName)[];
+  '_periods'?: "periods";
 }
 
 export interface ClusterBackups__Output {
@@ -28,4 +35,9 @@ export interface ClusterBackups__Output {
   'dueAtUs': (number);
   'outcome': (_skein_v1_BackupOutcome__Output | null);
   'pruneError': (string);
+  'periods'?: (_skein_v1_BackupPeriods__Output | null);
+  'isAppendOnly': (boolean);
+  'repositoryId': (string);
+  'saved': (_skein_v1_SavedName__Output)[];
+  '_periods'?: "periods";
 }

@@ -1,0 +1,23 @@
+// skein backup forget: removes backups, also those that no retention removes.
+import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import { CliError } from '../errors.ts';
+import { toggle } from '../flags/flag.ts';
+import { printable } from '../format/cells.ts';
+import { follow } from './follow.ts';
+
+export const command = defineCommand({
+  usage: 'backup forget [OPTIONS] BACKUP [BACKUP...]',
+  summary: 'Remove backups from the repository',
+  examples: [['backup forget 3f9c21aa', 'give up the last backup of a volume that is gone']],
+  flags: { force: toggle('Do not prompt for confirmation', 'f') },
+  args: { min: 1 },
+  async run(context, { flags, args }) {
+    const warning = `This removes backup ${printable(args.join(', '))} for good, with data that no other backup may have.`;
+    if (!flags.force && context.stdin.isTTY === true && !(await confirm(context, warning))) {
+      throw new CliError('nothing was forgotten');
+    }
+    await follow(context, 'forget', { IDs: args });
+    return 0;
+  },
+});

@@ -1,0 +1,77 @@
+// Removes backups from the repository: those that have expired, and those that a person names.
+import { eachOf } from '../../shared/async/each_of.ts';
+import { errorMessage } from '../../shared/errors.ts';
+import { namesText } from '../../shared/formats/amount_text.ts';
+import { hasFeature } from '../../shared/model/features.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
+import { readBackups } from '../../worker/backup/catalog.ts';
+import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
+import type { Snapshot } from '../../worker/backup/restic.ts';
+import { expired, heldOnlyBy } from '../../worker/backup/retention.ts';
+import { idOf, namedBackup, timeOf } from './choose.ts';
+import { contentsOf, openKnown } from './repository.ts';
+import { NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+
+/** After a complete backup. */
+export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
+  const { series, settings } = run.backups;
+  if (settings.isAppendOnly) {
+    return;
+  }
+  const { snapshotIds, spared } = expired(snapshots, { ...settings, series });
+  for (const backup of new Set(spared.map((one) => one.backup))) {
+    const names = spared.filter((one) => one.backup === backup).map(({ name }) => dataText(name));
+    run.tell({
+      Note: `Kept backup ${idOf(backup)} of ${timeOf(backup)}, the last one with earlier data of ${namesText(names)}. \`skein backup forget ${idOf(backup)}\` gives it up`,
+    });
+  }
+  await remove(run, snapshotIds);
+}
+
+/** @param ids their beginnings */
+export async function forgetNamed(run: Run, ids: readonly string[]): Promise<void> {
+  const { restic, backups, node, signal } = run;
+  if (backups.settings.isAppendOnly) {
+    throw backupFailed(
+      'the target is append-only: let its server delete, then run `skein backup set --append-only=false`',
+    );
+  }
+  const repositoryId = await openKnown(restic, backups, signal);
+  const all = readBackups(await restic.snapshots(signal));
+  const named = [...new Set(ids.map((id) => namedBackup(all, id)))];
+  try {
+    await remove(run, heldOnlyBy(all, named));
+  } finally {
+    // A removal that fails half way has changed the repository too.
+    const contents = contentsOf(repositoryId, await restic.snapshots(signal), node.status().clusterId);
+    await node.backup().change({ kind: 'contents', contents }, run);
+  }
+  for (const backup of named) {
+    run.tell({ Note: `Forgot backup ${idOf(backup)} of ${timeOf(backup)}` });
+  }
+}
+
+/** It does not wait for a living restic, because the next backup tries again. */
+async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
+  const { restic, signal } = run;
+  run.tell({ Progress: 'removing old backups' });
+  await restic.forget(snapshotIds, signal).catch(async (error: unknown) => {
+    if (!hasCode(error, 'repository-locked')) {
+      throw error;
+    }
+    await unlockEverywhere(run);
+    await restic.forget(snapshotIds, signal);
+  });
+}
+
+/** For half an hour, only the host of a killed restic can tell that its lock is stale. */
+async function unlockEverywhere(run: Run): Promise<void> {
+  const nodes = await run.node.control().listNodes({ filters: {} }, run);
+  const able = nodes.filter((node) => node.status.state === 'ready' && hasFeature(node, 'backup-rules'));
+  await eachOf(able, NODES_AT_ONCE, run.signal, async ({ id }) => {
+    // A node without data may lack restic. If the lock stays, the next try says so.
+    await orderFrom(run, id, 'unlock', 'removing stale locks', {}).catch((error: unknown) =>
+      run.tell({ Progress: errorMessage(error) }),
+    );
+  });
+}

@@ -1,0 +1,62 @@
+// Makes sure that the target is the repository that the cluster knows, and reads what the store should know of it.
+import { errorMessage } from '../../shared/errors.ts';
+import { shortId } from '../../shared/formats/units.ts';
+import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
+import type { RepositoryContents } from '../../shared/protocol/backup.ts';
+import { readBackups } from '../../worker/backup/catalog.ts';
+import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
+import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
+import { lastOfGenerations } from '../../worker/backup/retention.ts';
+
+const ADVICE = 'Bring the repository back, or begin anew there with `skein backup set --new-repository`';
+
+/** @returns its id. @throws SkeinError `backup-failed` if it is missing, or another one is in its place */
+export async function openKnown(
+  restic: Restic,
+  { repositoryId, settings }: ClusterBackups,
+  signal: AbortSignal,
+): Promise<string> {
+  const id = await restic.repositoryId(signal).catch((error: unknown) => {
+    throw hasCode(error, 'repository-closed') ? backupFailed(`${errorMessage(error)}. ${ADVICE}`) : error;
+  });
+  if (repositoryId !== undefined && id !== repositoryId) {
+    throw backupFailed(
+      `${settings.target.repository} has the repository ${shortId(id)}, but the backups are in ${shortId(repositoryId)}. ${ADVICE}`,
+    );
+  }
+  return id;
+}
+
+/** For a target that a person has just named. */
+export async function openOrCreate(
+  restic: Restic,
+  signal: AbortSignal,
+): Promise<{ readonly id: string; readonly isNew: boolean }> {
+  try {
+    return { id: await restic.repositoryId(signal), isNew: false };
+  } catch (error) {
+    if (!hasCode(error, 'repository-closed')) {
+      throw error;
+    }
+  }
+  await restic.create(signal);
+  return { id: await restic.repositoryId(signal), isNew: true };
+}
+
+export function contentsOf(
+  id: string,
+  snapshots: readonly Snapshot[],
+  clusterId: string,
+): RepositoryContents {
+  const backups = readBackups(snapshots).filter((backup) => backup.clusterId === clusterId);
+  return {
+    id,
+    completeAt: backups.find(({ isComplete }) => isComplete)?.time ?? 0,
+    data: lastOfGenerations(backups).map(({ name, backup, part }) => ({
+      name,
+      nodeId: part.nodeId,
+      mark: part.marks.get(name) ?? '',
+      time: backup.time,
+    })),
+  };
+}

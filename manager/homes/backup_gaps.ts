@@ -1,0 +1,111 @@
+// Finds what services write that no backup saves, because it has no home. It reads only the store. Pure.
+import type { GapReason, LeftOutData } from '../../shared/api/backups.ts';
+import type { Mount } from '../../shared/model/container.ts';
+import { isPerNode } from '../../shared/model/job.ts';
+import type { Service } from '../../shared/model/service.ts';
+import type { Task } from '../../shared/model/task.ts';
+import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
+import { cleanTarget } from '../../shared/mount_target.ts';
+import { dataUses, nameFor, sourceOf } from '../../shared/task_data.ts';
+import type { ReadView } from '../store/api.ts';
+import { wishOf } from './backup_labels.ts';
+import { claimsOf, isSingle } from './claims.ts';
+import { copiesOf, copyOn, hasStarted } from './records.ts';
+import { siteOf } from './whereabouts.ts';
+
+/** So that the status fits into one message. */
+const MAX_GAPS = 2_000;
+const MAX_NODES = 100;
+/** Devices, sockets and the whole host. Other paths of the system, such as /etc/letsencrypt, may hold data. */
+const NO_DATA = /^\/(?:$|(?:dev|proc|sys|run|var\/(?:run|lock))(?:\/|$))/;
+
+interface Gap {
+  readonly name: string;
+  readonly reason: GapReason;
+  readonly nodeId: string;
+}
+
+export function leftOutData(view: ReadView): readonly LeftOutData[] {
+  const all: LeftOutData[] = [];
+  for (const service of view.all('service')) {
+    for (const mount of service.spec.task.container.mounts.filter(isWritten)) {
+      all.push(...leftOutOf(view, service, mount).slice(0, MAX_GAPS - all.length));
+    }
+  }
+  return all;
+}
+
+function isWritten(mount: Mount): boolean {
+  const { fileSystem } = readVolumeOptions(mount.volume?.driver?.options ?? {});
+  return (
+    !mount.readOnly && (mount.type === 'bind' || (mount.type === 'volume' && fileSystem?.type !== 'tmpfs'))
+  );
+}
+
+function leftOutOf(view: ReadView, service: Service, mount: Mount): readonly LeftOutData[] {
+  const tasks = lastStarted(view, service);
+  const gaps = (tasks.length === 0 ? [undefined] : tasks).flatMap(
+    (task) => gapOf(view, service, mount, task) ?? [],
+  );
+  const isUnwanted = wishOf(service, mount).kind === 'excluded';
+  const byName = new Map<string, { readonly reason: GapReason; readonly nodeIds: Set<string> }>();
+  for (const { name, reason, nodeId } of gaps) {
+    const known = byName.get(name) ?? { reason, nodeIds: new Set() };
+    byName.set(name, known);
+    known.nodeIds.add(nodeId);
+  }
+  return Array.from(byName, ([name, { reason, nodeIds }]) => ({
+    Name: name,
+    Service: service.spec.name,
+    Nodes: [...nodeIds]
+      .filter((id) => id !== '')
+      .map((id) => siteOf(view, id).hostname)
+      .sort()
+      .slice(0, MAX_NODES),
+    Reason: isUnwanted ? 'label' : reason,
+  }));
+}
+
+/** Of each replica. */
+function lastStarted(view: ReadView, { id }: Service): readonly Task[] {
+  const tasks = view
+    .tasksByService(id)
+    .filter(hasStarted)
+    .toSorted((a, b) => a.meta.createdAt - b.meta.createdAt);
+  return [...new Map(tasks.map((task) => [task.slot || task.nodeId, task])).values()];
+}
+
+/** @param task undefined if none has started. The data may be from tasks that are forgotten. */
+function gapOf(view: ReadView, { spec }: Service, mount: Mount, task: Task | undefined): Gap | undefined {
+  const nodeId = task?.nodeId ?? '';
+  const source = sourceOf(mount);
+  if (source === undefined) {
+    return gapOutsideData(mount, nodeId);
+  }
+  const name = (task && nameFor(task, source.name)) ?? source.name;
+  const copies = task === undefined ? copiesOf(view, name) : [copyOn(view, name, nodeId) ?? []].flat();
+  if (copies.some(({ state, storage }) => state === 'home' && storage === 'local')) {
+    return undefined;
+  }
+  const claim = task && claimsOf(view, task).find((one) => one.name === name);
+  const hasLastingName = task === undefined || dataUses(task).some((use) => use.name === name);
+  const reasons: readonly (readonly [boolean, GapReason])[] = [
+    [source.isShared || copies.some(({ storage }) => storage === 'shared'), 'shared'],
+    [copies.some(({ storage }) => storage === 'none'), 'file'],
+    [isPerNode(spec.mode), 'global'],
+    [!hasLastingName, 'template'],
+    [claim?.role === 'cache', 'cache'],
+    [!isSingle(spec) && claim?.role !== 'writer', 'replicas'],
+  ];
+  return { name, nodeId, reason: reasons.find(([applies]) => applies)?.[1] ?? 'homeless' };
+}
+
+function gapOutsideData({ type, source, target, volume }: Mount, nodeId: string): Gap | undefined {
+  const { fileSystem } = readVolumeOptions(volume?.driver?.options ?? {});
+  const path = type === 'bind' ? source : fileSystem?.type === 'bind' ? fileSystem.device : undefined;
+  if (path !== undefined) {
+    const name = cleanTarget(path);
+    return NO_DATA.test(name) ? undefined : { name, nodeId, reason: 'system' };
+  }
+  return { name: source || target, nodeId, reason: source === '' ? 'unnamed' : 'shared' };
+}

@@ -1,0 +1,114 @@
+// The real restic, in the oldest and in a recent version, against folders and a small REST server on the loopback.
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { systemClock as clock } from '../../shared/clock.ts';
+import { condaTool } from '../../test/support/conda_tools.ts';
+import { Restic } from './restic.ts';
+
+const PROGRAMS = ['/usr/bin/restic', condaTool('restic-18')].filter((path) => path && existsSync(path));
+const signal = new AbortController().signal;
+const work = { signal, onProgress: () => undefined };
+
+describe.each(PROGRAMS)('%s', { timeout: 120_000 }, (program = '') => {
+  let folder = '';
+  let server: Server;
+  let mood: 'well' | 'append-only' | 'hung' | 'broken';
+  const open = (repository: string) =>
+    new Restic(
+      { clock },
+      { cache: join(folder, 'cache'), keys: join(folder, 'keys') },
+      { repository, environment: { RESTIC_PASSWORD: 'sesame' }, sshKey: '', knownHosts: '', caCert: '' },
+    );
+  const data = () => join(folder, 'data [a]');
+  const repository = () => join(data(), 'repository');
+  const served = () => open(`rest:http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+
+  /** The first version of restic's REST protocol. */
+  async function answer(method: string, path: string, body: Buffer, range = ''): Promise<[number, Buffer?]> {
+    const file = join(repository(), path.replace(/^\/data\/(..)/, '/data/$1/$1'));
+    if (mood === 'broken' || (mood === 'append-only' && method === 'DELETE' && !path.startsWith('/locks'))) {
+      return [mood === 'broken' ? 502 : 403];
+    }
+    if (method === 'POST' || method === 'DELETE') {
+      await (method === 'POST' ? writeFile(file, body) : rm(file));
+      return [200];
+    }
+    if (path.endsWith('/')) {
+      const all = await readdir(file, { recursive: true, withFileTypes: true });
+      return [200, Buffer.from(JSON.stringify(all.filter((one) => one.isFile()).map(({ name }) => name)))];
+    }
+    const [from = 0, to = Infinity] = range.match(/\d+/g)?.map(Number) ?? [];
+    return existsSync(file) ? [200, (await readFile(file)).subarray(from, to + 1)] : [404];
+  }
+
+  beforeAll(async () => {
+    vi.stubEnv('PATH', `${dirname(program)}:${process.env['PATH']}`);
+    folder = await mkdtemp(join(tmpdir(), 'skt-restic-'));
+    await mkdir(join(data(), 'cache'), { recursive: true });
+    for (const name of ['kept', 'log', 'cache/.hidden']) {
+      await writeFile(join(data(), name), name);
+    }
+    await open(repository()).create(signal);
+    server = createServer(async (request, response) => {
+      const body = await buffer(request);
+      if (mood !== 'hung') {
+        const [status, content] = await answer(
+          request.method ?? '',
+          request.url ?? '',
+          body,
+          request.headers.range,
+        );
+        response.writeHead(status, { 'content-length': content?.length ?? 0 }).end(content);
+      }
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+  }, 120_000);
+  beforeEach(() => {
+    mood = 'well';
+  });
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    server.closeAllConnections();
+    server.close();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('leaves out subfolders, files and the repository, although a server has that', async () => {
+    const keyIds = await served().keyIds(signal);
+    const omitted = { folders: [join(data(), 'cache')], files: [join(data(), 'log')], keyIds };
+    const id = await served().backup({ paths: [data()], parent: '', omitted }, [], work);
+    await served().restore(id, [data()], join(folder, 'out'), signal);
+    const restored = await readdir(join(folder, 'out', data()), { recursive: true });
+    expect(restored.sort()).toEqual(['cache', 'kept', 'repository']);
+  });
+
+  it('names an append-only server, and does not prune there', async () => {
+    const files = async () => (await readdir(repository(), { recursive: true })).sort();
+    const ids = (await served().snapshots(signal)).map(({ id }) => id);
+    const before = await files();
+    mood = 'append-only';
+    await expect(served().forget(ids, signal)).rejects.toThrow(/403.*`skein backup set --append-only`/);
+    expect((await files()).filter((name) => !before.includes(name) && !name.startsWith('locks'))).toEqual([]);
+  });
+
+  it('gives the reason why a target does not open', async () => {
+    mood = 'broken';
+    await expect(served().repositoryId(signal)).rejects.toMatchObject({
+      code: 'repository-closed',
+      message: expect.stringContaining('502'),
+    });
+  });
+
+  it('ends a pass that makes no progress', async () => {
+    mood = 'hung';
+    const pass = served().backup({ paths: [data()], parent: '', stallMs: 1_000 }, [], work);
+    await expect(pass).rejects.toThrow('took no data for 1 s');
+  });
+});
