@@ -42,6 +42,8 @@ import { AllNetworks } from '../worker/user_network/container_addresses.ts';
 import { NetworkFile } from '../worker/user_network/network_file.ts';
 import { UserNetworks } from '../worker/user_network/user_networks.ts';
 import { LocalVolumes } from '../worker/volume/local_volumes.ts';
+import { DataMarks } from '../worker/volume/marks/data_marks.ts';
+import { DiskMarkStorage } from '../worker/volume/marks/disk_storage.ts';
 import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Backups } from './backup/backups.ts';
@@ -111,10 +113,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const events = new EventBus({ clock });
   const images = createImages(dependencies, events, options);
   const { clusterImages, diskKeeper } = shareImages(dependencies, images, (): SwarmNode => node, options);
-  const volumes = new LocalVolumes(
-    { clock, log: log.child({ part: 'volume' }), emit: events.emit },
-    { root },
-  );
+  const volumeLog = log.child({ part: 'volume' });
+  const volumes = new LocalVolumes({ clock, log: volumeLog, emit: events.emit }, { root });
+  const storage = new DiskMarkStorage({ log: volumeLog, volumes }, { root });
+  const marks = new DataMarks({ clock, log: volumeLog, storage });
   // A balancer that the kernel lacks is refused now, not when the node enters a cluster.
   const balancer = chooseBalancer(options.balancer, homeNamespace()).program;
   const confinement = confinementOf(dependencies, options);
@@ -202,6 +204,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     log: log.child({ part: 'agent' }),
     images: clusterImages,
     volumes,
+    marks,
     runtime,
     sampler,
     claims,
@@ -259,6 +262,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       runtime,
       files,
       startOnly(() => volumes.takeUp(livingUsers(runtime))),
+      marks,
       claims,
       userNetworks,
       network,

@@ -30,6 +30,7 @@ import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
 import type { LocalVolumes } from '../../worker/volume/local_volumes.ts';
+import type { DataMarks } from '../../worker/volume/marks/data_marks.ts';
 import { NodeData } from '../../worker/volume/node_data.ts';
 import { hostOf } from '../host/addresses.ts';
 import { routeTo } from '../node/entry.ts';
@@ -45,6 +46,7 @@ export interface AgentParts {
   readonly log: Logger;
   readonly images: ClusterImages;
   readonly volumes: LocalVolumes;
+  readonly marks: DataMarks;
   readonly runtime: ContainerRuntime;
   readonly sampler: Sampler;
   readonly claims: AddressClaims;
@@ -101,6 +103,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       entry,
       claims: parts.claims,
       volumes: new NodeData({ clock, volumes: parts.volumes, tasks }),
+      marks: parts.marks,
       channels: new ChannelJoiner({
         log,
         dial: (address) => connections.channels(address),
@@ -198,7 +201,7 @@ function shareImages({ leader }: ClusterImages, agent: Agent, connections: Manag
 
 /** What works without a cluster: the tasks of this node, their networks, and the proxy. */
 function localParts(
-  { clock, log, images, volumes, runtime, proxy, userNetworks, network: { plane } }: AgentParts,
+  { clock, log, images, volumes, marks, runtime, proxy, userNetworks, network: { plane } }: AgentParts,
   { root }: NodePlace,
   { nodeId, description }: { readonly nodeId: string; readonly description: NodeDescription },
 ): { readonly network: LinuxNetworkPlane; readonly tasks: TaskManager; readonly entry: EntryNode } {
@@ -209,6 +212,7 @@ function localParts(
     images: images.forAgent,
     network: new TaskNetworks({ plane, networks: userNetworks }),
     volumes,
+    marks,
     database: new TaskDatabase({ log }, { root }),
     genericResources: description.resources.generic,
     node: () => ({

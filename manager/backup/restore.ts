@@ -10,7 +10,9 @@ import type { Random } from '../../shared/random.ts';
 import { storeCodec } from '../../shared/wire/objects/store.ts';
 import { forgetNode, hasLiveTasks, orphanTasks } from '../control/calls/nodes.ts';
 import { tieOf } from '../homes/claims.ts';
-import { isOnNode } from '../homes/records.ts';
+import { localHomes } from '../homes/backups.ts';
+import { inBatches } from '../store/commit/weight.ts';
+import { isOnNode, putCopy } from '../homes/records.ts';
 import { adoptRestored } from '../homes/settle.ts';
 import { realDisk } from '../raft/storage/disk.ts';
 import { openDataKey } from '../raft/storage/key.ts';
@@ -80,6 +82,7 @@ export async function replaceManagers(store: Store, node: Node, loss?: Loss): Pr
     isOnNode(task) && !isTerminal(task.desiredState) && tieOf(store.view, task)?.hasHome;
   await store.update((tx) => noteRestore(tx, node.id, loss === undefined ? [] : gone));
   await store.update((tx) => tx.create('node', node));
+  await doubtHomes(store);
   for (const { id } of gone) {
     for (const task of store.view.tasksByNode(id).filter(isStateful)) {
       await store.update((tx) => adoptRestored({ tx, places: new VolumePlaces() }, task));
@@ -94,5 +97,16 @@ export async function replaceManagers(store: Store, node: Node, loss?: Loss): Pr
     while (hasLiveTasks(store.view.tasksByNode(id))) {
       await store.update((tx) => orphanTasks(tx, id));
     }
+  }
+}
+
+/** The data may have moved since the backup. The marks of the nodes will tell. */
+async function doubtHomes(store: Store): Promise<void> {
+  for (const batch of inBatches(localHomes(store.view), (home) => JSON.stringify(home).length)) {
+    await store.update((tx) => {
+      for (const { spec, copy } of batch) {
+        putCopy(tx, spec.name, { ...copy, restoredAt: tx.now });
+      }
+    });
   }
 }

@@ -6,6 +6,7 @@ import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { NodeMark } from '../../shared/model/volumes/mark.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../shared/protocol/dispatcher.ts';
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
@@ -40,6 +41,7 @@ import { askForPath, checkedFinding } from './sessions/path_questions.ts';
 import {
   checkDescription,
   checkEncryption,
+  checkMarks,
   checkRegister,
   checkVolumes,
   firstOf,
@@ -99,6 +101,9 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     const { clock, log, store, random, hostLives, volumes } = this.dependencies;
     volumes.clear();
     volumes.paths.connect((path) => askForPath(store.view, this.sessions, path));
+    volumes.marks.connect((nodeId, orders) =>
+      this.sessions.get(nodeId)?.queue.push({ kind: 'mark-data', orders }),
+    );
     const orphans = new Orphans({ store, clock, log });
     const awaited = new AwaitedNodes({
       clock,
@@ -171,7 +176,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     const peer = requireMember(context, this.store.view);
     this.rate.admit(peer.nodeId);
     const iterator = messages[Symbol.asyncIterator]();
-    const { ready, volumes, abilities } = checkRegister(await firstOf(iterator, this.clock), peer);
+    const { ready, volumes, marks, abilities } = checkRegister(await firstOf(iterator, this.clock), peer);
     const leaderState = this.requireLeaderState();
     const session = this.open(peer.nodeId, abilities, peer.address);
     session.peerAddress = peer.address;
@@ -183,7 +188,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     try {
       // Before the node is ready, so that the scheduler can send replicas to their data there.
       this.dependencies.volumes.replace(peer.nodeId, volumes);
-      this.endHomes(peer.nodeId);
+      this.noteData(peer.nodeId, marks);
       await writeReady(this.store, peer.nodeId, ready);
       leaderState.distribution.welcome(session);
       this.dependencies.volumes.paths.reset();
@@ -355,8 +360,9 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         return;
       case 'volumes':
         checkVolumes(message, this.dependencies.volumes.count(session.nodeId) ?? 0);
+        checkMarks(message.marks);
         this.dependencies.volumes.change(session.nodeId, message.volumes, message.removed);
-        this.endHomes(session.nodeId, message.removed);
+        this.noteData(session.nodeId, message.marks, message.removed);
         return;
       case 'path':
         this.dependencies.volumes.paths.answer(session.nodeId, checkedFinding(message.finding));
@@ -402,9 +408,12 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     });
   }
 
-  /** A home ends with its volume. If this write is lost, the node's next registration repeats it. */
-  private endHomes(nodeId: Id, removed?: readonly string[]): void {
+  /** A record ends with its volume. If this write is lost, the node's next registration repeats it. */
+  private noteData(nodeId: Id, marks: readonly NodeMark[] | undefined, removed?: readonly string[]): void {
     const { store, volumes: places, log } = this.dependencies;
+    if (marks !== undefined) {
+      places.marks.replace(nodeId, marks);
+    }
     if (removedVolumes({ view: store.view, places }, nodeId, removed).length > 0) {
       store
         .update((tx) => forgetRemoved({ tx, places }, nodeId, removed))

@@ -1,5 +1,5 @@
 // Keeps the records true, one node at a time. It gives running tasks a home after an upgrade, finds a host again after a
-// restore, stores what nodes say of their file systems, and stops replicas that run away from their data.
+// restore, stores what nodes say of their file systems and marks, and stops replicas that run away from their data.
 import type { Startable } from '../../shared/lifecycle.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -8,7 +8,8 @@ import type { Node } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { isFolder } from '../../shared/model/volumes/volume.ts';
+import { isSameMark } from '../../shared/model/volumes/mark.ts';
+import { type Copy, isFolder, waitsForData } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -17,6 +18,7 @@ import { homeClaims, isScalingDown } from './claims.ts';
 import { withDatabase } from './one_server.ts';
 import {
   type CopyRecord,
+  copiesOf,
   copyOn,
   forgetCopy,
   hasStarted,
@@ -28,10 +30,17 @@ import {
 import { recordsOn, shutDown } from './release.ts';
 import { adoptRunning, type HomeWriter, isAstray, weightWithHomes } from './settle.ts';
 import { isLostNode } from './backups.ts';
+import { compareMark, namesToCompare, ordersFor } from './compare_marks.ts';
+import { expectsOtherData } from './marks.ts';
+import type { HomeSources } from './whereabouts.ts';
 
 /** After this time, a node has reported the empty volume that a rejected task may have made. */
 const PLAN_KEPT_MS = 60_000;
 const ANSWER_WAIT_MS = 1_000;
+/** An order is repeated after this time, if no report has shown its result. */
+const ORDER_WAIT_MS = 10_000;
+/** Bytes of the records that one mark may add. Generous on purpose. */
+const MARK_BYTES = 1_024;
 
 export interface HomeKeeperDependencies extends DueLoopDependencies {
   readonly volumes: VolumePlaces;
@@ -46,7 +55,8 @@ export class HomeKeeper implements Startable {
     this.dependencies = dependencies;
     this.loop = new DueLoop(dependencies, {
       all: () => allNodes(dependencies.store.view),
-      affectedBy: (change) => affectedBy(dependencies.store.view, change),
+      affectedBy: (change) =>
+        affectedBy({ view: dependencies.store.view, places: dependencies.volumes }, change),
       handle: (nodeId) => this.handle(nodeId),
     });
   }
@@ -63,6 +73,7 @@ export class HomeKeeper implements Startable {
 
   private async handle(nodeId: Id): Promise<number | undefined> {
     const { store, volumes: places } = this.dependencies;
+    await keepMarks(store, places, nodeId);
     const node = store.view.get('node', nodeId);
     const former =
       node === undefined
@@ -86,15 +97,32 @@ export class HomeKeeper implements Startable {
     if (former.some(({ isThere }) => isThere === undefined)) {
       return store.now() + ANSWER_WAIT_MS;
     }
+    const orders = node?.status.state === 'down' ? [] : ordersFor({ view: store.view, places }, nodeId);
+    places.marks.order(nodeId, orders);
+    if (orders.length > 0) {
+      return store.now() + ORDER_WAIT_MS;
+    }
     const hasPlans = records.some(({ copy }) => copy.state === 'planned');
     return hasPlans ? store.now() + PLAN_KEPT_MS : undefined;
+  }
+}
+
+async function keepMarks(store: Store, places: VolumePlaces, nodeId: Id): Promise<void> {
+  const names = namesToCompare({ view: store.view, places }, nodeId);
+  const weightOf = (name: string) => MARK_BYTES + 2 * JSON.stringify(copiesOf(store.view, name)).length;
+  for (const batch of inBatches(names, weightOf)) {
+    await store.update((tx) => {
+      for (const name of batch) {
+        compareMark({ tx, places }, name, nodeId);
+      }
+    });
   }
 }
 
 async function keepTasks(store: Store, places: VolumePlaces, nodeId: Id): Promise<void> {
   const tasks = store.view
     .tasksByNode(nodeId)
-    .filter((task) => isLive(task) && homeClaims(store.view, task).length > 0);
+    .filter((task) => isLive(task) && (task.data !== undefined || homeClaims(store.view, task).length > 0));
   for (const batch of inBatches(tasks, (task) => weightWithHomes(store.view, task))) {
     await store.update((tx) => {
       for (const task of batch.flatMap(({ id }) => tx.get('task', id) ?? []).filter(isLive)) {
@@ -106,6 +134,10 @@ async function keepTasks(store: Store, places: VolumePlaces, nodeId: Id): Promis
 
 function keepTask(on: HomeWriter, task: Task): void {
   const { tx } = on;
+  if (!hasStarted(task) && expectsOtherData(tx, task)) {
+    shutDown(tx, task);
+    return;
+  }
   const service = tx.get('service', task.serviceId);
   if (service === undefined || isScalingDown(tx, task)) {
     return;
@@ -126,15 +158,16 @@ function keepRecord(
   const told = places.get(nodeId, name);
   if (copy.nodeId !== nodeId) {
     if (copyOn(tx, name, nodeId) === undefined) {
-      forgetCopy(tx, name, copy.nodeId);
       putCopy(tx, name, { ...copy, nodeId });
+      forgetCopy(tx, name, copy.nodeId);
     }
     return;
   }
   const isVoid =
     copy.state === 'planned' &&
     tx.now >= meta.updatedAt + PLAN_KEPT_MS &&
-    usersOn(tx, name, nodeId).length === 0;
+    usersOn(tx, name, nodeId).length === 0 &&
+    !mayBeMarked({ tx, places }, name, copy);
   // While the node has the volume, the record says that nothing ever ran on it.
   if (isVoid && (isFolder(name) || (told === undefined && places.isComplete(nodeId)))) {
     forgetCopy(tx, name, nodeId);
@@ -143,6 +176,16 @@ function keepRecord(
   } else if (told !== undefined) {
     putCopy(tx, name, { ...withDatabase(tx, copy, told), storage: told.storage ?? 'local' });
   }
+}
+
+/** Without its record, such a copy would look like a newer generation. */
+function mayBeMarked({ tx, places }: HomeWriter, name: string, { nodeId, nextMark }: Copy): boolean {
+  const told = places.marks.get(nodeId, name);
+  return (
+    nextMark !== undefined &&
+    (tx.get('node', nodeId)?.status.state !== 'ready' ||
+      (told?.state === 'current' && isSameMark(told.mark, nextMark)))
+  );
 }
 
 /** A restore removes the old managers and keeps their homes. Such a host joins again under its name, with a new id. */
@@ -172,7 +215,7 @@ function hasData(
   return finding && finding.dataId !== '';
 }
 
-function affectedBy(view: ReadView, change: StoreChange): readonly Id[] {
+function affectedBy({ view, places }: HomeSources, change: StoreChange): readonly Id[] {
   switch (change.table) {
     case 'cluster':
       return change.action === 'update' && !same(change.previous.spec.labels, change.object.spec.labels)
@@ -189,24 +232,39 @@ function affectedBy(view: ReadView, change: StoreChange): readonly Id[] {
       const isManager = [before, node].some(
         (one) => one?.role === 'manager' || one?.managerStatus !== undefined,
       );
-      return isSame ? [] : isManager ? allNodes(view) : [node.id];
+      // Another node may be the same host under a new id.
+      const hasGone =
+        change.action === 'remove' || (node.status.state === 'down' && before?.status.state !== 'down');
+      if ((isManager && !isSame) || (hasGone && view.volumesByNode(node.id).length > 0)) {
+        return allNodes(view);
+      }
+      const hasReturned = before?.status.state === 'down' && node.status.state !== 'down';
+      return isSame && !hasReturned ? [] : [node.id];
     }
     case 'service':
       return change.action === 'update' && change.previous.specVersion !== change.object.specVersion
         ? nodesOf(view, change.object)
         : [];
     case 'task': {
-      const { serviceId, desiredState } = change.object;
+      const { serviceId, desiredState, data, nodeId } = change.object;
+      const before = change.action === 'update' ? change.previous : undefined;
+      const hasTurned =
+        before !== undefined &&
+        (waitsForData(before) !== waitsForData(change.object) ||
+          (isOnNode(before) && !isOnNode(change.object)));
       const isDropped =
         desiredState === 'remove' && change.action === 'update' && change.previous.desiredState !== 'remove';
       const service =
         isDropped && view.taskCounts(serviceId).desired <= 1 ? view.get('service', serviceId) : undefined;
-      return service === undefined ? [] : nodesOf(view, service);
+      return [
+        ...(service === undefined ? [] : nodesOf(view, service)),
+        ...(data && hasTurned ? [nodeId] : []),
+      ];
     }
     case 'volume': {
       const { copy, spec } = change.object;
       const users = view.servicesByData(spec.name).flatMap((service) => nodesOf(view, service));
-      return copy === undefined ? [] : [copy.nodeId, ...users];
+      return copy === undefined ? [] : [copy.nodeId, ...users, ...places.marks.nodesWith(spec.name)];
     }
     default:
       return [];

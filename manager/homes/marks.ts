@@ -3,14 +3,22 @@ import { createHash } from 'node:crypto';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { DataMark, ExpectedData } from '../../shared/model/volumes/mark.ts';
+import { type DataMark, type ExpectedData, isSameMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { copiesOf } from './records.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
+import { copiesOf, copyOn, usersOn, writerOf } from './records.ts';
 
 /** Hexadecimal digits. */
 const ID_LENGTH = 24;
+/** Workers find a restored manager within seconds. One that needs longer counts as lost. */
+const RESTORE_WAIT_MS = 30_000;
+
+interface MarkWriter {
+  readonly tx: WriteTransaction;
+  readonly places: VolumePlaces;
+}
 
 /** False while a manager is older than 1.2.0. One that has never described itself does not count, as for homes. */
 export function managersKnowMarks(view: ReadView): boolean {
@@ -32,6 +40,54 @@ export function issueMark(
   const known = [...earlier, ...copiesOf(tx, name).flatMap(({ mark, nextMark }) => [mark, nextMark])];
   const generations = known.map((mark) => (mark?.id === id ? mark.generation : 0));
   return { id, generation: Math.max(0, ...generations) + 1, origin: nodeId };
+}
+
+/** Gives a home from before marks the one that its node has, or a new one. */
+export function withMark({ tx, places }: MarkWriter, name: string, home: Copy): Copy {
+  if (markOf(home) !== undefined || !managersKnowMarks(tx)) {
+    return home;
+  }
+  const told = places.marks.get(home.nodeId, name);
+  return told === undefined || told.state === 'removed'
+    ? { ...home, nextMark: issueMark(tx, name, home.nodeId, []) }
+    : confirmed(home, told.mark);
+}
+
+/** The copy with the mark of the generation that this task begins on it. It continues what the service has written. */
+export function withNextMark({ tx, places }: MarkWriter, name: string, copy: Copy, task: Task): Copy {
+  if (!managersKnowMarks(tx)) {
+    return copy;
+  }
+  const begun = [task, ...usersOn(tx, name, copy.nodeId)]
+    .map((user) => expectedOf(user, name))
+    .find((expected) => expected?.accepts === 'any' && isSameMark(expected.mark, copy.nextMark));
+  if (begun !== undefined) {
+    return copy;
+  }
+  const copies = copiesOf(tx, name);
+  const written = copies.filter((other) => writerOf(other, task.serviceName) !== undefined);
+  const ownerless = copies.filter(({ state, writers }) => state === 'left' && writers.length === 0);
+  const told = places.marks.get(copy.nodeId, name);
+  const earlier = [
+    ...written.filter(({ state }) => state === 'home').map(markOf),
+    ...[...written, copy, ...ownerless].map(markOf),
+    told?.state === 'current' ? told.mark : undefined,
+  ];
+  return { ...copy, nextMark: issueMark(tx, name, copy.nodeId, earlier) };
+}
+
+/** After a restore of the state, a node that has not registered yet may have a newer copy. @returns the time left, ms */
+export function restoreWaitMs(view: ReadView, places: VolumePlaces, home: Copy, now: number): number {
+  const leftMs = home.restoredAt === undefined ? 0 : home.restoredAt + RESTORE_WAIT_MS - now;
+  return leftMs > 0 && [...view.all('node')].some(({ id }) => places.count(id) === undefined) ? leftMs : 0;
+}
+
+/** True for a task that was assigned for data which the records no longer have on its node. */
+export function expectsOtherData(view: ReadView, { data = [], nodeId }: Task): boolean {
+  return data.some(({ name, mark }) => {
+    const copy = copyOn(view, name, nodeId);
+    return copy === undefined || !isSameMark(markOf(copy), mark);
+  });
 }
 
 /** What a task must find of a copy that is a home. */

@@ -61,6 +61,9 @@ export function sourceProblem(view: ReadView, { names, tasks }: Cargo, from: Sit
     if (!isHome(view, name, from.nodeId)) {
       return `${from.hostname} is not the home of ${dataText(name)}`;
     }
+    if (copyOn(view, name, from.nodeId)?.trouble !== undefined) {
+      return `${from.hostname} does not have the ${dataText(name)} that was last written: see \`skein doctor\``;
+    }
     const other = wantedUsers(view, [name], from.nodeId).find((task) => !claims(view, task, name));
     if (other !== undefined) {
       return `${other.serviceName} also uses volume ${name} on ${from.hostname}, and would not follow it: stop that service first`;

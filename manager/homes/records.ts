@@ -4,7 +4,7 @@ import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import { isTerminal, type Task, taskStateRank } from '../../shared/model/task.ts';
-import type { Copy, Volume, Writer } from '../../shared/model/volumes/volume.ts';
+import { type Copy, markOf, type Volume, type Writer } from '../../shared/model/volumes/volume.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
@@ -81,8 +81,20 @@ export function putCopy(tx: WriteTransaction, name: string, copy: Copy): void {
   }
 }
 
+/** If it was the newest generation, the left copies lose their marks. So no later data gets that number again. */
 export function forgetCopy(tx: WriteTransaction, name: string, nodeId: Id): void {
+  const forgotten = copyOn(tx, name, nodeId)?.mark;
   tx.remove('volume', idOf(name, nodeId));
+  const kin = copiesOf(tx, name).filter((copy) => forgotten && markOf(copy)?.id === forgotten.id);
+  if (
+    kin.every(
+      (copy) => copy.state === 'left' && (markOf(copy)?.generation ?? 0) < (forgotten?.generation ?? 0),
+    )
+  ) {
+    for (const { mark: _mark, nextMark: _next, ...copy } of kin) {
+      putCopy(tx, name, copy);
+    }
+  }
 }
 
 /** Derived from both, so that no node has two records of one name. */

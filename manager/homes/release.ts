@@ -5,20 +5,25 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
+import { leftBehind, managersKnowMarks } from './marks.ts';
 import { moveRecords } from './move_records.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
 import type { HomeWriter } from './settle.ts';
 import { outlivesNode } from './spares.ts';
 import type { HomeSources } from './whereabouts.ts';
 
-/** The copy stays behind. The tasks that depend on it are replaced, and begin anew on another node. */
+/** The copy stays behind, if there is one. The tasks that depend on it are replaced, and begin anew on another node. */
 export function releaseHome(tx: WriteTransaction, name: string, copy: Copy): void {
   for (const task of usersOn(tx, name, copy.nodeId)) {
     if (homeClaims(tx, task).some((claim) => claim.name === name)) {
       shutDown(tx, task);
     }
   }
-  putCopy(tx, name, { ...copy, state: 'left' });
+  if (copy.trouble === 'missing') {
+    forgetCopy(tx, name, copy.nodeId);
+  } else {
+    putCopy(tx, name, leftBehind(copy));
+  }
 }
 
 /** For a node that a person removes. A home with a backup or a copy stays, so that its tasks wait for that. */
@@ -27,7 +32,7 @@ export function releaseNode({ tx, places }: HomeWriter, nodeId: Id): void {
   for (const { spec, copy } of ending) {
     if (copy.state === 'home' && copy.storage === 'local') {
       // The record keeps the task from an older copy on another node.
-      putCopy(tx, spec.name, { ...copy, state: 'left', writers: [] });
+      putCopy(tx, spec.name, { ...leftBehind(copy), writers: [] });
     } else {
       forgetCopy(tx, spec.name, nodeId);
     }
@@ -69,7 +74,10 @@ export function removedVolumes(
   const arriving = moveRecords(view).flatMap(({ move }) =>
     move.phase === 'done' && move.to.nodeId === nodeId && move.untidy.includes(nodeId) ? move.names : [],
   );
+  // A node with marks says so when a person has removed a home. An absent one may be on a disk that is not mounted.
+  const hasMarks = places.marks.hasReported(nodeId) && managersKnowMarks(view);
   return recordsOn(view, nodeId)
+    .filter(({ copy }) => !(hasMarks && copy.state === 'home' && copy.storage === 'local'))
     .map(({ spec }) => spec.name)
     .filter((name) => !isFolder(name) && named?.has(name) !== false && places.get(nodeId, name) === undefined)
     .filter((name) => !arriving.includes(name) && !usersOn(view, name, nodeId).some(mayMake));

@@ -2,12 +2,14 @@
 import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { ExpectedData } from '../../shared/model/volumes/mark.ts';
 import type { Copy } from '../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { taskWeight } from '../store/commit/weight.ts';
 import { claimsOf, homeClaims, isScalingDown } from './claims.ts';
+import { expectedAt, leftBehind, withMark, withNextMark } from './marks.ts';
 import { destinationOf, isSomewhere } from './destination.ts';
 import {
   bindingCopies,
@@ -26,7 +28,7 @@ const SAME_DEPLOY_MS = 60_000;
 /** Above this, a record forgets the writers whose services are gone. */
 const MAX_REMEMBERED_WRITERS = 100;
 /** Bytes of a record without its lists. Generous on purpose. */
-const RECORD_BYTES = 512;
+const RECORD_BYTES = 1_024;
 
 export interface HomeWriter {
   readonly tx: WriteTransaction;
@@ -58,14 +60,51 @@ export function adoptFound(on: HomeWriter, task: Task): void {
   }
 }
 
-/** For a task that was just assigned. Other users of its data follow it from now on. */
-export function planHomes(on: HomeWriter, task: Task): void {
-  for (const name of writtenBy(on.tx, task)) {
-    const copy = copyOn(on.tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
-    if (copy.state === 'planned') {
-      putCopy(on.tx, name, withWriter(on.tx, copy, task));
+/**
+ * For a task that is being assigned. Other users of its data follow it from now on.
+ * @returns the task with the marks that it must find on its node
+ */
+export function planHomes(on: HomeWriter, task: Task): Task {
+  const { tx } = on;
+  const data: ExpectedData[] = [];
+  for (const name of writtenBy(tx, task)) {
+    const before = copyOn(tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
+    if (before.state === 'home') {
+      continue;
+    }
+    const planned = before.state === 'planned' ? withWriter(tx, before, task) : before;
+    const copy = planned.storage === 'local' ? withNextMark(on, name, planned, task) : planned;
+    putCopy(tx, name, copy);
+    if (copy.nextMark !== undefined) {
+      data.push({ name, mark: copy.nextMark, accepts: 'any' });
     }
   }
+  data.push(...expectAtHomes(on, task));
+  return data.length === 0 ? task : { ...task, data };
+}
+
+/** Readers and further replicas are checked too, because their start would make an empty volume under the home's name. */
+function expectAtHomes(on: HomeWriter, task: Task): readonly ExpectedData[] {
+  const caches = claimsOf(on.tx, task).filter(({ role }) => role === 'cache');
+  const data: ExpectedData[] = [];
+  for (const { name, isShared } of dataUses(task)) {
+    const copy = copyOn(on.tx, name, task.nodeId);
+    if (
+      copy?.state !== 'home' ||
+      copy.storage !== 'local' ||
+      isShared ||
+      caches.some((one) => one.name === name)
+    ) {
+      continue;
+    }
+    const home = withMark(on, name, copy);
+    putCopy(on.tx, name, home);
+    const expected = expectedAt(name, home);
+    if (expected !== undefined) {
+      data.push(expected);
+    }
+  }
+  return data;
 }
 
 /** For a task that has just started. Its node becomes the home, and an earlier home is left behind. */
@@ -143,12 +182,14 @@ function settle(on: HomeWriter, task: Task, name: string, cause: 'found' | 'star
   const { tx } = on;
   const before = copyOn(tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
   const born = (): Copy => ({
-    ...before,
+    ...(before.storage === 'local' ? withNextMark(on, name, before, task) : before),
     state: 'home',
     writers: before.state === 'left' ? [] : before.writers,
     apart: readersElsewhere(tx, name, task.nodeId, cause === 'found' ? 0 : SAME_DEPLOY_MS),
   });
-  putCopy(tx, name, withWriter(tx, before.state === 'home' ? before : born(), task));
+  const { restoredAt: _, ...written } = before;
+  const home = cause === 'started' ? written : before;
+  putCopy(tx, name, withWriter(tx, before.state === 'home' ? home : born(), task));
   leaveOthers(tx, task, name);
 }
 
@@ -168,7 +209,7 @@ function leaveOthers(tx: WriteTransaction, task: Task, name: string): void {
     } else if (isRemoved || copy.storage !== 'local') {
       forgetCopy(tx, name, copy.nodeId);
     } else if (copy.state === 'home') {
-      putCopy(tx, name, { ...copy, state: 'left' });
+      putCopy(tx, name, leftBehind(copy));
     }
   }
 }

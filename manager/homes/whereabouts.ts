@@ -7,10 +7,12 @@ import { placementAllows } from '../../shared/model/placement/placement_allows.t
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
+import { isEarlierMark } from '../../shared/model/volumes/mark.ts';
+import { type Copy, isFolder, markOf } from '../../shared/model/volumes/volume.ts';
 import { foldersAbove, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
+import { expectedOf } from './marks.ts';
 import { type Claim, isSingle } from './claims.ts';
 import { managersKnowMarks } from './marks.ts';
 import {
@@ -63,9 +65,10 @@ export function whereabouts(seeker: Seeker, claim: Claim): Whereabouts {
   });
   const binding = bindingCopies(view, name);
   const own = binding.filter((copy) => writerOf(copy, task.serviceName) !== undefined);
-  const kept = own.find((copy) => !isSentAway(seeker, copy, writerOf(copy, task.serviceName)?.constraints));
-  if (kept !== undefined) {
-    return at([kept]);
+  const kept = own.filter((copy) => !isSentAway(seeker, copy, writerOf(copy, task.serviceName)?.constraints));
+  if (kept.length > 0) {
+    // A service has two homes only if both copies have taken writes. See learn_marks.ts.
+    return at(kept.filter(({ state }, index) => index === 0 || state === 'home'));
   }
   const allowed = binding.filter((copy) => allows(view, constraintsOf(task), copy));
   const excluded = allowed.length > 0 ? own : binding;
@@ -141,7 +144,7 @@ function inUse(view: ReadView, copies: readonly Copy[]): readonly Copy[] {
   return used.length > 0 ? used : copies;
 }
 
-/** The slot's tasks that ran with the data on a node that has no record of it and may still have it, newest first. */
+/** The slot's tasks that ran with the data, before it had marks, on a node that has no record of it and may still have it, newest first. */
 function earlierRuns({ view, places, task }: Seeker, name: string): readonly Task[] {
   const mayHave = (nodeId: Id): boolean => {
     const told = places.get(nodeId, name);
@@ -149,7 +152,7 @@ function earlierRuns({ view, places, task }: Seeker, name: string): readonly Tas
   };
   return view
     .tasksBySlot(task.serviceId, task.slot)
-    .filter((other) => hasStarted(other) && mounts(other, name))
+    .filter((other) => hasStarted(other) && mounts(other, name) && expectedOf(other, name) === undefined)
     .filter(
       ({ nodeId }) => view.get('node', nodeId) !== undefined && copyOn(view, name, nodeId) === undefined,
     )
@@ -182,8 +185,7 @@ function withoutHome(
   const constraints = constraintsOf(task);
   const isAllowed = (site: Site) =>
     view.get('node', site.nodeId) !== undefined && allows(view, constraints, site);
-  const left = copiesOf(view, name).filter(({ state }) => state === 'left');
-  const found = unrecorded(seeker, name).filter(isAllowed);
+  const { left, found } = byMarks(seeker, name, unrecorded(seeker, name).filter(isAllowed));
   if (left.length === 0) {
     return { sites: found.length > 1 && hasCopiesByDesign(view, name) ? [] : found, avoided: [] };
   }
@@ -197,6 +199,28 @@ function withoutHome(
     (site) => isOnlyNode || hasJoinedAgain(site) || naming.some((one) => isAbout(one, site)),
   );
   return asked.length > 0 ? { sites: asked, avoided: [] } : { sites: [], avoided: old };
+}
+
+/** The marks that nodes have reported may outdate the records, and each other. */
+function byMarks(
+  { view, places }: Seeker,
+  name: string,
+  sites: readonly Site[],
+): { readonly left: readonly Site[]; readonly found: readonly Site[] } {
+  const recorded = copiesOf(view, name).filter(({ state }) => state === 'left');
+  const told = ({ nodeId }: Site) => places.marks.get(nodeId, name);
+  const known = [...recorded.map(markOf), ...sites.map((site) => told(site)?.mark)];
+  const isOld = (site: Site) =>
+    told(site)?.state === 'left' || known.some((mark) => isEarlierMark(told(site)?.mark, mark));
+  const newest = sites.filter(
+    (site) =>
+      told(site)?.state === 'current' &&
+      !isOld(site) &&
+      known.some((mark) => isEarlierMark(mark, told(site)?.mark)),
+  );
+  return newest.length > 0
+    ? { left: [], found: newest }
+    : { left: [...recorded, ...sites.filter(isOld)], found: sites.filter((site) => !isOld(site)) };
 }
 
 /** Nodes that have a volume of this name, and no record of it. */

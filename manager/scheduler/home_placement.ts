@@ -16,6 +16,8 @@ import { isFolder, WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { once } from '../../shared/once.ts';
 import { isSingle } from '../homes/claims.ts';
 import { type Destination, isSomewhere } from '../homes/destination.ts';
+import { restoreWaitMs } from '../homes/marks.ts';
+import { copyOn } from '../homes/records.ts';
 import { moveHold } from '../homes/move_records.ts';
 import { choiceText, foundWaitText, homeWaitText } from '../homes/waiters.ts';
 import type { Findings } from '../store/path_survey.ts';
@@ -101,8 +103,16 @@ export class HomePlacement {
   }
 
   private atHome(task: Task, { site, data }: Of<'home'>): DataNode {
-    const { view, resources } = this.on;
+    const { view, resources, places, storeNow } = this.on;
     const names = data.filter(isSomewhere).map(({ name }) => name);
+    const homes = names.flatMap((name) => copyOn(view, name, site.nodeId) ?? []);
+    const retryInMs = Math.max(
+      0,
+      ...homes.map((home) => restoreWaitMs(view, places, home, storeNow ?? this.now)),
+    );
+    if (retryInMs > 0) {
+      return { kind: 'waits', explanation: 'waiting until all nodes have reported their volumes', retryInMs };
+    }
     const entry = resources.get(site.nodeId);
     if (entry === undefined) {
       return waitsForData(homeWaitText(view, site, names));

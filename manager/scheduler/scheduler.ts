@@ -333,8 +333,7 @@ function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id
     const status = { state: 'assigned', timestamp: tx.now, message, error: '', ports: [] } as const;
     const assigned = withNames({ ...stored, nodeId, status }, node, tx);
     adoptFound(on, stored);
-    tx.update('task', assigned);
-    planHomes(on, assigned);
+    tx.update('task', planHomes(on, assigned));
     placed.add(task.id);
   }
   return placed;

@@ -3,6 +3,7 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { MoveProgress } from '../../shared/model/volumes/data_move.ts';
 import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
+import { MarkReports } from './mark_reports.ts';
 import { PathSurvey } from './path_survey.ts';
 
 export class VolumePlaces {
@@ -12,6 +13,7 @@ export class VolumePlaces {
   /** By the id of the move. */
   readonly progress = new Map<Id, MoveProgress>();
   readonly paths = new PathSurvey((nodeId) => this.tell(nodeId));
+  readonly marks = new MarkReports((nodeId) => this.tell(nodeId));
 
   /** @param volumes all volumes of the node; undefined for an old agent that does not report them */
   replace(nodeId: Id, volumes: readonly NodeVolume[] | undefined): void {
@@ -52,12 +54,14 @@ export class VolumePlaces {
       this.drop(name, nodeId);
     }
     this.byNode.delete(nodeId);
+    this.marks.forget(nodeId);
   }
 
   clear(): void {
     this.byNode.clear();
     this.byName.clear();
     this.progress.clear();
+    this.marks.clear();
   }
 
   /** The number of volumes that the node reported; undefined when it has not reported. */

@@ -37,6 +37,7 @@ async function connectAgent(nodes: number) {
       onRefused: ignore,
       onChannel: ignore,
       onFindPath: () => undefined,
+      onMarkOrders: () => undefined,
       onStatusAck: ignore,
     },
   );

@@ -35,7 +35,7 @@ import { DispatcherSession, type SessionMessage } from './session.ts';
 import { StatusPace } from './status_pace.ts';
 import { StatusQueue } from './status_queue.ts';
 import type { TaskManager } from './task_manager.ts';
-import { type VolumeSource, VolumeTeller } from './volume_teller.ts';
+import { type MarkSource, type VolumeSource, VolumeTeller } from './volume_teller.ts';
 
 /**
  * How long a node that leaves or shuts down waits until the leader has its farewell. Without one the leader notices
@@ -80,6 +80,8 @@ export interface AgentDependencies {
   /** The address claims of plain containers. */
   readonly claims: AddressClaims;
   readonly volumes: VolumeSource;
+  /** Absent: the node keeps no marks. */
+  readonly marks?: MarkSource;
 }
 
 export interface AgentOptions {
@@ -303,13 +305,14 @@ export class Agent implements Startable {
       onRefused: (refusals) => this.dependencies.claims.refused(refusals),
       onChannel: (message) => this.dependencies.channels.join(message),
       onFindPath: (path) => this.volumes.find(path),
+      onMarkOrders: (orders) => this.volumes.obey(orders),
       onStatusAck: (sequence) => {
         this.statuses.acknowledge(sequence);
         this.pace.wake();
       },
     });
     try {
-      const volumes = await this.volumes.all();
+      const data = await this.volumes.all();
       await session.run(
         this.dependencies.dialer.dispatcher(address),
         {
@@ -317,7 +320,7 @@ export class Agent implements Startable {
           address: this.options.address,
           vtepAddress: this.options.vtepAddress,
           heldViews: heldViewsOf(this.assignments),
-          ...(volumes !== undefined && { volumes }),
+          ...data,
         },
         signal,
       );

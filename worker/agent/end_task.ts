@@ -10,6 +10,7 @@ import type { TaskPlane } from '../network/api.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { removeAnonymousVolumes } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
+import type { DataMarks } from '../volume/marks/data_marks.ts';
 
 export interface EndDependencies {
   readonly clock: Clock;
@@ -18,6 +19,7 @@ export interface EndDependencies {
   readonly images: AgentImages;
   readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
+  readonly marks: DataMarks;
 }
 
 export async function shutTask(dependencies: EndDependencies, id: Id, limitMs: number): Promise<void> {
@@ -51,6 +53,7 @@ export async function detachTask(dependencies: EndDependencies, id: Id, limitMs:
 export async function releaseTask(dependencies: EndDependencies, id: Id): Promise<void> {
   await dependencies.runtime.clean(id);
   await dependencies.images.release(id);
+  await dependencies.marks.release(id);
   await dependencies.volumes.release(id);
   await removeAnonymousVolumes(dependencies.volumes, id);
 }

@@ -30,6 +30,7 @@ it('a shorter heartbeat period holds for the very next beat', async () => {
       onRefused: ignore,
       onChannel: ignore,
       onFindPath: () => undefined,
+      onMarkOrders: () => undefined,
       onStatusAck: ignore,
     },
   );

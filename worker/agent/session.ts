@@ -5,6 +5,7 @@ import type { Clock, Timer } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ClaimRefusal } from '../../shared/model/networks/address_claim.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
+import type { MarkOrder, NodeMark } from '../../shared/model/volumes/mark.ts';
 import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import {
   type AgentMessage,
@@ -38,6 +39,7 @@ export interface SessionHandlers {
   readonly onRefused: (refusals: readonly ClaimRefusal[]) => void;
   readonly onChannel: (message: Extract<DispatcherMessage, { kind: 'open-channel' }>) => void;
   readonly onFindPath: (path: string) => void;
+  readonly onMarkOrders: (orders: readonly MarkOrder[]) => void;
   readonly onStatusAck: (sequence: number) => void;
 }
 
@@ -47,6 +49,7 @@ export interface Registration {
   readonly vtepAddress: string;
   readonly heldViews?: readonly HeldView[];
   readonly volumes?: readonly NodeVolume[];
+  readonly marks?: readonly NodeMark[];
 }
 
 export class DispatcherSession {
@@ -160,6 +163,9 @@ export class DispatcherSession {
         break;
       case 'find-path':
         this.handlers.onFindPath(message.path);
+        break;
+      case 'mark-data':
+        this.handlers.onMarkOrders(message.orders);
         break;
       case 'status-ack':
         this.handlers.onStatusAck(message.sequence);

@@ -84,6 +84,8 @@ export type TaskEvent =
   | { readonly kind: 'unassigned' }
   /** More of the image has arrived. */
   | { readonly kind: 'progressed'; readonly message: string }
+  /** Its data is missing, older or another. An empty reason: the data is there now. */
+  | { readonly kind: 'awaits-data'; readonly reason: string }
   | { readonly kind: 'prepared' }
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
   | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)

@@ -13,6 +13,7 @@ import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import type { AttachRequest } from '../network/api.ts';
 import type { ContainerInfo } from '../runtime/api.ts';
 import { holdVolumes } from '../runtime/spec_mounts.ts';
+import { dataUserOf } from '../volume/marks/kept.ts';
 import { type AssignmentDelta, type AssignmentSet, EMPTY_SET } from './assignment_set.ts';
 import { earlierWriter } from './earlier_writers.ts';
 import { untilNoneRuns } from './running_tasks.ts';
@@ -87,6 +88,9 @@ export class TaskManager implements Startable {
       this.dependencies.volumes,
       alive.map((task) => ({ id: task.id, mounts: mounts(task) })),
     );
+    for (const task of alive) {
+      await this.dependencies.marks.resume(dataUserOf(task, this.dependencies.node()));
+    }
     await network.readopt(
       alive.map((task) => this.attached(task)),
       isId,

@@ -13,6 +13,7 @@ import {
 } from '../../shared/model/task.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';
+import { dataUserOf } from '../volume/marks/kept.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
 import { keepsData } from './stack_data.ts';
 import { type PrepareDependencies, prepareTask } from './prepare_task.ts';
@@ -209,6 +210,11 @@ export class TaskRunner {
   }
 
   private async prepare(): Promise<void> {
+    const { marks, node } = this.dependencies;
+    // First of all, because a mount creates a volume or folder that is missing.
+    await marks.awaitData(this.current.data ?? [], this.preparing.signal, (reason) =>
+      this.dispatch({ kind: 'awaits-data', reason }),
+    );
     const { ports, health } = await prepareTask(
       this.dependencies,
       this.current,
@@ -219,6 +225,7 @@ export class TaskRunner {
     this.health = health;
     this.shown.created();
     await this.dependencies.awaitData(this.current, this.preparing.signal);
+    await marks.claim(dataUserOf(this.current, node()));
   }
 
   private findHealth(): HealthSettings | undefined {

@@ -8,6 +8,7 @@ import {
   type TaskStatus,
   UNHEALTHY_ERROR,
 } from '../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type {
   Failure,
   Report,
@@ -58,6 +59,7 @@ const UNREADY_ERROR = 'readiness check fails';
 /** The stages that wait for an event. In any other stage the event comes too late and is ignored. */
 const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
   progressed: ['preparing'],
+  'awaits-data': ['preparing'],
   prepared: ['preparing'],
   'prepare-failed': ['preparing'],
   started: ['starting'],
@@ -93,6 +95,8 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
       return steer({ ...machine, removed: true, desired: 'remove' });
     case 'progressed':
       return { machine, actions: [report('preparing', event.message)] };
+    case 'awaits-data':
+      return { machine, actions: [dataReport(event.reason)] };
     case 'prepared':
       return afterPrepare(machine);
     case 'prepare-failed':
@@ -380,6 +384,12 @@ function later(one: TaskState, other: TaskState): TaskState {
 
 function report(state: TaskState, message: string): TaskAction {
   return { kind: 'report', state, message, error: '' };
+}
+
+function dataReport(reason: string): TaskAction {
+  return reason === ''
+    ? report('preparing', 'found its data')
+    : { kind: 'report', state: 'preparing', message: 'preparing', error: reason, errorCode: WAITS_FOR_DATA };
 }
 
 function failureOf({ error, errorCode }: Failure): Failure {

@@ -20,7 +20,7 @@ it('tells all volumes at the registration, and gathered changes during a session
   const said: string[] = [];
   const teller = new VolumeTeller({ clock, log: silentLogger, volumes: source });
   teller.start();
-  expect((await teller.all())?.map(({ name }) => name)).toEqual(['a']);
+  expect((await teller.all())?.volumes.map(({ name }) => name)).toEqual(['a']);
 
   volumes.set('b', 1);
   changed();

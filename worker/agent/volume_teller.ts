@@ -1,4 +1,4 @@
-// Tells the leader which volumes have their data on this node: all of them when a session begins, and then the
+// Tells the leader which volumes and marks this node has: all of them when a session begins, and then the
 // changes. An older leader that does not know of volumes gets no changes.
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
@@ -9,8 +9,10 @@ import {
   type NodeVolume,
   type PathFinding,
 } from '../../shared/model/volumes/node_volumes.ts';
+import type { MarkOrder, NodeMark } from '../../shared/model/volumes/mark.ts';
 import { same } from '../../shared/model/same.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
+import type { DataMarks } from '../volume/marks/data_marks.ts';
 
 /** Tasks that start or end together change many volumes. This gathers the changes into one message. */
 const GATHER_MS = 1_000;
@@ -23,46 +25,63 @@ export interface VolumeSource {
   onChange(listener: () => void): () => void;
 }
 
+export type MarkSource = Pick<DataMarks, 'list' | 'obey' | 'onChange'>;
+
+interface Report {
+  readonly volumes: readonly NodeVolume[];
+  readonly marks?: readonly NodeMark[];
+}
+
 export class VolumeTeller {
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly volumes: VolumeSource;
+  private readonly marks: MarkSource | undefined;
+  private toldMarks: readonly NodeMark[] | undefined;
+  /** Names with an order under way. */
+  private readonly ordered = new Set<string>();
+  private readonly orders = new WorkQueue();
   /** What the leader knows, by name. */
   private told = new Map<string, NodeVolume>();
   private send: ((message: AgentMessage) => void) | undefined;
   private readonly searches = new WorkQueue();
   private readonly sought = new Set<string>();
   private timer: Timer | undefined;
-  private stopListening: (() => void) | undefined;
+  private stopListening: readonly ((() => void) | undefined)[] = [];
 
   constructor(dependencies: {
     readonly clock: Clock;
     readonly log: Logger;
     readonly volumes: VolumeSource;
+    readonly marks?: MarkSource;
   }) {
     this.clock = dependencies.clock;
     this.log = dependencies.log;
     this.volumes = dependencies.volumes;
+    this.marks = dependencies.marks;
   }
 
   start(): void {
-    this.stopListening = this.volumes.onChange(() => this.schedule());
+    this.stopListening = [this.volumes, this.marks].map((source) => source?.onChange(() => this.schedule()));
   }
 
   stop(): void {
-    this.stopListening?.();
+    for (const stop of this.stopListening) {
+      stop?.();
+    }
     this.closed();
   }
 
   /**
-   * The volumes for the registration. Undefined when they cannot be read, which must not keep the node out of its
+   * The volumes and marks for the registration. Undefined when they cannot be read, which must not keep the node out of its
    * cluster.
    */
-  async all(): Promise<readonly NodeVolume[] | undefined> {
+  async all(): Promise<Report | undefined> {
     try {
-      const volumes = await this.volumes.dataVolumes();
-      this.told = new Map(volumes.map((volume) => [volume.name, volume]));
-      return volumes;
+      const report = await this.read();
+      this.told = new Map(report.volumes.map((volume) => [volume.name, volume]));
+      this.toldMarks = report.marks;
+      return report;
     } catch (error) {
       this.warn(error);
       return undefined;
@@ -95,6 +114,21 @@ export class VolumeTeller {
       .catch((error: unknown) => this.warn(error));
   }
 
+  /** One order at a time, for the same reason. */
+  obey(orders: readonly MarkOrder[]): void {
+    for (const order of orders.filter(({ name }) => !this.ordered.has(name))) {
+      this.ordered.add(order.name);
+      void this.orders
+        .run(async () => this.marks?.obey(order))
+        .finally(() => this.ordered.delete(order.name));
+    }
+  }
+
+  private async read(): Promise<Report> {
+    const volumes = await this.volumes.dataVolumes();
+    return { volumes, ...(this.marks && { marks: await this.marks.list() }) };
+  }
+
   private schedule(): void {
     if (this.send !== undefined) {
       this.timer ??= this.clock.after(GATHER_MS, () => {
@@ -105,12 +139,15 @@ export class VolumeTeller {
   }
 
   private async tell(): Promise<void> {
-    const now = new Map((await this.volumes.dataVolumes()).map((volume) => [volume.name, volume]));
+    const report = await this.read();
+    const marks = same(report.marks, this.toldMarks) ? undefined : report.marks;
+    const now = new Map(report.volumes.map((volume) => [volume.name, volume]));
     const volumes = [...now.values()].filter((volume) => !same(this.told.get(volume.name), volume));
     const removed = [...this.told.keys()].filter((name) => !now.has(name));
-    if (this.send !== undefined && volumes.length + removed.length > 0) {
+    if (this.send !== undefined && (volumes.length + removed.length > 0 || marks !== undefined)) {
       this.told = now;
-      this.send({ kind: 'volumes', volumes, removed });
+      this.toldMarks = report.marks;
+      this.send({ kind: 'volumes', volumes, removed, ...(marks && { marks }) });
     }
   }
 

@@ -1,6 +1,7 @@
 // A volume of this node, as callers see it.
 import type { Labels } from '../../shared/model/meta.ts';
 import type { VolumeOptions } from '../../shared/model/volumes/volume_options.ts';
+import type { DataNote } from './marks/api.ts';
 
 /** Marks a volume that is removed with its container. */
 export const ANONYMOUS_LABEL = 'com.docker.volume.anonymous';
@@ -20,6 +21,10 @@ export interface LocalVolume {
   readonly project?: number;
   /** Id of the move that brought it here. */
   readonly arrivedBy?: string;
+  /** Has its mark, if it is or was a home. */
+  readonly note?: DataNote;
+  /** A service has written it, although it has no mark. */
+  readonly isWritten?: true;
 }
 
 export interface CreateVolume {
@@ -33,4 +38,11 @@ export interface CreateVolume {
 export interface VolumeUser {
   readonly id: string;
   readonly sources: readonly string[];
+}
+
+export interface PrunedVolumes {
+  readonly names: readonly string[];
+  readonly reclaimedBytes: number;
+  /** Unused volumes that stay, because they have the data of a service. */
+  readonly kept: readonly string[];
 }

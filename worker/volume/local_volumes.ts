@@ -16,7 +16,7 @@ import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { treeSize } from '../kernel/files/tree_size.ts';
-import type { CreateVolume, LocalVolume, VolumeUser } from './api.ts';
+import type { CreateVolume, LocalVolume, PrunedVolumes, VolumeUser } from './api.ts';
 import {
   badVolume,
   driverMissing,
@@ -26,6 +26,7 @@ import {
   volumeNotReplaced,
 } from './errors.ts';
 import { fill } from './fill.ts';
+import { isKept } from './marks/kept.ts';
 import { Mounter } from './mounter.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
 import { SideWork } from './side_work.ts';
@@ -64,6 +65,7 @@ export class LocalVolumes {
   /** Two volumes that chose a project at the same time would share one limit. */
   private readonly projects = new WorkQueue();
   private readonly listeners = new Set<() => void>();
+  private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
 
   constructor(dependencies: LocalVolumesDependencies, options: { readonly root: string }) {
     this.clock = dependencies.clock;
@@ -107,7 +109,8 @@ export class LocalVolumes {
     }
     // Replicas that start together ask for the same new volume. Only the first one creates it.
     return this.definitions.run(name, async () => {
-      const existing = await this.records.get(name);
+      // A disk may have come since, and its volume must not get a new record.
+      const existing = (await this.records.get(name)) ?? (await this.fromDisk(name));
       if (existing === undefined) {
         const created = await this.write({ name, labels, options, createdAt: this.clock.now() });
         this.emitOf(name, 'create');
@@ -127,14 +130,38 @@ export class LocalVolumes {
     return volume;
   }
 
-  list(): Promise<readonly LocalVolume[]> {
+  async list(): Promise<readonly LocalVolume[]> {
+    if (await this.records.followDisk()) {
+      this.changed();
+    }
     return this.records.all();
+  }
+
+  /** The volume as the disk has it now. */
+  find(name: string): Promise<LocalVolume | undefined> {
+    return this.definitions.run(name, () => this.fromDisk(name));
+  }
+
+  /** @returns false if there is no such volume */
+  annotate(name: string, fields: Pick<LocalVolume, 'note' | 'isWritten'>): Promise<boolean> {
+    return this.definitions.run(name, async () => {
+      const volume = await this.records.get(name);
+      if (volume !== undefined) {
+        await this.records.save({ ...volume, ...fields }, volume.usedAt);
+      }
+      return volume !== undefined;
+    });
+  }
+
+  /** Names the work that follows each removal, before anybody hears of it. */
+  onRemoved(work: (volume: LocalVolume) => Promise<void>): void {
+    this.afterRemoval = work;
   }
 
   /** @throws SkeinError `volume-not-found`, `volume-in-use` */
   remove(name: string): Promise<void> {
     return this.definitions.run(name, async () => {
-      await this.inspect(name);
+      const volume = await this.inspect(name);
       await this.mounts.idle(name);
       const users = this.holdersOf(name);
       if (users.length > 0) {
@@ -146,6 +173,9 @@ export class LocalVolumes {
         throw volumeInUse(name, [`something is mounted on ${points.join(', ')}`]);
       }
       await this.records.remove(name);
+      await this.afterRemoval(volume).catch((error: unknown) =>
+        this.log.warn({ volume: name, error: errorMessage(error) }, 'cannot note that a volume was removed'),
+      );
       this.emitOf(name, 'destroy');
       this.changed();
     });
@@ -190,27 +220,25 @@ export class LocalVolumes {
     return readVolumeOptions(options).fileSystem === undefined ? treeSize(mountpoint, signal) : undefined;
   }
 
-  /** Removes the volumes that nobody holds and `chosen` accepts. */
-  async prune(
-    chosen: (volume: LocalVolume) => boolean,
-    signal: AbortSignal,
-  ): Promise<{ readonly names: readonly string[]; readonly reclaimedBytes: number }> {
+  /** Removes the volumes that nobody holds and `chosen` accepts, unless they have the data of a service. */
+  async prune(chosen: (volume: LocalVolume) => boolean, signal: AbortSignal): Promise<PrunedVolumes> {
     const unused = (await this.list()).filter((volume) => !this.holders.has(volume.name) && chosen(volume));
     const names: string[] = [];
     let reclaimedBytes = 0;
-    for (const volume of unused) {
+    for (const volume of unused.filter((one) => !isKept(one))) {
       signal.throwIfAborted();
       const { name } = volume;
       const bytes = (await this.sizeOf(volume)) ?? 0;
-      // A container may use it by now.
-      if (!this.holders.has(name)) {
+      // A container may use it by now, or have used it.
+      const now = await this.find(name);
+      if (now !== undefined && !isKept(now) && !this.holders.has(name)) {
         await this.remove(name);
         names.push(name);
         reclaimedBytes += bytes;
       }
     }
     this.emit(pruneEvent('volume', reclaimedBytes));
-    return { names, reclaimedBytes };
+    return { names, reclaimedBytes, kept: unused.filter(isKept).map(({ name }) => name) };
   }
 
   /** Marks the volume as used by `holder`, so that it cannot be removed. */
@@ -305,6 +333,13 @@ export class LocalVolumes {
     }
   }
 
+  private async fromDisk(name: string): Promise<LocalVolume | undefined> {
+    if (await this.records.reread(name)) {
+      this.changed();
+    }
+    return this.records.get(name);
+  }
+
   /** Saves the volume, and sets its size limit if it has one. */
   private async write(definition: VolumeDefinition, records = this.records): Promise<LocalVolume> {
     const { sizeBytes } = readVolumeOptions(definition.options);
@@ -354,7 +389,7 @@ export class LocalVolumes {
    * uses the volume. A volume with data on this node cannot get a file system.
    */
   private async redefine(volume: LocalVolume, request: CreateVolume): Promise<LocalVolume> {
-    const { name, createdAt } = volume;
+    const { name } = volume;
     const before = readVolumeOptions(volume.options);
     const next = readVolumeOptions(request.options);
     if (before.fileSystem === undefined && next.fileSystem === undefined) {
@@ -370,7 +405,7 @@ export class LocalVolumes {
       throw volumeDiffers(name, `is in use by ${users.join(', ')}`);
     }
     await this.mounts.idle(name);
-    return this.write({ name, labels: request.labels, options: request.options, createdAt });
+    return this.write({ ...volume, labels: request.labels, options: request.options });
   }
 }
 

@@ -1,7 +1,7 @@
 // Lists the data of this node for the leader: its named volumes, and the folders that its tasks bind. It examines paths in
 // the background, because a dead file server must not keep the node from registering.
-import { opendir, readFile, realpath, stat } from 'node:fs/promises';
 import type { Clock } from '../../shared/clock.ts';
+import { readFile, stat } from 'node:fs/promises';
 import {
   MAX_TOLD_VOLUMES,
   MAX_VOLUME_NAME,
@@ -14,9 +14,9 @@ import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
-import { fileSystemOf } from '../kernel/mounts/mount_table.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
 import { DatabaseWatch } from './databases.ts';
+import { hasEntries, storageAt } from './folder_facts.ts';
 import type { LocalVolumes } from './local_volumes.ts';
 
 export interface NodeDataDependencies {
@@ -117,24 +117,6 @@ export class NodeData {
       listener();
     }
   }
-}
-
-async function storageAt(path: string): Promise<Storage> {
-  // The mount table answers without a word to the server.
-  if (storageOf(await fileSystemOf(path)) === 'shared') {
-    return 'shared';
-  }
-  const real = await realpath(path);
-  return (await stat(real)).isDirectory() ? storageOf(await fileSystemOf(real)) : 'none';
-}
-
-async function hasEntries(path: string): Promise<boolean> {
-  for await (const { name } of await opendir(path)) {
-    if (name !== 'lost+found') {
-      return true;
-    }
-  }
-  return false;
 }
 
 async function folderId(path: string): Promise<string> {

@@ -2,9 +2,11 @@
 import { mkdir, readFile, readdir, rename, rm, rmdir, stat, utimes } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { unfinishedName, writeDurably } from '../../shared/durable_file.ts';
+import { same } from '../../shared/model/same.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalVolume } from './api.ts';
 import { volumeNotFound } from './errors.ts';
+import { readNote } from './marks/read_note.ts';
 
 /** Docker's rule for names. It also makes them safe as names of directories. */
 export const VOLUME_NAME = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}$/;
@@ -21,12 +23,14 @@ const ABANDONED_MS = 30 * 86_400_000;
 
 export type VolumeDefinition = Pick<
   LocalVolume,
-  'name' | 'labels' | 'options' | 'createdAt' | 'project' | 'arrivedBy'
+  'name' | 'labels' | 'options' | 'createdAt' | 'project' | 'arrivedBy' | 'note' | 'isWritten'
 >;
 
 export class VolumeRecords {
   private readonly directory: string;
   private loading: Promise<Map<string, LocalVolume>> | undefined;
+  /** Identifies the directory that was loaded. Mounting a disk on it makes it another. */
+  private loadedFrom = '';
 
   constructor(options: { readonly directory: string }) {
     this.directory = options.directory;
@@ -40,13 +44,39 @@ export class VolumeRecords {
     return [...(await this.loaded()).values()];
   }
 
+  /** Reads all records again if a disk has come or gone. @returns whether it has */
+  async followDisk(): Promise<boolean> {
+    await this.loaded();
+    if ((await this.directoryId()) === this.loadedFrom) {
+      return false;
+    }
+    this.loading = undefined;
+    await this.loaded();
+    return true;
+  }
+
+  /** Reads one record again, because people also move volumes by hand. @returns whether it has changed */
+  async reread(name: string): Promise<boolean> {
+    const records = await this.loaded();
+    const known = records.get(name);
+    const stored = VOLUME_NAME.test(name) ? await this.read(name) : undefined;
+    if (same(known && { ...known, usedAt: 0 }, stored && { ...stored, usedAt: 0 })) {
+      return false;
+    }
+    if (stored === undefined) {
+      records.delete(name);
+    } else {
+      records.set(name, stored);
+    }
+    return true;
+  }
+
   /**
    * Saves a volume, and creates its directory. Calls for one volume must take turns.
    * @param prepare gets the directory before the volume exists for others
    */
   async put(record: VolumeDefinition, prepare?: (path: string) => Promise<void>): Promise<LocalVolume> {
-    const records = await this.loaded();
-    const { name, labels, options, createdAt, project, arrivedBy } = record;
+    const { name, createdAt } = record;
     const path = this.dataPath(name);
     await mkdir(path, { recursive: true, mode: 0o755 });
     try {
@@ -58,11 +88,18 @@ export class VolumeRecords {
         .catch(() => undefined);
       throw error;
     }
-    const meta = JSON.stringify({ labels, options, createdAt, project, arrivedBy });
+    return this.save(record, createdAt);
+  }
+
+  /** Saves the record of a volume whose directory exists. */
+  async save(record: VolumeDefinition, usedAt: number): Promise<LocalVolume> {
+    const { name, labels, options, createdAt, project, arrivedBy, note, isWritten } = record;
+    const fields = { labels, options, createdAt, project, arrivedBy, isWritten };
+    const meta = JSON.stringify({ ...fields, note: note && { ...note, name } });
     await writeDurably(join(this.directory, name, META), meta);
-    const volume = this.volumeOf(record, createdAt);
-    records.set(name, volume);
-    return await this.touch(volume, createdAt);
+    const volume = this.volumeOf(record, usedAt);
+    (await this.loaded()).set(name, volume);
+    return await this.touch(volume, usedAt);
   }
 
   /** Saves when the volume was last used, as the modification time of its file. */
@@ -111,7 +148,11 @@ export class VolumeRecords {
       hasErrno(error, 'ENOENT') ? undefined : Promise.reject(error),
     );
     if (old !== undefined) {
-      records.set(aside, this.volumeOf({ ...old, name: aside }, old.usedAt));
+      const { note, ...rest } = old;
+      records.set(
+        aside,
+        this.volumeOf({ ...rest, name: aside, ...(note && { isWritten: true }) }, old.usedAt),
+      );
     }
     // The name stays listed between the renames, because the leader would take its absence for a removal.
     await rename(join(directory, name), path).catch((error: unknown) => {
@@ -166,14 +207,25 @@ export class VolumeRecords {
 
   private async load(): Promise<Map<string, LocalVolume>> {
     const records = new Map<string, LocalVolume>();
+    this.loadedFrom = await this.directoryId();
     for (const name of (await namesIn(this.directory)).sort()) {
-      const path = join(this.directory, name, META);
-      const text = name.startsWith('.') ? undefined : await readIfThere(path);
-      if (text !== undefined) {
-        records.set(name, this.volumeOf({ name, ...parseMeta(text) }, (await stat(path)).mtimeMs));
+      const volume = name.startsWith('.') ? undefined : await this.read(name);
+      if (volume !== undefined) {
+        records.set(name, volume);
       }
     }
     return records;
+  }
+
+  private async read(name: string): Promise<LocalVolume | undefined> {
+    const path = join(this.directory, name, META);
+    const text = await readIfThere(path);
+    return text === undefined ? undefined : this.volumeOf(parseMeta(name, text), (await stat(path)).mtimeMs);
+  }
+
+  private async directoryId(): Promise<string> {
+    const found = await stat(this.directory).catch(() => undefined);
+    return found === undefined ? '' : `${found.dev}:${found.ino}`;
   }
 
   private volumeOf(record: VolumeDefinition, usedAt: number): LocalVolume {
@@ -207,16 +259,22 @@ export async function readIfThere(path: string): Promise<string | undefined> {
   }
 }
 
-function parseMeta(text: string): Omit<VolumeDefinition, 'name'> {
+/** A mark counts only under the name that got it. A volume that was set aside or copied has none. */
+function parseMeta(name: string, text: string): VolumeDefinition {
   const value: unknown = JSON.parse(text);
   const fields: Record<string, unknown> = typeof value === 'object' && value !== null ? { ...value } : {};
   const { createdAt, project, arrivedBy } = fields;
+  const note = readNote(fields['note']);
+  const isOwnNote = strings(fields['note'])['name'] === name;
   return {
+    name,
     labels: strings(fields['labels']),
     options: strings(fields['options']),
     createdAt: typeof createdAt === 'number' ? createdAt : 0,
     ...(typeof project === 'number' && { project }),
     ...(typeof arrivedBy === 'string' && { arrivedBy }),
+    ...(note && isOwnNote && { note }),
+    ...((fields['isWritten'] === true || (note && !isOwnNote)) && { isWritten: true }),
   };
 }
 

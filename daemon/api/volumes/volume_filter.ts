@@ -6,7 +6,7 @@ import { hasLabel, isTrue, requireKnown } from '../filter_values.ts';
 
 type Test = (volume: LocalVolume) => boolean;
 
-/** @param isUsed whether a container has the volume, running or not */
+/** @param isUsed whether a container has the volume, running or not, or it has the data of a service */
 export function listTest(filters: Filters, isUsed: Test): Test {
   requireKnown(Object.keys(filters), ['dangling', 'driver', 'label', 'name']);
   const { dangling = [], driver = [], label = [], name = [] } = filters;

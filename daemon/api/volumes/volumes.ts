@@ -2,6 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
+import { isKept } from '../../../worker/volume/marks/kept.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
@@ -22,7 +23,10 @@ export function volumeRoutes(
   { random }: RouteTools,
 ): void {
   app.get('/volumes', async (request) => {
-    const isShown = listTest(new Query(request).filters(), ({ name }) => volumes.holdersOf(name).length > 0);
+    const isShown = listTest(
+      new Query(request).filters(),
+      (volume) => volumes.holdersOf(volume.name).length > 0 || isKept(volume),
+    );
     return { Volumes: (await volumes.list()).filter(isShown).map(writeVolume), Warnings: [] };
   });
   app.post('/volumes/create', async (request, reply) => {
@@ -34,8 +38,12 @@ export function volumeRoutes(
   app.post('/volumes/prune', async (request, reply) => {
     const takesAll = isOlderApi(request, '1.42');
     const isChosen = pruneTest(new Query(request).filters(), takesAll);
-    const { names, reclaimedBytes } = await volumes.prune(isChosen, callContext(reply).signal);
-    return { VolumesDeleted: names, SpaceReclaimed: reclaimedBytes };
+    const { names, reclaimedBytes, kept } = await volumes.prune(isChosen, callContext(reply).signal);
+    return {
+      VolumesDeleted: names,
+      SpaceReclaimed: reclaimedBytes,
+      ...(kept.length > 0 && { VolumesKept: kept }),
+    };
   });
   app.get('/volumes/:name', async (request) =>
     writeVolume(await volumes.inspect(parameter(request, 'name'))),

@@ -8,6 +8,7 @@ import { isRevoked } from '../../../shared/model/cluster.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isIncarnation, type NodeEncryption } from '../../../shared/model/networks/network_keys.ts';
 import { MAX_DESCRIPTION_BYTES, type NodeDescription } from '../../../shared/model/node.ts';
+import { MAX_TOLD_MARKS, type NodeMark } from '../../../shared/model/volumes/mark.ts';
 import {
   MAX_TOLD_VOLUMES,
   MAX_VOLUME_NAME,
@@ -28,6 +29,10 @@ const MAX_HOSTNAME_LENGTH = 255;
 const MAX_ADDRESS_LENGTH = 255;
 /** Letters of a held view's id and digest together. Today they have 89. */
 const MAX_HELD_VIEW_LENGTH = 255;
+/** Letters of a mark's id and origin together. Today they have 49. */
+const MAX_MARK_LENGTH = 128;
+/** The leader must be able to count on from a reported generation. */
+const MAX_GENERATION = 2 ** 48;
 
 /** An agent must register within this time after it opened the stream, ms. */
 const REGISTER_TIMEOUT_MS = 5_000;
@@ -66,6 +71,7 @@ export function checkRegister(
   readonly ready: ReadyNode;
   readonly abilities: AgentAbilities;
   readonly volumes: readonly NodeVolume[] | undefined;
+  readonly marks: readonly NodeMark[] | undefined;
 } {
   if (message?.kind !== 'register') {
     throw badMessage('the first message must be `register`');
@@ -78,6 +84,7 @@ export function checkRegister(
     throw badMessage('the address is too long');
   }
   checkVolumes({ volumes: message.volumes ?? [], removed: [] }, 0);
+  checkMarks(message.marks);
   const {
     description,
     vtepAddress,
@@ -89,7 +96,12 @@ export function checkRegister(
   checkHeldViews(heldViews);
   const address = message.address === '' ? peer.address : message.address;
   const abilities = { takesRevisions, takesChannels, takesRareAnswers, heldViews };
-  return { ready: { description, vtepAddress, address }, abilities, volumes: message.volumes };
+  return {
+    ready: { description, vtepAddress, address },
+    abilities,
+    volumes: message.volumes,
+    marks: message.marks,
+  };
 }
 
 function checkHeldViews(views: readonly HeldView[]): void {
@@ -109,6 +121,18 @@ export function checkVolumes(
   }
   if (volumes.some(({ name }) => name.length > MAX_VOLUME_NAME)) {
     throw badMessage(`the name of a volume has more than ${MAX_VOLUME_NAME} characters`);
+  }
+}
+
+/** @throws SkeinError `bad-message` */
+export function checkMarks(marks: readonly NodeMark[] = []): void {
+  const isLong = ({ name, mark }: NodeMark) =>
+    name.length > MAX_VOLUME_NAME || mark.id.length + mark.origin.length > MAX_MARK_LENGTH;
+  if (
+    marks.length > MAX_TOLD_MARKS ||
+    marks.some((one) => isLong(one) || one.mark.generation > MAX_GENERATION)
+  ) {
+    throw badMessage(`a node tells of ${MAX_TOLD_MARKS} marks at most, each with a name and an id`);
   }
 }
 

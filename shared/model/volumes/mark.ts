@@ -20,8 +20,8 @@ export interface ExpectedData {
   readonly name: string;
   readonly mark: DataMark;
   /**
-   * `marked`: only data with this mark. `unmarked`: also data without any, because it has just arrived or is older than
-   * marks. `any`: the generation begins with this task, on whatever the node has.
+   * `marked`: only data with this mark. `unmarked`: the data is on the node, and may not have got this mark yet.
+   * `any`: the generation begins with this task, on whatever the node has or on a new volume.
    */
   readonly accepts: 'marked' | 'unmarked' | 'any';
 }
@@ -37,7 +37,7 @@ export interface NodeMark {
   readonly state: 'current' | 'left' | 'removed' | 'missing';
 }
 
-/** From the leader to a node. `stamp` marks data that has no mark. `leave` concerns only data with this very mark. */
+/** From the leader to a node. `stamp` marks the data that the node has. `leave` concerns only data with this very mark. */
 export interface MarkOrder {
   readonly action: 'stamp' | 'leave';
   readonly name: string;
@@ -51,4 +51,9 @@ export function isSameMark(one: DataMark | undefined, other: DataMark | undefine
     one.generation === other.generation &&
     one.origin === other.origin
   );
+}
+
+/** True if both are marks of the same data, and the first is of an earlier generation. */
+export function isEarlierMark(one: DataMark | undefined, other: DataMark | undefined): boolean {
+  return one !== undefined && one.id === other?.id && one.generation < other.generation;
 }

@@ -6,6 +6,8 @@ import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import type { ContainerRuntime } from '../../runtime/runtime.ts';
 import type { BusyboxHost } from '../../runtime/test/busybox.ts';
 import { LocalVolumes } from '../../volume/local_volumes.ts';
+import { DataMarks } from '../../volume/marks/data_marks.ts';
+import { DiskMarkStorage } from '../../volume/marks/disk_storage.ts';
 import { EMPTY_SET, applyAssignments } from '../assignment_set.ts';
 import { TaskDatabase } from '../task_database.ts';
 import { TaskManager } from '../task_manager.ts';
@@ -44,6 +46,8 @@ export class TestNode {
     this.runtime = runtime;
     const images = fakeImages([host.layer], this.log);
     this.database = new TaskDatabase({ log: silentLogger }, { root: host.root });
+    const volumes = new LocalVolumes({ clock: systemClock, log: silentLogger }, { root: host.root });
+    const storage = new DiskMarkStorage({ log: silentLogger, volumes }, { root: host.root });
     this.tasks = new TaskManager({
       clock: systemClock,
       log: silentLogger,
@@ -56,7 +60,8 @@ export class TestNode {
         },
       },
       network: fakeNetwork(this.log, shutMs),
-      volumes: new LocalVolumes({ clock: systemClock, log: silentLogger }, { root: host.root }),
+      volumes,
+      marks: new DataMarks({ clock: systemClock, log: silentLogger, storage }),
       node: () => ({ id: 'n1', hostname: 'h1', os: 'linux', architecture: 'x86_64' }),
       database: this.database,
     });

@@ -1,0 +1,101 @@
+// Changes the records when a node reports a mark that they do not have for it. The marks outlive the cluster's state: a host
+// that joins again is known by them, and a restored state learns from them which copy is the newest.
+import type { Id } from '../../shared/model/meta.ts';
+import { isSameMark, type NodeMark } from '../../shared/model/volumes/mark.ts';
+import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
+import type { WriteTransaction } from '../store/api.ts';
+import { confirmed, leftBehind } from './marks.ts';
+import { stopUsers } from './move_steps.ts';
+import { copiesOf, copyOn, forgetCopy, putCopy } from './records.ts';
+import type { HomeWriter } from './settle.ts';
+import { siteOf } from './whereabouts.ts';
+
+export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
+  const { tx } = on;
+  const { name, mark } = told;
+  const own = copyOn(tx, name, nodeId);
+  if (isSameMark(own?.mark, mark) || isSameMark(own?.nextMark, mark)) {
+    return;
+  }
+  const kin = copiesOf(tx, name).filter((copy) => copy.storage === 'local' && markOf(copy)?.id === mark.id);
+  const former = kin.find((copy) => isSameMark(markOf(copy), mark));
+  if (former !== undefined) {
+    // While the other node is up, this one is a clone of its disk.
+    if (own?.state !== 'home' && (tx.get('node', former.nodeId)?.status.state ?? 'down') === 'down') {
+      followHost(tx, nodeId, told, former, kin);
+    }
+    return;
+  }
+  const homes = kin.filter(({ state }) => state === 'home');
+  const [newest] = (homes.length > 0 ? homes : kin.filter(({ state }) => state === 'left')).sort(
+    (a, b) => generationOf(b) - generationOf(a),
+  );
+  if (newest === undefined || told.state !== 'current') {
+    return;
+  }
+  if (mark.generation >= generationOf(newest)) {
+    takeNewer(on, nodeId, told, newest, homes);
+  } else if (own === undefined) {
+    putCopy(tx, name, {
+      ...siteOf(tx, nodeId),
+      state: 'left',
+      storage: 'local',
+      writers: [],
+      apart: [],
+      mark,
+    });
+  } else if (own.state === 'left') {
+    putCopy(tx, name, { ...own, mark });
+  }
+}
+
+/** The host has a new node id. A home that ended with `node rm` returns, unless the data has begun anew since. */
+function followHost(
+  tx: WriteTransaction,
+  nodeId: Id,
+  { name, state }: NodeMark,
+  former: Copy,
+  kin: readonly Copy[],
+): void {
+  const isLast = kin.every((copy) => copy === former || generationOf(copy) < generationOf(former));
+  const returns = tx.get('node', former.nodeId) === undefined && state === 'current' && isLast;
+  stopUsers(tx, [name], former.nodeId);
+  putCopy(tx, name, { ...former, ...siteOf(tx, nodeId), ...(returns && { state: 'home' }) });
+  forgetCopy(tx, name, former.nodeId);
+}
+
+/** A home that has taken writes of its own stays a home. The task then waits until a person chooses. */
+function takeNewer(
+  on: HomeWriter,
+  nodeId: Id,
+  { name, mark }: NodeMark,
+  newest: Copy,
+  homes: readonly Copy[],
+): void {
+  const { tx } = on;
+  for (const home of homes.filter((one) => one.nodeId !== nodeId)) {
+    stopUsers(tx, [name], home.nodeId);
+    if (isOutdated(on, name, home)) {
+      putCopy(tx, name, leftBehind(home));
+    }
+  }
+  putCopy(tx, name, confirmed({ ...newest, ...siteOf(tx, nodeId), state: 'home' }, mark));
+}
+
+/** True if no task can have started on this home since the newer generation began. */
+function isOutdated(
+  { tx, places }: HomeWriter,
+  name: string,
+  { nodeId, restoredAt, trouble }: Copy,
+): boolean {
+  return (
+    restoredAt !== undefined ||
+    trouble === 'older' ||
+    tx.get('node', nodeId) === undefined ||
+    places.marks.get(nodeId, name)?.state === 'left'
+  );
+}
+
+function generationOf(copy: Copy): number {
+  return markOf(copy)?.generation ?? 0;
+}

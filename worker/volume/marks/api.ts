@@ -1,0 +1,32 @@
+// What a node notes about a volume or bound folder, and the storage of those notes.
+import type { DataMark } from '../../../shared/model/volumes/mark.ts';
+
+export interface DataNote {
+  readonly mark: DataMark;
+  /** Identifies the folder that had the files. Empty if that cannot be known. */
+  readonly place: string;
+  /** The folder had no files when its last task ended. Absent while a task may write. */
+  readonly wasEmpty?: true;
+  /** The copy is no home any more. */
+  readonly isLeft?: true;
+  /** A person has deleted the volume. The note stays, so that the leader does not take that for a missing disk. */
+  readonly isRemoved?: true;
+}
+
+/** What the node has under a name now. */
+export interface DataSight {
+  readonly note: DataNote | undefined;
+  /** See `DataNote`. Undefined if the volume or folder does not exist. */
+  readonly place: string | undefined;
+}
+
+export interface MarkStorage {
+  /** By name. It must not touch a bound folder, because that may hang. */
+  notes(): Promise<ReadonlyMap<string, DataNote>>;
+  look(name: string): Promise<DataSight>;
+  isEmpty(name: string): Promise<boolean>;
+  /** Resolves when the note is on the disk. */
+  write(name: string, note: DataNote): Promise<void>;
+  /** Notes that a service writes this volume, so that no prune deletes it. */
+  keep(name: string): Promise<void>;
+}

@@ -1,0 +1,258 @@
+// The last guard of a task's data, behind all decisions of the managers: a task starts only on the data that it last wrote.
+// It also puts the marks on the data, and reports them. It knows no disk and no session.
+import { Turns } from '../../../shared/async/turns.ts';
+import type { Clock, Timer } from '../../../shared/clock.ts';
+import { errorMessage, SkeinError } from '../../../shared/errors.ts';
+import type { Startable } from '../../../shared/lifecycle.ts';
+import type { Logger } from '../../../shared/log.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import { same } from '../../../shared/model/same.ts';
+import {
+  type DataTrouble,
+  type ExpectedData,
+  isSameMark,
+  MAX_TOLD_MARKS,
+  type MarkOrder,
+  type NodeMark,
+} from '../../../shared/model/volumes/mark.ts';
+import { MAX_VOLUME_NAME } from '../../../shared/model/volumes/node_volumes.ts';
+import type { DataNote, DataSight, MarkStorage } from './api.ts';
+import { hasChangedPlace, troubleOf, troubleText } from './judge.ts';
+import type { DataUser } from './kept.ts';
+
+/** A waiting task looks so often. Mounting a disk has no event that reaches every kind of folder. */
+const LOOK_AGAIN_MS = 2_000;
+/** The same for data that no task waits for. */
+const EXAMINE_MS = 60_000;
+
+export interface DataMarksDependencies {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly storage: MarkStorage;
+}
+
+export class DataMarks implements Startable {
+  private readonly dependencies: DataMarksDependencies;
+  private readonly turns = new Turns();
+  /** The data of each task that may write. */
+  private readonly users = new Map<Id, readonly string[]>();
+  /** Names whose note had no files behind it at the last look. */
+  private readonly missing = new Set<string>();
+  private readonly listeners = new Set<() => void>();
+  private timer: Timer | undefined;
+  private isStopped = false;
+
+  constructor(dependencies: DataMarksDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** It does not wait for the first look at the data, because a disk may hang. */
+  async start(): Promise<void> {
+    this.keepExamining();
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    this.timer?.cancel();
+  }
+
+  /** Undefined if the node has this very data. */
+  check(expected: ExpectedData): Promise<DataTrouble | undefined> {
+    return this.turns.run(expected.name, async () => (await this.judge(expected)).trouble);
+  }
+
+  /**
+   * Resolves when the node has all of the data. Only the signal ends the wait, because a disk may be away for days.
+   * @param onWait gets each new reason, and an empty one when the wait is over
+   */
+  async awaitData(
+    data: readonly ExpectedData[],
+    signal: AbortSignal,
+    onWait: (reason: string) => void,
+  ): Promise<void> {
+    let told = '';
+    for (;;) {
+      const reason = await this.firstTrouble(data);
+      if (reason !== told) {
+        told = reason;
+        onWait(reason);
+      }
+      if (reason === '') {
+        return;
+      }
+      await this.dependencies.clock.sleep(LOOK_AGAIN_MS, signal);
+    }
+  }
+
+  /**
+   * Call it when the container has its mounts, and before it starts. The marks are on the disk when it resolves.
+   * @throws SkeinError `data-changed` if the data has gone since the wait
+   */
+  async claim(user: DataUser): Promise<void> {
+    this.users.set(user.taskId, user.names);
+    for (const expected of user.data) {
+      const trouble = await this.stamp(expected);
+      if (trouble !== undefined) {
+        throw new SkeinError('unavailable', 'data-changed', troubleText(expected.name, trouble));
+      }
+    }
+    await this.keep(user);
+  }
+
+  /** For a task that outlived the last skeind, which may have been an earlier release. */
+  async resume(user: DataUser): Promise<void> {
+    this.users.set(user.taskId, user.names);
+    await this.keep(user).catch((error: unknown) => this.warn(error));
+  }
+
+  /** The task has ended. Data that it leaves empty cannot go missing. */
+  async release(taskId: Id): Promise<void> {
+    const names = this.users.get(taskId) ?? [];
+    this.users.delete(taskId);
+    for (const name of names) {
+      await this.turns.run(name, () => this.noteIfEmpty(name)).catch((error: unknown) => this.warn(error));
+    }
+  }
+
+  /** It never fails, because the leader repeats an order. */
+  async obey({ action, name, mark }: MarkOrder): Promise<void> {
+    try {
+      if (action === 'stamp') {
+        await this.stamp({ name, mark, accepts: 'unmarked' });
+      } else {
+        await this.turns.run(name, async () => {
+          const note = (await this.dependencies.storage.notes()).get(name);
+          if (note !== undefined && isSameMark(note.mark, mark) && !note.isLeft) {
+            await this.write(name, { ...note, isLeft: true });
+          }
+        });
+      }
+    } catch (error) {
+      this.warn(error);
+    }
+  }
+
+  async list(): Promise<readonly NodeMark[]> {
+    // Leaders refuse longer names.
+    const notes = [...(await this.dependencies.storage.notes())]
+      .filter(([name]) => name.length <= MAX_VOLUME_NAME)
+      .slice(0, MAX_TOLD_MARKS);
+    return notes.map(([name, note]) => ({ name, mark: note.mark, state: this.stateOf(name, note) }));
+  }
+
+  /** Returns a function that removes the listener. */
+  onChange(listener: () => void): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  private keepExamining(): void {
+    void this.examine()
+      .catch((error: unknown) => this.warn(error))
+      .then(() => {
+        if (!this.isStopped) {
+          this.timer = this.dependencies.clock.after(EXAMINE_MS, () => this.keepExamining());
+        }
+      });
+  }
+
+  /** Looks for the files behind each note, one at a time. So the leader hears of a missing disk that no task waits for. */
+  private async examine(): Promise<void> {
+    for (const [name, { mark, isLeft, isRemoved }] of await this.dependencies.storage.notes()) {
+      if (!isLeft && !isRemoved) {
+        await this.check({ name, mark, accepts: 'marked' }).catch((error: unknown) => this.warn(error));
+      }
+    }
+  }
+
+  private async firstTrouble(data: readonly ExpectedData[]): Promise<string> {
+    for (const expected of data.filter(({ accepts }) => accepts !== 'any')) {
+      const trouble = await this.check(expected);
+      if (trouble !== undefined) {
+        return troubleText(expected.name, trouble);
+      }
+    }
+    return '';
+  }
+
+  private async judge(
+    expected: ExpectedData,
+  ): Promise<{ readonly sight: DataSight; readonly trouble: DataTrouble | undefined }> {
+    const { storage } = this.dependencies;
+    const { name } = expected;
+    const sight = await storage.look(name);
+    const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
+    const trouble = troubleOf(expected, sight, isEmpty);
+    if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
+      this.setMissing(name, trouble === 'missing');
+    }
+    return { sight, trouble };
+  }
+
+  private stamp(expected: ExpectedData): Promise<DataTrouble | undefined> {
+    const { name, mark } = expected;
+    return this.turns.run(name, async () => {
+      const { sight, trouble } = await this.judge(expected);
+      const note = { mark, place: sight.place ?? '' };
+      if (trouble === undefined && sight.place !== undefined && !same(sight.note, note)) {
+        await this.write(name, note);
+      }
+      return trouble;
+    });
+  }
+
+  private async keep({ kept }: DataUser): Promise<void> {
+    for (const name of kept) {
+      await this.dependencies.storage.keep(name);
+    }
+  }
+
+  private async noteIfEmpty(name: string): Promise<void> {
+    const { storage } = this.dependencies;
+    const note = (await storage.notes()).get(name);
+    if (note === undefined || note.wasEmpty) {
+      return;
+    }
+    const isEmpty = !hasChangedPlace(await storage.look(name)) && (await storage.isEmpty(name));
+    if (isEmpty && ![...this.users.values()].some((names) => names.includes(name))) {
+      await this.write(name, { ...note, wasEmpty: true });
+    }
+  }
+
+  private async write(name: string, note: DataNote): Promise<void> {
+    await this.dependencies.storage.write(name, note);
+    this.changed();
+  }
+
+  private stateOf(name: string, { isLeft, isRemoved }: DataNote): NodeMark['state'] {
+    if (isLeft) {
+      return 'left';
+    }
+    if (isRemoved) {
+      return 'removed';
+    }
+    return this.missing.has(name) ? 'missing' : 'current';
+  }
+
+  private setMissing(name: string, isMissing: boolean): void {
+    if (isMissing === this.missing.has(name)) {
+      return;
+    }
+    if (isMissing) {
+      this.missing.add(name);
+    } else {
+      this.missing.delete(name);
+    }
+    this.changed();
+  }
+
+  private changed(): void {
+    for (const listener of this.listeners) {
+      listener();
+    }
+  }
+
+  private warn(error: unknown): void {
+    this.dependencies.log.warn({ error: errorMessage(error) }, 'cannot read or write the mark of data');
+  }
+}

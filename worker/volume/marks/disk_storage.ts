@@ -1,0 +1,96 @@
+// Keeps the notes on this node's disk. A volume's note is in its record. skein writes nothing into a bound folder, so that
+// note is in a file of the root.
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Logger } from '../../../shared/log.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
+import { readVolumeOptions } from '../../../shared/model/volumes/volume_options.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import type { LocalVolume } from '../api.ts';
+import { hasEntries, storageAt } from '../folder_facts.ts';
+import type { LocalVolumes } from '../local_volumes.ts';
+import type { DataNote, DataSight, MarkStorage } from './api.ts';
+import { NoteFile } from './note_file.ts';
+
+export class DiskMarkStorage implements MarkStorage {
+  private readonly volumes: LocalVolumes;
+  private readonly file: NoteFile;
+
+  constructor(
+    dependencies: { readonly log: Logger; readonly volumes: LocalVolumes },
+    options: { readonly root: string },
+  ) {
+    this.volumes = dependencies.volumes;
+    this.file = new NoteFile(dependencies, { path: join(options.root, 'data-marks.json') });
+    this.volumes.onRemoved(async ({ name, note }) => {
+      if (note !== undefined) {
+        await this.file.put(name, { ...note, isRemoved: true });
+      }
+    });
+  }
+
+  async notes(): Promise<ReadonlyMap<string, DataNote>> {
+    const notes = new Map(await this.file.all());
+    for (const { name, note } of await this.volumes.list()) {
+      if (note !== undefined) {
+        notes.set(name, note);
+      } else if (notes.get(name)?.isLeft) {
+        // This volume is new, and the left one is gone.
+        notes.delete(name);
+      }
+    }
+    return notes;
+  }
+
+  async look(name: string): Promise<DataSight> {
+    if (isFolder(name)) {
+      return { note: (await this.file.all()).get(name), place: await placeOf(name) };
+    }
+    const volume = await this.volumes.find(name);
+    const place = volume && (await placeOf(volume.mountpoint));
+    // The files of a volume with a file system are only there while it is mounted.
+    return { note: volume?.note, place: place !== undefined && hasFileSystem(volume) ? '' : place };
+  }
+
+  async isEmpty(name: string): Promise<boolean> {
+    const volume = isFolder(name) ? undefined : await this.volumes.find(name);
+    const path = isFolder(name) ? name : volume?.mountpoint;
+    if (path === undefined || hasFileSystem(volume)) {
+      return false;
+    }
+    return (await stat(path)).isDirectory() && !(await hasEntries(path));
+  }
+
+  async write(name: string, note: DataNote): Promise<void> {
+    if (!isFolder(name)) {
+      const isStored = await this.volumes.annotate(name, { note });
+      await this.file.put(name, !isStored && note.isRemoved ? note : undefined);
+    } else if (note.isLeft || (await storageAt(name)) === 'local') {
+      await this.file.put(name, note);
+    }
+  }
+
+  async keep(name: string): Promise<void> {
+    const volume = await this.volumes.find(name);
+    if (volume !== undefined && volume.note === undefined && !volume.isWritten) {
+      await this.volumes.annotate(name, { isWritten: true });
+    }
+  }
+}
+
+/** The time of birth tells a folder from a later one that got its inode. */
+async function placeOf(path: string): Promise<string | undefined> {
+  try {
+    const { dev, ino, birthtimeNs } = await stat(path, { bigint: true });
+    return `${dev}:${ino}:${birthtimeNs}`;
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT', 'ENOTDIR')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function hasFileSystem(volume: LocalVolume | undefined): boolean {
+  return readVolumeOptions(volume?.options ?? {}).fileSystem !== undefined;
+}

@@ -1,0 +1,53 @@
+// Compares the data that a node has with the data that a task last wrote. Pure.
+import {
+  type DataTrouble,
+  type ExpectedData,
+  isEarlierMark,
+  isSameMark,
+} from '../../../shared/model/volumes/mark.ts';
+import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import type { DataSight } from './api.ts';
+
+const TROUBLE_TEXT: Readonly<Record<DataTrouble, string>> = {
+  missing: 'is missing on this node',
+  older: 'is an older copy on this node',
+  other: 'on this node is not the one that was last written',
+};
+
+/** @param isEmpty matters only where `hasChangedPlace` */
+export function troubleOf(
+  { name, mark, accepts }: ExpectedData,
+  sight: DataSight,
+  isEmpty: boolean,
+): DataTrouble | undefined {
+  if (accepts === 'any') {
+    return undefined;
+  }
+  if (sight.place === undefined) {
+    return 'missing';
+  }
+  const note = sight.note?.isRemoved ? undefined : sight.note;
+  if (note !== undefined && isSameMark(note.mark, mark)) {
+    if (note.isLeft) {
+      return 'older';
+    }
+    return hasChangedPlace(sight) && isEmpty && !note.wasEmpty ? 'missing' : undefined;
+  }
+  if (accepts === 'unmarked') {
+    return isEarlierMark(mark, note?.mark) ? 'other' : undefined;
+  }
+  if (note === undefined && isFolder(name)) {
+    // A folder's note is not in the folder, so a host that was installed anew has only the files.
+    return isEmpty ? 'missing' : undefined;
+  }
+  return isEarlierMark(note?.mark, mark) ? 'older' : 'other';
+}
+
+/** True unless the note is of this very folder. */
+export function hasChangedPlace({ note, place }: DataSight): boolean {
+  return note?.place !== place;
+}
+
+export function troubleText(name: string, trouble: DataTrouble): string {
+  return `waits for its data, because ${dataText(name)} ${TROUBLE_TEXT[trouble]}`;
+}
