@@ -9,6 +9,7 @@ import { filterFlag, toFilters } from '../opts/filter.ts';
 interface Pruned {
   readonly VolumesDeleted?: readonly string[] | null;
   readonly SpaceReclaimed?: number;
+  readonly VolumesKept?: readonly string[];
 }
 
 export const command = defineCommand({
@@ -42,6 +43,12 @@ export const command = defineCommand({
       lines: deleted,
       reclaimedBytes: pruned?.SpaceReclaimed ?? 0,
     });
+    const kept = pruned?.VolumesKept ?? [];
+    if (kept.length > 0) {
+      context.stderr.write(
+        `These volumes stay, because they have the data of a service. Only \`skein volume rm\` deletes them:\n${kept.join('\n')}\n`,
+      );
+    }
     return 0;
   },
 });

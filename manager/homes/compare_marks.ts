@@ -11,7 +11,7 @@ import {
 import { type Copy, isFolder, markOf, waitsForData } from '../../shared/model/volumes/volume.ts';
 import { learnMark } from './learn_marks.ts';
 import { confirmed, expectedOf, managersKnowMarks, withMark } from './marks.ts';
-import { copiesOf, copyOn, forgetCopy, putCopy, usersOn } from './records.ts';
+import { copiesOf, copyOn, forgetCopy, hasStarted, putCopy, usersOn } from './records.ts';
 import { recordsOn } from './release.ts';
 import type { HomeWriter } from './settle.ts';
 import type { HomeSources } from './whereabouts.ts';
@@ -89,8 +89,9 @@ function mustLeave({ view }: HomeSources, copy: Copy, { name, mark, state }: Nod
 }
 
 /** Only `volume rm` ends a home in this way. A volume that is merely absent may be on a disk that is not mounted. */
-function isRemoved({ places }: HomeWriter, copy: Copy, told: NodeMark | undefined): boolean {
-  if (told?.state !== 'removed') {
+function isRemoved({ tx, places }: HomeWriter, copy: Copy, told: NodeMark | undefined): boolean {
+  // A task whose end is not stored yet would make the home again.
+  if (told?.state !== 'removed' || usersOn(tx, told.name, copy.nodeId).some(hasStarted)) {
     return false;
   }
   const mark = markOf(copy);

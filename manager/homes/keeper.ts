@@ -10,6 +10,7 @@ import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isSameMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, waitsForData } from '../../shared/model/volumes/volume.ts';
+import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, Store, StoreChange } from '../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -246,7 +247,7 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
         ? nodesOf(view, change.object)
         : [];
     case 'task': {
-      const { serviceId, desiredState, data, nodeId } = change.object;
+      const { serviceId, desiredState, nodeId } = change.object;
       const before = change.action === 'update' ? change.previous : undefined;
       const hasTurned =
         before !== undefined &&
@@ -258,7 +259,7 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
         isDropped && view.taskCounts(serviceId).desired <= 1 ? view.get('service', serviceId) : undefined;
       return [
         ...(service === undefined ? [] : nodesOf(view, service)),
-        ...(data && hasTurned ? [nodeId] : []),
+        ...(hasTurned && dataUses(change.object).length > 0 ? [nodeId] : []),
       ];
     }
     case 'volume': {

@@ -1,0 +1,200 @@
+// The leader's side of marks: the real control loops, with reports of n1, n2 and n3 as their agents would send them.
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { replaceManagers } from '../../manager/backup/restore.ts';
+import { changeHome, stopUsers } from '../../manager/homes/move_steps.ts';
+import { copiesOf, copyOn } from '../../manager/homes/records.ts';
+import { forgetRemoved } from '../../manager/homes/release.ts';
+import { siteOf } from '../../manager/homes/whereabouts.ts';
+import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import type { DataMark, MarkOrder, NodeMark } from '../../shared/model/volumes/mark.ts';
+import { markOf } from '../../shared/model/volumes/volume.ts';
+import { node, taskSpec } from '../support/objects.ts';
+import { CONTEXT, OperatedLoops } from './operated.ts';
+
+const NODES = ['n1', 'n2', 'n3'];
+const MOUNTS = [{ type: 'volume', source: 'data', target: '/data', readOnly: false }] as const;
+
+let loops: OperatedLoops;
+let orders: (MarkOrder & { readonly nodeId: string })[];
+let home: string;
+let other: string;
+
+const pass = (ms = 15_000) => loops.clock.advance(ms);
+const where = () =>
+  loops
+    .running('db')
+    .map(({ nodeId }) => nodeId)
+    .join();
+const copies = () =>
+  Object.fromEntries(copiesOf(loops.store.view, 'data').map(({ nodeId, state }) => [nodeId, state]));
+const record = (nodeId = home) => copyOn(loops.store.view, 'data', nodeId);
+const later = (mark: DataMark, origin = other) => ({ ...mark, generation: mark.generation + 1, origin });
+
+function markAt(nodeId = home): DataMark {
+  const copy = record(nodeId);
+  const mark = copy && markOf(copy);
+  if (mark === undefined) {
+    throw new Error(`no mark on ${nodeId}`);
+  }
+  return mark;
+}
+
+/** As the dispatcher takes a registration. */
+async function register(
+  nodeId: string,
+  mark?: DataMark,
+  state: NodeMark['state'] = 'current',
+): Promise<void> {
+  const hasVolume = mark !== undefined && state !== 'removed';
+  loops.volumes.replace(nodeId, hasVolume ? [{ name: 'data', createdAt: 0, usedAt: 0 }] : []);
+  loops.volumes.marks.replace(nodeId, mark === undefined ? [] : [{ name: 'data', mark, state }]);
+  await loops.store.update((tx) => forgetRemoved({ tx, places: loops.volumes }, nodeId));
+  await loops.settle();
+}
+
+async function createDatabase(): Promise<void> {
+  const task = taskSpec({ container: { ...taskSpec().container, mounts: MOUNTS } });
+  await loops.create('db', { mode: { kind: 'replicated', replicas: 1 }, task });
+  home = where();
+  other = NODES.find((id) => id !== home) ?? '';
+}
+
+async function crash(): Promise<void> {
+  await loops.endAll('db', 'failed');
+  await pass();
+}
+
+beforeEach(async () => {
+  loops = new OperatedLoops();
+  orders = [];
+  loops.volumes.marks.connect((nodeId, more) => orders.push(...more.map((order) => ({ ...order, nodeId }))));
+  await loops.start(3);
+  for (const id of NODES) {
+    await register(id);
+  }
+});
+afterEach(() => loops.stop());
+
+it('a home of 1.1.0 gets its mark once every manager knows marks, and its task runs on', async () => {
+  await loops.store.update((tx) =>
+    tx.update('node', { ...(tx.get('node', 'n1') ?? node({ id: 'n1' })), role: 'manager' }),
+  );
+  await loops.setFeatures(FEATURE_PLUGINS.filter(({ name }) => name !== 'data-marks'));
+  await createDatabase();
+  const [task] = loops.running('db');
+  expect([task?.data, record()?.nextMark, orders]).toEqual([undefined, undefined, []]);
+  await loops.setFeatures(FEATURE_PLUGINS);
+  await loops.settle();
+  expect(orders[0]).toEqual({ nodeId: home, action: 'stamp', name: 'data', mark: markAt() });
+  await register(home, markAt());
+  expect(record()).toMatchObject({ mark: { generation: 1, origin: home } });
+  expect(loops.running('db')).toEqual([task]);
+});
+
+describe('a home with a mark', () => {
+  let first: DataMark;
+  beforeEach(async () => {
+    await createDatabase();
+    first = markAt();
+    await register(home, first);
+  });
+
+  it('is asked of each later task', async () => {
+    expect(loops.running('db')[0]?.data).toEqual([{ name: 'data', mark: first, accepts: 'any' }]);
+    await crash();
+    expect(loops.running('db')[0]?.data).toEqual([{ name: 'data', mark: first, accepts: 'marked' }]);
+  });
+
+  it('outlives a report without its volume, and cannot move meanwhile', async () => {
+    await register(home);
+    expect(record()).toMatchObject({ state: 'home', trouble: 'missing' });
+    const move = loops.api.moveData({ name: 'data', from: '', to: other }, CONTEXT);
+    await expect(move).rejects.toThrow('does not have the volume data that was last written');
+    await register(home, first);
+    expect(record()?.trouble).toBeUndefined();
+  });
+
+  it('ends with `volume rm`, and the next data has another id', async () => {
+    await register(home, first, 'removed');
+    expect(markAt()).toEqual(first);
+    await crash();
+    expect(markAt(where()).id).not.toBe(first.id);
+  });
+
+  it('gets the next generation by a release, and the old node is told', async () => {
+    await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+    await pass();
+    expect(markAt(where())).toEqual(later(first, where()));
+    expect(orders).toContainEqual({ nodeId: home, action: 'leave', name: 'data', mark: first });
+  });
+
+  it('gives no generation twice, although the newest was removed', async () => {
+    await loops.store.update((tx) => {
+      stopUsers(tx, ['data'], home);
+      changeHome(tx, 'data', home, siteOf(tx, other));
+    });
+    await pass();
+    const second = markAt(other);
+    await register(other, second);
+    await register(other, second, 'removed');
+    await crash();
+    expect([second, markAt(where()).id === first.id]).toEqual([later(first), false]);
+  });
+
+  it('follows its host to a new node id, but not a clone of a node that is up', async () => {
+    await loops.setNode('again', { state: 'ready' });
+    await register('again', first);
+    await pass();
+    expect(copies()).toEqual({ [home]: 'home' });
+    await loops.setNode(home, { state: 'down' });
+    await pass();
+    expect([where(), copies(), markAt('again')]).toEqual(['again', { again: 'home' }, first]);
+  });
+
+  describe('in a restored state', () => {
+    beforeEach(async () => {
+      loops.volumes.clear();
+      await replaceManagers(loops.store, node({ id: 'restored' }));
+      await register('restored');
+      await register(home, first);
+      await loops.endAll('db', 'failed');
+    });
+
+    it('waits for the other nodes, and yields to the newer copy that one of them has', async () => {
+      await pass();
+      expect(where()).toBe('');
+      await register(other, later(first));
+      await pass(30_000);
+      expect([where(), copies()]).toEqual([other, { [home]: 'left', [other]: 'home' }]);
+    });
+
+    it('lets a person choose if both copies have taken writes', async () => {
+      await pass(60_000);
+      expect(where()).toBe(home);
+      await register(other, later(first));
+      await pass();
+      expect([where(), copies()]).toEqual(['', { [home]: 'home', [other]: 'home' }]);
+      await loops.api.releaseData({ names: ['data'], node: home, dryRun: false }, CONTEXT);
+      await pass();
+      expect(where()).toBe(other);
+    });
+
+    it('counts as older if its node knows that it was left', async () => {
+      await register(home, first, 'left');
+      expect(record()?.trouble).toBe('older');
+    });
+
+    it('takes the mark of data that began anew on its node', async () => {
+      await register(home, { ...first, id: 'anew' });
+      expect([record()?.mark?.id, record()?.trouble]).toEqual(['anew', undefined]);
+    });
+  });
+});
+
+it('a state that knows nothing of the data takes its newest copy', async () => {
+  const first = { id: 'a', generation: 1, origin: 'n1' };
+  await register('n1', first);
+  await register('n3', later(first, 'n3'));
+  await createDatabase();
+  expect([home, markAt().id]).toEqual(['n3', 'a']);
+});

@@ -1,0 +1,228 @@
+// The guard on real folders. A disk that is not mounted is played by a folder that is renamed.
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../../../shared/clock.ts';
+import { silentLogger as log } from '../../../shared/log.ts';
+import type { Mount } from '../../../shared/model/container.ts';
+import type { ExpectedData } from '../../../shared/model/volumes/mark.ts';
+import { task, taskSpec } from '../../../test/support/objects.ts';
+import { LocalVolumes } from '../local_volumes.ts';
+import { DataMarks } from './data_marks.ts';
+import { DiskMarkStorage } from './disk_storage.ts';
+import { dataUserOf } from './kept.ts';
+import { readNote } from './read_note.ts';
+
+const NEVER = new AbortController().signal;
+const mark = (generation = 1, id = 'a') => ({ id, generation, origin: 'n1' });
+const expected = (name: string, accepts: ExpectedData['accepts'] = 'marked', one = mark()) => ({
+  name,
+  mark: one,
+  accepts,
+});
+
+let root: string;
+let volumes: LocalVolumes;
+let marks: DataMarks;
+
+function boot(): void {
+  volumes = new LocalVolumes({ clock: systemClock, log }, { root });
+  marks = new DataMarks({
+    clock: systemClock,
+    log,
+    storage: new DiskMarkStorage({ log, volumes }, { root }),
+  });
+}
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), `skt-${process.pid}-`));
+  boot();
+});
+afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+const create = (name = 'data') => volumes.create({ name, labels: {}, options: {} });
+const states = async () => (await marks.list()).map(({ name, state }) => `${name} ${state}`);
+const start = (data: ExpectedData, taskId = 't1') =>
+  marks.claim({ taskId, data: [data], names: [data.name], kept: [] });
+
+/** @returns a function that mounts the disk again */
+function unmount(path: string): () => void {
+  renameSync(path, `${path}.disk`);
+  mkdirSync(path);
+  return () => {
+    rmSync(path, { recursive: true });
+    renameSync(`${path}.disk`, path);
+  };
+}
+
+describe('a volume', () => {
+  beforeEach(async () => {
+    writeFileSync(join((await create()).mountpoint, 'rows'), '1');
+    await start(expected('data', 'any'));
+  });
+
+  it('is judged by its mark, also after a restart', async () => {
+    boot();
+    expect(await marks.check(expected('data'))).toBeUndefined();
+    expect(await marks.check(expected('data', 'marked', mark(2)))).toBe('older');
+    expect(await marks.check(expected('data', 'marked', mark(1, 'b')))).toBe('other');
+    expect(await marks.check(expected('data', 'unmarked', mark(0)))).toBe('other');
+    expect(await marks.check(expected('absent', 'unmarked'))).toBe('missing');
+  });
+
+  it('is awaited while its disk is away, and found without a restart', async () => {
+    const mount = unmount(join(root, 'volumes'));
+    boot();
+    const reasons: string[] = [];
+    await marks.awaitData([expected('data')], NEVER, (reason) => {
+      reasons.push(reason);
+      if (reason !== '') {
+        mount();
+      }
+    });
+    expect(reasons).toEqual(['waits for its data, because volume data is missing on this node', '']);
+    expect(await states()).toEqual(['data current']);
+  });
+
+  it('is not taken for a new one of its name, and keeps its mark when that is asked for', async () => {
+    const mount = unmount(join(root, 'volumes'));
+    boot();
+    await create('cache');
+    expect(await marks.check(expected('data'))).toBe('missing');
+    await create();
+    await expect(start(expected('data'))).rejects.toMatchObject({ code: 'data-changed' });
+    rmSync(join(root, 'volumes', 'data'), { recursive: true });
+    boot();
+    await volumes.list();
+    mount();
+    expect((await create()).note?.mark).toEqual(mark());
+  });
+
+  it('is missing if only its files were on the disk', async () => {
+    unmount(join(root, 'volumes', 'data', '_data'));
+    expect([await marks.check(expected('data')), await states()]).toEqual(['missing', ['data missing']]);
+  });
+
+  it('is older once it was left, until a new generation begins on it', async () => {
+    await marks.obey({ action: 'leave', name: 'data', mark: mark(2) });
+    expect(await states()).toEqual(['data current']);
+    await marks.obey({ action: 'leave', name: 'data', mark: mark() });
+    boot();
+    expect([await marks.check(expected('data')), await states()]).toEqual(['older', ['data left']]);
+    await start(expected('data', 'any', mark(3)));
+    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(3), state: 'current' }]);
+  });
+
+  it('is reported as removed until its name has a new mark', async () => {
+    await volumes.remove('data');
+    boot();
+    await create();
+    expect(await states()).toEqual(['data removed']);
+    await start(expected('data', 'any', mark(1, 'b')));
+    unmount(join(root, 'volumes'));
+    expect(await states()).toEqual([]);
+  });
+
+  it('has no mark under another name, and no prune deletes either', async () => {
+    cpSync(join(root, 'volumes', 'data'), join(root, 'volumes', 'saved'), { recursive: true });
+    boot();
+    await create('unused');
+    expect(await states()).toEqual(['data current']);
+    expect(await volumes.prune(() => true, NEVER)).toMatchObject({
+      names: ['unused'],
+      kept: ['data', 'saved'],
+    });
+  });
+});
+
+describe('a bound folder', () => {
+  let folder: string;
+  beforeEach(async () => {
+    folder = join(root, 'srv');
+    mkdirSync(folder);
+    await start(expected(folder, 'any'));
+  });
+
+  it('gets no file from skein, and is missing if it is another one and empty', async () => {
+    expect(readdirSync(folder)).toEqual([]);
+    writeFileSync(join(folder, 'rows'), '1');
+    const mount = unmount(folder);
+    boot();
+    expect(await marks.check(expected(folder))).toBe('missing');
+    mount();
+    expect(await marks.check(expected(folder))).toBeUndefined();
+  });
+
+  it('may be emptied, or replaced by one with files', async () => {
+    expect(await marks.check(expected(folder))).toBeUndefined();
+    unmount(folder);
+    writeFileSync(join(folder, 'rows'), '1');
+    expect(await marks.check(expected(folder))).toBeUndefined();
+  });
+
+  it('may be replaced by an empty one if its last task left it empty', async () => {
+    await start(expected(folder), 't2');
+    await marks.release('t1');
+    const mount = unmount(folder);
+    expect(await marks.check(expected(folder))).toBe('missing');
+    mount();
+    await marks.release('t2');
+    unmount(folder);
+    expect(await marks.check(expected(folder))).toBeUndefined();
+  });
+
+  it('needs files if its note is damaged', async () => {
+    writeFileSync(join(root, 'data-marks.json'), '{"');
+    boot();
+    expect(await marks.check(expected(folder))).toBe('missing');
+    writeFileSync(join(folder, 'rows'), '1');
+    expect(await marks.check(expected(folder))).toBeUndefined();
+  });
+});
+
+it('no prune deletes what a service has written, but for caches and volumes of one task', async () => {
+  const mount = (source: string, over: Partial<Mount> = {}): Mount => ({
+    type: 'volume',
+    source,
+    target: `/${source.length}`,
+    readOnly: false,
+    ...over,
+  });
+  const mounts = [
+    mount('uploads'),
+    mount('of-{{.Node.ID}}'),
+    mount('once-{{.Task.ID}}'),
+    mount('read', { readOnly: true }),
+    mount('cache', { volume: { noCopy: false, labels: { 'skein.wait-for-data': 'false' } } }),
+  ];
+  const writer = task({ id: 't1', spec: taskSpec({ container: { ...taskSpec().container, mounts } }) });
+  for (const name of ['uploads', 'of-n1', 'once-t1', 'read', 'cache']) {
+    await create(name);
+  }
+  await marks.resume(dataUserOf(writer, { id: 'n1', hostname: 'h1', os: 'linux', architecture: 'x86_64' }));
+  boot();
+  expect(await volumes.prune(() => true, NEVER)).toMatchObject({ kept: ['of-n1', 'uploads'] });
+});
+
+it('reads a note that it wrote, and nothing else as one', () => {
+  const flag = fc.constant(true);
+  const note = fc.record(
+    {
+      mark: fc.record({ id: fc.string({ minLength: 1 }), generation: fc.nat(), origin: fc.string() }),
+      place: fc.string(),
+      wasEmpty: flag,
+      isLeft: flag,
+      isRemoved: flag,
+    },
+    { requiredKeys: ['mark', 'place'] },
+  );
+  fc.assert(
+    fc.property(note, fc.jsonValue(), (one, other) => {
+      expect(readNote(JSON.parse(JSON.stringify(one)))).toEqual(one);
+      expect(readNote({ ...one, mark: other })).toBeUndefined();
+    }),
+    { seed: 1 },
+  );
+});
