@@ -230,7 +230,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const files = new ContainerFiles({ clock, runtime, images, volumes });
   const builder = new Builder({ clock, random, log, images, containers }, { root, execRoot });
   const backups = new Backups(
-    { clock, random, log: log.child({ part: 'backup' }), node, runtime, volumes, images },
+    { clock, random, log: log.child({ part: 'backup' }), node, runtime, volumes, marks, images },
     options,
   );
   return {

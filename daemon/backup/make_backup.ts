@@ -107,7 +107,7 @@ async function saveAll(run: Run, time: number) {
 async function saveParts(run: Run, earlier: Earlier): Promise<readonly Outcome[]> {
   const done = new Map<string, Outcome>();
   const jobId = ({ kind, names, nodeId, data }: BackupJob) =>
-    JSON.stringify([names, kind === 'image' ? '' : nodeId, data.map(({ mark }) => mark?.generation)]);
+    JSON.stringify([names, kind === 'image' ? '' : nodeId, data.map(({ expected }) => expected?.mark)]);
   const movesEndAt = run.clock.monotonic() + MOVE_WAIT_MS;
   for (let plans = 1; ; plans += 1) {
     let jobs = await run.node.backup().plan(run);

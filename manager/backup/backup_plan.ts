@@ -6,9 +6,9 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { isOver } from '../../shared/model/volumes/data_move.ts';
 import { unsavedText } from '../../shared/model/volumes/backup.ts';
-import { markOf } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { isNodeAway, localHomes, methodOf } from '../homes/backups.ts';
+import { expectedAt } from '../homes/marks.ts';
 import { moveRecords } from '../homes/move_records.ts';
 import { type CopyRecord, usersOn } from '../homes/records.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
@@ -92,10 +92,10 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
         : [];
     const obstacle = place.obstacle || obstacleOf(view, home);
     const key = JSON.stringify([dump, obstacle]);
-    const mark = markOf(home.copy);
+    const expected = expectedAt(name, home.copy);
     const data = [
       ...(jobs.get(key)?.data ?? []),
-      { name, ...(mark && { mark }), without: method.kind === 'files' ? method.without : [] },
+      { name, ...(expected && { expected }), without: method.kind === 'files' ? method.without : [] },
     ].sort((a, b) => (a.name < b.name ? -1 : 1));
     jobs.set(key, {
       kind: dump === undefined ? 'files' : 'dump',

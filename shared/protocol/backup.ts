@@ -3,7 +3,7 @@
 import type { BackupStatus } from '../api/backups.ts';
 import type { Id, Labels } from '../model/meta.ts';
 import type { BackupSettings, ClusterBackups } from '../model/volumes/backup.ts';
-import type { DataMark } from '../model/volumes/mark.ts';
+import type { ExpectedData } from '../model/volumes/mark.ts';
 import type { CallContext } from './peer.ts';
 
 export interface BackupRequest {
@@ -40,8 +40,8 @@ export type BackupChange =
 /** More about a volume or folder of a job. */
 export interface JobData {
   readonly name: string;
-  /** Absent while the home has none. */
-  readonly mark?: DataMark;
+  /** What the node must have. Absent while the home has no mark. */
+  readonly expected?: ExpectedData;
   /** The paths below it that are left out. */
   readonly without: readonly string[];
 }

@@ -44,7 +44,7 @@ export function partOf({ kind, nodeId, data }: Pick<BackupJob, 'kind' | 'nodeId'
     kind,
     nodeId,
     marks: new Map(
-      data.filter(({ mark }) => mark !== undefined).map(({ name, mark }) => [name, markText(mark)]),
+      data.filter(({ expected }) => expected).map(({ name, expected }) => [name, markText(expected?.mark)]),
     ),
     without: new Map(data.map(({ name, without }) => [name, without])),
   };

@@ -5,7 +5,7 @@ import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
-import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
+import { type BackupTarget, unsavedText } from '../../shared/model/volumes/backup.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
@@ -14,6 +14,7 @@ import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalImageStore } from '../image/local_store.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
+import type { DataMarks } from '../volume/marks/data_marks.ts';
 import { draftTags, FILENAMES, partOf, partTags } from './catalog.ts';
 import { dumpOf } from './dump.ts';
 import { backupFailed } from './errors.ts';
@@ -31,6 +32,7 @@ export interface NodeBackupsDependencies {
   readonly random: Random;
   readonly runtime: ContainerRuntime;
   readonly volumes: LocalVolumes;
+  readonly marks: Pick<DataMarks, 'check'>;
   readonly images: LocalImageStore;
 }
 
@@ -72,7 +74,13 @@ export class NodeBackups {
             this.saveData(restic, order, { ...work, signal }),
           )
         : this.saveStream(restic, order, work);
-    return this.queue.run(() => restic.whenUnlocked(work, once));
+    return this.queue.run(async () => {
+      await this.requireData(order, work);
+      const saved = await restic.whenUnlocked(work, once);
+      // A disk may have gone meanwhile. No backup names the snapshot then.
+      await this.requireData(order, work);
+      return saved;
+    });
   }
 
   /** @returns the names under which present copies were set aside */
@@ -80,6 +88,16 @@ export class NodeBackups {
     return this.queue.run(() =>
       restoreData({ ...this.dependencies, restic: this.open(target) }, fetches, work),
     );
+  }
+
+  /** The leader hears of a missing disk only within a minute. */
+  private async requireData({ data }: SaveOrder, { signal }: Work): Promise<void> {
+    for (const { expected } of data) {
+      const trouble = expected && (await untilAborted(this.dependencies.marks.check(expected), signal));
+      if (trouble !== undefined) {
+        throw backupFailed(unsavedText(trouble));
+      }
+    }
   }
 
   private async saveData(restic: Restic, order: SaveOrder, work: Work): Promise<Saved> {

@@ -6,6 +6,7 @@ import {
   MIN_PASSPHRASE_CHARACTERS,
   type Periods,
 } from '../../../shared/model/volumes/backup.ts';
+import type { ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
 import type { JobData, RestoreWish } from '../../../shared/protocol/backup.ts';
@@ -163,13 +164,20 @@ export function readSaveOrder(fields: Fields): SaveOrder {
 }
 
 function readJobData(fields: Fields): JobData {
-  const mark = fields.object('Mark');
+  const expected = fields.object('Expected');
   return {
     name: fields.string('Name'),
-    ...(mark && {
-      mark: { id: mark.string('ID'), generation: mark.unsigned('Generation'), origin: mark.string('Origin') },
-    }),
+    ...(expected && { expected: readExpected(expected) }),
     without: fields.strings('Without'),
+  };
+}
+
+function readExpected(fields: Fields): ExpectedData {
+  const mark = fields.section('Mark');
+  return {
+    name: fields.string('Name'),
+    mark: { id: mark.string('ID'), generation: mark.unsigned('Generation'), origin: mark.string('Origin') },
+    accepts: fields.word('Accepts', ['marked', 'unmarked']),
   };
 }
 
