@@ -13,6 +13,10 @@ export interface DataCopy {
   readonly Bytes: number;
   readonly Users: readonly string[];
   readonly Replicas: readonly string[];
+  /** What a person can do if the copy is out of reach, best first. */
+  readonly Ways?: readonly { readonly Text: string }[];
+  /** A backup or a copy exists, so that the removal of its node does not give it up. */
+  readonly OutlivesNode?: boolean;
 }
 
 export interface DataList {
@@ -31,6 +35,16 @@ export async function homesOn(api: Client, node: string): Promise<readonly DataC
     }
     throw error;
   }
+}
+
+/** Also those on nodes that were removed. */
+export function homesIn(api: Client): Promise<readonly DataCopy[]> {
+  return homesOn(api, '');
+}
+
+/** A leader before 1.2.0 has its advice only in the tasks. */
+export function waysText(copy: DataCopy | undefined): string {
+  return printable(copy?.Ways?.map(({ Text }) => Text).join(', or ') ?? 'see `skein service ps`');
 }
 
 /** `volume data of db, backup` */

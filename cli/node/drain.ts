@@ -1,5 +1,5 @@
 // skein node drain: asks the managers to empty a node in order, and follows its tasks until they run elsewhere.
-import { copyText, homesOn } from '../client/cluster_data.ts';
+import { copyText, homesOn, waysText } from '../client/cluster_data.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -135,9 +135,10 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
   if (last.node.Spec.Availability !== 'drain') {
     throw new CliError(`the drain of ${ref} was cancelled`);
   }
+  const stranded = (await homesOn(api, begun.ID)).filter(({ Replicas }) => Replicas.length > 0);
   // During an upgrade, tasks wait for data whose home is not stored yet.
   const waiting = new Set([
-    ...(await homesOn(api, begun.ID)).flatMap(({ Replicas }) => Replicas),
+    ...stranded.flatMap(({ Replicas }) => Replicas),
     ...leavers(
       last.tasks.filter(({ WaitsForData }) => WaitsForData),
       services,
@@ -145,8 +146,9 @@ async function wait(context: Context, ref: string, begun: SwarmNode, quiet: bool
     ).map(({ name }) => name),
   ]);
   if (waiting.size > 0) {
+    const advice = new Set(stranded.length === 0 ? [waysText(undefined)] : stranded.map(waysText));
     throw new CliError(
-      `${ref} is drained, but ${[...waiting].join(', ')} cannot run without the data there. Move volumes with \`skein node drain --move-data ${ref}\`, make the node active with \`skein node drain --cancel ${ref}\`, or give up the data with \`skein volume release\``,
+      `${ref} is drained, but ${[...waiting].join(', ')} cannot run without the data there:\n${[...advice].map((line) => `  ${line}`).join('\n')}`,
     );
   }
   if (leaving.length > 0 && Date.parse(last.node.UpdatedAt ?? '') >= Date.parse(begun.DrainDeadline ?? '')) {

@@ -1,7 +1,10 @@
-// skein node rm
-import { copyText, homesOn } from '../client/cluster_data.ts';
+// skein node rm: names the data that goes with the node, and asks on a terminal. The leader decides which homes stay.
+import { copyText, type DataCopy, homesIn, homesOn, waysText } from '../client/cluster_data.ts';
 import { defineCommand } from '../command.ts';
+import { confirm } from '../confirm.ts';
+import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
+import { CliError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 
 export const command = defineCommand({
@@ -18,17 +21,39 @@ export const command = defineCommand({
         'replacements until it leaves the swarm too',
       'f',
     ),
+    yes: toggle('Do not ask before data without a backup or copy is given up', 'y'),
   },
   args: { min: 1 },
-  run: ({ api, stdout, stderr }, { flags, args }) =>
+  run: (context, { flags, args }) =>
     forEach(args, async (ref) => {
+      const { api, stdin, stdout, stderr } = context;
       const homes = await homesOn(api, ref);
-      await api.delete(`/nodes/${encodeURIComponent(ref)}`, { query: { force: flags.force } });
-      for (const home of homes) {
-        stderr.write(
-          `Gave up ${copyText(home)}. Its files stay on ${ref}, and new tasks start without them.\n`,
-        );
+      const lost = homes.filter(({ OutlivesNode }) => !OutlivesNode);
+      const asks = lost.length > 0 && stdin.isTTY && stderr.isTTY && !flags.yes;
+      if (asks && !(await confirm(context, question(ref, lost)))) {
+        throw new CliError(`${ref} was not removed`);
       }
+      await api.delete(`/nodes/${encodeURIComponent(ref)}`, { query: { force: flags.force } });
+      await report(context, ref, homes);
       stdout.write(`${ref}\n`);
     }),
 });
+
+function question(ref: string, lost: readonly DataCopy[]): string {
+  const lines = lost.map((home) => `  - ${copyText(home)}`);
+  return `This gives up data that only ${ref} has. It has no backup, and new tasks start without it:\n${lines.join('\n')}`;
+}
+
+async function report({ api, stderr }: Context, ref: string, homes: readonly DataCopy[]): Promise<void> {
+  const remaining = homes.some(({ OutlivesNode }) => OutlivesNode) ? await homesIn(api) : [];
+  for (const home of homes) {
+    const kept = remaining.find(({ Name, NodeID }) => Name === home.Name && NodeID === home.NodeID);
+    if (kept !== undefined) {
+      stderr.write(`Kept ${copyText(home)}. Its tasks wait: ${waysText(kept)}.\n`);
+    } else if (!home.OutlivesNode) {
+      stderr.write(
+        `Gave up ${copyText(home)}. Its files stay on ${ref}, and new tasks start without them.\n`,
+      );
+    }
+  }
+}

@@ -89,7 +89,7 @@ export function reportMoves({ stdout }: Context, moves: readonly DataMove[]): re
       continue;
     }
     const lines = [
-      `The old copy stays on ${From} until you run \`skein volume rm ${Names.join(' ')}\` there.`,
+      `The old copy stays on ${From} until you run \`skein volume rm --node ${From} ${Names.join(' ')}\`.`,
       ...SetAside.map((name) => `The copy that ${To} had before is now its volume ${name}.`),
     ];
     stdout.write(`${lines.map(printable).join('\n')}\n`);

@@ -18,6 +18,7 @@ interface Finding {
   readonly Node: string;
   readonly Problem: string;
   readonly Command: string;
+  readonly Otherwise?: readonly string[];
 }
 
 interface Report {
@@ -91,13 +92,16 @@ function grouped(findings: readonly Finding[]) {
 
 /** Commands are not wrapped, so that they can be copied. */
 function findingBlocks({ Findings }: Report, width: number): readonly (readonly string[])[] {
-  return grouped(Findings).map(({ finding: { Severity, Check, Node, Problem, Command }, nodes }) => {
-    const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : '';
-    const where = Node === '' ? '' : ` on ${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more}`;
-    return [
-      ...wrapped(`${Severity}: ${Check}${where}`, width),
-      ...wrapped(Problem, width, '  '),
-      `  Run${Node === '' ? '' : ' there'}: ${printable(Command)}`,
-    ];
-  });
+  return grouped(Findings).map(
+    ({ finding: { Severity, Check, Node, Problem, Command, Otherwise = [] }, nodes }) => {
+      const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : '';
+      const where = Node === '' ? '' : ` on ${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more}`;
+      return [
+        ...wrapped(`${Severity}: ${Check}${where}`, width),
+        ...wrapped(Problem, width, '  '),
+        `  Run${Node === '' ? '' : ' there'}: ${printable(Command)}`,
+        ...Otherwise.map((line) => `  Or run: ${printable(line)}`),
+      ];
+    },
+  );
 }

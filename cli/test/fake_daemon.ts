@@ -129,6 +129,8 @@ export interface RunOptions {
   readonly host?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: string;
+  /** Makes stdin and stderr a terminal. */
+  readonly isTyped?: boolean;
   /** Makes stdout a terminal of that size. */
   readonly terminal?: { readonly columns: number; readonly rows: number };
   /** Ctrl-C after so many virtual milliseconds. */
@@ -140,7 +142,7 @@ export const NOW = Date.parse('2026-11-20T12:00:00Z');
 
 export async function skein(words: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const stdout = new Capture(options.terminal);
-  const stderr = new Capture();
+  const stderr = new Capture(options.isTyped ? { columns: 80, rows: 24 } : undefined);
   const outputs = { stdout: new GuardedOutput(stdout), stderr: new GuardedOutput(stderr) };
   const env = {
     ...(options.host !== undefined && { SKEIN_HOST: options.host }),
@@ -150,7 +152,9 @@ export async function skein(words: readonly string[], options: RunOptions = {}):
   let now = NOW;
   const interrupt = new AbortController();
   const context = (endpoint: Endpoint) => ({
-    stdin: Readable.from([Buffer.from(options.stdin ?? '')]),
+    stdin: Object.assign(Readable.from([Buffer.from(options.stdin ?? '')]), {
+      isTTY: options.isTyped === true,
+    }),
     ...outputs,
     env,
     api: new Client(endpoint),

@@ -11,10 +11,10 @@ import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import type { DataCopy } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
-import { checkData, removalCost } from './data_checks.ts';
+import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
-import { DAY_MS, expiryText, type Finding } from './finding.ts';
+import { DAY_MS, expiryText, type Finding, START_DAEMON } from './finding.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
@@ -48,7 +48,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
     ...checkDomains(cluster.domains ?? NO_DOMAINS),
     ...checkMemory(cluster),
-    ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now),
+    ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now, cluster.copies),
     ...cluster.services.flatMap(checkTraefik),
   ];
 }
@@ -66,7 +66,7 @@ function checkManagers(nodes: readonly Node[]): readonly Finding[] {
       check: 'managers',
       node: nameOf(node),
       problem: `The leader cannot reach this manager. The cluster can lose ${spare > 0 ? spare : 'no'} more.`,
-      command: 'systemctl start skeind && skein doctor',
+      command: START_DAEMON,
     }),
   );
   const change = (verb: string, some: readonly Node[]) =>
@@ -108,7 +108,7 @@ function checkPresence(node: Node, { copies }: ClusterState, now: number): reado
     return [];
   }
   const left = certificate.expiresAt - now;
-  const there = { node: nameOf(node), command: 'systemctl start skeind && skein doctor' };
+  const there = { node: nameOf(node), command: START_DAEMON };
   // An unreachable manager has a finding of its own.
   const isFault = isNodeFaulty({
     state: status.state,
@@ -119,7 +119,7 @@ function checkPresence(node: Node, { copies }: ClusterState, now: number): reado
     ...there,
     severity: !isFault ? 'note' : status.state === 'down' ? 'critical' : 'warning',
     check: 'nodes',
-    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. ${removalCost(id, copies)}If it is gone for good, remove it: skein node rm --force ${id}`,
+    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. ${removalAdvice(id, copies)}`,
   };
   const problem = `The node's certificate ${expiryText(left)}. A worker that returns after that must join again.`;
   return role === 'worker' && left < ABSENT_NOTICE_MS

@@ -1,54 +1,99 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
 import { namesText } from '../../shared/formats/amount_text.ts';
-import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import { type DataCopy, isAway } from '../../shared/protocol/data.ts';
-import { shellWord } from '../../shared/text.ts';
-import type { Finding } from './finding.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
+import type { DataCopy } from '../../shared/protocol/data.ts';
+import { type Finding, START_DAEMON } from './finding.ts';
 
 /** People paste the doctor's commands, so these findings have one that deletes nothing. */
 const SHOWN = { check: 'data', node: '', command: 'skein volume ls --cluster' } as const;
+
+/** The name that a volume gets when a move or a restore brings another of its name. */
+const ASIDE_NAME = /\.before-\w{8}$/;
 
 export function checkData(copies: readonly DataCopy[]): readonly Finding[] {
   const left = copies.filter(({ state, users }) => state === 'left' && users.length === 0);
   // Two homes of one name tell of each other. One finding is enough.
   const split = new Map(copies.filter(({ apart }) => apart.length > 0).map((copy) => [copy.name, copy]));
-  const stranded = copies.filter(
-    ({ name, state, absence }) => state === 'home' && absence === 'drained' && !isFolder(name),
+  const drained = copies.filter(({ state, absence }) => state === 'home' && absence === 'drained');
+  const aside = copies.filter(
+    ({ name, state, users }) => state === 'copy' && users.length === 0 && ASIDE_NAME.test(name),
   );
-  return [...left.map(leftBehind), ...stranded.map(onDrainedNode), ...Array.from(split.values(), runApart)];
+  return [
+    ...left.map(leftBehind),
+    ...(aside.length === 0 ? [] : [setAside(aside)]),
+    ...drained.flatMap(onDrainedNode),
+    ...Array.from(split.values(), runApart),
+  ];
 }
 
-/** A sentence to go before the advice to remove a node. @param copies undefined if the leader cannot list them */
-export function removalCost(nodeId: string, copies: readonly DataCopy[] | undefined): string {
+/** For a node that is not ready. @param copies undefined if the leader cannot list them */
+export function removalAdvice(nodeId: string, copies: readonly DataCopy[] | undefined): string {
+  const removal = `remove it: skein node rm --force ${nodeId}`;
   if (copies === undefined) {
-    return 'Its removal gives up the data in its volumes. ';
+    return `Its removal gives up the data in its volumes. If it is gone for good, ${removal}`;
   }
-  const names = copies
+  const used = copies
     .filter((copy) => copy.nodeId === nodeId)
-    .filter(({ state, users }) => state === 'home' || (state !== 'shared' && users.length > 0))
-    .map(({ name }) => dataText(name));
-  return names.length === 0 ? '' : `Its removal gives up ${namesText(names)}. `;
+    .filter(({ state, users }) => state === 'home' || (state !== 'shared' && users.length > 0));
+  const names = (some: readonly DataCopy[]) => namesText(some.map(({ name }) => dataText(name)));
+  const kept = used.filter(({ outlivesNode }) => outlivesNode);
+  const lost = used.filter(({ outlivesNode }) => !outlivesNode);
+  return [
+    ...(kept.length > 0
+      ? [`A backup or a copy has ${names(kept)}, so tasks wait for that also after its removal.`]
+      : []),
+    ...(lost.length > 0 ? [`Its removal gives up ${names(lost)}.`] : []),
+    `If it is gone for good, ${removal}`,
+  ].join(' ');
 }
 
-function leftBehind(copy: DataCopy): Finding {
-  const { name, hostname, nodeId, absence } = copy;
-  const forget = `\`skein volume release --node ${shellWord(absence === 'removed' ? nodeId : hostname)} ${shellWord(name)}\``;
-  const remove = isFolder(name)
-    ? `empty it and run ${forget}`
-    : `run \`skein volume rm ${shellWord(name)}\` there`;
+/** The commands for a service that waits for its data. Giving up is never among them. Empty if no way has a command. */
+export function waitCommands(service: string, copies: readonly DataCopy[]): Partial<Finding> {
+  const home = copies.find(
+    ({ state, users, replicas, ways }) =>
+      state === 'home' && users.includes(service) && replicas.length > 0 && ways,
+  );
+  const lines = (home?.ways ?? [])
+    .filter(({ kind, commands }) => kind !== 'give-up' && commands.length > 0)
+    .map(({ commands }) => commands.join(' && '));
+  const [first] = home?.ways ?? [];
+  if (first?.commands.length === 0 && home?.absence === 'down') {
+    return { node: home.hostname, command: START_DAEMON, otherwise: lines };
+  }
+  const [command, ...otherwise] = lines;
+  // A disk that comes back keeps more than a backup, and no command of skein brings it.
+  const needsHands = first?.commands.length === 0 && home?.absence !== 'removed';
+  return command === undefined || needsHands ? { otherwise: lines } : { command, otherwise };
+}
+
+/** The leader names a removal only where that loses nothing. */
+function leftBehind({ name, hostname, ways: [removal] = [] }: DataCopy): Finding {
+  const advice =
+    removal === undefined ? 'It may have data that no other copy has' : `If nobody needs it, ${removal.text}`;
   return {
     ...SHOWN,
     severity: 'note',
-    problem: `A copy of ${dataText(name)} was left behind on ${hostname}. If nobody needs it, ${isAway(copy) ? `run ${forget}` : remove}.`,
+    problem: `A copy of ${dataText(name)} was left behind on ${hostname}. ${advice}.`,
   };
 }
 
-function onDrainedNode({ name, hostname }: DataCopy): Finding {
+function setAside(copies: readonly DataCopy[]): Finding {
+  const names = namesText(copies.map(({ name, hostname }) => `${name} on ${hostname}`));
   return {
     ...SHOWN,
     severity: 'note',
-    problem: `The home of volume ${name} is ${hostname}, which is drained. Before you retire that node, run \`skein volume move ${shellWord(name)} NODE\`.`,
+    problem: `Moves or restores have set aside ${names}. Such a volume takes room, and may have data that no other copy has.`,
   };
+}
+
+function onDrainedNode({ name, hostname, ways = [] }: DataCopy): readonly Finding[] {
+  return ways
+    .filter(({ kind }) => kind === 'move')
+    .map(({ text }) => ({
+      ...SHOWN,
+      severity: 'note',
+      problem: `The home of volume ${name} is ${hostname}, which is drained. Before you retire that node, ${text}.`,
+    }));
 }
 
 function runApart({ name, hostname, users, apart }: DataCopy): Finding {

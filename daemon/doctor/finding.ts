@@ -29,6 +29,8 @@ export interface Finding {
   readonly problem: string;
   /** For a shell. It mends the problem, or shows its cause where no one command can. */
   readonly command: string;
+  /** For any manager, if that command cannot help. Each keeps less data than the one before. */
+  readonly otherwise?: readonly string[];
 }
 
 export interface Report {
@@ -39,6 +41,7 @@ export interface Report {
 }
 
 export const READ_LOG = 'journalctl -u skeind -n 50';
+export const START_DAEMON = 'systemctl start skeind && skein doctor';
 export const SET_CLOCK = 'timedatectl set-ntp true';
 export const DAY_MS = 86_400_000;
 

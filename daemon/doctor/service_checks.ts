@@ -6,7 +6,9 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
+import type { DataCopy } from '../../shared/protocol/data.ts';
 import { shellWord } from '../../shared/text.ts';
+import { waitCommands } from './data_checks.ts';
 import type { Finding } from './finding.ts';
 
 export function checkServices(
@@ -14,6 +16,7 @@ export function checkServices(
   tasks: readonly Task[],
   nodes: readonly Node[],
   now: number,
+  copies: readonly DataCopy[] = [],
 ): readonly Finding[] {
   const tasksOf = new Map<string, JudgedTask[]>(services.map(({ id }) => [id, []]));
   for (const { serviceId, slot, nodeId, desiredState, status } of tasks) {
@@ -35,11 +38,17 @@ export function checkServices(
       mayEnd: (spec.task.restart?.condition ?? 'any') !== 'any',
       update: updateStatus,
     };
-    return serviceFaults(judged, tasksOf.get(id) ?? [], now).map((fault) => findingOf(spec.name, fault));
+    return serviceFaults(judged, tasksOf.get(id) ?? [], now).map((fault) =>
+      findingOf(spec.name, fault, copies),
+    );
   });
 }
 
-function findingOf(name: string, { kind, count, reason }: ServiceFault): Finding {
+function findingOf(
+  name: string,
+  { kind, count, reason }: ServiceFault,
+  copies: readonly DataCopy[],
+): Finding {
   const found = (problem: string, verb = 'ps --no-trunc'): Finding => ({
     severity: 'warning',
     check: 'services',
@@ -57,6 +66,7 @@ function findingOf(name: string, { kind, count, reason }: ServiceFault): Finding
         ...found(
           `${name} has ${counted(count, 'task')} waiting for data. ${count === 1 ? 'It' : 'One'} ${reason}.`,
         ),
+        ...waitCommands(name, copies),
         severity: 'critical',
         check: 'data',
       };

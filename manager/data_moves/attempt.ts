@@ -9,6 +9,7 @@ import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
 import { boundPaths, cargoOf, moveProblem, stopProblem } from '../homes/move_plan.ts';
 import type { MoveRecord } from '../homes/move_records.ts';
 import { changeHome, stopUsers } from '../homes/move_steps.ts';
+import { noteLineage } from '../homes/spares.ts';
 import { usersOn } from '../homes/records.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -52,6 +53,7 @@ export class Attempt {
     await this.write({ phase: 'done', setAside }, (tx) => {
       for (const name of this.move.names) {
         changeHome(tx, name, this.move.from.nodeId, this.move.to);
+        noteLineage(tx, name, this.move.from, this.move.to);
       }
     });
   }

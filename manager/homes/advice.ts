@@ -12,7 +12,7 @@ import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { isLostNode, isNodeAway, methodOf } from './backups.ts';
 import { cargoOf } from './move_plan.ts';
-import { type CopyRecord, copyOn } from './records.ts';
+import { bindingCopies, type CopyRecord, copyOn } from './records.ts';
 import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
 import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
@@ -39,15 +39,27 @@ export function waysText(ways: readonly Way[]): string {
 /** For data whose home cannot run its tasks. */
 export function homeWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
   const on = caseOf(sources, home, names);
-  const rescue = isNodeAway(on.view, home.nodeId) ? rescueWays(on) : moveWays(on);
-  return [returnWay(on), ...rescue, giveUpWay(on)];
+  const isAway = isNodeAway(on.view, home.nodeId);
+  if (!isAway && names.some((name) => copyOn(on.view, name, home.nodeId)?.trouble !== undefined)) {
+    return troubleWays(sources, home, names);
+  }
+  const rescue = isAway ? rescueWays(on) : moveWays(on);
+  const giveUp = giveUpWay(on);
+  return [returnWay(on), ...rescue, ...(giveUp.commands.length === 0 ? [] : [giveUp])];
 }
 
 /** For data that is missing, older or another on a node that is up. */
 export function troubleWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
-  const on = caseOf(sources, home, names);
+  // The node's report may come later than the wait of its task.
+  const troubled = names.filter((name) => copyOn(sources.view, name, home.nodeId)?.trouble !== undefined);
+  const on = caseOf(sources, home, troubled.length > 0 ? troubled : names);
   const disk = way('return', `bring its disk or its files back on ${home.hostname}`);
-  return [disk, ...rescueWays(on), giveUpWay(on)];
+  return [disk, ...rescueWays(on), giveUpWay({ ...on, names })];
+}
+
+/** What a person who is about to release this data could do instead. A dump needs the release. */
+export function keepingWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
+  return homeWays(sources, home, names).filter(({ kind }) => ['move', 'restore', 'copy'].includes(kind));
 }
 
 /** For folders that are no home yet, so that there is nothing to release. */
@@ -251,7 +263,7 @@ function dumpWay(on: Case, { spec, copy }: CopyRecord, whose: string): Way {
   const save = `skein volume restore --stdout ${shellWord(spec.name)} > ${database}.dump`;
   const applications = applicationsOf(on);
   const stop = applications.length === 0 ? [] : [scaleCommand(applications, () => 0)];
-  const empty = [...freeingCommands(on), ...giveUpWay(on).commands];
+  const empty = giveUpWay(on).commands;
   const stopText = `stop its application${stop.length === 0 ? '' : ` with ${commandsText(stop)}`}`;
   return {
     kind: 'dump',
@@ -272,11 +284,17 @@ function applicationsOf({ view, tasks }: Case): readonly Service[] {
     .slice(0, MAX_NAMED);
 }
 
-function giveUpWay({ view, home, names }: Case): Way {
+/** A constraint that names an absent node would keep the tasks waiting, also for data that is released already. */
+function giveUpWay(on: Case): Way {
+  const { view, home, names } = on;
+  const bound = names.filter((name) => copyOn(view, name, home.nodeId)?.state !== 'left');
   const hasOtherHome = (name: string) =>
-    view.byName('volume', name).some(({ copy }) => copy?.state === 'home' && copy.nodeId !== home.nodeId);
-  const node = names.some(hasOtherHome) ? `--node ${referenceOf(view, home)} ` : '';
-  return way('give-up', 'give up the data with', [`skein volume release ${node}${wordsOf(names)}`]);
+    bindingCopies(view, name).some(({ nodeId }) => nodeId !== home.nodeId);
+  const node = bound.some(hasOtherHome) ? `--node ${referenceOf(view, home)} ` : '';
+  return way('give-up', 'give up the data with', [
+    ...(isActive(view, home) ? [] : freeingCommands(on)),
+    ...(bound.length === 0 ? [] : [`skein volume release ${node}${wordsOf(bound)}`]),
+  ]);
 }
 
 /** Removes the constraints that keep the tasks from the target, or from every other node. */
@@ -325,16 +343,19 @@ function replicasOf({ spec: { mode } }: Service): number {
 
 /** The nodes besides the home that take tasks. */
 function otherNodes({ view, home }: Case): readonly Site[] {
-  return [...view.all('node')]
-    .filter((node) => node.id !== home.nodeId && absence(node) === undefined)
-    .map(({ id }) => siteOf(view, id));
+  return Array.from(view.all('node'), ({ id }) => siteOf(view, id)).filter(
+    (site) => site.nodeId !== home.nodeId && isActive(view, site),
+  );
+}
+
+function isActive(view: ReadView, { nodeId }: Site): boolean {
+  const node = view.get('node', nodeId);
+  return node !== undefined && absence(node) === undefined;
 }
 
 /** The host name, unless another node has it too. */
 function referenceOf(view: ReadView, { nodeId, hostname }: Site): string {
-  const isShared = [...view.all('node')].some(
-    ({ id, description }) => id !== nodeId && description?.hostname === hostname,
-  );
+  const isShared = view.byName('node', hostname).some(({ id }) => id !== nodeId);
   return isShared ? nodeId : shellWord(hostname);
 }
 

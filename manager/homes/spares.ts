@@ -1,10 +1,15 @@
-// Finds what else holds the data of a home: a backup, or a copy on another node. Pure.
-import { isFolder } from '../../shared/model/volumes/volume.ts';
-import type { ReadView } from '../store/api.ts';
+// Knows what else holds the data of a home, a backup or a copy on another node, and which copies hold nothing of their own.
+import { type DataMark, isSameMark } from '../../shared/model/volumes/mark.ts';
+import { type Copy, isFolder, markOf } from '../../shared/model/volumes/volume.ts';
+import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { type CopyRecord, copyOn, isCopyRecord } from './records.ts';
+import { isNodeAway } from './backups.ts';
+import { type CopyRecord, copiesOf, copyOn, isCopyRecord, putCopy } from './records.ts';
 import { type Site, siteOf } from './whereabouts.ts';
+
+/** A home remembers so many moves. */
+const MAX_LINEAGE = 16;
 
 export interface SpareSources {
   readonly view: ReadView;
@@ -40,13 +45,14 @@ export function sparesOf({ view, places }: SpareSources, name: string, home: Sit
 
 /** The node as which the home's host has joined again, if it may have the data. Nodes do not report unused folders. */
 export function namesakeWith({ view, places }: SpareSources, name: string, home: Site): Site | undefined {
-  const node = [...view.all('node')].find(
-    ({ id, description, status }) =>
-      id !== home.nodeId &&
-      status.state === 'ready' &&
-      description?.hostname === home.hostname &&
-      (isFolder(name) || places?.get(id, name) !== undefined),
-  );
+  const node = view
+    .byName('node', home.hostname)
+    .find(
+      ({ id, status }) =>
+        id !== home.nodeId &&
+        status.state === 'ready' &&
+        (isFolder(name) || places?.get(id, name) !== undefined),
+    );
   return node && siteOf(view, node.id);
 }
 
@@ -60,4 +66,31 @@ export function outlivesNode(sources: SpareSources, record: CopyRecord): boolean
       sparesOf(sources, spec.name, copy).length > 0 ||
       namesakeWith(sources, spec.name, copy) !== undefined)
   );
+}
+
+/** After a move has changed the home. A restore or a release leaves data behind that the new home lacks, but a move does not. */
+export function noteLineage(tx: WriteTransaction, name: string, from: Site, to: Site): void {
+  const source = copyOn(tx, name, from.nodeId);
+  const home = copyOn(tx, name, to.nodeId);
+  const mark = home && markOf(home);
+  if (source !== undefined && home !== undefined && mark !== undefined) {
+    putCopy(tx, name, { ...home, lineage: [mark, ...lineageOf(source)].slice(0, MAX_LINEAGE) });
+  }
+}
+
+/** True if a home that is within reach has all that this left copy has. */
+export function isSuperseded(view: ReadView, { spec, copy }: CopyRecord): boolean {
+  return copiesOf(view, spec.name)
+    .filter(({ state, trouble, nodeId }) => state === 'home' && !trouble && !isNodeAway(view, nodeId))
+    .some((home) => lineageOf(home).some((mark) => isSameMark(mark, markOf(copy))));
+}
+
+/** A later generation in the same record may have begun empty. */
+function lineageOf(copy: Copy): readonly DataMark[] {
+  const { lineage = [] } = copy;
+  const mark = markOf(copy);
+  if (mark === undefined) {
+    return [];
+  }
+  return isSameMark(lineage[0], mark) ? lineage : [mark];
 }

@@ -27,6 +27,10 @@ export interface DataCopy {
   readonly replicas: readonly string[];
   /** Services that use another copy of this name, although their constraints allow this home. */
   readonly apart: readonly string[];
+  /** Best first. For a home that cannot run tasks, and for a left copy that is safe to remove. */
+  readonly ways?: readonly Way[];
+  /** The removal of its node does not give up this home, because a backup or a copy exists. */
+  readonly outlivesNode?: true;
   /** Sentences about second copies of a program that write data of this name. Absent: there are none. */
   readonly sharing?: readonly string[];
 }

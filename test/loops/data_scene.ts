@@ -11,6 +11,7 @@ import type { ServiceSpec } from '../../shared/model/service.ts';
 import { isFolder, waitsForData } from '../../shared/model/volumes/volume.ts';
 import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
 import { taskSpec } from '../support/objects.ts';
+import { Loops } from './harness.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
 const QUICK_STEPS: MoveSteps = {
@@ -58,6 +59,11 @@ export class DataScene extends OperatedLoops {
   override async stop(): Promise<void> {
     await this.mover.stop();
     await super.stop();
+  }
+
+  /** For a spec whose networks the scene does not have. */
+  createUnchecked(name: string, over: Partial<ServiceSpec>): Promise<void> {
+    return Loops.prototype.create.call(this, name, over);
   }
 
   pass(): Promise<void> {

@@ -129,7 +129,7 @@ it('a released volume stays listed, and so does a copy without a record', async 
     { name: 'stray', state: 'copy' },
   ]);
   expect(await doctor()).toContain(`volume data was left behind on ${host(home)}`);
-  await expect(release(['data'], home)).rejects.toThrow('`skein volume rm data` there');
+  await expect(release(['data'], home)).rejects.toThrow(`\`skein volume rm --node ${host(home)} data\``);
   await loops.setNode(home, { state: 'down' });
   expect(await release(['data'], home)).toContain('Forgot volume data');
 });

@@ -2,7 +2,7 @@
 import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
-import { type ClusterState, DEPENDS_ON_LABEL, dependenciesOf, without } from '../model.ts';
+import { type ClusterState, DEPENDS_ON_LABEL, dataMounts, dependenciesOf, without } from '../model.ts';
 import {
   domainOwners,
   isEntryPort,
@@ -10,7 +10,7 @@ import {
   withoutDomains,
   withoutDomainsOfOthers,
 } from '../plan/domains.ts';
-import { fixedPorts, portKey } from '../plan/order.ts';
+import { fixedPorts, portKey, predecessorsOf } from '../plan/order.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { callEach } from '../read_cluster.ts';
 import { atNewestVersion } from './apply.ts';
@@ -54,6 +54,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   await callEach(changed, async (step) => {
     const named = (text: string) => `${step.spec.Name}: ${text.replace('Error response from daemon: ', '')}`;
     try {
+      await tryInheritedHomes(api, step, plan);
       const { Warnings, Waiting, Obstacle, Rival } = await forecast(
         api,
         hasProxy ? withoutDomains(trialSpec(step)) : withoutDomainsOfOthers(trialSpec(step), owners),
@@ -84,6 +85,28 @@ function rivalProblems(rival: string, { spec }: Step, plan: Plan, refusal: strin
   return [
     isInFile ? refusal : `${spec.Name} needs the database that ${rival} still uses: remove that with --prune`,
   ];
+}
+
+/**
+ * A service that is created again, or under a new name, gets its homes only when the old one is gone. So its constraints
+ * are tried on the old one.
+ * @throws ApiError if they exclude a home
+ */
+async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<void> {
+  const { Placement } = step.spec.TaskTemplate;
+  if (!Placement?.Constraints?.length || step.spec.Mode?.Global !== undefined) {
+    return;
+  }
+  const replaced = step.action === 'replace' && step.stored !== undefined ? [step.stored] : [];
+  const sources = new Set(dataMounts(step.spec).map(({ Source }) => Source));
+  for (const old of [...replaced, ...predecessorsOf([step], [...plan.removedFirst, ...plan.removedLast])]) {
+    const { TaskTemplate: task } = old.Spec;
+    const Mounts = dataMounts(old.Spec).filter(({ Source }) => sources.has(Source));
+    const TaskTemplate = { ...task, Placement, ContainerSpec: { ...task.ContainerSpec, Mounts } };
+    if (Mounts.length > 0) {
+      await forecast(api, { ...old.Spec, TaskTemplate }, old);
+    }
+  }
 }
 
 /** A replica that waits already, for example for a dead node, must not keep new code from the others. */

@@ -16,12 +16,13 @@ export function doctorRoutes(app: FastifyInstance, backend: DoctorBackend): void
     return {
       Scope: scope,
       ExaminedNodes: examinedNodes,
-      Findings: findings.map(({ severity, check, node, problem, command }) => ({
+      Findings: findings.map(({ severity, check, node, problem, command, otherwise }) => ({
         Severity: severity,
         Check: check,
         Node: node,
         Problem: problem,
         Command: command,
+        ...(otherwise?.length && { Otherwise: otherwise }),
       })),
     };
   });

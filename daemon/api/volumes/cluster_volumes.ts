@@ -102,5 +102,9 @@ function writeCopy(copy: DataCopy, size = UNKNOWN_SIZE): object {
     Users: copy.users,
     Replicas: copy.replicas,
     Apart: copy.apart,
+    ...(copy.ways && {
+      Ways: copy.ways.map(({ kind, text, commands }) => ({ Kind: kind, Text: text, Commands: commands })),
+    }),
+    ...(copy.outlivesNode && { OutlivesNode: true }),
   };
 }

@@ -12,7 +12,8 @@ import {
   type ReleaseDataRequest,
 } from '../../../shared/protocol/data.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { shellWord } from '../../../shared/text.ts';
+import { type AdviceSources, keepingWays, removalWay, waysText } from '../../homes/advice.ts';
+import { withAdvice } from '../../homes/advised_copies.ts';
 import { absenceOf, inventory, replicasOf } from '../../homes/inventory.ts';
 import { activeMoveOf } from '../../homes/move_records.ts';
 import { outlook } from '../../homes/outlook.ts';
@@ -50,12 +51,19 @@ export class HomeCalls {
     const work = await this.calls.read(context, (view) =>
       inventory({ view, places: this.places }, node === '' ? undefined : resolve(view, 'node', node).id),
     );
-    return inSlices(this.calls.clock, work, context.signal);
+    const { clock, store } = this.calls;
+    const found = await inSlices(clock, work, context.signal);
+    const sources = { view: store.view, places: this.places, now: store.now() };
+    return inSlices(clock, withAdvice(sources, found), context.signal);
   }
 
   release(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease> {
     if (request.dryRun) {
-      return this.calls.read(context, (view) => ({ notes: choose(view, request).map(questionText) }));
+      return this.calls.read(context, (view) => ({
+        notes: choose(view, request).map((one) =>
+          questionText({ view, places: this.places, now: this.calls.store.now() }, one),
+        ),
+      }));
     }
     return this.calls.write(context, (tx) => {
       const chosen = choose(tx, request);
@@ -69,7 +77,7 @@ export class HomeCalls {
       const next = chosen.flatMap(({ tasks, copy }) =>
         tasks.slice(0, MAX_OUTLOOKS).map((task) => outlook({ view: tx, places: this.places }, task, copy)),
       );
-      return { notes: [...chosen.map(resultText), ...new Set(next)] };
+      return { notes: [...chosen.map((one) => resultText(tx, one)), ...new Set(next)] };
     });
   }
 }
@@ -110,7 +118,7 @@ function chooseCopy(view: ReadView, name: string, node: string): Copy {
   }
   if (copy.state === 'left' && !isFolder(name) && !isAway({ absence: absenceOf(view, copy.nodeId) })) {
     throw precondition(
-      `${dataText(name)} on ${copy.hostname} is released already: to delete it, run \`skein volume rm ${shellWord(name)}\` there`,
+      `${dataText(name)} on ${copy.hostname} is released already: ${removalWay(view, name, copy).text}`,
     );
   }
   return copy;
@@ -127,21 +135,20 @@ function dependants(view: ReadView, name: string, { nodeId, writers }: Copy): re
     .filter((task) => awaitedHomes(view, task).some((home) => home.name === name && home.nodeId === nodeId));
 }
 
-function questionText({ name, copy, tasks }: Chosen): string {
+function questionText(sources: AdviceSources, { name, copy, tasks }: Chosen): string {
   const data = `${dataText(name)} on ${copy.hostname}`;
   if (copy.state === 'left') {
     return `This forgets the old ${data}. If its files still exist, a task may use them again.`;
   }
   const stopped = tasks.length === 0 ? '' : ` It stops ${listed(tasks.map(replicaName))}.`;
-  return `This gives up ${data}.${stopped} New tasks start without the data. No file is deleted.`;
+  const better = keepingWays(sources, copy, [name]);
+  const instead = better.length === 0 ? '' : ` To keep the data, answer no and ${waysText(better)}.`;
+  return `This gives up ${data}.${stopped} New tasks start without the data. No file is deleted.${instead}`;
 }
 
-function resultText({ name, copy: { state, hostname } }: Chosen): string {
-  if (state === 'left') {
-    return `Forgot ${dataText(name)} on ${hostname}.`;
+function resultText(view: ReadView, { name, copy }: Chosen): string {
+  if (copy.state === 'left') {
+    return `Forgot ${dataText(name)} on ${copy.hostname}.`;
   }
-  const removal = isFolder(name)
-    ? `empty the folder and run \`skein volume release --node ${shellWord(hostname)} ${shellWord(name)}\``
-    : `run \`skein volume rm ${shellWord(name)}\` there`;
-  return `Released ${dataText(name)}. The copy stays on ${hostname} until you ${removal}.`;
+  return `Released ${dataText(name)}. The copy stays on ${copy.hostname}. When nobody needs it any more, ${removalWay(view, name, copy).text}.`;
 }

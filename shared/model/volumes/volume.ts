@@ -40,6 +40,8 @@ export interface Copy {
   readonly mark?: DataMark;
   /** The mark that the node may put on this copy, and has not reported yet. */
   readonly nextMark?: DataMark;
+  /** The mark that a move gave this copy, then those of the earlier copies whose data it has in full. */
+  readonly lineage?: readonly DataMark[];
   /** Of a home whose node does not have the data that was last written. */
   readonly trouble?: DataTrouble;
   /** When this home came from a backup of the state, until a task starts there. Nodes may know of a newer copy. */

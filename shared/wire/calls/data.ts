@@ -7,9 +7,11 @@ import type {
   ListDataRequest,
   MoveDataRequest,
   ReleaseDataRequest,
+  Way,
 } from '../../protocol/data.ts';
 import { enumCodec, integer, required } from '../fields.ts';
 import type { DataState__Output } from '../generated/skein/v1/DataState.ts';
+import type { WayKind__Output } from '../generated/skein/v1/WayKind.ts';
 import { messages } from '../messages.ts';
 import { bytesCodec } from '../schema.ts';
 import { decodeDataMove, encodeDataMove } from '../objects/data_move.ts';
@@ -21,6 +23,18 @@ const states = enumCodec<DataState__Output, DataCopy['state']>()({
   DATA_STATE_LEFT: 'left',
   DATA_STATE_SHARED: 'shared',
   DATA_STATE_COPY: 'copy',
+});
+
+const wayKinds = enumCodec<WayKind__Output, Way['kind']>()({
+  WAY_KIND_UNSPECIFIED: undefined,
+  WAY_KIND_RETURN: 'return',
+  WAY_KIND_MOVE: 'move',
+  WAY_KIND_RESTORE: 'restore',
+  WAY_KIND_DUMP: 'dump',
+  WAY_KIND_COPY: 'copy',
+  WAY_KIND_CHOOSE: 'choose',
+  WAY_KIND_GIVE_UP: 'give-up',
+  WAY_KIND_REMOVE: 'remove',
 });
 
 export const listDataRequest = bytesCodec(
@@ -38,6 +52,8 @@ export const dataList = bytesCodec(
       users: [...copy.users],
       replicas: [...copy.replicas],
       apart: [...copy.apart],
+      ways: (copy.ways ?? []).map((way) => ({ ...way, kind: wayKinds.encode(way.kind) })),
+      outlivesNode: copy.outlivesNode === true,
       sharing: [...(copy.sharing ?? [])],
     })),
     omitted,
@@ -52,6 +68,14 @@ export const dataList = bytesCodec(
       users: copy.users,
       replicas: copy.replicas,
       apart: copy.apart,
+      ...(copy.ways.length > 0 && {
+        ways: copy.ways.map(({ kind, text, commands }) => ({
+          kind: wayKinds.decode(kind, 'Way.kind'),
+          text,
+          commands,
+        })),
+      }),
+      ...(copy.outlivesNode && { outlivesNode: true }),
       ...(copy.sharing.length > 0 && { sharing: copy.sharing }),
     })),
     omitted,

@@ -173,6 +173,7 @@ import type { VolumeDriver as _skein_v1_VolumeDriver, VolumeDriver__Output as _s
 import type { VolumeOptions as _skein_v1_VolumeOptions, VolumeOptions__Output as _skein_v1_VolumeOptions__Output } from './skein/v1/VolumeOptions.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from './skein/v1/VolumeSpec.ts';
 import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
+import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from './skein/v1/Way.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -384,6 +385,8 @@ export interface ProtoGrpcType {
       VolumeOptions: MessageTypeDefinition<_skein_v1_VolumeOptions, _skein_v1_VolumeOptions__Output>
       VolumeSpec: MessageTypeDefinition<_skein_v1_VolumeSpec, _skein_v1_VolumeSpec__Output>
       VolumeWriter: MessageTypeDefinition<_skein_v1_VolumeWriter, _skein_v1_VolumeWriter__Output>
+      Way: MessageTypeDefinition<_skein_v1_Way, _skein_v1_Way__Output>
+      WayKind: EnumTypeDefinition
     }
   }
 }

@@ -34,6 +34,7 @@ function encodeCopy({ restoredAt, ...copy }: Copy): Encoded<VolumeCopy__Output> 
     backup: copy.backup && encodeOutcome(copy.backup),
     mark: copy.mark,
     nextMark: copy.nextMark,
+    lineage: copy.lineage ?? [],
     trouble: copy.trouble && troubleCodec.encode(copy.trouble),
     restoredAtUs: restoredAt === undefined ? undefined : encodeTime(restoredAt),
     isDatabase: copy.isDatabase === true,
@@ -56,6 +57,7 @@ function decodeCopy(wire: VolumeCopy__Output): Copy {
     ...(wire.backup && { backup: decodeOutcome(wire.backup) }),
     ...(wire.mark && { mark: decodeMark(wire.mark) }),
     ...(wire.nextMark && { nextMark: decodeMark(wire.nextMark) }),
+    ...(wire.lineage.length > 0 && { lineage: wire.lineage.map(decodeMark) }),
     ...(wire.trouble !== undefined && { trouble: troubleCodec.decode(wire.trouble, 'VolumeCopy.trouble') }),
     ...(wire.restoredAtUs !== undefined && {
       restoredAt: decodeTime(wire.restoredAtUs, 'VolumeCopy.restored_at'),

@@ -1,6 +1,7 @@
 // Original file: proto/data.proto
 
 import type { DataState as _skein_v1_DataState, DataState__Output as _skein_v1_DataState__Output } from '../../skein/v1/DataState.ts';
+import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from '../../skein/v1/Way.ts';
 
 export interface DataCopy {
   'name'?: (string);
@@ -12,6 +13,8 @@ export interface DataCopy {
   'replicas'?: (string)[];
   'apart'?: (string)[];
   'sharing'?: (string)[];
+  'ways'?: (_skein_v1_Way)[];
+  'outlivesNode'?: (boolean);
 }
 
 export interface DataCopy__Output {
@@ -24,4 +27,6 @@ export interface DataCopy__Output {
   'replicas': (string)[];
   'apart': (string)[];
   'sharing': (string)[];
+  'ways': (_skein_v1_Way__Output)[];
+  'outlivesNode': (boolean);
 }

@@ -21,6 +21,7 @@ export interface VolumeCopy {
   'trouble'?: (_skein_v1_DataTrouble);
   'restoredAtUs'?: (number | string | Long);
   'isDatabase'?: (boolean);
+  'lineage'?: (_skein_v1_DataMark)[];
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";
@@ -41,6 +42,7 @@ export interface VolumeCopy__Output {
   'trouble'?: (_skein_v1_DataTrouble__Output);
   'restoredAtUs'?: (number);
   'isDatabase': (boolean);
+  'lineage': (_skein_v1_DataMark__Output)[];
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";

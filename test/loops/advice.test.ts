@@ -1,0 +1,247 @@
+// Each way that skein advises is typed, and must do what it says: the real control API and loops, with simulated agents.
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
+import { backupStatus } from '../../manager/homes/backups.ts';
+import { copyOn, putCopy } from '../../manager/homes/records.ts';
+import { dataWaitOf } from '../../manager/homes/waiters.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
+import type { Way } from '../../shared/protocol/data.ts';
+import { node, serviceSpec } from '../support/objects.ts';
+import { commandsIn, DataScene, using } from './data_scene.ts';
+import { CONTEXT } from './operated.ts';
+
+let scene: DataScene;
+beforeEach(async () => {
+  scene = new DataScene();
+  await scene.start(3);
+});
+afterEach(() => scene.stop());
+
+function ways(): readonly Way[] {
+  const sources = { view: scene.store.view, places: scene.volumes, now: scene.store.now() };
+  return scene.tasks('db').flatMap((task) => dataWaitOf(sources, task)?.ways ?? []);
+}
+
+const kinds = () => ways().map(({ kind }) => kind);
+const commandsOf = (kind: Way['kind']) => ways().find((way) => way.kind === kind)?.commands ?? [];
+const tell = (nodeId: string, name = 'data') =>
+  scene.volumes.replace(nodeId, [{ name, createdAt: 0, usedAt: 0 }]);
+
+async function findings(check = 'data') {
+  const { view } = scene.store;
+  const cluster = {
+    nodes: [...view.all('node')],
+    services: [...view.all('service')],
+    tasks: await scene.api.listTasks({ filters: {} }, CONTEXT),
+    copies: (await scene.api.listData({ node: '' }, CONTEXT)).copies,
+  };
+  return checkCluster(cluster, scene.clock.now()).filter((finding) => finding.check === check);
+}
+
+async function note(about: string): Promise<string> {
+  return (await findings()).find(({ problem }) => problem.includes(about))?.problem ?? '';
+}
+
+/** Its home is n2, which its constraint names. n1 has a copy, and the backup is newer than that. */
+async function database(): Promise<void> {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.change('db', using(['data']));
+  await scene.type('skein volume move data n2');
+  await scene.change('db', using(['data'], 'node.id==n2'));
+  await scene.backUp('data');
+  await scene.pass();
+}
+
+describe.each([
+  ['is down', () => scene.setNode('n2', { state: 'down' })],
+  ['was removed', () => scene.type('skein node rm --force n2')],
+])('when the home %s', (_, lose) => {
+  beforeEach(async () => {
+    await database();
+    await lose();
+  });
+
+  it('the task waits, and names giving up last', async () => {
+    expect(kinds()).toEqual(['return', 'restore', 'copy', 'give-up']);
+    expect(await scene.waits()).toMatch(/^waits for \S+ \(.*\), the home of volume data: .* minutes? old/);
+    expect(backupStatus(scene.store.view).Data).toMatchObject([{ Name: 'data', GoodAt: expect.any(Number) }]);
+  });
+
+  it('the restore starts it, and no message calls its data empty or older', async () => {
+    await scene.type(...commandsOf('restore'));
+    expect(scene.where()).not.toBe('');
+    const tasks = await scene.api.listTasks({ filters: {} }, CONTEXT);
+    expect(tasks.map(({ status }) => status.error).join('')).toBe('');
+  });
+
+  it('the way to the copy starts it there', async () => {
+    await scene.type(...commandsOf('copy'));
+    expect([scene.where(), scene.copies()['n1']]).toEqual(['n1', 'home']);
+  });
+
+  it('the release names the restore before it gives up', async () => {
+    const { notes } = await scene.api.releaseData({ names: ['data'], node: '', dryRun: true }, CONTEXT);
+    expect(notes.join()).toContain('`skein volume restore data`');
+    await scene.type(...commandsOf('give-up'));
+    expect([kinds(), scene.where()]).toEqual([[], 'n3']);
+  });
+
+  it('the doctor offers the restore, and neither gives up nor deletes', async () => {
+    const all = await findings();
+    const lines = all.flatMap(({ command, otherwise = [] }) => [command, ...otherwise]);
+    expect(lines).toContain(commandsOf('restore').join(' && '));
+    expect(lines.join()).not.toContain('release');
+    expect(await note('left behind')).toContain('It may have data that no other copy has');
+  });
+});
+
+it('the doctor first starts a node that is down, and does not say that its removal gives up a saved home', async () => {
+  await database();
+  await scene.setNode('n2', { state: 'down' });
+  expect(await findings()).toContainEqual(
+    expect.objectContaining({ severity: 'critical', command: expect.stringContaining('systemctl start') }),
+  );
+  expect((await findings('nodes')).map(({ problem }) => problem).join()).not.toContain('gives up');
+});
+
+it('a copy that is newer than the backup comes before the restore', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.change('db', using(['data']));
+  await scene.backUp('data');
+  await scene.pass();
+  await scene.type('skein volume move data n2');
+  await scene.setNode('n2', { state: 'down' });
+  expect(kinds()).toEqual(['return', 'copy', 'restore', 'give-up']);
+});
+
+it.each(['return', 'move'] as const)('for a drained home, the way "%s" keeps the data', async (kind) => {
+  await database();
+  await scene.setNode('n2', { availability: 'drain' });
+  expect(kinds()).toEqual(['return', 'move', 'give-up']);
+  await scene.type(...commandsOf(kind).map((line) => line.replace('NODE', 'n3')));
+  expect(scene.where()).toBe(kind === 'move' ? 'n3' : 'n2');
+  expect((await findings('services')).length).toBe(0);
+});
+
+it('for data that is missing on its node, the disk comes first, and the restore works', async () => {
+  await database();
+  scene.behaviour = { ...scene.behaviour, start: () => 'preparing' };
+  await scene.endAll('db', 'failed');
+  await scene.pass();
+  await scene.store.update((tx) => {
+    const copy = copyOn(tx, 'data', 'n2') ?? expect.fail('no home');
+    putCopy(tx, 'data', { ...copy, trouble: 'missing' });
+    for (const task of scene.tasks('db').filter(({ desiredState }) => desiredState === 'running')) {
+      tx.update('task', {
+        ...task,
+        status: { ...task.status, error: 'the fact', errorCode: WAITS_FOR_DATA },
+      });
+    }
+  });
+  expect(await scene.waits()).toMatch(/^the fact: bring its disk/);
+  expect(kinds()).toEqual(['return', 'restore', 'copy', 'give-up']);
+  expect(await note('left behind')).not.toContain('volume rm');
+  const [stop = '', ...rest] = commandsOf('restore');
+  await scene.type(stop);
+  scene.behaviour = { ...scene.behaviour, start: () => 'running' };
+  await scene.type(...rest);
+  expect(scene.where()).toBe('n2');
+});
+
+it('a dump is saved, and the application stopped, before the database starts empty', async () => {
+  const networks = [{ target: 'net', aliases: [], driverOptions: {} }];
+  const port = { name: '', protocol: 'tcp', target: 80, published: 8080, mode: 'ingress' } as const;
+  const { task } = serviceSpec(using(['data']));
+  await scene.createUnchecked('db', {
+    ...using(['data']),
+    labels: { 'skein.backup.dump': 'pg_dumpall' },
+    task: { ...task, networks },
+  });
+  await scene.createUnchecked('web', {
+    mode: { kind: 'replicated', replicas: 2 },
+    task: { ...serviceSpec(using([])).task, networks },
+    endpoint: { mode: 'vip', ports: [port] },
+  });
+  await scene.backUp('data');
+  await scene.type(`skein node rm --force ${scene.where()}`);
+  const [save, ...rest] = commandsOf('dump');
+  expect([kinds(), save, rest]).toEqual([
+    ['return', 'dump', 'give-up'],
+    'skein volume restore --stdout data > db.dump',
+    ['skein service scale web=0', 'skein volume release data'],
+  ]);
+  await scene.type(...rest.slice(1));
+  expect(scene.where()).not.toBe('');
+});
+
+it('data with two homes is moved together', async () => {
+  await scene.create('other', using(['log'], 'node.id==n2'));
+  await scene.remove('other');
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.change('db', using(['data']));
+  await scene.change('db', using(['data', 'log']));
+  await scene.pass();
+  await scene.type(commandsIn(await scene.waits())[0] ?? '');
+  expect([scene.where(), scene.copies('log')]).toEqual(['n1', { n1: 'home', n2: 'left' }]);
+});
+
+describe('the removal of a node', () => {
+  beforeEach(async () => {
+    await scene.create('db', using(['data'], 'node.id==n1'));
+    await scene.change('db', using(['data']));
+    await scene.setNode('n1', { state: 'down' });
+  });
+
+  it('gives up data without a backup or a copy', async () => {
+    await scene.type('skein node rm n1');
+    expect(['n2', 'n3']).toContain(scene.where());
+  });
+
+  it('keeps data of which a node reports a copy', async () => {
+    tell('n3');
+    await scene.type('skein node rm n1');
+    expect(scene.where()).toBe('');
+    await scene.type(...commandsOf('copy'));
+    expect(scene.where()).toBe('n3');
+  });
+
+  it('leads to a host that has joined again with its data', async () => {
+    const { description } = scene.store.view.get('node', 'n1') ?? expect.fail('no node');
+    await scene.store.update((tx) =>
+      tx.create('node', node({ id: 'again', ...(description && { description }) })),
+    );
+    tell('again');
+    await scene.pass();
+    expect((await findings('nodes')).map(({ problem }) => problem).join()).not.toContain('gives up');
+    await scene.type(...commandsOf('return'));
+    expect(scene.where()).toBe('again');
+  });
+});
+
+describe('the doctor offers to delete a left copy', () => {
+  it('after moves, while the home is up', async () => {
+    await database();
+    await scene.type('skein service update --constraint-rm node.id==n2 db', 'skein volume move data n3');
+    const offers = (await findings()).flatMap(({ problem }) => commandsIn(problem));
+    expect(offers).toEqual(Array(2).fill(expect.stringMatching(/^skein volume rm --node \S+ data$/)));
+  });
+
+  it.each([
+    ['a release', ['skein service update --constraint-rm node.id==n2 db', 'skein volume release data']],
+    [
+      'a restore',
+      ['skein service update --constraint-rm node.id==n2 db', 'skein volume restore --node n3 data'],
+    ],
+    ['a return to it', ['skein service update --constraint-rm node.id==n2 --constraint-add node.id==n1 db']],
+  ])('but not after %s', async (_, lines) => {
+    await database();
+    await scene.type(...lines);
+    expect(await note('left behind')).not.toBe('');
+    expect((await findings()).flatMap(({ problem }) => commandsIn(problem))).toEqual([]);
+  });
+});
+
+it('the doctor names the copies that were set aside', async () => {
+  tell('n1', 'data.before-abcd1234');
+  expect(await note('set aside')).toContain('data.before-abcd1234');
+});
