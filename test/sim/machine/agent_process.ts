@@ -79,7 +79,7 @@ export class AgentProcess {
     this.options = options;
     const { clock, random, scope } = dependencies;
     this.scope = scope;
-    this.executor = new Executor({ clock, random }, dependencies.containers);
+    this.executor = new Executor({ clock, random, log: dependencies.log }, dependencies.containers);
     this.claims = new NodeClaims({
       clock,
       random,
@@ -141,7 +141,8 @@ export class AgentProcess {
         logs: { serve: () => new Promise(() => undefined) },
         channels: { join: () => undefined, stop: () => undefined },
         figures: { serve: (address, signal) => this.reportFigures(address, signal) },
-        volumes: this.executor,
+        volumes: this.executor.volumes,
+        marks: this.executor.volumes.marks,
         claims: this.claims,
       },
       {

@@ -1,6 +1,6 @@
 // Simulates the disk that holds a machine's volumes and bound folders. It outlives processes, power losses and the
 // machine's membership. A boot may leave it unmounted.
-import { isFolder } from '../../../shared/model/volumes/volume.ts';
+import type { DataNote } from '../../../worker/volume/marks/api.ts';
 
 /** The content of one volume or folder. A container keeps the one that it was started on. */
 export interface Files {
@@ -8,10 +8,16 @@ export interface Files {
   rows: readonly number[];
   /** A health check has stopped the first import, and the next server skips it. */
   isImportCut?: true;
+  /** These three are in the record of a volume. */
+  note?: DataNote;
+  isWritten?: true;
+  arrivedBy?: string;
 }
 
 export class DataDisk {
-  private readonly mounted = new Map<string, Files>();
+  /** The notes of folders and of removed volumes. They are on the system's disk. */
+  readonly noteFile = new Map<string, DataNote>();
+  readonly mounted = new Map<string, Files>();
   /** What is written to the bare mount point while the disk is missing. The disk hides it again. */
   private readonly bare = new Map<string, Files>();
   isMissing = false;
@@ -19,10 +25,6 @@ export class DataDisk {
 
   get visible(): Map<string, Files> {
     return this.isMissing ? this.bare : this.mounted;
-  }
-
-  get volumes(): readonly string[] {
-    return [...this.visible.keys()].filter((name) => !isFolder(name));
   }
 
   /** Makes the volume or folder if it is not there. */

@@ -2,7 +2,8 @@
 // runc and networks. Containers outlive the agent process, but not a power loss.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { NodeVolume, PathFinding } from '../../../shared/model/volumes/node_volumes.ts';
+import { errorMessage } from '../../../shared/errors.ts';
+import type { Logger } from '../../../shared/log.ts';
 import { isContainerTask, isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import { type Random, randomInt } from '../../../shared/random.ts';
@@ -18,7 +19,9 @@ import {
 import { keepsData } from '../../../worker/agent/stack_data.ts';
 import { step } from '../../../worker/agent/task_step.ts';
 import { Grants } from '../../../worker/volume/move/grants.ts';
+import { dataUserOf } from '../../../worker/volume/marks/kept.ts';
 import { DataDisk, type Files } from './data_disk.ts';
+import { Volumes } from './volumes.ts';
 
 /** What a machine keeps of a task: its container, if there is one, and the file with its last state. */
 interface Kept {
@@ -67,6 +70,7 @@ export class Machine {
 }
 
 const GRACE_MS = 2_000;
+const NODE = { id: '', hostname: '', os: 'linux', architecture: 'x86_64' };
 const TERMS = { hasAddresses: true, graceMs: GRACE_MS };
 
 /** The part of an agent process that runs tasks. Each new process has a new one. */
@@ -74,14 +78,21 @@ export class Executor {
   private readonly clock: Clock;
   private readonly random: Random;
   readonly machine: Machine;
+  readonly volumes: Volumes;
   readonly grants = new Grants();
   private readonly listeners = new Set<(update: StatusUpdate) => void>();
-  private onVolume = (): void => undefined;
+  /** Ends the wait of a task for its data. */
+  private readonly preparing = new Map<string, AbortController>();
 
-  constructor(dependencies: { readonly clock: Clock; readonly random: Random }, machine: Machine) {
+  constructor(
+    dependencies: { readonly clock: Clock; readonly random: Random; readonly log: Logger },
+    machine: Machine,
+  ) {
     this.clock = dependencies.clock;
     this.random = dependencies.random;
     this.machine = machine;
+    this.volumes = new Volumes(dependencies, machine);
+    void this.volumes.marks.start();
     for (const kept of machine.kept.values()) {
       this.takeUp(kept);
     }
@@ -118,38 +129,6 @@ export class Executor {
     return () => this.listeners.delete(listener);
   }
 
-  async dataVolumes(): Promise<readonly NodeVolume[]> {
-    return this.machine.data.volumes.map((name) => ({ name, createdAt: 0, usedAt: 0 }));
-  }
-
-  async findPath(path: string): Promise<PathFinding> {
-    const files = this.machine.data.visible.get(path);
-    const dataId = files?.rows.length ? `${this.machine.name}:${files.inode}` : '';
-    return { path, exists: files !== undefined, dataId };
-  }
-
-  onChange(listener: () => void): () => void {
-    this.onVolume = listener;
-    return () => undefined;
-  }
-
-  install(name: string, rows: readonly number[]): void {
-    this.machine.data.install(name, rows);
-    this.onVolume();
-  }
-
-  /** Like `volume rm`. @returns false if it is refused */
-  removeVolume(name: string): boolean {
-    const isRemoved = !this.isHeld(name) && this.machine.data.visible.delete(name);
-    this.onVolume();
-    return isRemoved;
-  }
-
-  /** Like `volume prune --all`. */
-  prune(): readonly string[] {
-    return this.machine.data.volumes.filter((name) => this.removeVolume(name));
-  }
-
   /** Lets a container end by itself. */
   exit(taskId: string, code: number): void {
     const kept = this.machine.kept.get(taskId);
@@ -161,12 +140,6 @@ export class Executor {
 
   // ---- inside ----
 
-  private isHeld(name: string): boolean {
-    return [...this.machine.kept.values()].some(
-      ({ task }) => !isTerminal(task.status.state) && dataUses(task).some((use) => use.name === name),
-    );
-  }
-
   private assign(task: Task): void {
     const known = this.machine.kept.get(task.id);
     const kept = known ?? {
@@ -176,7 +149,7 @@ export class Executor {
     };
     kept.task = { ...task, status: kept.task.status };
     this.machine.kept.set(task.id, kept);
-    this.dispatch(task.id, { kind: 'assigned', desired: task.desiredState });
+    this.dispatch(task.id, { kind: 'assigned', desired: task.desiredState, state: task.status.state });
   }
 
   /** Continues with a task after a restart of the agent. */
@@ -186,6 +159,9 @@ export class Executor {
     if (isTerminal(task.status.state) || taskStateRank(task.status.state) < taskStateRank('starting')) {
       kept.machine = fresh;
     } else if (kept.alive) {
+      if (isContainerTask(task)) {
+        void this.volumes.marks.resume(dataUserOf(task, NODE));
+      }
       const isRunning = task.status.state === 'running';
       kept.machine = { ...fresh, stage: isRunning ? 'running' : 'starting' };
       if (!isRunning) {
@@ -200,10 +176,6 @@ export class Executor {
   private dispatch(id: string, event: TaskEvent): void {
     const kept = this.machine.kept.get(id);
     if (kept === undefined) {
-      return;
-    }
-    if (event.kind === 'prepared' && this.awaitsData(kept)) {
-      this.soon(id, 20, 50, event);
       return;
     }
     const { machine, actions } = step(kept.machine, event);
@@ -231,20 +203,9 @@ export class Executor {
       case 'report':
         this.report(kept, action);
         break;
-      case 'prepare': {
-        for (const { name } of dataUses(kept.task)) {
-          this.machine.data.open(name);
-          this.onVolume();
-        }
-        const fails = this.random.next() < this.machine.failures;
-        this.soon(
-          id,
-          2,
-          120,
-          fails ? { kind: 'prepare-failed', error: 'no such image' } : { kind: 'prepared' },
-        );
+      case 'prepare':
+        void this.prepare(kept);
         break;
-      }
       case 'start':
         this.start(kept);
         break;
@@ -276,13 +237,45 @@ export class Executor {
         this.soon(id, 1, 10, { kind: 'detached' });
         break;
       case 'release':
+        void this.volumes.marks.release(id);
         this.soon(id, 1, 10, { kind: 'released' });
         break;
       case 'forget':
         this.machine.kept.delete(id);
         break;
       case 'abort-prepare':
+        this.preparing.get(id)?.abort(new Error('the task was told to end'));
         break;
+    }
+  }
+
+  /** In the order of the task runner. */
+  private async prepare(kept: Kept): Promise<void> {
+    const { task } = kept;
+    const { marks } = this.volumes;
+    const ending = new AbortController();
+    this.preparing.set(task.id, ending);
+    try {
+      await marks.awaitData(task.data ?? [], ending.signal, (reason) =>
+        this.dispatch(task.id, { kind: 'awaits-data', reason }),
+      );
+      const fails = this.random.next() < this.machine.failures;
+      await this.clock.sleep(randomInt(this.random, 2, 120));
+      this.volumes.mount(task);
+      if (fails) {
+        throw new Error('no such image');
+      }
+      while (this.awaitsData(kept)) {
+        await this.clock.sleep(randomInt(this.random, 20, 50), ending.signal);
+      }
+      if (isContainerTask(task)) {
+        await marks.claim(dataUserOf(task, NODE));
+      }
+      this.dispatch(task.id, { kind: 'prepared' });
+    } catch (error) {
+      this.dispatch(task.id, { kind: 'prepare-failed', error: errorMessage(error) });
+    } finally {
+      this.preparing.delete(task.id);
     }
   }
 
@@ -336,8 +329,9 @@ export class Executor {
   private report(kept: Kept, report: Extract<TaskAction, { kind: 'report' }>): void {
     const { kind: _kind, ...reported } = report;
     const container = { containerId: kept.task.id, pid: 1, exitCode: 0 };
+    const { errorCode: _code, ...before } = kept.task.status;
     const status = {
-      ...kept.task.status,
+      ...before,
       ...reported,
       ...(reported.state === 'ready' && dataUses(kept.task).length > 0 && { container }),
       timestamp: this.clock.now(),

@@ -153,6 +153,10 @@ export class ManagerProcess {
     rpc.listen(place, { scope, services });
   }
 
+  get clock(): Clock {
+    return this.dependencies.clock;
+  }
+
   get core(): RaftCore | undefined {
     return this.raft === undefined ? undefined : (Reflect.get(this.raft, 'core') as RaftCore | undefined);
   }

@@ -65,7 +65,7 @@ export function simulatedSteps(
         }
         requireUnused(node.machine);
         for (const [name, files] of staged) {
-          node.install(name, files);
+          node.volumes.install(name, files, id);
         }
         staged.clear();
         return [];

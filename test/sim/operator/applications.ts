@@ -1,5 +1,7 @@
 // The operator's applications, and the specs that a deploy of each would send.
 import type { ReadView } from '../../../manager/store/api.ts';
+import { COMPOSE_LABEL } from '../../../shared/api/stack_labels.ts';
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { DEFAULT_UPDATE } from '../../../shared/model/update_config.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
@@ -10,16 +12,28 @@ export interface Application {
   readonly name: string;
   readonly image: string;
   readonly source: string;
+  readonly target: string;
   /** Its data, one name for each replica. */
   readonly names: readonly string[];
 }
 
 const APPLICATIONS: readonly Application[] = [
-  { name: 'db', image: 'postgres:16', source: 'rows', names: ['rows'] },
-  { name: 'files', image: 'mariadb:11', source: '/srv/files', names: ['/srv/files'] },
-  { name: 'shards', image: 'mongo:7', source: 'shard-{{.Task.Slot}}', names: ['shard-1', 'shard-2'] },
+  { name: 'db', image: 'postgres:16', source: 'rows', target: '/var/lib/postgresql/data', names: ['rows'] },
+  {
+    name: 'files',
+    image: 'mariadb:11',
+    source: '/srv/files',
+    target: '/var/lib/mysql',
+    names: ['/srv/files'],
+  },
+  {
+    name: 'shards',
+    image: 'mongo:7',
+    source: 'shard-{{.Task.Slot}}',
+    target: '/data/db',
+    names: ['shard-1', 'shard-2'],
+  },
 ];
-const STACK_LABEL = 'com.docker.stack.namespace';
 
 /** Few, so that the commands of a history meet on the same data. */
 export function drawApplications(random: Random): readonly Application[] {
@@ -35,9 +49,9 @@ export interface Release {
   readonly constraints: readonly string[];
 }
 
-export function specOf({ image, source, names }: Application, release: Release): ServiceSpec {
+export function specOf({ image, source, target, names }: Application, release: Release): ServiceSpec {
   const { stack, service, version, constraints } = release;
-  const labels = { [STACK_LABEL]: stack };
+  const labels = { [STACK_LABEL]: stack, [COMPOSE_LABEL]: 'true' };
   const type = isFolder(source) ? 'bind' : 'volume';
   return serviceSpec({
     name: service,
@@ -48,7 +62,7 @@ export function specOf({ image, source, names }: Application, release: Release):
         image,
         labels,
         env: [`VERSION=${version}`],
-        mounts: [{ type, source, target: '/data', readOnly: false }],
+        mounts: [{ type, source, target, readOnly: false }],
       }),
       restart: { condition: 'any', delayMs: 300, maxAttempts: 0 },
       placement: { constraints, preferences: [], maxReplicas: 0, platforms: [] },
@@ -70,4 +84,8 @@ export function stackOf({ spec }: Service): string {
 
 export function constraintsOf(service: Service | undefined): readonly string[] {
   return service?.spec.task.placement?.constraints ?? [];
+}
+
+export function dataOf({ spec }: Service): readonly string[] {
+  return APPLICATIONS.find(({ image }) => image === spec.task.container.image)?.names ?? [];
 }

@@ -1,11 +1,15 @@
 // Turns each step of a history into a command or an event, on the hosts and applications that exist at that time.
+import type { Id } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { applyFault } from '../faults/apply_fault.ts';
 import { faultLine } from '../faults/faults.ts';
 import type { Host } from '../machine/host.ts';
-import type { Application } from './applications.ts';
+import { followAdvice, waitsIn } from './advice.ts';
+import { type Application, constraintsOf } from './applications.ts';
+import { BackupCommands } from './backup_commands.ts';
 import { HostCommands } from './host_commands.ts';
+import type { Account } from './ledger.ts';
 import { ServiceCommands } from './service_commands.ts';
 import { StateCommands } from './state_commands.ts';
 import { pick, type Step, type StepKind } from './steps.ts';
@@ -22,7 +26,7 @@ interface Choice extends Step {
 }
 
 /** The first servers have written rows by then. */
-const MORNING_MS = 3_500;
+const MORNING_MS = 2_500;
 
 export class Day {
   readonly terminal: Terminal;
@@ -31,6 +35,8 @@ export class Day {
   readonly volumes: VolumeCommands;
   readonly hosts: HostCommands;
   readonly state: StateCommands;
+  readonly backups: BackupCommands;
+  adviceTaken = 0;
 
   constructor(terminal: Terminal, applications: readonly Application[]) {
     this.terminal = terminal;
@@ -38,11 +44,12 @@ export class Day {
     this.services = new ServiceCommands(terminal);
     this.volumes = new VolumeCommands(terminal);
     this.hosts = new HostCommands(terminal);
+    this.backups = new BackupCommands(terminal);
     this.state = new StateCommands(terminal, this.hosts);
   }
 
   get counts() {
-    return { restoredStates: this.state.restored };
+    return { ...this.backups.counts, restoredStates: this.state.restored, adviceTaken: this.adviceTaken };
   }
 
   async begin(): Promise<void> {
@@ -52,6 +59,7 @@ export class Day {
       const host = pick(fleet.hosts, Math.floor(random.next() * 60));
       await this.services.deploy(application, random.next() < 0.4 ? [`node.hostname==${host?.name}`] : []);
     }
+    await this.backups.set();
     await this.terminal.sleep(MORNING_MS);
     await this.state.save();
   }
@@ -83,10 +91,16 @@ export class Day {
       this.services.deploy(application, [`node.hostname${dice < 0.7 ? '==' : '!='}${host.containers.name}`]),
     rename: ({ application }) => this.services.rename(application),
     'second-stack': ({ application }) => this.services.deployTwice(application),
-    scale: ({ application, dice }) => this.services.scale(application, dice < 0.35 ? 0 : dice < 0.75 ? 1 : 2),
+    scale: async ({ application, dice }) => {
+      const service = await this.services.find(application);
+      return service && this.services.scale(service.spec.name, dice < 0.35 ? 0 : dice < 0.75 ? 1 : 2);
+    },
     rollback: ({ application }) => this.services.rollBack(application),
-    'constraint-add': ({ application, host, holder }) =>
-      host !== holder && this.services.addConstraint(application, host.containers.name),
+    'constraint-add': async ({ application, host, holder }) => {
+      const service = host === holder ? undefined : await this.services.find(application);
+      const added = [`node.hostname==${host.containers.name}`];
+      return service && this.services.changeConstraints(service.spec.name, added, constraintsOf(service));
+    },
     'stack-rm': ({ application }) => this.services.removeStack(application),
     prune: ({ host, holder, dice }) => this.volumes.prune(dice < 0.7 ? holder : host),
     tidy: () => this.volumes.tidy(),
@@ -100,8 +114,14 @@ export class Day {
       }
       return isFolder(name) || this.volumes.remove(name);
     },
-    'back-up': () => undefined,
-    'restore-volume': () => undefined,
+    'back-up': () => this.backups.backUp(),
+    'restore-volume': async ({ application, name, host, dice }) => {
+      const service = dice < 0.5 ? await this.services.find(application) : undefined;
+      await (service && this.services.scale(service.spec.name, 0));
+      await this.terminal.sleep(2_000 * dice);
+      await this.backups.restore([name], Math.floor(dice * 100) % 4 === 0 ? host.nodeId : '');
+      await (service && this.services.scale(service.spec.name, application.names.length));
+    },
     'save-state': () => this.state.save(),
     'restore-state': ({ dice }) => this.state.restore(dice < 0.3),
     drain: ({ holder, dice }) =>
@@ -116,7 +136,7 @@ export class Day {
     join: () => this.hosts.join(),
     'node-rm': async ({ where }) => {
       const node = pick(await this.absentNodes(), where);
-      return node && this.removeNode(node);
+      return node && this.removeNode(node.id);
     },
     'host-dies': ({ host, holder, dice }) => {
       const victim = dice < 0.7 ? holder : host;
@@ -124,10 +144,21 @@ export class Day {
     },
     'disk-missing': ({ host, holder, dice }) => this.hosts.reboot(dice < 0.8 ? holder : host, 'without'),
     'disk-returns': () => this.returnDisks(),
-    advice: () => undefined,
+    advice: async ({ where, dice }) => {
+      const wait = pick(waitsIn(await this.terminal.view()), where);
+      return wait && followAdvice(this, wait, dice < 0.4);
+    },
   };
 
-  async returnDisks(): Promise<void> {
+  /** Brings back the disks and hosts that are away, and replaces the dead. */
+  async bringAllBack(): Promise<void> {
+    while (this.hosts.vacancies.length > 0) {
+      await this.hosts.join();
+    }
+    await this.returnDisks();
+  }
+
+  private async returnDisks(): Promise<void> {
     for (const host of this.terminal.simulation.fleet.hosts.filter((one) => one.containers.data.isMissing)) {
       await this.hosts.reboot(host, 'with');
     }
@@ -141,14 +172,22 @@ export class Day {
     );
   }
 
-  async removeNode({ id }: Node): Promise<void> {
+  /** It gives up the homes on that node of which no backup and no copy exists. */
+  async removeNode(nodeId: Id): Promise<void> {
     const { ledger } = this.terminal;
-    const homes = (await this.volumes.list()).filter(
-      ({ nodeId, state }) => nodeId === id && state !== 'left',
-    );
-    await this.hosts.remove(
-      id,
-      homes.map(({ name }) => ledger.of(name)),
-    );
+    const copies = await this.volumes.list();
+    const isReported = (host: Host | undefined, name: string) =>
+      copies.some((one) => one.name === name && one.nodeId === host?.nodeId && one.nodeId !== nodeId);
+    const hasCopy = ({ name, rows }: Account) =>
+      this.terminal.simulation.fleet.hosts.some(
+        (host) =>
+          isReported(host, name) &&
+          host.containers.data.visible.get(name)?.rows.some((row) => rows.includes(row)),
+      );
+    const accounts = copies
+      .filter((one) => one.nodeId === nodeId && one.state !== 'left')
+      .map(({ name }) => ledger.of(name))
+      .filter((account) => !account.hasBackup && !hasCopy(account));
+    await this.hosts.remove(nodeId, accounts);
   }
 }

@@ -4,6 +4,7 @@ import type { ReadView } from '../../../manager/store/api.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
 import { allows, siteOf } from '../../../manager/homes/whereabouts.ts';
 import { Violation } from '../world.ts';
+import { followAdvice, waitsIn } from './advice.ts';
 import { type Application, constraintsOf, servicesOf } from './applications.ts';
 import type { Day } from './day.ts';
 
@@ -11,16 +12,23 @@ import type { Day } from './day.ts';
 const FAULTS_MS = 6_000;
 /** Within this time, a task runs on data that is in place. */
 const START_MS = 60_000;
+/** The operator looks at the result of an advice after this time. */
+const ADVICE_MS = 4_000;
+/** Two pieces of data may each need a few. */
+const MAX_ADVICE = 10;
 
 export async function endDay(day: Day): Promise<void> {
   const { terminal, hosts } = day;
   await terminal.sleep(FAULTS_MS);
   terminal.log('faults are over');
-  await day.returnDisks();
-  while (hosts.vacancies.length > 0) {
-    await hosts.join();
-  }
+  await day.bringAllBack();
   await hosts.activateAll();
+  for (const application of day.applications) {
+    const mode = (await day.services.find(application))?.spec.mode;
+    if (mode?.kind !== 'replicated' || mode.replicas < application.names.length) {
+      await day.services.deploy(application);
+    }
+  }
   const waits = () => {
     const view = terminal.simulation.fleet.leader()?.manager?.parts.store.view;
     return view === undefined
@@ -29,6 +37,23 @@ export async function endDay(day: Day): Promise<void> {
   };
   if (!(await terminal.until(START_MS, () => waits().length === 0))) {
     throw new Violation('no-needless-wait', waits().join('. '));
+  }
+  await followAllAdvice(day);
+}
+
+/** The data that is left over is lost. Its advice must lead to a task that runs. */
+async function followAllAdvice(day: Day): Promise<void> {
+  const { terminal } = day;
+  for (let round = 0; ; round += 1) {
+    await terminal.sleep(ADVICE_MS);
+    const [wait] = waitsIn(await terminal.view());
+    if (wait === undefined) {
+      return;
+    }
+    if (round === MAX_ADVICE) {
+      throw new Violation('safe-advice', `no advice helps: ${wait.task.serviceName} ${wait.text}`);
+    }
+    await followAdvice(day, wait, true);
   }
 }
 

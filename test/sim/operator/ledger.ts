@@ -17,10 +17,12 @@ export class Account {
   rows: readonly number[] = [];
   /** The copy that has them. */
   files: Files | undefined;
+  /** A backup that the present state has recorded has some of them. */
+  hasBackup = false;
   /** Tasks of data that was given up. A node that is cut off may still run them. */
   readonly disowned = new Set<Id>();
   /** Constraints that a person has typed, and that no task has followed yet. */
-  readonly typed = new Set<string>();
+  typed: readonly string[] = [];
   /** Set while a command may be giving the data up. A violation counts only if the command is refused. */
   doubts: Violation[] | undefined;
   /** A restored state that lacks this copy's last change of place cannot know of it, until its host has reported. */
@@ -89,9 +91,11 @@ export class Ledger {
         return;
       }
       this.world.log(host.name, `${task.name} starts on ${files.rows.length} rows of ${account.name}`);
-      const typed = taskSpecOf(task).placement?.constraints.filter((one) => account.typed.delete(one)) ?? [];
-      if (typed.length > 0 && files !== account.files) {
-        this.giveUp(account, [], (other) => other.nodeId !== task.nodeId);
+      if (taskSpecOf(task).placement?.constraints.some((one) => account.typed.includes(one))) {
+        account.typed = [];
+        if (files !== account.files) {
+          this.giveUp(account, [], (other) => other.nodeId !== task.nodeId);
+        }
       }
       if (account.isUnknown && !account.isForked && files !== account.files) {
         account.isForked = true;
@@ -155,7 +159,13 @@ export class Ledger {
   ): void {
     this.world.log('ledger', `${account.name} is given up, but for ${kept.length} rows`);
     this.counts.givenUp += 1;
-    Object.assign(account, { rows: kept, files: undefined, doubts: undefined, isUnknown: false });
+    Object.assign(account, {
+      rows: kept,
+      files: undefined,
+      doubts: undefined,
+      isUnknown: false,
+      hasBackup: false,
+    });
     const onHosts = this.fleet.hosts.flatMap(({ containers }) => [...containers.kept.values()]);
     for (const task of [...(this.view?.all('task') ?? []), ...onHosts.map((one) => one.task)].filter(
       isEnded,

@@ -1,7 +1,7 @@
 // What the operator types to change services. Of these commands, only `--constraint-add` may give up data.
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { localContext } from '../machine/agent_process.ts';
-import { type Application, constraintsOf, servicesOf, specOf, stackOf } from './applications.ts';
+import { type Application, constraintsOf, dataOf, servicesOf, specOf, stackOf } from './applications.ts';
 import type { Ending, Terminal } from './terminal.ts';
 
 export class ServiceCommands {
@@ -36,35 +36,38 @@ export class ServiceCommands {
     await this.create(`stack deploy ${stack}`, spec);
   }
 
-  async scale(application: Application, replicas: number): Promise<void> {
-    const service = await this.find(application);
+  async scale(name: string, replicas: number): Promise<void> {
+    const [service] = (await this.terminal.view()).byName('service', name);
     if (service !== undefined) {
       const spec: ServiceSpec = { ...service.spec, mode: { kind: 'replicated', replicas } };
-      await this.update(`service scale ${spec.name}=${replicas}`, service, spec);
+      await this.update(`service scale ${name}=${replicas}`, service, spec);
     }
   }
 
   async rollBack(application: Application): Promise<void> {
     const service = await this.find(application);
     if (service !== undefined) {
-      await this.update(`service rollback ${service.spec.name}`, service, service.spec, 'previous');
+      await this.update(`service rollback ${service.spec.name}`, service, service.spec, {
+        rollback: 'previous',
+      });
     }
   }
 
-  /** The data is given up when a task starts on that node. */
-  async addConstraint(application: Application, hostname: string): Promise<void> {
-    const service = await this.find(application);
+  /** Data is given up when a task follows an added constraint. */
+  async changeConstraints(name: string, added: readonly string[], removed: readonly string[]): Promise<void> {
+    const [service] = (await this.terminal.view()).byName('service', name);
     if (service === undefined) {
       return;
     }
-    const constraint = `node.hostname==${hostname}`;
-    const accounts = application.names.map((name) => this.terminal.ledger.of(name));
-    for (const { typed } of accounts) {
-      typed.add(constraint);
+    for (const data of dataOf(service)) {
+      this.terminal.ledger.of(data).typed = added;
     }
-    const placement = { constraints: [constraint], preferences: [], maxReplicas: 0, platforms: [] };
+    const constraints = [...constraintsOf(service).filter((one) => !removed.includes(one)), ...added];
+    const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] };
     const spec = { ...service.spec, task: { ...service.spec.task, placement } };
-    await this.update(`service update --constraint-add ${constraint} ${spec.name}`, service, spec);
+    await this.update(`service update ${name} +[${added.join()}] -[${removed.join()}]`, service, spec, {
+      isTyped: true,
+    });
   }
 
   /** Without `--volumes`. */
@@ -74,7 +77,7 @@ export class ServiceCommands {
     }
   }
 
-  private async find(application: Application): Promise<Service | undefined> {
+  async find(application: Application): Promise<Service | undefined> {
     return servicesOf(await this.terminal.view(), application)[0];
   }
 
@@ -101,11 +104,11 @@ export class ServiceCommands {
     text: string,
     { id: ref }: Service,
     spec: ServiceSpec,
-    rollback: 'none' | 'previous' = 'none',
+    more: { readonly rollback?: 'previous'; readonly isTyped?: true } = {},
   ): Promise<Ending> {
     return this.terminal.type(text, ({ control, parts }) => {
       const version = parts.store.view.get('service', ref)?.meta.version ?? 0;
-      return control.updateService({ ref, version, spec, rollback }, localContext());
+      return control.updateService({ ref, version, spec, rollback: 'none', ...more }, localContext());
     });
   }
 

@@ -58,6 +58,7 @@ export class StateCommands {
     }
     for (const account of terminal.ledger.all()) {
       account.isUnknown ||= saved.files.get(account.name) !== account.files;
+      account.hasBackup = false;
     }
     const host = hosts.setUp(vacancy ?? { ...first, machine: undefined });
     terminal.log(`$ swarm restore on ${host.name}, as ${host.nodeId}`);

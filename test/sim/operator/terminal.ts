@@ -10,8 +10,8 @@ import type { Account, Ledger } from './ledger.ts';
 export type Ending = 'done' | 'refused' | 'unknown';
 export type Command = (leader: ManagerProcess) => Promise<unknown>;
 
-/** Longer than the limit that the real call has. */
-const ANSWER_MS = 12_000;
+/** Longer than the limit of any call, and than a backup's wait for a move. */
+const ANSWER_MS = 900_000;
 const LOOK_MS = 100;
 /** Longer than every fault, and than the election after it. */
 const LEADER_MS = 60_000;
@@ -22,6 +22,10 @@ const REFUSALS: readonly SkeinError['kind'][] = [
   'already-exists',
   'not-implemented',
 ];
+
+export function isRefusal(error: unknown): boolean {
+  return error instanceof SkeinError && REFUSALS.includes(error.kind);
+}
 
 export class Terminal {
   readonly counts = { done: 0, refused: 0, unknown: 0 };
@@ -132,6 +136,6 @@ export class Terminal {
       throw new Violation('no-internal-error', errorMessage(error), error);
     }
     this.log(`  ${error.message}`);
-    return REFUSALS.includes(error.kind) ? 'refused' : 'unknown';
+    return isRefusal(error) ? 'refused' : 'unknown';
   }
 }

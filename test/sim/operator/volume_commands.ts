@@ -39,10 +39,10 @@ export class VolumeCommands {
     );
   }
 
-  async prune({ name, agent }: Host): Promise<void> {
+  prune({ name, agent }: Host): void {
     const { ledger } = this.terminal;
     const held = ledger.all().filter((account) => account.rows.length > 0 && ledger.holderOf(account));
-    this.terminal.log(`$ volume prune --all on ${name}: ${(await agent?.executor.prune())?.join()}`);
+    this.terminal.log(`$ volume prune --all on ${name}: ${agent?.executor.volumes.prune().join()}`);
     for (const account of held) {
       ledger.requireHeld(account, 'a prune');
     }
@@ -54,7 +54,7 @@ export class VolumeCommands {
     await this.terminal.leader();
     const account = ledger.of(name);
     const host = ledger.holderOf(account);
-    if (await host?.agent?.executor.removeVolume(name)) {
+    if (host?.agent?.executor.volumes.remove(name)) {
       this.terminal.log(`$ volume rm ${name} on ${host?.name}`);
       ledger.giveUp(account, [], () => false);
     }
@@ -67,7 +67,7 @@ export class VolumeCommands {
       const host = simulation.fleet.hosts.find((one) => one.nodeId === nodeId);
       const account = ledger.of(name);
       const wasHeld = account.rows.length > 0 && ledger.holderOf(account) !== undefined;
-      if (host?.containers.data.volumes.includes(name) && (await host.agent?.executor.removeVolume(name))) {
+      if (host?.agent?.executor.volumes.remove(name)) {
         this.terminal.log(`$ volume rm ${name} on ${host.name}`);
       }
       if (wasHeld) {

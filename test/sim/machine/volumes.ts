@@ -1,0 +1,89 @@
+// Simulates the volumes and folders of one skeind. The real `DataMarks` guard them, and the real rule decides a prune.
+import type { Clock } from '../../../shared/clock.ts';
+import type { Logger } from '../../../shared/log.ts';
+import { isTerminal, type Task } from '../../../shared/model/task.ts';
+import type { NodeVolume, PathFinding } from '../../../shared/model/volumes/node_volumes.ts';
+import { isFolder, WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.ts';
+import { dataUses } from '../../../shared/task_data.ts';
+import type { VolumeSource } from '../../../worker/agent/volume_teller.ts';
+import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
+import { isKept } from '../../../worker/volume/marks/kept.ts';
+import type { Files } from './data_disk.ts';
+import type { Machine } from './executor.ts';
+import { SimMarkStorage } from './mark_storage.ts';
+
+export class Volumes implements VolumeSource {
+  readonly marks: DataMarks;
+  private readonly machine: Machine;
+  private changed = (): void => undefined;
+
+  constructor(dependencies: { readonly clock: Clock; readonly log: Logger }, machine: Machine) {
+    this.machine = machine;
+    this.marks = new DataMarks({ ...dependencies, storage: new SimMarkStorage(machine.data) });
+  }
+
+  /** All rows are those of a database. */
+  async dataVolumes(): Promise<readonly NodeVolume[]> {
+    return [...this.machine.data.visible]
+      .filter(([name]) => !isFolder(name) || this.usersOf(name).length > 0)
+      .map(([name, { rows }]) => ({ name, createdAt: 0, usedAt: 0, isDatabase: rows.length > 0 }));
+  }
+
+  async findPath(path: string): Promise<PathFinding> {
+    const files = this.machine.data.visible.get(path);
+    const dataId = files?.rows.length ? `${this.machine.name}:${files.inode}` : '';
+    return { path, exists: files !== undefined, dataId };
+  }
+
+  onChange(listener: () => void): () => void {
+    this.changed = listener;
+    return () => undefined;
+  }
+
+  /** Makes what is missing, as a mount does. */
+  mount(task: Task): void {
+    for (const { name } of dataUses(task)) {
+      this.machine.data.open(name);
+      this.changed();
+    }
+  }
+
+  /** For a move or a restore. */
+  install(name: string, rows: readonly number[], arrivedBy: string): Files {
+    const files = Object.assign(this.machine.data.install(name, rows), { arrivedBy });
+    this.changed();
+    return files;
+  }
+
+  /** Like `volume rm`. @returns false if it is refused */
+  remove(name: string): boolean {
+    const { visible, noteFile } = this.machine.data;
+    const files = visible.get(name);
+    if (files === undefined || isFolder(name) || this.usersOf(name).some(hasMounts)) {
+      return false;
+    }
+    visible.delete(name);
+    if (files.note !== undefined) {
+      noteFile.set(name, { ...files.note, isRemoved: true });
+    }
+    this.changed();
+    return true;
+  }
+
+  /** Like `volume prune --all`. */
+  prune(): readonly string[] {
+    return [...this.machine.data.visible]
+      .filter(([name, files]) => !isKept(files) && this.remove(name))
+      .map(([name]) => name);
+  }
+
+  private usersOf(name: string): readonly Task[] {
+    return Array.from(this.machine.kept.values(), ({ task }) => task).filter(
+      (task) => !isTerminal(task.status.state) && dataUses(task).some((use) => use.name === name),
+    );
+  }
+}
+
+function hasMounts({ status }: Task): boolean {
+  return status.errorCode !== WAITS_FOR_DATA;
+}

@@ -1,0 +1,96 @@
+// Follows the advice that skein prints for a task that waits: the first way that can be taken, by typing its commands.
+import { parseArgs } from 'node:util';
+import { type DataWait, dataWaitOf } from '../../../manager/homes/waiters.ts';
+import type { ReadView } from '../../../manager/store/api.ts';
+import type { Way } from '../../../shared/protocol/data.ts';
+import { dataUses } from '../../../shared/task_data.ts';
+import { Violation } from '../world.ts';
+import type { Day } from './day.ts';
+import type { Account } from './ledger.ts';
+
+const FLAGS = {
+  node: { type: 'string', default: '' },
+  force: { type: 'boolean' },
+  detach: { type: 'boolean', short: 'd' },
+  availability: { type: 'string' },
+  'constraint-add': { type: 'string', multiple: true },
+  'constraint-rm': { type: 'string', multiple: true },
+} as const;
+/** `service scale` waits for its tasks. */
+const SCALE_MS = 4_000;
+
+export function waitsIn(view: ReadView): readonly DataWait[] {
+  return [...view.all('task')].flatMap((task) => dataWaitOf({ view }, task) ?? []);
+}
+
+/** @param isPatient whether the operator waits for a host that is away, and brings back a disk */
+export async function followAdvice(
+  day: Day,
+  { task, text, ways }: DataWait,
+  isPatient: boolean,
+): Promise<void> {
+  const { terminal } = day;
+  const accounts = dataUses(task).map(({ name }) => terminal.ledger.of(name));
+  terminal.log(`${task.serviceName} ${text}`);
+  for (const way of ways) {
+    if (way.kind === 'give-up' && isPatient && accounts.some(({ hasBackup }) => hasBackup)) {
+      throw new Violation('safe-advice', `there is a backup, but ${task.serviceName} ${text}`);
+    }
+    if (way.commands.length > 0) {
+      day.adviceTaken += 1;
+      const host = accounts
+        .map((account) => terminal.ledger.holderOf(account))
+        .find((one) => one !== undefined);
+      const node = (host ?? terminal.simulation.fleet.hosts.at(-1))?.containers.name ?? '';
+      for (const command of way.commands) {
+        await typeCommand(day, command.replace('NODE', node), way);
+      }
+      return;
+    }
+    if (isPatient && accounts.some((account) => canReturn(day, account))) {
+      return day.bringAllBack();
+    }
+  }
+}
+
+function canReturn({ terminal, hosts }: Day, { name, files }: Account): boolean {
+  const machines = [
+    ...terminal.simulation.fleet.hosts.map(({ containers }) => containers),
+    ...hosts.vacancies.map(({ machine }) => machine),
+  ];
+  return files !== undefined && machines.some((machine) => machine?.data.mounted.get(name) === files);
+}
+
+/** A way that promises to keep all data gives up none, whatever its commands are. */
+async function typeCommand(day: Day, command: string, { kind }: Way): Promise<void> {
+  const args = command.split(' ').map((word) => word.replaceAll("'", ''));
+  const { values, positionals } = parseArgs({ args, options: FLAGS, allowPositionals: true });
+  const [, noun, verb, ...names] = positionals;
+  const [first = '', second = ''] = names;
+  const keepsAll = kind === 'return' || kind === 'move';
+  switch (`${noun} ${verb}`) {
+    case 'node update':
+      return day.hosts.setAvailability(first, 'active');
+    case 'node rm':
+      return keepsAll ? day.hosts.remove(first, []) : day.removeNode(first);
+    case 'volume move':
+      return day.volumes.move(first, second);
+    case 'volume restore':
+      return day.backups.restore(names, values.node);
+    case 'volume release':
+      return day.volumes.release(names, values.node);
+    case 'service update':
+      return day.services.changeConstraints(
+        first,
+        values['constraint-add'] ?? [],
+        values['constraint-rm'] ?? [],
+      );
+    case 'service scale':
+      for (const [service = '', replicas] of names.map((name) => name.split('='))) {
+        await day.services.scale(service, Number(replicas));
+      }
+      return day.terminal.sleep(SCALE_MS);
+    default:
+      throw new Violation('safe-advice', `the operator cannot type \`${command}\``);
+  }
+}
