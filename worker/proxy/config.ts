@@ -20,6 +20,8 @@ export const FILE = {
 /** Limits the headers of a request, and a command with its payload. */
 export const BUFFER_BYTES = 32_768;
 const NOBODY = 65_534;
+/** A worker of release 1.1.0 forwards to this name after a reload. */
+const ROUTER_SOCKET = 'successor.sock';
 
 /** What only a reload can change freely. */
 export interface Layout {
@@ -47,7 +49,7 @@ const FIXED = `  uid ${NOBODY}
   gid ${NOBODY}
   chroot ${FILE.jail}
   stats socket unix@${FILE.workerSocket} mode 600 level admin
-  fd-hard-limit 100000
+  fd-hard-limit 200000
   mworker-max-reloads 50
   tune.bufsize ${BUFFER_BYTES}
   ssl-load-extra-files none
@@ -62,7 +64,10 @@ defaults
   option idle-close-on-response
   option redispatch 1
   retries 5
-  retry-on conn-failure empty-response
+  # A request that may have reached a replica is never sent again.
+  retry-on conn-failure
+  # Each request is the first of its connection to the router. By default those get no kept connection to a replica.
+  http-reuse always
   timeout connect 2s
   timeout check 2s
   timeout http-request 30s
@@ -80,6 +85,7 @@ defaults
 
 frontend http
   bind "$LISTENERS_80"
+  maxconn 10000
   timeout http-keep-alive 30s
   # No rule uses this map. skeind reads it after its own restart.
   acl owned str(),map(${FILE.owners}) -m found
@@ -90,8 +96,26 @@ frontend http
   http-request redirect code 308 location https://%[var(req.host)]%[pathq]
 
 frontend https
-  bind "$LISTENERS_443" ssl crt-list ${FILE.certificates} strict-sni alpn h2,http/1.1
-  bind unix@${FILE.jail}/successor.sock accept-proxy uid ${NOBODY} mode 600
+  # If a replica closes during an upload, version 2.6 sends REFUSED_STREAM whatever the rules say. So it has no HTTP/2.
+  .if version_atleast(3.0)
+    bind "$LISTENERS_443" ssl crt-list ${FILE.certificates} strict-sni alpn h2,http/1.1
+  .else
+    bind "$LISTENERS_443" ssl crt-list ${FILE.certificates} strict-sni alpn http/1.1
+  .endif
+  # Clients must leave half of all connections to the router.
+  maxconn 45000
+  default_backend newest_router
+
+# If a replica closes without an answer, HAProxy may tell the client to repeat its request: by REFUSED_STREAM, or by
+# closing a kept connection. It answers 502 only on new connections. So each request reaches the router on a new one.
+# After a reload, this also leads the requests of the old worker's clients to the new worker.
+backend newest_router
+  option http-server-close
+  http-reuse never
+  server router unix@/${ROUTER_SOCKET} send-proxy-v2
+
+frontend router
+  bind unix@${FILE.jail}/${ROUTER_SOCKET} accept-proxy uid ${NOBODY} mode 600
   ${FIND_ROUTE}
   # Many frameworks read an underscore as a hyphen. CGI turns Proxy into HTTP_PROXY.
   http-request del-header ^(x[-_]forwarded|(x[-_]|true[-_])?(real|client)[-_]ip$|forwarded$|proxy$) -m reg
@@ -99,14 +123,9 @@ frontend https
   http-request add-header X-Real-IP %[src]
   http-request add-header X-Forwarded-Proto https
   http-request add-header X-Forwarded-Host %[req.fhdr(host)]
-  http-request disable-l7-retry unless { method GET HEAD OPTIONS }
-  use_backend successor if { stopping }
+  # After a reload the old worker takes no changes, so its routes are stale.
+  use_backend newest_router if { stopping }
   use_backend %[var(req.backend)]
-
-# After a reload the old worker takes no changes. So it forwards new requests on its connections to the new worker.
-backend successor
-  retry-on conn-failure
-  server successor unix@/successor.sock send-proxy-v2
 `;
 
 /** HAProxy reports it, so a skeind of another release knows that it must reload. */

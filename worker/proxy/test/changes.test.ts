@@ -1,12 +1,11 @@
 // Changes to the real HAProxy while it has connections.
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { identifyProcess } from '../../runtime/host/process_identity.ts';
-import { canRun, certificate, echo, manyRoutes, PROGRAMS, Rig, route } from './rig.ts';
+import { canRun, certificate, echo, hasHttp2, manyRoutes, PROGRAMS, Rig, route } from './rig.ts';
 
 const ROUNDS = process.env['SKEIN_LONG_TESTS'] ? 18 : 5;
 const patiently = () => AbortSignal.timeout(30_000);
@@ -23,8 +22,8 @@ describe.each(PROGRAMS)('%s', (program) => {
     const agent = rig.agent();
     await rig.ask('a.test', { agent });
     const websocket = await rig.websocket('a.test');
-    const session = connect('https://a.test', { createConnection: () => rig.tls({ protocol: 'h2' }) });
-    await once(session, 'connect');
+    const sessions = hasHttp2(program) ? [rig.http2()] : [];
+    await Promise.all(sessions.map((session) => once(session, 'connect')));
 
     await rig.apply([web, route('b.test', 'b', one), route('c.test', 'c', one)]);
     await rig.replaceDriver(async () => expect(await rig.who('b.test')).toBe('one'));
@@ -40,8 +39,9 @@ describe.each(PROGRAMS)('%s', (program) => {
     expect(await rig.workerPid()).toBe(worker);
     expect(await rig.ask('a.test', { agent })).toMatchObject({ body: 'web', reused: true });
     expect(await echo(websocket)).toBe('web');
-    expect(await text(session.request())).toBe('web');
-    session.destroy();
+    for (const session of sessions) {
+      expect(await text(session.request())).toBe('web');
+    }
     await expect.poll(() => rig.socket.ask('show servers state')).not.toContain('one_');
   });
 

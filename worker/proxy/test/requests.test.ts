@@ -1,13 +1,17 @@
 // What clients and replicas see of the real HAProxy.
 import { once } from 'node:events';
-import { connect } from 'node:http2';
 import { promisify } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { canRun, certificate, echo, manyRoutes, PORT, PROGRAMS, Rig, route } from './rig.ts';
+import { ALL_PROGRAMS, canRun, certificate, echo, hasHttp2, manyRoutes, PORT, Rig, route } from './rig.ts';
 
-describe.each(PROGRAMS)('%s', (program) => {
+/** More than the buffers on the way hold. */
+const UPLOAD = 'x'.repeat(5_000_000);
+const CLIENTS = { h2: http2Client, 'http/1.1': keptClient };
+
+describe.each(ALL_PROGRAMS)('%s', (program) => {
   const test = it.runIf(canRun(program));
+  const protocols = hasHttp2(program) ? (['h2', 'http/1.1'] as const) : (['http/1.1'] as const);
 
   test('a request goes to its host and its longest path of whole segments', async () => {
     const rig = new Rig(program);
@@ -81,32 +85,70 @@ describe.each(PROGRAMS)('%s', (program) => {
     }
   });
 
-  test('HTTP/2, event streams, websockets and large uploads pass', async () => {
+  test('HTTP/2 is offered only by a version that never has an upload repeated', async () => {
+    const rig = new Rig(program);
+    await rig.apply([route('a.test', 'web')]);
+    const socket = rig.tls({ protocols: ['h2', 'http/1.1'] });
+    await once(socket, 'secureConnect');
+    expect(socket.alpnProtocol).toBe(protocols[0]);
+  });
+
+  test('event streams, websockets and large uploads pass', async () => {
     const rig = new Rig(program);
     const web = rig.replica('web');
     await rig.apply([route('a.test', 'web', web)]);
-    const session = connect('https://a.test', { createConnection: () => rig.tls({ protocol: 'h2' }) });
-    const events = session.request({ ':path': '/hold' });
-    expect(String((await once(events, 'data'))[0])).toBe('data: 1\n\n');
-    session.destroy();
+    const client = rig.tls();
+    client.write('GET /hold HTTP/1.1\r\nHost: a.test\r\n\r\n');
+    await expect.poll(() => String(client.read())).toContain('data: 1\n\n');
+    if (hasHttp2(program)) {
+      const events = rig.http2().request({ ':path': '/hold' });
+      expect(String((await once(events, 'data'))[0])).toBe('data: 1\n\n');
+    }
     expect(await echo(await rig.websocket('a.test'))).toBe('web');
     expect(await rig.who('a.test', { method: 'POST', body: Buffer.alloc(50_000_000) })).toBe('web');
     expect(web.seen.at(-1)?.bytes).toBe(50_000_000);
   });
 
-  test('a GET without an answer is retried, and a POST is never sent twice', async () => {
+  test.each(protocols)('a request by %s without an answer arrives once, and gets 502', async (protocol) => {
     const rig = new Rig(program);
-    const [one, two] = [rig.replica('one'), rig.replica('two')];
-    await rig.apply([route('a.test', 'web', one, two)]);
-    const answers = [];
-    for (const method of ['POST', 'POST', 'GET', 'GET']) {
-      answers.push(await rig.who('a.test/drop-one', { method }));
+    const replicas = [rig.replica('one'), rig.replica('two')];
+    await rig.apply([route('a.test', 'web', ...replicas)]);
+    const ask = CLIENTS[protocol](rig);
+    const arrivals = (path: string) =>
+      replicas.flatMap(({ seen }) => seen).filter(({ url }) => url === path).length;
+    for (const path of ['/close', '/reset', '/cut']) {
+      for (const body of [undefined, 'amount=1']) {
+        for (const warmUps of [0, 4]) {
+          // They leave open connections, from the client and to both replicas.
+          for (let count = 0; count < warmUps; count += 1) {
+            expect(await ask('/')).toBe(200);
+          }
+          const before = arrivals(path);
+          expect(await ask(path, body), `${path} ${body} ${warmUps}`).toBe(502);
+          expect(arrivals(path) - before).toBe(1);
+        }
+      }
     }
-    expect(answers.slice(0, 2).sort()).toEqual([502, 'two']);
-    expect(answers.slice(2)).toEqual(['two', 'two']);
-    expect(two.seen).toHaveLength(3);
-    // This replica never closes an idle connection itself.
-    await expect.poll(promisify(two.server.getConnections.bind(two.server))).toBe(0);
+  });
+
+  test.each(protocols)('an upload by %s gets the answer of a replica that refuses it', async (protocol) => {
+    const rig = new Rig(program);
+    await rig.apply([route('a.test', 'web', rig.replica('web'))]);
+    expect(await CLIENTS[protocol](rig)('/refuse', UPLOAD)).toBe(413);
+  });
+
+  test.each(protocols)('an upload by %s that its replica cuts arrives once', async (protocol) => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    await rig.apply([route('a.test', 'web', web)]);
+    for (let round = 1; round <= 10; round += 1) {
+      const ask = CLIENTS[protocol](rig);
+      await ask('/');
+      const end = await ask('/cut', UPLOAD).catch((error: NodeJS.ErrnoException) => error.code);
+      // HTTP/1.1 can stop an upload only by closing its connection.
+      expect(protocol === 'h2' ? [502] : [502, 'ECONNRESET', 'EPIPE']).toContain(end);
+      expect(web.seen.filter(({ url }) => url === '/cut')).toHaveLength(round);
+    }
   });
 
   test('requests share their connections to an added replica', async () => {
@@ -185,3 +227,24 @@ describe.each(PROGRAMS)('%s', (program) => {
     await expectAnswers('odd');
   });
 });
+
+/** Sends a GET, or a POST with the body, and resolves with the status. It never repeats a request. */
+type Client = (path: string, body?: string) => Promise<unknown>;
+
+function keptClient(rig: Rig): Client {
+  const agent = rig.agent();
+  return async (path, body) => {
+    const post = body === undefined ? {} : { method: 'POST', body };
+    return (await rig.ask(`a.test${path}`, { agent, ...post })).status;
+  };
+}
+
+function http2Client(rig: Rig): Client {
+  const session = rig.http2();
+  return async (path, body) => {
+    const stream = session.request({ ':path': path, ':method': body === undefined ? 'GET' : 'POST' });
+    stream.on('error', () => undefined).end(body);
+    const [headers] = await once(stream.resume(), 'response');
+    return headers[':status'];
+  };
+}

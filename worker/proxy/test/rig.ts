@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { Agent, createServer, type IncomingHttpHeaders, request, type ServerResponse } from 'node:http';
+import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,14 +22,18 @@ import { type DriverOptions, HaproxyDriver } from '../driver.ts';
 
 export const PORT = 8080;
 
-/** The machine's own HAProxy. The long run adds Debian 13's. */
-export const PROGRAMS = [
-  '/usr/sbin/haproxy',
-  ...(process.env['SKEIN_LONG_TESTS'] ? ['/var/cache/skein-test/haproxy-3/haproxy'] : []),
-];
+/** The machine's own HAProxy, and Debian 13's. */
+export const ALL_PROGRAMS = ['/usr/sbin/haproxy', '/var/cache/skein-test/haproxy-3/haproxy'];
+/** For slow tests, which try the second version only in the long run. */
+export const PROGRAMS = process.env['SKEIN_LONG_TESTS'] ? ALL_PROGRAMS : ALL_PROGRAMS.slice(0, 1);
 
 export function canRun(program: string): boolean {
   return process.getuid?.() === 0 && existsSync(program);
+}
+
+/** skein offers HTTP/2 from HAProxy 3.0 on. */
+export function hasHttp2(program: string): boolean {
+  return canRun(program) && !execFileSync(program, ['-v'], { encoding: 'utf8' }).includes('version 2.');
 }
 
 /** @param address `host` or `host/path` */
@@ -59,7 +64,10 @@ export async function echo(socket: WebSocket): Promise<string> {
   return String((await once(socket, 'message'))[0]);
 }
 
-/** Answers with its task's id. It holds `/hold` after one event, and drops the connection at `/drop-ID`. */
+/**
+ * Answers with its task's id. It holds `/hold` after one event. It gives no answer to `/close` and `/reset` once it has
+ * read the request, and to `/cut` before it reads the body. It refuses the body of `/refuse`.
+ */
 class Replica implements ProxyReplica {
   readonly taskId: string;
   readonly address: string;
@@ -69,6 +77,14 @@ class Replica implements ProxyReplica {
   readonly server = createServer({ keepAliveTimeout: 0 }, (incoming, response) => {
     const seen = { url: incoming.url ?? '', headers: incoming.headers, bytes: 0 };
     this.seen.push(seen);
+    if (seen.url === '/cut') {
+      incoming.socket.destroy();
+      return;
+    }
+    if (seen.url === '/refuse') {
+      response.writeHead(413).end();
+      return;
+    }
     incoming.on('data', (chunk: Buffer) => {
       seen.bytes += chunk.length;
     });
@@ -76,8 +92,10 @@ class Replica implements ProxyReplica {
       if (seen.url === '/hold') {
         response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n');
         this.held.push(response);
-      } else if (seen.url === `/drop-${this.taskId}`) {
+      } else if (seen.url === '/close') {
         incoming.socket.destroy();
+      } else if (seen.url === '/reset') {
+        incoming.socket.resetAndDestroy();
       } else {
         response.end(this.taskId);
       }
@@ -176,9 +194,17 @@ export class Rig {
     return socket;
   }
 
-  tls({ servername = 'a.test', protocol = 'http/1.1', address = '127.0.0.1' } = {}): TLSSocket {
+  tls({ servername = 'a.test', protocols = ['http/1.1'], address = '127.0.0.1' } = {}): TLSSocket {
     const socket = this.tcp(443, address);
-    return connect({ socket, servername, ALPNProtocols: [protocol], rejectUnauthorized: false });
+    return connect({ socket, servername, ALPNProtocols: protocols, rejectUnauthorized: false });
+  }
+
+  http2(): ClientHttp2Session {
+    const session = connectHttp2('https://a.test', {
+      createConnection: () => this.tls({ protocols: ['h2'] }),
+    });
+    onTestFinished(() => session.destroy());
+    return session.on('error', () => undefined);
   }
 
   /** Keeps its connection. */
