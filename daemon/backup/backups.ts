@@ -20,6 +20,7 @@ import type { Followed } from '../api/remote/follow_node.ts';
 import { idOf, type Moment } from './choose.ts';
 import { forgetNamed } from './forget.ts';
 import { makeBackup } from './make_backup.ts';
+import { type Dump, readDump } from './read_dump.ts';
 import { contentsOf, openKnown, openOrCreate } from './repository.ts';
 import { type ClusterRestore, restoreCluster } from './restore_cluster.ts';
 import { restoreHomes } from './restore_homes.ts';
@@ -138,6 +139,10 @@ export class Backups implements Startable {
     return this.alone('restore', signal, async (limited) =>
       restoreHomes(await this.runOf({ signal: limited, tell }), wish, moment),
     );
+  }
+
+  async dump(wish: RestoreWish, moment: Moment, signal: AbortSignal): Promise<Dump> {
+    return readDump(await this.runOf({ signal, tell: () => undefined }), wish, moment);
   }
 
   restoreCluster(request: ClusterRestore, { signal, tell }: Followed): Promise<ListedBackup> {

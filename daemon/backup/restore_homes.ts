@@ -10,6 +10,7 @@ import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
 import { backupsUpTo, idOf, lastPart, type Moment, timeOf } from './choose.ts';
+import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
 const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
@@ -61,14 +62,7 @@ async function restoreGroup(
   if (group.obstacle !== '') {
     throw backupFailed(group.obstacle);
   }
-  const fetches = found.map(
-    ({ data, part }): Fetch => ({
-      ...(isNew ? { name: wish.as, labels: {}, options: {} } : data),
-      snapshotId: part.snapshotId,
-      path: part.paths.get(data.name) ?? '',
-      isNew,
-    }),
-  );
+  const fetches = found.map(({ data, part }) => fetchOf(data, part, wish.as));
   const answer = await orderFrom(run, group.nodeId, 'restore', `restoring on ${group.hostname}`, { fetches });
   for (const name of answer.strings('Aside')) {
     run.tell({ Note: `The copy that ${group.hostname} had is now ${dataText(name)}` });
@@ -77,10 +71,13 @@ async function restoreGroup(
   if (!isNew) {
     await run.node.backup().commitRestore({ ...group, data: found.map(({ data }) => data) }, run);
   }
-  for (const { data, backup } of found) {
+  for (const { data, backup, part } of found) {
     run.tell({
       Note: `Restored ${dataText(wish.as || data.name)} on ${group.hostname} from backup ${idOf(backup)} of ${timeOf(backup)}`,
     });
+    for (const Note of differences(data, part, wish.as)) {
+      run.tell({ Note });
+    }
   }
   return [...lacks.values()];
 }
@@ -98,7 +95,7 @@ async function untilReported(run: Run, nodeId: string, fetches: readonly Fetch[]
 function lackText(name: string, hasDump: boolean, isLost: boolean): string {
   const word = shellWord(name);
   if (hasDump) {
-    return `the backup of ${dataText(name)} is a dump, which only its program can load: get it with \`skein volume restore --as NEW ${word}\``;
+    return `the backup of ${dataText(name)} is a dump, which only its program can load: get it with \`skein volume restore --stdout ${word}\``;
   }
   return `no backup has ${dataText(name)}: ${isLost ? `its tasks wait until you run \`skein volume release ${word}\`` : 'see `skein backup ls`'}`;
 }

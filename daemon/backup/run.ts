@@ -39,7 +39,8 @@ export async function orderFrom(
   if (!leader && leaderNodeId !== '') {
     throw backupFailed('another manager leads now: try again');
   }
-  const tell: Followed['tell'] = ({ Progress }) => run.tell({ Progress: `${title}: ${Progress}` });
+  const tell: Followed['tell'] = ({ Progress, Note }) =>
+    run.tell(Note === undefined ? { Progress: `${title}: ${Progress}` } : { Note });
   const body = { ...order, target: backups.settings.target };
   run.tell({ Progress: title });
   return new Fields(

@@ -2,6 +2,9 @@
 // Times are epoch milliseconds.
 import { namesText } from '../formats/amount_text.ts';
 
+/** Of the answer that is a dump: the id and the time of its backup. */
+export const DUMP_SOURCE_HEADER = 'skein-backup';
+
 export interface BackupFacts {
   /** 0: never. */
   readonly GoodAt: number;

@@ -1,4 +1,4 @@
-// File calls that Node lacks: device nodes, extended attributes, exact times, exchange, locks, and syncfs.
+// File calls that Node lacks: device nodes, extended attributes, exact times, holes, exchange, locks, and syncfs.
 import koffi from 'koffi';
 import { kernelError } from './errors.ts';
 import { check, lastErrno } from './libc.ts';
@@ -14,6 +14,7 @@ const utimensatCall = libc.func(
 const renameat2Call = libc.func(
   'int renameat2(int from, const uint8_t *path, int to, const uint8_t *other, unsigned int flags)',
 );
+const fallocateCall = libc.func('int fallocate(int fd, int mode, int64_t offset, int64_t length)');
 const flockCall = libc.func('int flock(int fd, int operation)');
 const syncfsCall = libc.func('int syncfs(int fd)');
 const fcntlCall = libc.func('int fcntl(int fd, int command, int value)');
@@ -22,6 +23,8 @@ const fcntlCall = libc.func('int fcntl(int fd, int command, int value)');
 export const FILE_TYPE = { fifo: 0o010000, character: 0o020000, block: 0o060000 } as const;
 
 const F_SETPIPE_SZ = 1031;
+/** FALLOC_FL_PUNCH_HOLE, which needs FALLOC_FL_KEEP_SIZE. */
+const PUNCH_HOLE = 0x03;
 const LOCK_EX = 2;
 const LOCK_NB = 4;
 const EWOULDBLOCK = 11;
@@ -88,6 +91,11 @@ export function setFileTime(path: Path, seconds: number, nanoseconds: number): v
   if (result < 0) {
     throw kernelError('utimensat', lastErrno(), shown(path));
   }
+}
+
+/** Frees a range of an open file, which then reads as zeros. Returns false if the file system cannot. */
+export function punchHole(descriptor: number, offset: number, length: number): boolean {
+  return fallocateCall(descriptor, PUNCH_HOLE, offset, length) === 0;
 }
 
 /** Exchanges two files or directories atomically. */

@@ -164,6 +164,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     );
     expect(await skein('h1', 'backup now')).toContain('Saved the dump of volume data on h2\n');
     expect(await attempt('h1', 'volume restore data')).toMatch(/^1 .*is a dump/);
+    await byHand('h1', `skein volume restore --stdout data | cmp - ${fileOf('h2', 'data', 'sent')}`);
     await skein('h1', 'volume restore --as dumped data');
     expect(statSync(fileOf('h2', 'dumped', 'dump')).size).toBe(50_000_000);
     await byHand('h2', `cmp ${fileOf('h2', 'dumped', 'dump')} ${fileOf('h2', 'data', 'sent')}`);

@@ -1,12 +1,25 @@
 // What the tags of skein's snapshots mean. A backup ends with a snapshot of the cluster's state, which names its good
 // parts. No other snapshot is ever restored, because it may be half of something. Pure.
 import { unescape as percentDecoded } from 'node:querystring';
+import type { Labels } from '../../shared/model/meta.ts';
 import { markText } from '../../shared/model/volumes/backup.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import type { Snapshot } from './restic.ts';
 
 export const FILENAMES = { cluster: 'swarm.skein', dump: 'dump', image: 'image.tar' } as const;
 const KINDS = ['files', 'dump', 'image'] as const;
+
+/** Linux takes no argument above 128 kB, and a tag may have three characters for one. */
+const MAX_LABELS_LENGTH = 40_000;
+
+/** What a volume is besides its files. Other options stay out of the repository, because they may have a password. */
+export interface SavedVolume {
+  readonly labels: Labels;
+  /** Its limit, or empty. */
+  readonly size: string;
+  /** The type of a file system of its own, or empty. */
+  readonly fileSystem: string;
+}
 
 export interface Part {
   readonly snapshotId: string;
@@ -20,6 +33,8 @@ export interface Part {
   readonly marks: ReadonlyMap<string, string>;
   /** By name: the paths below it that a label has left out. */
   readonly without: ReadonlyMap<string, readonly string[]>;
+  /** By name. Folders have no entry, and neither have the volumes that 1.1.0 saved. */
+  readonly volumes?: ReadonlyMap<string, SavedVolume>;
 }
 
 export interface Backup {
@@ -52,7 +67,7 @@ export function partOf({ kind, nodeId, data }: Pick<BackupJob, 'kind' | 'nodeId'
 
 export function partTags(
   series: string,
-  { key, kind, nodeId, paths, marks, without }: Omit<Part, 'snapshotId'>,
+  { key, kind, nodeId, paths, marks, without, volumes = new Map() }: Omit<Part, 'snapshotId'>,
 ): readonly string[] {
   return [
     `skein-${kind}`,
@@ -63,7 +78,31 @@ export function partTags(
     ...[...paths].flatMap(([name, path]) => (path === '' ? [] : tag(tag('path', name), path))),
     ...Array.from(marks, ([name, mark]) => tag(tag('mark', name), mark)),
     ...[...without].flatMap(([name, all]) => all.map((path) => tag(tag('without', name), path))),
+    ...[...volumes].flatMap(([name, volume]) => volumeTags(name, volume)),
   ];
+}
+
+function volumeTags(name: string, { labels, size, fileSystem }: SavedVolume): readonly string[] {
+  const text = new URLSearchParams(labels).toString();
+  const facts = new URLSearchParams({ size, fileSystem }).toString();
+  return text.length > MAX_LABELS_LENGTH
+    ? []
+    : [tag(tag('labels', name), text), tag(tag('volume', name), facts)];
+}
+
+function readVolumes(snapshot: Snapshot): ReadonlyMap<string, SavedVolume> {
+  const volumes = new Map<string, SavedVolume>();
+  for (const name of valuesOf(snapshot, 'name')) {
+    const facts = new URLSearchParams(firstValue(snapshot, tag('volume', name)));
+    if (facts.has('size')) {
+      volumes.set(name, {
+        labels: Object.fromEntries(new URLSearchParams(firstValue(snapshot, tag('labels', name)))),
+        size: facts.get('size') ?? '',
+        fileSystem: facts.get('fileSystem') ?? '',
+      });
+    }
+  }
+  return volumes;
 }
 
 export function backupTags(
@@ -106,6 +145,7 @@ export function seriesOf(snapshot: Snapshot): string {
 }
 
 function readPart(snapshot: Snapshot): readonly Part[] {
+  const volumes = readVolumes(snapshot);
   const byName = <T>(read: (name: string) => T) =>
     valuesOf(snapshot, 'name').map((name) => [name, read(name)] as const);
   return KINDS.filter((kind) => snapshot.tags.includes(`skein-${kind}`)).map((kind) => ({
@@ -120,6 +160,7 @@ function readPart(snapshot: Snapshot): readonly Part[] {
     without: new Map(
       byName((name) => valuesOf(snapshot, tag('without', name))).filter(([, all]) => all.length > 0),
     ),
+    ...(volumes.size > 0 && { volumes }),
   }));
 }
 

@@ -13,16 +13,17 @@ import type { Random } from '../../shared/random.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalImageStore } from '../image/local_store.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
+import type { LocalVolume } from '../volume/api.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import type { DataMarks } from '../volume/marks/data_marks.ts';
-import { draftTags, FILENAMES, partOf, partTags } from './catalog.ts';
+import { draftTags, FILENAMES, partOf, partTags, type SavedVolume } from './catalog.ts';
 import { dumpOf } from './dump.ts';
 import { backupFailed } from './errors.ts';
 import { omittedPaths } from './omitted.ts';
 import { type Input, Restic, type ResticFolders, type Work } from './restic.ts';
 import { type Fetch, restoreData } from './restore_data.ts';
 import { saveFiles } from './save_files.ts';
-import { hasReceipt, receiptBeside } from './unpack.ts';
+import { hasReceipt, type RestoreWork, receiptBeside } from './unpack.ts';
 import type { DataPath } from './writers.ts';
 
 const HOLDER = 'a backup';
@@ -84,7 +85,7 @@ export class NodeBackups {
   }
 
   /** @returns the names under which present copies were set aside */
-  restore(target: BackupTarget, fetches: readonly Fetch[], work: Work): Promise<readonly string[]> {
+  restore(target: BackupTarget, fetches: readonly Fetch[], work: RestoreWork): Promise<readonly string[]> {
     return this.queue.run(() =>
       restoreData({ ...this.dependencies, restic: this.open(target) }, fetches, work),
     );
@@ -114,10 +115,11 @@ export class NodeBackups {
           data.push({ path: receiptBeside(path), isVolume: true });
         }
       }
+      const saved = savedVolumes(await volumes.list(), order.names);
       let key = '';
       const nextTags = () => {
         key = newId(random);
-        return partTags(series, { ...partOf(order), key, paths });
+        return partTags(series, { ...partOf(order), key, paths, volumes: saved });
       };
       const omitted = { ...(await omittedPaths(order.data, paths)), keyIds: order.keyIds };
       const backup = { data, parent, omitted, draftTags: draftTags(series), nextTags, maxPauseMs };
@@ -168,4 +170,22 @@ export class NodeBackups {
     );
     return { key, pausedMs: 0 };
   }
+}
+
+function savedVolumes(
+  all: readonly LocalVolume[],
+  names: readonly string[],
+): ReadonlyMap<string, SavedVolume> {
+  return new Map(
+    all
+      .filter(({ name }) => names.includes(name))
+      .map(({ name, labels, options }) => [
+        name,
+        {
+          labels,
+          size: options['size'] ?? '',
+          fileSystem: readVolumeOptions(options).fileSystem?.type ?? '',
+        },
+      ]),
+  );
 }

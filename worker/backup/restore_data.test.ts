@@ -12,7 +12,7 @@ import { type Fetch, restoreData } from './restore_data.ts';
 
 vi.mock('../kernel/files/quota.ts', () => ({ limitDirectory: vi.fn() }));
 
-const WORK = { signal: new AbortController().signal, onProgress: () => undefined };
+const WORK = { signal: new AbortController().signal, onProgress: () => undefined, onNote: () => undefined };
 const DATA = { name: 'data', labels: { team: 'shop' }, options: { size: '2m' } };
 const hasRestic = process.env['SKEIN_LONG_TESTS'] === '1' && existsSync('/usr/bin/restic');
 

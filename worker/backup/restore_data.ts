@@ -17,8 +17,8 @@ import { Staging } from '../volume/move/staging.ts';
 import { NEVER_RESUMED, VOLUME_NAME } from '../volume/volume_records.ts';
 import { backupFailed, backupInvalid } from './errors.ts';
 import { findPlace, hasFiles, installFolder } from './folder_place.ts';
-import type { Restic, Work } from './restic.ts';
-import { hasReceipt, type Packed, receiptBeside, unpack } from './unpack.ts';
+import type { Restic } from './restic.ts';
+import { hasReceipt, type Packed, type RestoreWork, receiptBeside, unpack } from './unpack.ts';
 import { runningOf, writersAmong } from './writers.ts';
 
 /** Moves have several rounds. A restore has one. */
@@ -42,7 +42,7 @@ interface Dependencies {
 export async function restoreData(
   dependencies: Dependencies,
   fetches: readonly Fetch[],
-  work: Work,
+  work: RestoreWork,
 ): Promise<readonly string[]> {
   await checkPlaces(dependencies, fetches);
   const own = fetches.filter((one) => !fetches.some((outer) => comesWith(one, outer)));
@@ -59,7 +59,7 @@ export async function restoreData(
 async function restoreTogether(
   dependencies: Dependencies,
   fetches: readonly Fetch[],
-  { signal, onProgress }: Work,
+  { signal, onProgress, onNote }: RestoreWork,
 ): Promise<readonly string[]> {
   const { clock, random, volumes } = dependencies;
   const id = newId(random);
@@ -69,7 +69,11 @@ async function restoreTogether(
   try {
     for (const fetch of fetches) {
       const { name, labels, options } = fetch;
-      const work = { signal, onProgress: (text: string) => onProgress(`${name}: ${text}`) };
+      const work = {
+        signal,
+        onProgress: (text: string) => onProgress(`${name}: ${text}`),
+        onNote: (text: string) => onNote(`${name}: ${text}`),
+      };
       if (isFolder(name)) {
         const place = await findPlace(name);
         scratches.push(place.scratch);

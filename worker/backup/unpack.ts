@@ -7,14 +7,15 @@ import { RECEIPT_FILE } from '../volume/shipped/receive.ts';
 import { runTool } from '../volume/tool.ts';
 import { FILENAMES } from './catalog.ts';
 import { backupFailed } from './errors.ts';
+import { mendTree } from './likeness.ts';
 import type { Restic, Work } from './restic.ts';
 
 const TOOL_MS = 24 * 3_600_000;
-/** Each file costs three processes. Programs are left out, because they would lose their capabilities. */
-const WORTH_DIGGING = ['-type', 'f', '-size', '+16M', '!', '-perm', '/111'];
-/** A file system without holes is no failure. */
-const DIG =
-  'for file; do at=$(stat -c %y "$file"); fallocate --dig-holes "$file" 2>/dev/null; touch -md "$at" "$file"; done';
+
+export interface RestoreWork extends Work {
+  /** Takes a sentence about what differs from the saved files. */
+  readonly onNote: (text: string) => void;
+}
 
 export interface Packed {
   readonly snapshotId: string;
@@ -36,7 +37,7 @@ export async function unpack(
   { clock, restic }: { readonly clock: Clock; readonly restic: Restic },
   { snapshotId, path }: Packed,
   scratch: string,
-  { signal, onProgress }: Work,
+  { signal, onProgress, onNote }: RestoreWork,
 ): Promise<string> {
   await rm(scratch, { recursive: true, force: true });
   await mkdir(scratch, { mode: 0o700 });
@@ -61,14 +62,9 @@ export async function unpack(
   if (path === '') {
     await chmod(folder, 0o755);
   }
-  const options = { timeoutMs: TOOL_MS, signal };
-  if (!keepsHoles) {
-    await runTool(
-      clock,
-      ['find', folder, ...WORTH_DIGGING, '-exec', 'sh', '-c', DIG, 'sh', '{}', '+'],
-      options,
-    );
+  for (const note of await mendTree(folder, !keepsHoles, signal)) {
+    onNote(note);
   }
-  await runTool(clock, ['sync', '--file-system', folder], options);
+  await runTool(clock, ['sync', '--file-system', folder], { timeoutMs: TOOL_MS, signal });
   return folder;
 }

@@ -1,16 +1,18 @@
 // /skein/backups: backups by restic. A manager forwards these calls to the leader's daemon, which asks the nodes at
 // /skein/backups/node. Passwords come in bodies, and no answer has them.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { DUMP_SOURCE_HEADER } from '../../../shared/api/backups.ts';
 import { readableMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Fields } from '../../../shared/json_fields.ts';
 import { backupFailed } from '../../../worker/backup/errors.ts';
-import type { Work } from '../../../worker/backup/restic.ts';
+import type { RestoreWork } from '../../../worker/backup/unpack.ts';
 import type { Backups } from '../../backup/backups.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { type Followed, followNode } from '../remote/follow_node.ts';
 import { body, callContext, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { answerWithProgress } from '../streams/progress.ts';
+import { sendStream } from '../streams/streaming.ts';
 import {
   readBackupIds,
   readClusterRestore,
@@ -93,6 +95,13 @@ export function resticRoutes(
     '/skein/backups/restore',
     atLeader((fields, followed) => backups().restoreData(readWish(fields), readMoment(fields), followed)),
   );
+  app.post('/skein/backups/dump', async (request, reply) => {
+    const fields = body(request, 'Backup');
+    const { source, bytes } = await backups()
+      .dump(readWish(fields), readMoment(fields), callContext(reply).signal)
+      .catch(nameFailure);
+    return sendStream(reply.header(DUMP_SOURCE_HEADER, source), 'application/octet-stream', bytes, log);
+  });
   app.post(
     '/skein/backups/restore-cluster',
     here((fields, followed) => backups().restoreCluster(readClusterRestore(fields), followed)),
@@ -117,8 +126,8 @@ export function resticRoutes(
   );
 }
 
-function workOf({ signal, tell }: Followed): Work {
-  return { signal, onProgress: (Progress) => tell({ Progress }) };
+function workOf({ signal, tell }: Followed): RestoreWork {
+  return { signal, onProgress: (Progress) => tell({ Progress }), onNote: (Note) => tell({ Note }) };
 }
 
 /** A missing folder or a full disk is no defect of skein, so the person gets the system's words. */
