@@ -28,6 +28,8 @@ import { controlMethods } from '../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../shared/wire/methods/dispatcher.ts';
 import { electionMethods } from '../shared/wire/methods/elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from '../shared/wire/methods/figures.ts';
+import type { DataCatalogService } from '../shared/protocol/data.ts';
+import { dataCatalogMethods } from '../shared/wire/methods/data.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../shared/wire/methods/images.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
 import { managerMethods } from '../shared/wire/methods/manager.ts';
@@ -219,6 +221,7 @@ export class RunningManager {
         readBarrier: (signal) => raft.readBarrier(signal),
       }),
     );
+    this.cluster.serve(dataCatalogMethods, atLeader<DataCatalogService>(dataCatalogMethods, control));
     this.cluster.serve(dispatcherMethods, dispatcher);
     this.cluster.serve(electionMethods, electionService(raft));
     this.cluster.serve(figureReportMethods, figures);

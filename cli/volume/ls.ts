@@ -7,6 +7,7 @@ import { printList } from '../format/list.ts';
 import { naturalOrder } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
 import { listClusterVolumes } from './ls_cluster.ts';
+import { NODE_FLAG, onNode } from './place.ts';
 
 const COLUMNS = {
   headers: {
@@ -35,6 +36,7 @@ export const command = defineCommand({
     cluster: toggle('List the volumes and bound folders of all nodes, with home, size and users'),
     filter: filterFlag('Provide filter values (e.g. "dangling=true")', 'f'),
     format: text('Format output using a custom template: table, json, "table TEMPLATE" or TEMPLATE'),
+    node: NODE_FLAG,
     quiet: toggle('Only display volume names', 'q'),
   },
   args: { min: 0, max: 0 },
@@ -47,9 +49,12 @@ export const command = defineCommand({
       return 0;
     }
     const { api, stdout } = context;
-    const { Volumes: volumes } = await api.get<{ readonly Volumes: readonly Volume[] | null }>('/volumes', {
-      filters: toFilters(flags.filter),
-    });
+    const { Volumes: volumes } = await onNode(flags.node, (base, query) =>
+      api.get<{ readonly Volumes: readonly Volume[] | null }>(base, {
+        query,
+        filters: toFilters(flags.filter),
+      }),
+    );
     const rows = [...(volumes ?? [])]
       .sort((a, b) => naturalOrder(a.Name, b.Name))
       .map((volume) => ({

@@ -13,9 +13,11 @@ const COLUMNS = {
 
 export async function listClusterVolumes(
   { api, stdout, stderr }: Context,
-  options: ListOptions,
+  options: ListOptions & { readonly node: string | undefined },
 ): Promise<void> {
-  const { Copies, Omitted } = await api.get<DataList>('/skein/volumes', { query: { size: !options.quiet } });
+  const { Copies, Omitted } = await api.get<DataList>('/skein/volumes', {
+    query: { size: !options.quiet, node: options.node },
+  });
   const rows = Copies.toSorted(
     (a, b) =>
       naturalOrder(a.Name, b.Name) ||
@@ -31,6 +33,6 @@ export async function listClusterVolumes(
   const shown = rows.filter(({ Name }, index) => !options.quiet || Name !== rows[index - 1]?.Name);
   printList(stdout, COLUMNS, options, shown);
   if (Omitted > 0) {
-    stderr.write(`${Omitted} more are not shown: run "skein volume ls" on their nodes\n`);
+    stderr.write(`${Omitted} more are not shown: name a node with --node\n`);
   }
 }

@@ -5,6 +5,7 @@ import { toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT } from '../format/object.ts';
 import { printPruned } from '../format/pruned.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
+import { NODE_FLAG, onNode } from './place.ts';
 
 interface Pruned {
   readonly VolumesDeleted?: readonly string[] | null;
@@ -24,17 +25,20 @@ export const command = defineCommand({
     filter: filterFlag('Provide filter values (e.g. "label=<label>")'),
     force: toggle('Do not prompt for confirmation', 'f'),
     format: OBJECT_FORMAT,
+    node: NODE_FLAG,
   },
   args: { min: 0, max: 0 },
   async run(context, { flags }) {
     const kind = flags.all ? 'all' : 'anonymous';
-    const warning = `This will remove ${kind} local volumes not used by at least one container.`;
+    const place = flags.node === undefined ? 'local volumes' : `volumes of ${flags.node}`;
+    const warning = `This will remove ${kind} ${place} not used by at least one container.`;
     if (!flags.force && !(await confirm(context, warning))) {
       return 0;
     }
-    const pruned = await context.api.post<Pruned>('/volumes/prune', {
-      filters: { ...(flags.all && { all: ['true'] }), ...toFilters(flags.filter) },
-    });
+    const filters = { ...(flags.all && { all: ['true'] }), ...toFilters(flags.filter) };
+    const pruned = await onNode(flags.node, (base, query) =>
+      context.api.post<Pruned>(`${base}/prune`, { query, filters }),
+    );
     const deleted = pruned?.VolumesDeleted ?? [];
     printPruned(context.stdout, flags.format, {
       field: 'VolumesDeleted',

@@ -9,6 +9,7 @@ import type { ControlService, ManagerState } from '../../shared/protocol/control
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
+import type { DataHome } from '../../shared/protocol/data.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import type { ProxySettings } from '../../worker/image/registry/proxy.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
@@ -96,6 +97,8 @@ export interface NodeBackend {
   openChannel(nodeId: Id): Duplex;
   /** This node's networks, plan against kernel. @throws SkeinError `not-in-swarm` */
   checkNetworks(): Promise<readonly NetworkReport[]>;
+  /** Asks the leader, also on a worker. None while the node has no leader. */
+  homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]>;
 }
 
 /** For routes that ask the managers, or that change this node's place in the cluster. */

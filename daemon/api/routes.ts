@@ -38,7 +38,7 @@ import { portForwardRoutes } from './containers/port_forward.ts';
 import { serviceRoutes } from './swarm/services.ts';
 import { swarmRoutes } from './swarm/swarm.ts';
 import { type SystemBackend, systemRoutes } from './system/system.ts';
-import { type VolumeBackend, volumeRoutes } from './volumes/volumes.ts';
+import { nodeVolumeRoutes, type VolumeBackend, volumeRoutes } from './volumes/volumes.ts';
 import { dataMoveRoutes } from './volumes/data_moves.ts';
 import { type MoveStepBackend, moveStepRoutes } from './volumes/move_steps.ts';
 
@@ -89,6 +89,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   clusterImageRoutes,
   authRoutes,
   volumeRoutes,
+  nodeVolumeRoutes,
   clusterVolumeRoutes,
   dataMoveRoutes,
   moveStepRoutes,

@@ -9,6 +9,7 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { NodeRole } from '../../shared/model/node.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
+import type { DataHome } from '../../shared/protocol/data.ts';
 import type { AgentConnection } from '../../worker/agent/agent.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import { AddressWatch } from './address_watch.ts';
@@ -31,6 +32,8 @@ export interface AgentHandle extends Startable {
   move(state: NodeState): void;
   /** Compares this node's networks with their plans, repairs them and reports what differed. */
   checkNetworks(): Promise<readonly NetworkReport[]>;
+  /** Asks the leader. None without a session. */
+  homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]>;
   /**
    * For a machine that stops: tells the managers that this node is down, then ends its tasks. Call it before `stop`.
    */
@@ -160,6 +163,10 @@ export class Membership implements Startable {
 
   checkNetworks(): Promise<readonly NetworkReport[]> {
     return this.agent.checkNetworks();
+  }
+
+  homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]> {
+    return this.agent.homesOf(names, signal);
   }
 
   /**

@@ -64,6 +64,7 @@ function nodeIn(directory: string): SwarmNode {
         leave: nothing,
         connection: () => ({ state: 'disconnected', error: '' }),
         checkNetworks: async () => [],
+        homesOf: async () => [],
         move: () => undefined,
         onSession: (listener) => {
           listener({ desiredRole: 'manager', managers: [], rootCertPem: '' });

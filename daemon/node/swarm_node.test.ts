@@ -56,6 +56,7 @@ beforeEach(async () => {
     },
     connection: () => ({ state: 'disconnected', error: '' }),
     checkNetworks: async () => [],
+    homesOf: async () => [],
     move: () => undefined,
     start: async () => {
       if (problem !== undefined) {

@@ -15,6 +15,7 @@ import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
+import type { DataHome } from '../../shared/protocol/data.ts';
 import type { Random } from '../../shared/random.ts';
 import { ChannelStream } from '../../shared/rpc/channels/channel_stream.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
@@ -229,6 +230,10 @@ export class SwarmNode implements NodeBackend, Startable {
       throw noSwarm();
     }
     return this.membership.checkNetworks();
+  }
+
+  async homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]> {
+    return (await this.membership?.homesOf(names, signal)) ?? [];
   }
 
   overview(): OverviewService {

@@ -146,6 +146,14 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       connections.close();
     },
     checkNetworks: () => network.report(),
+    homesOf: async (names, signal) => {
+      const connection = agent.connection();
+      if (connection.state !== 'connected') {
+        return [];
+      }
+      const leader = connections.dataCatalog(connection.managerAddress);
+      return (await leader.locateData({ names }, { peer: { kind: 'local' }, signal })).homes;
+    },
     tasks: () => tasks.list(),
     task: (id) => tasks.get(id),
     unsentStates: () => agent.statuses.size,

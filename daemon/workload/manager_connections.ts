@@ -14,6 +14,8 @@ import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { dispatcherMethods } from '../../shared/wire/methods/dispatcher.ts';
 import { electionMethods } from '../../shared/wire/methods/elections.ts';
 import { figureReportMethods } from '../../shared/wire/methods/figures.ts';
+import type { DataCatalogService } from '../../shared/protocol/data.ts';
+import { dataCatalogMethods } from '../../shared/wire/methods/data.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import type { ManagerDialer } from '../../worker/agent/agent.ts';
@@ -56,6 +58,10 @@ export class ManagerConnections implements ManagerDialer {
   /** Apart from the session's connection: what fills one does not delay the other. */
   channels(address: string): ChannelService {
     return client(channelMethods, this.get(address, 'channels'));
+  }
+
+  dataCatalog(address: string): DataCatalogService {
+    return client(dataCatalogMethods, this.get(address));
   }
 
   imageCatalog(address: string): ImageCatalogService {

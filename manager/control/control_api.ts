@@ -2,6 +2,7 @@
 // role and forwarded the call to the leader before.
 import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
+import type { DataCatalogService } from '../../shared/protocol/data.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { getLocalRoot, renewCertificate } from './calls/certificates.ts';
 import { ClusterCalls } from './calls/cluster.ts';
@@ -19,7 +20,7 @@ import { promote } from './calls/rollouts.ts';
 
 type Call<Name extends keyof ControlService> = ControlService[Name];
 
-export class ControlApi implements ControlService {
+export class ControlApi implements ControlService, DataCatalogService {
   readonly getCluster: Call<'getCluster'>;
   readonly updateCluster: Call<'updateCluster'>;
   readonly getUnlockKey: Call<'getUnlockKey'>;
@@ -42,6 +43,7 @@ export class ControlApi implements ControlService {
   readonly listData: Call<'listData'>;
   readonly releaseData: Call<'releaseData'>;
   readonly moveData: Call<'moveData'>;
+  readonly locateData: DataCatalogService['locateData'];
   readonly listDataMoves: Call<'listDataMoves'>;
   readonly cancelDataMove: Call<'cancelDataMove'>;
   readonly streamTasks: Call<'streamTasks'>;
@@ -115,6 +117,7 @@ export class ControlApi implements ControlService {
 
     const dataMoves = new DataMoveCalls(runner, dependencies);
     this.moveData = (request, context) => dataMoves.move(request, context);
+    this.locateData = (request, context) => homes.locate(request, context);
     this.listDataMoves = (context) => dataMoves.list(context);
     this.cancelDataMove = (request, context) => dataMoves.cancel(request, context);
 

@@ -1,6 +1,7 @@
 // Where the cluster's data is, as operators see and change it.
 import type { Id } from '../model/meta.ts';
 import type { DataMove, MoveProgress } from '../model/volumes/data_move.ts';
+import type { CallContext } from './peer.ts';
 
 /** One thing that a person can do about data. */
 export interface Way {
@@ -44,6 +45,24 @@ export interface DataList {
 export interface ListDataRequest {
   /** A reference. Empty: all nodes. */
   readonly node: string;
+}
+
+/** Names in one question. */
+export const MAX_LOCATED = 100;
+
+export interface DataNames {
+  readonly names: readonly string[];
+}
+
+/** All that a worker may learn of other nodes' data. */
+export type DataHome = Pick<DataCopy, 'name' | 'nodeId' | 'hostname'>;
+
+export interface DataHomes {
+  readonly homes: readonly DataHome[];
+}
+
+export interface DataCatalogService {
+  locateData(request: DataNames, context: CallContext): Promise<DataHomes>;
 }
 
 export interface ReleaseDataRequest {

@@ -2,7 +2,7 @@
 // on servers are tried on virtual machines (test/lab).
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { useCluster } from './support/cluster.ts';
+import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import type { TaskJson } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
 import { type Host, lab, stateOf } from './support/lab.ts';
@@ -81,6 +81,54 @@ describe('a volume with a file system', () => {
       return true;
     });
     await cluster.remove('blocks');
+  });
+});
+
+describe('a database on a worker', () => {
+  test('gets no second server, once its node has seen its files', async () => {
+    await cluster.on('h1').createService(withVolume('rows', { host: 'h2' }));
+    const [task] = await cluster.whole('rows', 1);
+    await output(task, 'echo 17 >/data/PG_VERSION');
+    await eventually(
+      'the refusal',
+      30_000,
+      async () => (await skein('service scale --dry-run rows=2')).code !== 0,
+    );
+    expect(await skein('service scale rows=2')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('volume rows is a database'),
+    });
+  });
+
+  test('gets no empty twin by a plain container, unless a person has made that', async () => {
+    const create = (host: Host) =>
+      lab.exec(host, ['skein', 'create', '--name', 'twin', '-v', 'rows:/data', WEB_IMAGE], { mayFail: true });
+    for (const host of ['h1', 'h3'] as const) {
+      expect((await create(host)).stderr).toContain(
+        'volume rows has its home on h2, so it would be empty here',
+      );
+    }
+    expect((await skein('volume create rows')).stderr).toContain('has its home on h2');
+    expect(await create('h1')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('has its home on h2'),
+    });
+    await skein('rm twin');
+    expect((await skein('volume rm rows')).code).toBe(0);
+  });
+
+  test('is reached by the volume commands of a manager', async () => {
+    expect((await skein('volume inspect -f {{.Mountpoint}} rows')).stdout).toContain(stateOf('h2'));
+    expect((await skein('volume rm rows')).stderr).toMatch(/h2 \(home of rows\).*--node/);
+    expect((await skein('volume rm --node h2 rows')).stderr).toContain('volume is in use');
+    await skein('volume create --node h3 --label t=1 spare');
+    await skein('volume create --node h3 stray');
+    expect((await skein('volume ls -q --node h3 -f label=t')).stdout).toBe('spare\n');
+    expect((await skein('volume prune -af --node h3 --filter label=t')).stdout).toContain('spare');
+    await eventually('its removal', 30_000, async () => (await skein('volume rm stray')).code === 0);
+    expect((await skein('volume inspect --node h3 stray')).stderr).toContain('no such volume');
+    await cluster.remove('rows');
+    await eventually('its removal', 30_000, async () => (await skein('volume rm --node h2 rows')).code === 0);
   });
 });
 

@@ -85,6 +85,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
       'RemoveConfig',
     ].map((name) => [name, MANAGERS]),
   ),
+  DataCatalog: { LocateData: NODES },
   Dispatcher: { Session: NODES },
   Elections: { Watch: NODES },
   FigureReports: { Report: NODES },

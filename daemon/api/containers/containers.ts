@@ -13,7 +13,7 @@ import type { ImageStore } from '../../../worker/image/api.ts';
 import { imageNotFound } from '../../../worker/image/errors.ts';
 import { isFor, platformWarnings } from '../../../worker/image/platform.ts';
 import type { TaskContainer } from '../../workload/task_containers.ts';
-import type { ClusterBackend, HostFacts } from '../backend.ts';
+import type { HostFacts } from '../backend.ts';
 import { taskFields } from '../swarm/task_fields.ts';
 import { type ContainerSource, findContainer, findPlainContainer } from './find_container.ts';
 import { containerSize, type ImageUsageSource } from './container_size.ts';
@@ -26,6 +26,8 @@ import type { LivingContainers } from '../../../worker/runtime/living_containers
 import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
+import { checkTwins } from '../volumes/empty_twins.ts';
+import type { VolumeBackend } from '../volumes/volumes.ts';
 import { containerLog } from './container_log.ts';
 
 const NAME_ATTEMPTS = 20;
@@ -33,7 +35,7 @@ const NAME_ATTEMPTS = 20;
 const GO_LIBRARY = /^(Go-http-client|moby-client)\//;
 const CONDITIONS: readonly WaitCondition[] = ['not-running', 'next-exit', 'removed'];
 
-export interface ContainerBackend extends ClusterBackend, ContainerSource, ImageUsageSource {
+export interface ContainerBackend extends VolumeBackend, ContainerSource, ImageUsageSource {
   readonly userNetworks: UserNetworks;
   readonly images: ImageStore;
   readonly execs: ExecSessions;
@@ -64,10 +66,12 @@ export function containerRoutes(
     const platform = query.string('platform');
     refusePlatform(backend, config.spec.image, platform);
     const name = query.string('name').replace(/^\//, '') || freeName(backend, random);
+    const twins = await checkTwins(backend, config.spec.mounts, callContext(reply).signal);
     const container = await containers.create(config, name);
     const image = platform === '' ? images.find(config.spec.image) : undefined;
     const warnings = [
       ...dropped,
+      ...twins,
       ...createWarnings(json.section('HostConfig'), config),
       ...(image === undefined ? [] : platformWarnings(image)),
     ];

@@ -1,9 +1,10 @@
-// /volumes: the volumes of this node.
+// /volumes: the volumes of this node. /skein/node/volumes has the same calls, and a manager forwards those to `?node=`.
 import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { isKept } from '../../../worker/volume/marks/kept.ts';
 import type { ClusterBackend } from '../backend.ts';
+import { homesElsewhere } from './empty_twins.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
@@ -33,7 +34,12 @@ export function volumeRoutes(
     const asked = readVolume(body(request, 'VolumeCreateOptions'), () =>
       Buffer.from(random.bytes(NAME_BYTES)).toString('hex'),
     );
-    return reply.code(201).send(writeVolume(await volumes.create(asked)));
+    const made = writeVolume(await volumes.create(asked));
+    // Docker's answer has no warnings, so only a client that asks gets them.
+    const names = new Query(request).boolean('warnings') ? [asked.name] : [];
+    const homes = await homesElsewhere(node, names, callContext(reply).signal);
+    const Warnings = homes.map(({ fact }) => `${fact}. This is a separate volume`);
+    return reply.code(201).send({ ...made, ...(Warnings.length > 0 && { Warnings }) });
   });
   app.post('/volumes/prune', async (request, reply) => {
     const takesAll = isOlderApi(request, '1.42');
@@ -73,4 +79,8 @@ export function volumeRoutes(
     }
     return reply.code(204).send();
   });
+}
+
+export function nodeVolumeRoutes(app: FastifyInstance, backend: VolumeBackend, tools: RouteTools): void {
+  void app.register(async (below) => volumeRoutes(below, backend, tools), { prefix: '/skein/node' });
 }

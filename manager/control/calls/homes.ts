@@ -5,10 +5,13 @@ import type { Task } from '../../../shared/model/task.ts';
 import { type Copy, dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
 import {
+  type DataHomes,
   type DataList,
+  type DataNames,
   type DataRelease,
   isAway,
   type ListDataRequest,
+  MAX_LOCATED,
   type ReleaseDataRequest,
 } from '../../../shared/protocol/data.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
@@ -55,6 +58,15 @@ export class HomeCalls {
     const found = await inSlices(clock, work, context.signal);
     const sources = { view: store.view, places: this.places, now: store.now() };
     return inSlices(clock, withAdvice(sources, found), context.signal);
+  }
+
+  async locate({ names }: DataNames, context: CallContext): Promise<DataHomes> {
+    if (names.length > MAX_LOCATED) {
+      throw invalid(`name at most ${MAX_LOCATED} volumes or folders`);
+    }
+    const homesOf = (view: ReadView, name: string) =>
+      bindingCopies(view, name).map(({ nodeId, hostname }) => ({ name, nodeId, hostname }));
+    return this.calls.read(context, (view) => ({ homes: names.flatMap((name) => homesOf(view, name)) }));
   }
 
   release(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease> {

@@ -4,6 +4,8 @@ import type {
   DataList,
   DataMoves,
   DataRelease,
+  DataHomes,
+  DataNames,
   ListDataRequest,
   MoveDataRequest,
   ReleaseDataRequest,
@@ -41,6 +43,20 @@ export const listDataRequest = bytesCodec(
   messages.message('ListDataRequest'),
   ({ node }: ListDataRequest) => ({ node }),
   ({ node }): ListDataRequest => ({ node }),
+);
+
+export const dataNames = bytesCodec(
+  messages.message('DataNames'),
+  ({ names }: DataNames) => ({ names: [...names] }),
+  ({ names }): DataNames => ({ names }),
+);
+
+export const dataHomes = bytesCodec(
+  messages.message('DataHomes'),
+  ({ homes }: DataHomes) => ({ homes: [...homes] }),
+  ({ homes }): DataHomes => ({
+    homes: homes.map(({ name, nodeId, hostname }) => ({ name, nodeId, hostname })),
+  }),
 );
 
 export const dataList = bytesCodec(

@@ -29,11 +29,15 @@ import type { CreateConfigRequest as _skein_v1_CreateConfigRequest, CreateConfig
 import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetworkRequest__Output as _skein_v1_CreateNetworkRequest__Output } from './skein/v1/CreateNetworkRequest.ts';
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from './skein/v1/CreateSecretRequest.ts';
 import type { CreateServiceRequest as _skein_v1_CreateServiceRequest, CreateServiceRequest__Output as _skein_v1_CreateServiceRequest__Output } from './skein/v1/CreateServiceRequest.ts';
+import type { DataCatalogClient as _skein_v1_DataCatalogClient, DataCatalogDefinition as _skein_v1_DataCatalogDefinition } from './skein/v1/DataCatalog.ts';
 import type { DataCopy as _skein_v1_DataCopy, DataCopy__Output as _skein_v1_DataCopy__Output } from './skein/v1/DataCopy.ts';
+import type { DataHome as _skein_v1_DataHome, DataHome__Output as _skein_v1_DataHome__Output } from './skein/v1/DataHome.ts';
+import type { DataHomes as _skein_v1_DataHomes, DataHomes__Output as _skein_v1_DataHomes__Output } from './skein/v1/DataHomes.ts';
 import type { DataList as _skein_v1_DataList, DataList__Output as _skein_v1_DataList__Output } from './skein/v1/DataList.ts';
 import type { DataMark as _skein_v1_DataMark, DataMark__Output as _skein_v1_DataMark__Output } from './skein/v1/DataMark.ts';
 import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from './skein/v1/DataMove.ts';
 import type { DataMoves as _skein_v1_DataMoves, DataMoves__Output as _skein_v1_DataMoves__Output } from './skein/v1/DataMoves.ts';
+import type { DataNames as _skein_v1_DataNames, DataNames__Output as _skein_v1_DataNames__Output } from './skein/v1/DataNames.ts';
 import type { DataRelease as _skein_v1_DataRelease, DataRelease__Output as _skein_v1_DataRelease__Output } from './skein/v1/DataRelease.ts';
 import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from './skein/v1/DataVersion.ts';
 import type { DispatcherConfig as _skein_v1_DispatcherConfig, DispatcherConfig__Output as _skein_v1_DispatcherConfig__Output } from './skein/v1/DispatcherConfig.ts';
@@ -213,11 +217,15 @@ export interface ProtoGrpcType {
       CreateSecretRequest: MessageTypeDefinition<_skein_v1_CreateSecretRequest, _skein_v1_CreateSecretRequest__Output>
       CreateServiceRequest: MessageTypeDefinition<_skein_v1_CreateServiceRequest, _skein_v1_CreateServiceRequest__Output>
       DataAcceptance: EnumTypeDefinition
+      DataCatalog: SubtypeConstructor<typeof grpc.Client, _skein_v1_DataCatalogClient> & { service: _skein_v1_DataCatalogDefinition }
       DataCopy: MessageTypeDefinition<_skein_v1_DataCopy, _skein_v1_DataCopy__Output>
+      DataHome: MessageTypeDefinition<_skein_v1_DataHome, _skein_v1_DataHome__Output>
+      DataHomes: MessageTypeDefinition<_skein_v1_DataHomes, _skein_v1_DataHomes__Output>
       DataList: MessageTypeDefinition<_skein_v1_DataList, _skein_v1_DataList__Output>
       DataMark: MessageTypeDefinition<_skein_v1_DataMark, _skein_v1_DataMark__Output>
       DataMove: MessageTypeDefinition<_skein_v1_DataMove, _skein_v1_DataMove__Output>
       DataMoves: MessageTypeDefinition<_skein_v1_DataMoves, _skein_v1_DataMoves__Output>
+      DataNames: MessageTypeDefinition<_skein_v1_DataNames, _skein_v1_DataNames__Output>
       DataRelease: MessageTypeDefinition<_skein_v1_DataRelease, _skein_v1_DataRelease__Output>
       DataState: EnumTypeDefinition
       DataTrouble: EnumTypeDefinition

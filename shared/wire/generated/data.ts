@@ -1,3 +1,4 @@
+import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
@@ -22,11 +23,15 @@ import type { ConfigReference as _skein_v1_ConfigReference, ConfigReference__Out
 import type { ConfigSpec as _skein_v1_ConfigSpec, ConfigSpec__Output as _skein_v1_ConfigSpec__Output } from './skein/v1/ConfigSpec.ts';
 import type { ContainerSpec as _skein_v1_ContainerSpec, ContainerSpec__Output as _skein_v1_ContainerSpec__Output } from './skein/v1/ContainerSpec.ts';
 import type { ContainerStatus as _skein_v1_ContainerStatus, ContainerStatus__Output as _skein_v1_ContainerStatus__Output } from './skein/v1/ContainerStatus.ts';
+import type { DataCatalogClient as _skein_v1_DataCatalogClient, DataCatalogDefinition as _skein_v1_DataCatalogDefinition } from './skein/v1/DataCatalog.ts';
 import type { DataCopy as _skein_v1_DataCopy, DataCopy__Output as _skein_v1_DataCopy__Output } from './skein/v1/DataCopy.ts';
+import type { DataHome as _skein_v1_DataHome, DataHome__Output as _skein_v1_DataHome__Output } from './skein/v1/DataHome.ts';
+import type { DataHomes as _skein_v1_DataHomes, DataHomes__Output as _skein_v1_DataHomes__Output } from './skein/v1/DataHomes.ts';
 import type { DataList as _skein_v1_DataList, DataList__Output as _skein_v1_DataList__Output } from './skein/v1/DataList.ts';
 import type { DataMark as _skein_v1_DataMark, DataMark__Output as _skein_v1_DataMark__Output } from './skein/v1/DataMark.ts';
 import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from './skein/v1/DataMove.ts';
 import type { DataMoves as _skein_v1_DataMoves, DataMoves__Output as _skein_v1_DataMoves__Output } from './skein/v1/DataMoves.ts';
+import type { DataNames as _skein_v1_DataNames, DataNames__Output as _skein_v1_DataNames__Output } from './skein/v1/DataNames.ts';
 import type { DataRelease as _skein_v1_DataRelease, DataRelease__Output as _skein_v1_DataRelease__Output } from './skein/v1/DataRelease.ts';
 import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from './skein/v1/DataVersion.ts';
 import type { DispatcherConfig as _skein_v1_DispatcherConfig, DispatcherConfig__Output as _skein_v1_DispatcherConfig__Output } from './skein/v1/DispatcherConfig.ts';
@@ -129,6 +134,9 @@ import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v
 import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
 import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from './skein/v1/Way.ts';
 
+type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
+  new(...args: ConstructorParameters<Constructor>): Subtype;
+};
 
 export interface ProtoGrpcType {
   skein: {
@@ -158,11 +166,15 @@ export interface ProtoGrpcType {
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
       CopyState: EnumTypeDefinition
       DataAcceptance: EnumTypeDefinition
+      DataCatalog: SubtypeConstructor<typeof grpc.Client, _skein_v1_DataCatalogClient> & { service: _skein_v1_DataCatalogDefinition }
       DataCopy: MessageTypeDefinition<_skein_v1_DataCopy, _skein_v1_DataCopy__Output>
+      DataHome: MessageTypeDefinition<_skein_v1_DataHome, _skein_v1_DataHome__Output>
+      DataHomes: MessageTypeDefinition<_skein_v1_DataHomes, _skein_v1_DataHomes__Output>
       DataList: MessageTypeDefinition<_skein_v1_DataList, _skein_v1_DataList__Output>
       DataMark: MessageTypeDefinition<_skein_v1_DataMark, _skein_v1_DataMark__Output>
       DataMove: MessageTypeDefinition<_skein_v1_DataMove, _skein_v1_DataMove__Output>
       DataMoves: MessageTypeDefinition<_skein_v1_DataMoves, _skein_v1_DataMoves__Output>
+      DataNames: MessageTypeDefinition<_skein_v1_DataNames, _skein_v1_DataNames__Output>
       DataRelease: MessageTypeDefinition<_skein_v1_DataRelease, _skein_v1_DataRelease__Output>
       DataState: EnumTypeDefinition
       DataTrouble: EnumTypeDefinition

@@ -13,6 +13,7 @@ import { controlMethods } from './control.ts';
 import { dispatcherMethods } from './dispatcher.ts';
 import { electionMethods } from './elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from './figures.ts';
+import { dataCatalogMethods } from './data.ts';
 import { imageCatalogMethods, imageRelayMethods } from './images.ts';
 import { logMethods } from './logs.ts';
 import { managerMethods } from './manager.ts';
@@ -29,6 +30,7 @@ const TABLES = {
   Elections: electionMethods,
   FigureReports: figureReportMethods,
   Figures: figureMethods,
+  DataCatalog: dataCatalogMethods,
   ImageCatalog: imageCatalogMethods,
   ImageRelay: imageRelayMethods,
   Logs: logMethods,

@@ -26,6 +26,7 @@ import { createRoot } from '../../../shared/identity/signing.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import type { LogMessage, LogService } from '../../../shared/protocol/logs.ts';
 import type { OverviewService } from '../../../shared/protocol/overview.ts';
+import type { DataHome } from '../../../shared/protocol/data.ts';
 import { AsyncQueue } from '../../../shared/async/queue.ts';
 import { seededRandom } from '../../../shared/random.ts';
 import { History } from '../../../worker/measures/history.ts';
@@ -159,6 +160,10 @@ export class SimulatedNode implements NodeBackend {
 
   checkNetworks(): Promise<readonly NetworkReport[]> {
     return Promise.resolve(this.networkReports);
+  }
+
+  async homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]> {
+    return (await this.api.locateData({ names }, { peer: { kind: 'local' }, signal })).homes;
   }
 
   managerState(): Promise<never> {

@@ -1,0 +1,14 @@
+// Original file: proto/data.proto
+
+
+export interface DataHome {
+  'name'?: (string);
+  'nodeId'?: (string);
+  'hostname'?: (string);
+}
+
+export interface DataHome__Output {
+  'name': (string);
+  'nodeId': (string);
+  'hostname': (string);
+}
