@@ -2,7 +2,7 @@
 // container is restarted.
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
@@ -10,12 +10,13 @@ import { POLICY_PREFIX } from '../../shared/container/host_access.ts';
 import { Cluster, type Layout, WEB_IMAGE } from './support/cluster.ts';
 import { NPM_ENV, run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, logOf, projectRoot, socketOf } from './support/lab.ts';
+import { type Host, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
 import { service } from './support/services.ts';
 import { domainReaches } from './support/traffic.ts';
 
 const FIRST_RELEASE = '7555174';
 const RELEASE_1_0_0 = '53db2ae9';
+const RELEASE_1_1_0 = 'a1500f92';
 /** Its packages are installed and its sources built, on a machine at work. */
 const BUILD_LIMIT_MS = 400_000;
 const MANY_TASKS = 1_100;
@@ -77,6 +78,9 @@ function newParts(nodeName: string): Requests {
     'moves: drain': ['POST', `/skein/nodes/${nodeName}/drain`, {}],
   };
 }
+
+const skein = (host: Host, line: string) =>
+  run(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf(host)}`, ...line.split(' ')]);
 
 /** Raises a cluster of that commit around the tests of a suite. */
 function useRelease(commit: string, layout: Layout) {
@@ -222,8 +226,6 @@ describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, (
     workers: 1,
   });
   const worker = 'h4';
-  const skein = (host: Host, line: string) =>
-    run(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf(host)}`, ...line.split(' ')]);
   const linesWith = async (host: Host, text: string) =>
     (await logOf(host)).filter((line) => line.includes(text));
 
@@ -306,5 +308,64 @@ describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, (
     for (const host of cluster.managers) {
       expect(await linesWith(host, 'no direct channel')).toEqual([]);
     }
+  });
+});
+
+describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, () => {
+  const { cluster, upgrade, containersOf, loseLeadership } = useRelease(RELEASE_1_1_0, {
+    managers: 3,
+    workers: 1,
+  });
+  const worker = 'h4';
+  const volumeOn = (host: Host, name: string) => join(stateOf(host), 'volumes', name);
+  const isMarked = (host: Host, name: string) =>
+    'note' in JSON.parse(readFileSync(join(volumeOn(host, name), 'volume.json'), 'utf8'));
+  const create = async (name: string, host: Host, mount: string): Promise<void> => {
+    const where = `--constraint node.hostname==${host} --mount ${mount},dst=/data`;
+    await skein('h1', `service create -d --no-resolve-image --name ${name} ${where} ${WEB_IMAGE}`);
+    await cluster.whole(name, 1);
+    await skein('h1', `exec ${name}.1 touch /data/row`);
+  };
+
+  it('data moves between old and new nodes, and gets its marks without a restart', async () => {
+    onTestFailed(() => cluster.showLogs());
+    const old = await cluster.leader();
+    const [first = old, second = old] = cluster.managers.filter((host) => host !== old);
+    const folder = join(stateOf(first), 'srv');
+    mkdirSync(folder);
+    await create('db', first, 'src=rows');
+    await create('files', first, `type=bind,src=${folder}`);
+    await create('moved', worker, 'src=moved');
+    await create('idle', second, 'src=idle');
+    await skein('h1', `service update -d --constraint-rm node.hostname==${worker} moved`);
+    await skein('h1', 'service scale idle=0');
+    const before = [await containersOf('db'), await containersOf('files')];
+
+    await upgrade(first);
+    await skein(first, `volume move moved ${first}`);
+    await upgrade(second);
+    await loseLeadership(old, first);
+    await skein(first, `volume move moved ${second}`);
+    expect([isMarked(first, 'rows'), isMarked(second, 'moved')]).toEqual([false, false]);
+
+    await upgrade(old);
+    await expect.poll(() => [isMarked(first, 'rows'), isMarked(second, 'idle')]).toEqual([true, true]);
+    await expect.poll(() => existsSync(join(stateOf(first), 'data-marks.json'))).toBe(true);
+    await skein(first, `volume move moved ${worker}`);
+    await upgrade(worker);
+    await expect.poll(() => isMarked(worker, 'moved')).toBe(true);
+    await skein(first, 'exec moved.1 test -e /data/row');
+    expect([await containersOf('db'), await containersOf('files')]).toEqual(before);
+
+    await skein(second, 'volume prune --all --force');
+    const away = join(stateOf(second), 'away');
+    renameSync(volumeOn(second, 'idle'), away);
+    await skein(first, 'service scale -d idle=1');
+    await expect
+      .poll(async () => (await skein(first, 'service ps --no-trunc idle')).stdout)
+      .toContain('missing');
+    renameSync(away, volumeOn(second, 'idle'));
+    await cluster.whole('idle', 1, 20_000, first);
+    await skein(first, 'exec idle.1 test -e /data/row');
   });
 });
