@@ -110,7 +110,8 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     const backup = attempt('h1', 'backup now');
     await second.reached();
     const paused = count();
-    expect(await skein('h3', 'ps')).toContain('counter.1');
+    expect(await skein('h3', 'ps')).toMatch(/\(Paused\).*counter\.1/);
+    await expect.poll(() => skein('h1', 'service ps counter')).toContain('(paused for a backup)');
     expect(count()).toBe(paused);
     await lab.stop('h3', { hard: true });
     await expect.poll(count).toBeGreaterThan(paused);
@@ -122,6 +123,7 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     await eventually('the leader reaches h3 again', WAIT_MS, () =>
       skein('h1', 'exec counter.1 busybox true'),
     );
+    await expect.poll(() => skein('h1', 'backup status')).not.toContain('Paused now');
   });
 
   test('a backup waits for a lock, and its pause fails no health check', async () => {

@@ -94,6 +94,30 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     await skein('h1', `${SET} --ca-cert ${FOLDER}/tls.pem ${target}`);
   });
 
+  test('a repository that is gone is made anew only on request', async () => {
+    await skein('h1', `${SET} ${FOLDER}/gone`);
+    rmSync(`${FOLDER}/gone`, { recursive: true });
+    await skein('h1', 'backup set --keep 2');
+    for (const line of ['backup now', `${SET} ${FOLDER}/gone/`]) {
+      expect(await attempt('h1', line)).toMatch(/^1 .*`skein backup set --new-repository`/s);
+    }
+    expect(existsSync(`${FOLDER}/gone`)).toBe(false);
+    expect(await skein('h1', 'backup set --new-repository')).toContain('Made the new repository');
+  });
+
+  test('an append-only server keeps all backups, until it deletes again', async () => {
+    const server = await serve('restic', 8001, ['--append-only']);
+    onTestFinished(async () => void (await server.end()));
+    await skein('h1', `${SET} rest:http://${clientAddress}:8001/kept`);
+    expect(await skein('h1', 'backup now')).toContain('`skein backup set --append-only`');
+    await skein('h1', 'backup set --append-only');
+    expect(await skein('h1', 'backup now')).not.toContain('not removed');
+    expect(await states()).toBe('complete\ncomplete\n');
+    await skein('h1', `${SET} --append-only=false rest:http://${clientAddress}:8000/kept`);
+    await skein('h1', 'backup forget', ...(await skein('h1', 'backup ls -q')).trim().split('\n'));
+    expect(await states()).toBe('');
+  });
+
   test('a REST server is a target, also with restic 0.18', async () => {
     useRestic(condaTool('restic-18') ?? RESTIC);
     onTestFinished(() => useRestic(RESTIC));
