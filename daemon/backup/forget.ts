@@ -2,7 +2,6 @@
 import { eachOf } from '../../shared/async/each_of.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { namesText } from '../../shared/formats/amount_text.ts';
-import { hasFeature } from '../../shared/model/features.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
@@ -10,7 +9,7 @@ import type { Snapshot } from '../../worker/backup/restic.ts';
 import { expired, heldOnlyBy } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, timeOf } from './choose.ts';
 import { contentsOf, openKnown } from './repository.ts';
-import { NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
 /** After a complete backup. */
 export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
@@ -66,10 +65,13 @@ async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
 
 /** For half an hour, only the host of a killed restic can tell that its lock is stale. */
 async function unlockEverywhere(run: Run): Promise<void> {
-  const nodes = await run.node.control().listNodes({ filters: {} }, run);
-  const able = nodes.filter((node) => node.status.state === 'ready' && hasFeature(node, 'backup-rules'));
-  await eachOf(able, NODES_AT_ONCE, run.signal, async ({ id }) => {
-    // A node without data may lack restic. If the lock stays, the next try says so.
+  const jobs = await run.node.backup().plan(run);
+  // Other workers must not get the repository's password.
+  const trusted = (await ableNodes(run)).filter(
+    ({ id, role }) => role === 'manager' || jobs.some(({ nodeId }) => nodeId === id),
+  );
+  await eachOf(trusted, NODES_AT_ONCE, run.signal, async ({ id }) => {
+    // If the lock stays, the next try says so.
     await orderFrom(run, id, 'unlock', 'removing stale locks', {}).catch((error: unknown) =>
       run.tell({ Progress: errorMessage(error) }),
     );

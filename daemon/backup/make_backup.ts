@@ -1,6 +1,5 @@
 // Makes one backup: the nodes save their parts, the cluster's state closes it, and the repository is asked whether all of that
 // has arrived. Only then are old backups forgotten.
-import { leftOutLines } from '../../shared/api/backups.ts';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { readableMessage } from '../../shared/errors.ts';
@@ -12,6 +11,7 @@ import { type Backup, backupTags, FILENAMES, type Part, readBackups } from '../.
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Work } from '../../worker/backup/restic.ts';
 import { forgetExpired } from './forget.ts';
+import { tellLeftOut } from './left_out.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
@@ -57,9 +57,7 @@ export async function makeBackup(run: Run): Promise<Backup> {
   await manager.record(report, run);
   const contents = contentsOf(repositoryId, snapshots, backup.clusterId);
   await manager.change({ kind: 'contents', contents }, run);
-  for (const line of leftOutLines(await manager.getStatus(run))) {
-    run.tell({ Note: `Left out ${line}` });
-  }
+  await tellLeftOut(run);
   if (error !== '') {
     throw backupFailed(`the backup is incomplete, so all earlier ones are kept:\n${error}`);
   }

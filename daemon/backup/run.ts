@@ -1,7 +1,9 @@
 // What the steps of a backup or a restore work with, on the leader's daemon.
 import type { Clock } from '../../shared/clock.ts';
 import { Fields } from '../../shared/json_fields.ts';
+import { hasFeature } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Node } from '../../shared/model/node.ts';
 import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
@@ -29,7 +31,7 @@ export interface Run extends Followed, CallContext {
 export async function orderFrom(
   run: Run,
   nodeId: Id,
-  verb: 'save' | 'restore' | 'unlock',
+  verb: 'save' | 'restore' | 'unlock' | 'unnamed',
   title: string,
   order: object,
 ): Promise<Fields> {
@@ -41,12 +43,18 @@ export async function orderFrom(
   }
   const tell: Followed['tell'] = ({ Progress, Note }) =>
     run.tell(Note === undefined ? { Progress: `${title}: ${Progress}` } : { Note });
-  const body = { ...order, target: backups.settings.target };
+  const body = verb === 'unnamed' ? order : { ...order, target: backups.settings.target };
   run.tell({ Progress: title });
   return new Fields(
     await followNode(node.openChannel(nodeId), `/skein/backups/node/${verb}`, body, { signal, tell }),
     'Result',
   );
+}
+
+/** The nodes that are up and take the orders of this release. */
+export async function ableNodes(run: Run): Promise<readonly Node[]> {
+  const nodes = await run.node.control().listNodes({ filters: {} }, run);
+  return nodes.filter((node) => node.status.state === 'ready' && hasFeature(node, 'backup-rules'));
 }
 
 export function byNode<T extends { readonly nodeId: Id }>(items: readonly T[]): Iterable<readonly T[]> {

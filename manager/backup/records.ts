@@ -13,6 +13,7 @@ import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { BackupChange, BackupReport, RepositoryContents } from '../../shared/protocol/backup.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { notSupported, precondition } from '../control/errors.ts';
+import { imageVolumesAmong } from '../homes/backup_gaps.ts';
 import { localHomes } from '../homes/backups.ts';
 import { copyOn, putCopy } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
@@ -110,6 +111,10 @@ export async function inheritLabels(store: Store): Promise<void> {
   }
 }
 
+function managersKnowRules(tx: WriteTransaction): boolean {
+  return managerUpgradeProblem(tx.managers(), 'backup-rules', '') === undefined;
+}
+
 function isSameTarget(before: ClusterBackups | undefined, { target }: BackupSettings): boolean {
   return before?.settings.target.repository === target.repository;
 }
@@ -131,7 +136,7 @@ function withContents(
   contents: RepositoryContents,
 ): ClusterBackups {
   const { repositoryId: _id, saved: _saved, ...backups } = before;
-  const isKnown = managerUpgradeProblem(tx.managers(), 'backup-rules', '') === undefined;
+  const isKnown = managersKnowRules(tx);
   return {
     ...backups,
     outcome: withGoodAt(backups.outcome, contents.completeAt, backups.settings.schedule),
@@ -162,6 +167,11 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
   }
   if (before === undefined) {
     throw precondition('backups have no target: see `skein backup set --help`');
+  }
+  if (change.kind === 'unnamed') {
+    const { imageVolumes: _, ...backups } = before;
+    const imageVolumes = managersKnowRules(tx) ? imageVolumesAmong(tx, change.volumes) : [];
+    return { ...backups, ...(imageVolumes.length > 0 && { imageVolumes }) };
   }
   return change.kind === 'resume'
     ? { ...before, isPaused: false, dueAt: nextAfter(before.settings.schedule, tx.now) }

@@ -1,13 +1,18 @@
 // Finds what services write that no backup saves, because it has no home. It reads only the store. Pure.
 import type { GapReason, LeftOutData } from '../../shared/api/backups.ts';
+import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { isPerNode } from '../../shared/model/job.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import type { ImageVolume } from '../../shared/model/volumes/backup.ts';
 import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 import { cleanTarget } from '../../shared/mount_target.ts';
+import type { UnnamedVolume } from '../../shared/protocol/backup.ts';
 import { dataUses, nameFor, sourceOf } from '../../shared/task_data.ts';
+import { beginningOf } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { wishOf } from './backup_labels.ts';
 import { claimsOf, isSingle } from './claims.ts';
 import { copiesOf, copyOn, hasStarted } from './records.ts';
@@ -16,6 +21,8 @@ import { siteOf } from './whereabouts.ts';
 /** So that the status fits into one message. */
 const MAX_GAPS = 2_000;
 const MAX_NODES = 100;
+/** They are part of the cluster's object, which is written often. */
+const MAX_IMAGE_VOLUMES = { count: 200, length: 200 };
 /** Devices, sockets and the whole host. Other paths of the system, such as /etc/letsencrypt, may hold data. */
 const NO_DATA = /^\/(?:$|(?:dev|proc|sys|run|var\/(?:run|lock))(?:\/|$))/;
 
@@ -27,12 +34,35 @@ interface Gap {
 
 export function leftOutData(view: ReadView): readonly LeftOutData[] {
   const all: LeftOutData[] = [];
+  const imageVolumes = clusterOf(view)?.backups?.imageVolumes ?? [];
   for (const service of view.all('service')) {
-    for (const mount of service.spec.task.container.mounts.filter(isWritten)) {
+    const ofImage = imageVolumes
+      .filter(({ serviceId, target }) => serviceId === service.id && !hasMount(service, target))
+      .map(({ target }): Mount => ({ type: 'volume', source: '', target, readOnly: false }));
+    for (const mount of [...service.spec.task.container.mounts.filter(isWritten), ...ofImage]) {
       all.push(...leftOutOf(view, service, mount).slice(0, MAX_GAPS - all.length));
     }
   }
   return all;
+}
+
+/** Of the volumes that nodes have named, those that no spec shows. */
+export function imageVolumesAmong(view: ReadView, volumes: readonly UnnamedVolume[]): readonly ImageVolume[] {
+  const found = new Map<string, ImageVolume>();
+  for (const { taskId, target } of volumes) {
+    const service = view.get('service', view.get('task', taskId)?.serviceId ?? '');
+    if (service !== undefined && !hasMount(service, target)) {
+      found.set(`${service.id} ${target}`, {
+        serviceId: service.id,
+        target: beginningOf(target, MAX_IMAGE_VOLUMES.length),
+      });
+    }
+  }
+  return [...found.values()].slice(0, MAX_IMAGE_VOLUMES.count);
+}
+
+function hasMount({ spec }: Service, target: string): boolean {
+  return spec.task.container.mounts.some((mount) => cleanTarget(mount.target) === cleanTarget(target));
 }
 
 function isWritten(mount: Mount): boolean {
@@ -92,6 +122,8 @@ function gapOf(view: ReadView, { spec }: Service, mount: Mount, task: Task | und
   const reasons: readonly (readonly [boolean, GapReason])[] = [
     [source.isShared || copies.some(({ storage }) => storage === 'shared'), 'shared'],
     [copies.some(({ storage }) => storage === 'none'), 'file'],
+    // A deploy ships a bound file in a volume, and keeps it from getting a home.
+    [claim?.role === 'cache' && PROJECT_PATH_LABEL in claim.labels && Boolean(mount.volume?.subpath), 'file'],
     [isPerNode(spec.mode), 'global'],
     [!hasLastingName, 'template'],
     [claim?.role === 'cache', 'cache'],

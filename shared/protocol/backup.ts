@@ -35,7 +35,14 @@ export type BackupChange =
   /** `contents` is absent if the target was not opened. */
   | { readonly kind: 'set'; readonly settings: BackupSettings; readonly contents?: RepositoryContents }
   | { readonly kind: 'contents'; readonly contents: RepositoryContents }
+  | { readonly kind: 'unnamed'; readonly volumes: readonly UnnamedVolume[] }
   | { readonly kind: 'resume' | 'off' };
+
+export interface UnnamedVolume {
+  readonly taskId: Id;
+  /** In the container. */
+  readonly target: string;
+}
 
 /** More about a volume or folder of a job. */
 export interface JobData {

@@ -6,16 +6,23 @@ import { type AddressInfo, connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
+import { forgetNamed } from '../../daemon/backup/forget.ts';
 import { makeBackup } from '../../daemon/backup/make_backup.ts';
+import { contentsOf } from '../../daemon/backup/repository.ts';
 import { restoreHomes } from '../../daemon/backup/restore_homes.ts';
 import type { Run } from '../../daemon/backup/run.ts';
+import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
 import { changeBackups } from '../../manager/backup/records.ts';
 import { BackupMaker, type BackupMakerDependencies } from '../../manager/backup/service.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
+import { moveRecords } from '../../manager/homes/move_records.ts';
+import { beginMove } from '../../manager/homes/move_steps.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { Fields } from '../../shared/json_fields.ts';
+import type { RepositoryContents } from '../../shared/protocol/backup.ts';
 import { systemRandom } from '../../shared/random.ts';
 import { partOf, partTags, readBackups } from '../../worker/backup/catalog.ts';
+import { repositoryLocked } from '../../worker/backup/errors.ts';
 import type { SaveOrder } from '../../worker/backup/node_backups.ts';
 import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
 import { taskSpec } from '../support/objects.ts';
@@ -33,7 +40,7 @@ let snapshots: readonly Snapshot[];
 let leaderId: number;
 let repositoryId: string;
 let serial = 0;
-const during = { order: vi.fn(), state: vi.fn() };
+const during = { order: vi.fn(), state: vi.fn(), forget: vi.fn() };
 
 function add(tags: readonly string[]): string {
   serial += 1;
@@ -52,6 +59,7 @@ const restic: Partial<Restic> = {
     return add(tags);
   },
   forget: async (ids) => {
+    during.forget();
     snapshots = snapshots.filter(({ id }) => !ids.includes(id));
   },
 };
@@ -113,6 +121,11 @@ const status = () => backupStatus(loops.store.view);
 const homeOfA = () => loops.running('a')[0]?.nodeId;
 const kept = () => readBackups(snapshots);
 
+async function set(more: object, contents?: RepositoryContents) {
+  const settings = readSettings(new Fields({ ...ASKED, ...more }, 'Backup'), undefined);
+  await changeBackups(loops.store, { kind: 'set', settings, ...(contents && { contents }) }, 'series');
+}
+
 async function backUp() {
   await loops.clock.advance(60_000);
   return makeBackup(runOn(leaderId));
@@ -123,15 +136,15 @@ beforeEach(async () => {
   repositoryId = 'first';
   during.order.mockReset();
   during.state.mockReset();
+  during.forget.mockReset();
   nodes = createServer(async (request, answer) => {
     const order = await json(request);
-    during.order();
+    during.order(request.url);
     answer.end(JSON.stringify({ Result: request.url?.endsWith('/save') ? save(order as SaveOrder) : {} }));
   });
   await once(nodes.listen(0, '127.0.0.1'), 'listening');
   await loops.start(2);
-  const settings = readSettings(new Fields(ASKED, 'Backup'), undefined);
-  await changeBackups(loops.store, { kind: 'set', settings }, 'series');
+  await set({});
   await loops.setNode('n2', { state: 'down' });
   for (const name of ['a', 'b']) {
     const mounts = [{ type: 'volume', source: name, target: '/data', readOnly: false } as const];
@@ -188,8 +201,75 @@ it('the last backup of a lost node outlasts the backups of the empty volumes tha
   await loops.setNode('n1', { state: 'down' });
   await expect(backUp()).rejects.toThrow('is down');
   await loops.api.removeNode({ ref: 'n1', force: true }, CONTEXT);
+  await loops.api.releaseData({ names: ['a', 'b'], node: '', dryRun: false }, CONTEXT);
   await backUp();
   const newest = await backUp();
   expect(newest.parts.map(({ nodeId }) => nodeId)).toEqual(['n2', 'n2']);
   expect(kept()).toEqual([newest, last]);
+});
+
+it('another repository at the same target gets no backup', async () => {
+  const first = await backUp();
+  repositoryId = 'second';
+  await expect(backUp()).rejects.toThrow('but the backups are in first');
+  expect(kept()).toEqual([first]);
+  expect(status().Cluster).toMatchObject({ RepositoryID: 'first', GoodAt: first.time });
+});
+
+it('the status knows the backups of a repository that is set again, until they are forgotten', async () => {
+  const { time, snapshotId } = await backUp();
+  const times = () => [status().Cluster, ...status().Data].map((facts) => facts?.GoodAt);
+  await set({ Target: { ...ASKED.Target, Repository: '/elsewhere' } });
+  expect(times()).toEqual([0, 0, 0]);
+  await set({}, contentsOf('first', snapshots, 'cluster'));
+  expect(times()).toEqual([time, time, time]);
+  await forgetNamed(runOn(leaderId), [snapshotId]);
+  expect([times(), snapshots]).toEqual([[0, 0, 0], []]);
+});
+
+it('data that has begun anew is told of the backup from before', async () => {
+  const { time } = await backUp();
+  await loops.setNode('n1', { state: 'down' });
+  await loops.api.releaseData({ names: ['a'], node: '', dryRun: false }, CONTEXT);
+  await loops.clock.advance(60_000);
+  expect(status().Data).toContainEqual(expect.objectContaining({ Name: 'a', GoodAt: 0, EarlierAt: time }));
+  const problems = Array.from(checkBackups(status(), loops.store.now()), ({ problem }) => problem);
+  expect(problems).toEqual([expect.stringContaining('volume a have earlier data')]);
+});
+
+it('an append-only target is never asked to delete', async () => {
+  await set({ AppendOnly: true });
+  const first = await backUp();
+  await backUp();
+  await expect(forgetNamed(runOn(leaderId), [first.snapshotId])).rejects.toThrow('--append-only=false');
+  expect(kept()).toHaveLength(2);
+  expect(during.forget).not.toHaveBeenCalled();
+});
+
+it('only the nodes that save remove their stale locks, and old backups then go', async () => {
+  await backUp();
+  during.forget.mockImplementationOnce(() => {
+    throw repositoryLocked('locked');
+  });
+  const newest = await backUp();
+  expect(during.order.mock.calls.filter(([url]) => url.endsWith('/unlock'))).toHaveLength(1);
+  expect(kept()).toEqual([newest]);
+});
+
+it('a backup waits for a move, and then saves the volume', async () => {
+  const route = {
+    names: ['a'],
+    from: { nodeId: 'n1', hostname: 'n1' },
+    to: { nodeId: 'n2', hostname: 'n2' },
+  };
+  await loops.store.update((tx) => beginMove(tx, 'move', route));
+  const run = runOn(leaderId);
+  const backup = makeBackup(run);
+  await expect
+    .poll(() => run.tell)
+    .toHaveBeenCalledWith({ Progress: expect.stringContaining('waiting for its move') });
+  expect(during.order).not.toHaveBeenCalled();
+  await loops.store.update((tx) => tx.remove('volume', moveRecords(tx)[0]?.id ?? ''));
+  await loops.clock.advance(1_000);
+  expect(await backup).toMatchObject({ isComplete: true, parts: { length: 2 } });
 });

@@ -8,7 +8,7 @@ import { newId } from '../../shared/ids.ts';
 import { type BackupTarget, unsavedText } from '../../shared/model/volumes/backup.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
-import type { BackupJob } from '../../shared/protocol/backup.ts';
+import type { BackupJob, UnnamedVolume } from '../../shared/protocol/backup.ts';
 import type { Random } from '../../shared/random.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalImageStore } from '../image/local_store.ts';
@@ -23,6 +23,7 @@ import { omittedPaths } from './omitted.ts';
 import { type Input, Restic, type ResticFolders, type Work } from './restic.ts';
 import { type Fetch, restoreData } from './restore_data.ts';
 import { saveFiles } from './save_files.ts';
+import { unnamedVolumes } from './unnamed.ts';
 import { hasReceipt, type RestoreWork, receiptBeside } from './unpack.ts';
 import type { DataPath } from './writers.ts';
 
@@ -82,6 +83,10 @@ export class NodeBackups {
       await this.requireData(order, work);
       return saved;
     });
+  }
+
+  unnamed(): Promise<readonly UnnamedVolume[]> {
+    return unnamedVolumes(this.dependencies);
   }
 
   /** @returns the names under which present copies were set aside */

@@ -111,6 +111,10 @@ export function resticRoutes(
     here((fields, followed) => backups().here.save(readSaveOrder(fields), workOf(followed))),
   );
   app.post(
+    '/skein/backups/node/unnamed',
+    here(async () => ({ Volumes: await backups().here.unnamed() })),
+  );
+  app.post(
     '/skein/backups/node/unlock',
     here((fields, { signal }) => backups().here.open(readTarget(fields)).unlock(signal)),
   );

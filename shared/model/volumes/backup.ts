@@ -60,6 +60,12 @@ export interface SavedName {
   readonly time: number;
 }
 
+/** A path that only the image of a service declares as a volume. */
+export interface ImageVolume {
+  readonly serviceId: Id;
+  readonly target: string;
+}
+
 export interface ClusterBackups {
   readonly settings: BackupSettings;
   /** The cluster forgets only snapshots of its own series. A restored cluster begins a new one. */
@@ -74,6 +80,8 @@ export interface ClusterBackups {
   readonly repositoryId?: string;
   /** The last backup of each name, whatever its generation. It outlives the homes. Absent if there is none. */
   readonly saved?: readonly SavedName[];
+  /** As the nodes named them at the last backup. Absent if there was none. */
+  readonly imageVolumes?: readonly ImageVolume[];
 }
 
 /** A node that a restore has given up with its disk. A new machine of that name has none of its data. */

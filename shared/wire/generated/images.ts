@@ -76,6 +76,7 @@ import type { ImageRelayClient as _skein_v1_ImageRelayClient, ImageRelayDefiniti
 import type { ImageSource as _skein_v1_ImageSource, ImageSource__Output as _skein_v1_ImageSource__Output } from './skein/v1/ImageSource.ts';
 import type { ImageVerdict as _skein_v1_ImageVerdict, ImageVerdict__Output as _skein_v1_ImageVerdict__Output } from './skein/v1/ImageVerdict.ts';
 import type { ImageVerdicts as _skein_v1_ImageVerdicts, ImageVerdicts__Output as _skein_v1_ImageVerdicts__Output } from './skein/v1/ImageVerdicts.ts';
+import type { ImageVolume as _skein_v1_ImageVolume, ImageVolume__Output as _skein_v1_ImageVolume__Output } from './skein/v1/ImageVolume.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
 import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificate__Output as _skein_v1_IssuedCertificate__Output } from './skein/v1/IssuedCertificate.ts';
@@ -272,6 +273,7 @@ export interface ProtoGrpcType {
       ImageSource: MessageTypeDefinition<_skein_v1_ImageSource, _skein_v1_ImageSource__Output>
       ImageVerdict: MessageTypeDefinition<_skein_v1_ImageVerdict, _skein_v1_ImageVerdict__Output>
       ImageVerdicts: MessageTypeDefinition<_skein_v1_ImageVerdicts, _skein_v1_ImageVerdicts__Output>
+      ImageVolume: MessageTypeDefinition<_skein_v1_ImageVolume, _skein_v1_ImageVolume__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
       IssuedCertificate: MessageTypeDefinition<_skein_v1_IssuedCertificate, _skein_v1_IssuedCertificate__Output>

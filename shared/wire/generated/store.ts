@@ -41,6 +41,7 @@ import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
+import type { ImageVolume as _skein_v1_ImageVolume, ImageVolume__Output as _skein_v1_ImageVolume__Output } from './skein/v1/ImageVolume.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
 import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificate__Output as _skein_v1_IssuedCertificate__Output } from './skein/v1/IssuedCertificate.ts';
@@ -173,6 +174,7 @@ export interface ProtoGrpcType {
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
+      ImageVolume: MessageTypeDefinition<_skein_v1_ImageVolume, _skein_v1_ImageVolume__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
       IssuedCertificate: MessageTypeDefinition<_skein_v1_IssuedCertificate, _skein_v1_IssuedCertificate__Output>

@@ -35,6 +35,7 @@ export function encodeBackups(backups: ClusterBackups): Encoded<ClusterBackups__
     pruneError: backups.pruneError,
     repositoryId: backups.repositoryId ?? '',
     saved: (backups.saved ?? []).map(({ name, time }) => ({ name, timeUs: encodeTime(time) })),
+    imageVolumes: backups.imageVolumes ?? [],
   };
 }
 
@@ -59,6 +60,9 @@ export function decodeBackups(wire: ClusterBackups__Output): ClusterBackups {
     outcome: decodeOutcome(required(wire.outcome, 'ClusterBackups.outcome')),
     pruneError: wire.pruneError,
     ...(wire.repositoryId !== '' && { repositoryId: wire.repositoryId }),
+    ...(wire.imageVolumes.length > 0 && {
+      imageVolumes: wire.imageVolumes.map(({ serviceId, target }) => ({ serviceId, target })),
+    }),
     ...(wire.saved.length > 0 && {
       saved: wire.saved.map(({ name, timeUs }) => ({ name, time: decodeTime(timeUs, 'SavedName.time') })),
     }),

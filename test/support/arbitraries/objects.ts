@@ -69,6 +69,7 @@ import type {
   BackupSettings,
   BackupTarget,
   ClusterBackups,
+  ImageVolume,
   LostNode,
   Periods,
   SavedName,
@@ -335,9 +336,10 @@ const backups = record<ClusterBackups>(
     outcome: backupOutcome,
     pruneError: text,
     repositoryId: id,
+    imageVolumes: fc.array(record<ImageVolume>({ serviceId: id, target: text }), { minLength: 1 }),
     saved: fc.array(record<SavedName>({ name: text, time }), { minLength: 1 }),
   },
-  ['repositoryId', 'saved'],
+  ['repositoryId', 'saved', 'imageVolumes'],
 );
 
 export const cluster: Arbitrary<Cluster> = record<Cluster>(

@@ -4,6 +4,7 @@ import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _s
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from '../../skein/v1/BackupOutcome.ts';
 import type { BackupPeriods as _skein_v1_BackupPeriods, BackupPeriods__Output as _skein_v1_BackupPeriods__Output } from '../../skein/v1/BackupPeriods.ts';
 import type { SavedName as _skein_v1_SavedName, SavedName__Output as _skein_v1_SavedName__Output } from '../../skein/v1/SavedName.ts';
+import type { ImageVolume as _skein_v1_ImageVolume, ImageVolume__Output as _skein_v1_ImageVolume__Output } from '../../skein/v1/ImageVolume.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ClusterBackups {
@@ -21,6 +22,7 @@ export interface ClusterBackups {
   'isAppendOnly'?: (boolean);
   'repositoryId'?: (string);
   'saved'?: (_skein_v1_SavedName)[];
+  'imageVolumes'?: (_skein_v1_ImageVolume)[];
   '_periods'?: "periods";
 }
 
@@ -39,5 +41,6 @@ export interface ClusterBackups__Output {
   'isAppendOnly': (boolean);
   'repositoryId': (string);
   'saved': (_skein_v1_SavedName__Output)[];
+  'imageVolumes': (_skein_v1_ImageVolume__Output)[];
   '_periods'?: "periods";
 }

@@ -1,0 +1,166 @@
+// What backups leave out, and how people learn of it: the real loops, with simulated agents.
+import fc from 'fast-check';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { readSettings } from '../../daemon/api/backups/json.ts';
+import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
+import { dataJobs } from '../../manager/backup/backup_plan.ts';
+import { changeBackups } from '../../manager/backup/records.ts';
+import { excludeWarnings, wishOf } from '../../manager/homes/backup_labels.ts';
+import { backupStatus } from '../../manager/homes/backups.ts';
+import { copiesOf, putCopy } from '../../manager/homes/records.ts';
+import { leftOutLines } from '../../shared/api/backups.ts';
+import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
+import { Fields } from '../../shared/json_fields.ts';
+import type { Mount } from '../../shared/model/container.ts';
+import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
+import type { Copy } from '../../shared/model/volumes/volume.ts';
+import { taskSpec } from '../support/objects.ts';
+import { OperatedLoops } from './operated.ts';
+
+const ASKED = {
+  Target: { Repository: '/backups', Environment: { RESTIC_PASSWORD: 'sesame-1' } },
+  Passphrase: 'sesame-2',
+};
+const EXCLUDE = 'skein.backup.exclude';
+const TWO = { mode: { kind: 'replicated', replicas: 2 } } as const;
+const CACHE = { 'skein.wait-for-data': 'false' };
+
+let loops: OperatedLoops;
+beforeEach(async () => {
+  loops = new OperatedLoops();
+  await loops.start(1);
+  await set({});
+});
+afterEach(() => loops.stop());
+
+function set(more: object) {
+  const settings = readSettings(new Fields({ ...ASKED, ...more }, 'Backup'), undefined);
+  return changeBackups(loops.store, { kind: 'set', settings }, 'series');
+}
+
+function volume(source: string, more: Partial<NonNullable<Mount['volume']>> = {}): Mount {
+  return {
+    type: 'volume',
+    source,
+    target: '/data',
+    readOnly: false,
+    volume: { noCopy: false, labels: {}, ...more },
+  };
+}
+
+const bind = (source: string): Mount => ({ type: 'bind', source, target: '/data', readOnly: false });
+const mounted = (options: Record<string, string>) => volume('a', { driver: { name: 'local', options } });
+
+function create(name: string, mount: Mount, over: Partial<ServiceSpec> = {}) {
+  const task = taskSpec({ container: { ...taskSpec().container, mounts: [mount] } });
+  return loops.create(name, { mode: { kind: 'replicated', replicas: 1 }, task, ...over });
+}
+
+function changeCopy(name: string, change: Partial<Copy>) {
+  return loops.store.update((tx) =>
+    putCopy(tx, name, { ...(copiesOf(tx, name)[0] ?? expect.fail('no record')), ...change }),
+  );
+}
+
+const status = () => backupStatus(loops.store.view);
+const gaps = () => status().LeftOut?.map(({ Name, Reason }) => `${Name} ${Reason}`);
+const alarms = () =>
+  [...checkBackups(status(), loops.store.now())]
+    .filter(({ problem }) => problem.includes('leave out'))
+    .map(({ severity }) => severity);
+
+it.each<[string, Mount, Partial<ServiceSpec>, string[]]>([
+  ['a replicas', volume('a'), TWO, ['warning']],
+  ['/srv/a replicas', bind('/srv/a'), TWO, ['warning']],
+  ['a global', volume('a'), { mode: { kind: 'global' } }, ['warning']],
+  ['a-{{.Node.ID}} template', volume('a-{{.Node.ID}}'), {}, ['warning']],
+  [
+    'a file',
+    volume('a', { subpath: 'f', labels: { ...CACHE, [PROJECT_PATH_LABEL]: './f' } }),
+    {},
+    ['warning'],
+  ],
+  ['a cache', volume('a', { labels: CACHE }), {}, ['note']],
+  ['a shared', mounted({ type: 'nfs', device: ':/a', o: 'addr=192.0.2.1' }), {}, ['note']],
+  ['/data unnamed', volume(''), {}, ['note']],
+  ['/etc/letsencrypt system', bind('/etc/letsencrypt'), {}, ['note']],
+  ['a homeless', volume('a'), { mode: { kind: 'replicated', replicas: 0 } }, ['note']],
+  ['a label', volume('a'), { ...TWO, labels: { 'skein.backup': 'false' } }, []],
+])('the status names "%s"', async (gap, mount, over, severities) => {
+  await create('app', mount, over);
+  expect([gaps(), alarms(), dataJobs(loops.store.view)]).toEqual([[gap], severities, []]);
+});
+
+it.each<[string, Mount, Partial<ServiceSpec>]>([
+  ['a home', volume('a'), {}],
+  ['a volume for each slot', volume('a{{.Task.Slot}}'), TWO],
+  ['what is only read', { ...volume('a'), readOnly: true }, TWO],
+  ['a socket of the host', bind('/var/run/docker.sock'), TWO],
+  ['a volume in memory', mounted({ type: 'tmpfs', device: 'tmpfs' }), TWO],
+])('%s is not left out', async (_what, mount, over) => {
+  await create('app', mount, over);
+  expect(gaps()).toEqual([]);
+});
+
+it('a bound file is named once its node has said what it is', async () => {
+  await create('app', bind('/srv/app.db'));
+  await changeCopy('/srv/app.db', { storage: 'none' });
+  expect([gaps(), alarms()]).toEqual([['/srv/app.db file'], ['warning']]);
+});
+
+it("an image's volume is named until the service mounts something there", async () => {
+  await create('app', volume('a'));
+  const taskId = loops.running('app')[0]?.id ?? '';
+  await changeBackups(loops.store, { kind: 'unnamed', volumes: [{ taskId, target: '/db' }] }, '');
+  expect(gaps()).toEqual(['/db unnamed']);
+  const mounts = [{ ...volume('a'), target: '/db/' }];
+  await loops.change('app', { task: taskSpec({ container: { ...taskSpec().container, mounts } }) });
+  expect(gaps()).toEqual([]);
+});
+
+it('a subfolder is left out only if all writers agree', async () => {
+  await create('app', volume('a', { labels: { [EXCLUDE]: 'tmp' } }), {
+    labels: { [EXCLUDE]: '/data/cache/, /other' },
+  });
+  expect(dataJobs(loops.store.view)[0]?.data).toMatchObject([{ without: ['cache', 'tmp'] }]);
+  expect(excludeWarnings(loops.service('app').spec)).toEqual([expect.stringContaining('ignores "/other"')]);
+  await create('cron', volume('a'), { labels: { [EXCLUDE]: 'tmp', 'skein.shared-writes': 'true' } });
+  expect(leftOutLines(status())).toEqual([expect.stringMatching(/^a\/tmp on .*: a label says so$/)]);
+});
+
+it('no entry of the label leads out of its mount', async () => {
+  await create('app', volume('a'));
+  const label = fc
+    .array(fc.constantFrom('/', '.', '..', 'data', ',', ' ', '*'))
+    .map((parts) => parts.join(''));
+  fc.assert(
+    fc.property(label, (text) => {
+      const wish = wishOf(loops.service('app'), volume('a', { labels: { [EXCLUDE]: text } }));
+      const parts = (wish.kind === 'files' ? wish.without : ['']).flatMap((path) => path.split('/'));
+      expect(parts.filter((part) => ['', '.', '..'].includes(part) || part.includes('*'))).toEqual([]);
+    }),
+    { seed: 1, numRuns: 500 },
+  );
+});
+
+it('data in trouble is not saved', async () => {
+  await create('app', volume('a'));
+  await changeCopy('a', { trouble: 'missing' });
+  expect(dataJobs(loops.store.view)).toMatchObject([{ obstacle: expect.stringContaining('is missing') }]);
+});
+
+it('nothing new is stored or promised while a node runs release 1.1.0', async () => {
+  await create('app', volume('a'), { labels: { [EXCLUDE]: 'tmp' } });
+  await loops.setFeatures(FEATURE_PLUGINS.filter(({ name }) => name !== 'backup-rules'));
+  await loops.store.update((tx) => {
+    for (const node of [...tx.all('node')]) {
+      tx.update('node', { ...node, role: 'manager' });
+    }
+  });
+  await expect(set({ KeepDaily: 7 })).rejects.toThrow('needs this release on every manager');
+  await expect(set({ AppendOnly: true })).rejects.toThrow('needs this release on every manager');
+  await changeBackups(loops.store, { kind: 'contents', contents: { id: 'x', completeAt: 0, data: [] } }, '');
+  expect(status().Cluster).not.toHaveProperty('RepositoryID');
+  expect(leftOutLines(status())).toEqual([]);
+});
