@@ -1,13 +1,38 @@
-// Reports data that two copies of a program share, or that the replicas of a service split. The leader has judged it. Pure.
+// Reports data that two copies of a program share, or that the replicas of a service have split. Pure.
+import { namesText } from '../../shared/formats/amount_text.ts';
 import type { DataCopy } from '../../shared/protocol/data.ts';
 import type { Finding } from './finding.ts';
 
+const SHOWN = { check: 'data', node: '', command: 'skein volume ls --cluster' } as const;
+
 export function checkSharing(copies: readonly DataCopy[]): readonly Finding[] {
-  return Array.from(new Set(copies.flatMap(({ sharing = [] }) => sharing)), (text) => ({
-    severity: 'warning',
-    check: 'data',
-    node: '',
-    problem: `Data has more than one writer: ${text}.`,
-    command: 'skein volume ls --cluster',
-  }));
+  const judged = new Set(copies.flatMap(({ sharing = [] }) => sharing));
+  return [
+    ...Array.from(
+      judged,
+      (text): Finding => ({
+        ...SHOWN,
+        severity: 'warning',
+        problem: `Data has more than one writer: ${text}.`,
+      }),
+    ),
+    ...twins(copies),
+  ];
+}
+
+/** A service that had more replicas for a while leaves these, with the files that they took. */
+function twins(copies: readonly DataCopy[]): readonly Finding[] {
+  const unused = new Map<string, string[]>();
+  for (const { name, hostname, state, users } of copies) {
+    if (state === 'copy' && users.length === 0) {
+      unused.set(name, [...(unused.get(name) ?? []), hostname]);
+    }
+  }
+  return copies
+    .filter(({ name, state, users }) => state === 'home' && users.length > 0 && unused.has(name))
+    .map(({ name, hostname }) => ({
+      ...SHOWN,
+      severity: 'note',
+      problem: `Volume ${name} has its home on ${hostname}. No service uses the volume of that name on ${namesText(unused.get(name) ?? [])}, which may have other files.`,
+    }));
 }

@@ -261,6 +261,11 @@ describe('for other data, the command and the doctor', () => {
     expect(await update('web', { replicas: 2 })).toContain('write a separate copy');
     expect(where('web')).toHaveLength(2);
     expect(await doctor()).toEqual([expect.stringContaining('volume data is on')]);
+    for (const nodeId of where('web')) {
+      loops.volumes.replace(nodeId, [{ name: 'data', createdAt: 0, usedAt: 0 }]);
+    }
+    await update('web', { replicas: 1 });
+    expect(await doctor()).toEqual([expect.stringContaining('which may have other files')]);
   });
 
   it('name the other writer', async () => {
