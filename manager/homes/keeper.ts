@@ -1,5 +1,6 @@
 // Keeps the records true, one node at a time. It gives running tasks a home after an upgrade, finds a host again after a
 // restore, stores what nodes say of their file systems and marks, and stops replicas that run away from their data.
+import { followsCompose } from '../../shared/api/stack_labels.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -17,6 +18,7 @@ import type { VolumePlaces } from '../store/volume_places.ts';
 import { inBatches } from '../store/commit/weight.ts';
 import { homeClaims, isScalingDown } from './claims.ts';
 import { withDatabase } from './one_server.ts';
+import { adoptLasting } from './lasting.ts';
 import {
   type CopyRecord,
   copiesOf,
@@ -94,6 +96,7 @@ export class HomeKeeper implements Startable {
         }
       });
     }
+    await adoptLasting(store, places, nodeId);
     await keepTasks(store, places, nodeId);
     if (former.some(({ isThere }) => isThere === undefined)) {
       return store.now() + ANSWER_WAIT_MS;
@@ -243,7 +246,10 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
       return isSame && !hasReturned ? [] : [node.id];
     }
     case 'service':
-      return change.action === 'update' && change.previous.specVersion !== change.object.specVersion
+      // lasting.ts adds mounts to a spec and keeps its version.
+      return change.action === 'update' &&
+        (change.previous.specVersion !== change.object.specVersion ||
+          !same(change.previous.spec.task.container.mounts, change.object.spec.task.container.mounts))
         ? nodesOf(view, change.object)
         : [];
     case 'task': {
@@ -273,7 +279,8 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
 }
 
 function nodesOf(view: ReadView, { id, spec }: Service): readonly Id[] {
-  const tasks = spec.task.container.mounts.length === 0 ? [] : view.tasksByService(id);
+  const mayHaveData = spec.task.container.mounts.length > 0 || followsCompose(spec);
+  const tasks = mayHaveData ? view.tasksByService(id) : [];
   return tasks.filter(isLive).map(({ nodeId }) => nodeId);
 }
 

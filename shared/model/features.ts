@@ -55,6 +55,8 @@ const FEATURES = [
   'backup-rules',
   // The marks of data, and what came with them in 1.2.0. A node that lists it checks them before it starts a task.
   'data-marks',
+  // A node that lists it keeps an image's volumes for the next task of a stack, and guards files that users may own.
+  'stack-data',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -18,6 +18,7 @@ import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { EarlySandbox } from './early_sandbox.ts';
 import { shipFiles } from './ship_files.ts';
+import { noteVolumes, withLastingVolumes } from './stack_data.ts';
 import type { StartLine } from './start_line.ts';
 import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './task_container.ts';
 
@@ -82,7 +83,9 @@ export async function prepareTask(
       held,
       made.then((sandbox) => sandbox ?? network.attach(request, signal)),
     ]);
-    const mounts = await resolveMounts(volumes, task.id, spec, image.config.volumes, signal);
+    const lasting = withLastingVolumes(task, spec, image.config.volumes);
+    const mounts = await resolveMounts(volumes, task.id, lasting, image.config.volumes, signal);
+    await noteVolumes(volumes, task, image.config.volumes);
     signal.throwIfAborted();
     const { defaultLogDriver } = runtime;
     const parts = { task, spec, image, lowerDirs, sandbox, mounts, defaultLogDriver, ...files };

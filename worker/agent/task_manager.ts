@@ -1,5 +1,6 @@
 // Manages all tasks of this node. It keeps a runner and a file for each, and takes up containers that outlived the
 // last daemon. The assignments, which agent.ts receives, say what should run.
+import { followsCompose } from '../../shared/api/stack_labels.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import { untilTrue } from '../../shared/async/until_true.ts';
 import type { Timer } from '../../shared/clock.ts';
@@ -17,6 +18,7 @@ import { dataUserOf } from '../volume/marks/kept.ts';
 import { type AssignmentDelta, type AssignmentSet, EMPTY_SET } from './assignment_set.ts';
 import { earlierWriter } from './earlier_writers.ts';
 import { untilNoneRuns } from './running_tasks.ts';
+import { keepVolumes } from './stack_data.ts';
 import { StartLine } from './start_line.ts';
 import type { TaskDatabase } from './task_database.ts';
 import { expandSpec } from '../../shared/task_template.ts';
@@ -80,6 +82,11 @@ export class TaskManager implements Startable {
       if (isId(id) && !known.has(id)) {
         await runtime.remove(id);
       }
+    }
+    // Of two tasks of one replica, the last one's volumes get the names.
+    const rank = ({ id }: ContainerTask) => Number(runtime.get(id)?.phase === 'running');
+    for (const task of tasks.toSorted((a, b) => rank(a) - rank(b) || a.meta.createdAt - b.meta.createdAt)) {
+      await keepVolumes(this.dependencies, task);
     }
     const alive = tasks.filter((task) => isAlive(runtime.get(task.id)));
     await images.retainHolders(new Set(alive.map((task) => task.id)), isId);
@@ -187,6 +194,14 @@ export class TaskManager implements Startable {
 
   private assign(task: ContainerTask, { urgentTasks, routedTasks }: AssignmentDelta): void {
     const existing = this.runners.get(task.id);
+    if (existing !== undefined && followsCompose(task) && !followsCompose(existing.task)) {
+      keepVolumes(this.dependencies, task).catch((error: unknown) =>
+        this.dependencies.log.error(
+          { task: task.id, error: errorMessage(error) },
+          'cannot keep the volumes of the image beyond this task',
+        ),
+      );
+    }
     const runner =
       existing ?? this.addRunner(task, newMachine(task.status.state, task.desiredState, endTermsOf(task)));
     runner.assign(task, { isUrgent: urgentTasks.has(task.id), isRouted: routedTasks.has(task.id) });

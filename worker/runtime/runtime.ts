@@ -163,6 +163,13 @@ export class ContainerRuntime implements Startable {
     this.states.noteHealth(id, report);
   }
 
+  /** The folder of a mount has been renamed. The container still sees it. */
+  async noteMountSource(id: string, target: string, source: string): Promise<void> {
+    const state = this.states.require(id);
+    const mounts = state.mounts.map((mount) => (mount.target === target ? { ...mount, source } : mount));
+    await this.states.update({ ...state, mounts }).catch(ignoreFullDisk);
+  }
+
   /** Calls the listener once for each container that ends. Returns a function that removes the listener. */
   onExit(listener: (id: string, exit: ContainerExit) => void): () => void {
     return this.exitListeners.add(listener);

@@ -2,7 +2,7 @@
 // image declares. Skips tmpfs mounts, which need no directory.
 import { createHash } from 'node:crypto';
 import { access } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ContainerSpec, Mount } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
@@ -95,7 +95,7 @@ export function declaredMounts(
   imageVolumes: readonly string[],
 ): readonly Mount[] {
   const covered = new Set(spec.mounts.map(({ target }) => cleanTarget(target)));
-  const undeclared = imageVolumes.filter((target) => !covered.has(cleanTarget(target)));
+  const undeclared = imageVolumes.filter((target) => !covered.has(posix.resolve('/', target)));
   return [
     ...spec.mounts,
     ...undeclared.map((target) => ({ type: 'volume' as const, source: '', target, readOnly: false })),

@@ -6,6 +6,7 @@ import { syncDirectory } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isId, taskContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
+import type { Labels } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import { LOCAL_DRIVER, readVolumeOptions, volumeProblem } from '../../shared/model/volumes/volume_options.ts';
 import { poll } from '../../shared/async/poll.ts';
@@ -130,6 +131,34 @@ export class LocalVolumes {
     return volume;
   }
 
+  relabel(name: string, labels: Labels): Promise<void> {
+    return this.definitions.run(name, async () => {
+      await this.records.put({ ...(await this.inspect(name)), labels });
+    });
+  }
+
+  /** Gives an anonymous volume a name, if it exists. A volume that has this name is set aside. */
+  rename(anonymous: string, name: string, labels: Labels): Promise<void> {
+    return this.definitions.run(name, async () => {
+      const [volume, earlier] = [await this.records.get(anonymous), await this.records.get(name)];
+      if (volume === undefined) {
+        return;
+      }
+      if (earlier !== undefined) {
+        await this.records.rename(earlier, asideName(name, anonymous));
+      }
+      await this.records.rename(await this.records.put({ ...volume, labels }), name);
+      await syncDirectory(this.directory);
+      this.holders.delete(anonymous);
+      for (const names of this.seen.values()) {
+        if (names.delete(anonymous)) {
+          names.add(name);
+        }
+      }
+      this.changed();
+    });
+  }
+
   async list(): Promise<readonly LocalVolume[]> {
     if (await this.records.followDisk()) {
       this.changed();
@@ -193,7 +222,7 @@ export class LocalVolumes {
 
   /** @returns the new name of the volume that had this name, or '' */
   install(id: string, name: string): Promise<string> {
-    const aside = `${name.slice(0, ASIDE.nameLength)}.before-${id.slice(0, ASIDE.idLength)}`;
+    const aside = asideName(name, id);
     return this.definitions.run(name, async () => {
       if ((await this.records.get(name))?.arrivedBy !== id) {
         const users = [...(await mountsBelow(join(this.directory, name))), ...this.runningOn(name)];
@@ -328,7 +357,7 @@ export class LocalVolumes {
     if (kept.length > 0) {
       this.log.warn(
         { volume: name, count: kept.length, paths: kept.slice(0, PATHS_IN_LOG) },
-        'shipped files were not updated, because the application owns them',
+        'shipped files were not updated, because the application or its users may own them',
       );
     }
   }
@@ -407,6 +436,10 @@ export class LocalVolumes {
     await this.mounts.idle(name);
     return this.write({ ...volume, labels: request.labels, options: request.options });
   }
+}
+
+function asideName(name: string, id: string): string {
+  return `${name.slice(0, ASIDE.nameLength)}.before-${id.slice(0, ASIDE.idLength)}`;
 }
 
 /** The id of the container as clients see it. */

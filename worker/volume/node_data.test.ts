@@ -33,7 +33,7 @@ it('tells of each named volume and written path whether it is data of this node'
   const never = () => () => undefined;
   const data = new NodeData({
     clock: new VirtualClock(),
-    volumes: { list: async () => volumes, onChange: never },
+    volumes: { holdersOf: () => [], list: async () => volumes, onChange: never },
     tasks: { list: () => [writer], get: () => writer, onStatus: never },
   });
   const examined = new Promise<void>((resolve) => data.onChange(resolve));

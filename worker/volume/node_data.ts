@@ -18,10 +18,11 @@ import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
 import { DatabaseWatch } from './databases.ts';
 import { hasEntries, storageAt } from './folder_facts.ts';
 import type { LocalVolumes } from './local_volumes.ts';
+import { unlistedMount } from './unlisted_mount.ts';
 
 export interface NodeDataDependencies {
   readonly clock: Clock;
-  readonly volumes: Pick<LocalVolumes, 'list' | 'onChange'>;
+  readonly volumes: Pick<LocalVolumes, 'list' | 'onChange' | 'holdersOf'>;
   readonly tasks: {
     list(): readonly Task[];
     get(id: string): Task | undefined;
@@ -54,7 +55,12 @@ export class NodeData {
         const storage = this.found.get(name);
         return storage === undefined ? [] : [told({ name, createdAt: 0, usedAt: 0 }, storage)];
       }),
-      ...named.sort((a, b) => b.usedAt - a.usedAt).map((volume) => told(volume, this.storageOf(volume))),
+      ...named
+        .sort((a, b) => b.usedAt - a.usedAt)
+        .map((volume) => ({
+          ...told(volume, this.storageOf(volume)),
+          ...unlistedMount(volume, volumes, live),
+        })),
     ].slice(0, MAX_TOLD_VOLUMES);
     return this.databases.describe(data, named, live);
   }

@@ -125,6 +125,14 @@ export class VolumeRecords {
     await rm(removed, { recursive: true, force: true });
   }
 
+  /** The new name must be free. A container that has the volume mounted notices nothing. */
+  async rename(volume: LocalVolume, name: string): Promise<void> {
+    const records = await this.loaded();
+    await rename(join(this.directory, volume.name), join(this.directory, name));
+    records.delete(volume.name);
+    records.set(name, this.volumeOf({ ...volume, name }, volume.usedAt));
+  }
+
   stagingPath(id: string): string {
     return join(this.directory, `${STAGING}${id}`);
   }

@@ -17,6 +17,7 @@ import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../homes/second_server.ts';
 import { exclusionProblem, withTypedConstraints } from '../../homes/constraint_change.ts';
+import { keepingLasting } from '../../homes/lasting.ts';
 import { dataWarnings } from '../../homes/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -201,7 +202,7 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
   const changed =
     request.rollback === 'previous'
       ? rolledBack(view, service, now)
-      : respecified(view, service, addressed.spec);
+      : respecified(view, service, keepingLasting(addressed.spec, service.spec));
   // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
   const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
   const warnings = [

@@ -26,6 +26,8 @@ import type { AgentAbilities } from './session.ts';
 const MAX_REGISTRATIONS = 3;
 const WINDOW_MS = 8_000;
 const MAX_HOSTNAME_LENGTH = 255;
+/** A task's id and the longest path as JSON, even if each character needs an escape. */
+const MAX_UNLISTED_LENGTH = 32 * 1024;
 const MAX_ADDRESS_LENGTH = 255;
 /** Letters of a held view's id and digest together. Today they have 89. */
 const MAX_HELD_VIEW_LENGTH = 255;
@@ -118,6 +120,9 @@ export function checkVolumes(
 ): void {
   if (known + volumes.length > 2 * MAX_TOLD_VOLUMES || removed.length > 2 * MAX_TOLD_VOLUMES) {
     throw badMessage(`a node tells of ${MAX_TOLD_VOLUMES} volumes at most`);
+  }
+  if (volumes.some(({ unlisted }) => JSON.stringify(unlisted ?? {}).length > MAX_UNLISTED_LENGTH)) {
+    throw badMessage('the path of a volume in its container is too long');
   }
   if (volumes.some(({ name }) => name.length > MAX_VOLUME_NAME)) {
     throw badMessage(`the name of a volume has more than ${MAX_VOLUME_NAME} characters`);

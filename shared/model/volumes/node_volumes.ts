@@ -18,6 +18,8 @@ export interface NodeVolume {
   readonly usedAt: number;
   /** Whether its files are those of a database server. Absent: it has none, or the node has not looked. */
   readonly isDatabase?: boolean;
+  /** A task has mounted it for its image, and the task's spec does not name it. */
+  readonly unlisted?: { readonly taskId: string; readonly target: string };
 }
 
 /** What a node has at a path that the leader asked for. */

@@ -199,13 +199,14 @@ function decodeVolumes({
 }
 
 function encodeVolume(volume: NodeVolume): Encoded<NodeVolume__Output> {
-  const { name, createdAt, usedAt, storage, isDatabase } = volume;
+  const { name, createdAt, usedAt, storage, isDatabase, unlisted } = volume;
   return {
     isDatabase,
     name,
     createdAtUs: encodeTime(createdAt),
     usedAtUs: encodeTime(usedAt),
     storage: storageCodec.encode(storage ?? 'local'),
+    unlisted,
   };
 }
 
@@ -217,6 +218,7 @@ function decodeVolume(wire: NodeVolume__Output): NodeVolume {
     usedAt: decodeTime(wire.usedAtUs, 'NodeVolume.used_at'),
     ...(storage !== 'local' && { storage }),
     ...(wire.isDatabase !== undefined && { isDatabase: wire.isDatabase }),
+    ...(wire.unlisted && { unlisted: { taskId: wire.unlisted.taskId, target: wire.unlisted.target } }),
   };
 }
 

@@ -152,6 +152,7 @@ import type { TaskStatus as _skein_v1_TaskStatus, TaskStatus__Output as _skein_v
 import type { Templating as _skein_v1_Templating, Templating__Output as _skein_v1_Templating__Output } from './skein/v1/Templating.ts';
 import type { TmpfsOptions as _skein_v1_TmpfsOptions, TmpfsOptions__Output as _skein_v1_TmpfsOptions__Output } from './skein/v1/TmpfsOptions.ts';
 import type { Ulimit as _skein_v1_Ulimit, Ulimit__Output as _skein_v1_Ulimit__Output } from './skein/v1/Ulimit.ts';
+import type { UnlistedMount as _skein_v1_UnlistedMount, UnlistedMount__Output as _skein_v1_UnlistedMount__Output } from './skein/v1/UnlistedMount.ts';
 import type { UpdateConfig as _skein_v1_UpdateConfig, UpdateConfig__Output as _skein_v1_UpdateConfig__Output } from './skein/v1/UpdateConfig.ts';
 import type { UpdateStatus as _skein_v1_UpdateStatus, UpdateStatus__Output as _skein_v1_UpdateStatus__Output } from './skein/v1/UpdateStatus.ts';
 import type { ViewEncryption as _skein_v1_ViewEncryption, ViewEncryption__Output as _skein_v1_ViewEncryption__Output } from './skein/v1/ViewEncryption.ts';
@@ -352,6 +353,7 @@ export interface ProtoGrpcType {
       Templating: MessageTypeDefinition<_skein_v1_Templating, _skein_v1_Templating__Output>
       TmpfsOptions: MessageTypeDefinition<_skein_v1_TmpfsOptions, _skein_v1_TmpfsOptions__Output>
       Ulimit: MessageTypeDefinition<_skein_v1_Ulimit, _skein_v1_Ulimit__Output>
+      UnlistedMount: MessageTypeDefinition<_skein_v1_UnlistedMount, _skein_v1_UnlistedMount__Output>
       UpdateConfig: MessageTypeDefinition<_skein_v1_UpdateConfig, _skein_v1_UpdateConfig__Output>
       UpdateFailureAction: EnumTypeDefinition
       UpdateOrder: EnumTypeDefinition

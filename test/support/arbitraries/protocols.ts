@@ -42,7 +42,13 @@ function kind<K extends string>(name: K): fc.Arbitrary<K> {
 
 const nodeVolumes = list(
   fc.record(
-    { name: id, createdAt: time, usedAt: time, isDatabase: fc.boolean() },
+    {
+      name: id,
+      createdAt: time,
+      usedAt: time,
+      isDatabase: fc.boolean(),
+      unlisted: fc.record({ taskId: id, target: id }, plain),
+    },
     { ...plain, requiredKeys: ['name', 'createdAt', 'usedAt'] },
   ),
 );

@@ -28,6 +28,8 @@ export interface TestNodeOptions {
   readonly shutMs?: number;
   /** Images are missing until this resolves. */
   readonly pulled?: Promise<void>;
+  /** What the image declares. */
+  readonly imageVolumes?: readonly string[];
 }
 
 /** One life of the daemon on a host. */
@@ -42,9 +44,13 @@ export class TestNode {
   private set = EMPTY_SET;
   private readonly waiting = new Set<() => void>();
 
-  constructor(host: BusyboxHost, runtime: ContainerRuntime, { shutMs = 0, pulled }: TestNodeOptions) {
+  constructor(
+    host: BusyboxHost,
+    runtime: ContainerRuntime,
+    { shutMs = 0, pulled, imageVolumes = [] }: TestNodeOptions,
+  ) {
     this.runtime = runtime;
-    const images = fakeImages([host.layer], this.log);
+    const images = fakeImages([host.layer], this.log, { volumes: imageVolumes });
     this.database = new TaskDatabase({ log: silentLogger }, { root: host.root });
     const volumes = new LocalVolumes({ clock: systemClock, log: silentLogger }, { root: host.root });
     const storage = new DiskMarkStorage({ log: silentLogger, volumes }, { root: host.root });

@@ -1,6 +1,7 @@
 // Original file: proto/dispatcher.proto
 
 import type { Storage as _skein_v1_Storage, Storage__Output as _skein_v1_Storage__Output } from '../../skein/v1/Storage.ts';
+import type { UnlistedMount as _skein_v1_UnlistedMount, UnlistedMount__Output as _skein_v1_UnlistedMount__Output } from '../../skein/v1/UnlistedMount.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NodeVolume {
@@ -9,7 +10,9 @@ export interface NodeVolume {
   'usedAtUs'?: (number | string | Long);
   'storage'?: (_skein_v1_Storage);
   'isDatabase'?: (boolean);
+  'unlisted'?: (_skein_v1_UnlistedMount | null);
   '_isDatabase'?: "isDatabase";
+  '_unlisted'?: "unlisted";
 }
 
 export interface NodeVolume__Output {
@@ -18,5 +21,7 @@ export interface NodeVolume__Output {
   'usedAtUs': (number);
   'storage': (_skein_v1_Storage__Output);
   'isDatabase'?: (boolean);
+  'unlisted'?: (_skein_v1_UnlistedMount__Output | null);
   '_isDatabase'?: "isDatabase";
+  '_unlisted'?: "unlisted";
 }
