@@ -7,6 +7,10 @@ export const FILES_LABEL = 'skein.files';
 export const FILES_IMAGE_LABEL = 'skein.files.image';
 /** `true`: the archive fills only an empty volume. */
 export const FILES_ONCE_LABEL = 'skein.files.once';
+/** Paths in the volume, one on each line. They are data: only the first archive fills them. */
+export const FILES_DATA_LABEL = 'skein.files.data';
+/** `true`: a person has agreed that this archive removes many files. */
+export const FILES_REMOVE_LABEL = 'skein.files.remove';
 /** The path in the project that the volume stands for. The node creates a missing subpath of such a volume. */
 export const PROJECT_PATH_LABEL = 'skein.files.path';
 
@@ -15,6 +19,47 @@ export const ARCHIVE_ROOT = 'files';
 /** Every start may have to unpack that much. */
 export const MAX_SHIPPED_BYTES = 1024 ** 3;
 export const MAX_SHIPPED_FILES = 200_000;
+
+/** Code loses a few files in a release. A checkout that lacks the uploads loses more. */
+const MANY_FILES = 10;
+
+/** Files and links, without folders. A path has one character for each byte. Equal contents have equal texts. */
+export type FileList = readonly (readonly [path: string, content: string])[];
+
+/** What the last archive has left in a volume. */
+export interface ShippedState {
+  readonly Archive: string;
+  /** The number of its files. */
+  readonly Total: number;
+  /** Those that the next archive may remove or replace, because the application has not changed them. */
+  readonly Files: FileList;
+}
+
+export function removesMany(removed: number, total: number): boolean {
+  return removed >= MANY_FILES || (removed > 1 && removed > total / 2);
+}
+
+export function fileContent(digest: string): string {
+  return `file ${digest}`;
+}
+
+export function linkContent(target: string): string {
+  return `link ${target}`;
+}
+
+/** The paths of `FILES_DATA_LABEL`. */
+export function dataPathsIn(labels: Readonly<Record<string, string>>): readonly string[] {
+  return labels[FILES_DATA_LABEL]?.split('\n') ?? [];
+}
+
+export function isAmong(path: string, folders: readonly string[]): boolean {
+  return folders.some((folder) => `${path}/`.startsWith(`${folder}/`));
+}
+
+/** The name of the image that carries a large archive. */
+export function carrierName(archive: string): string {
+  return `localhost/skein-files:${archive}`;
+}
 
 /** The target of a config that holds an archive. The container does not get it. */
 export function archiveTarget(name: string): string {

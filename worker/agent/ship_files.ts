@@ -1,8 +1,10 @@
 // Gives the volumes of a task the files that its stack ships, from a config or from an image.
 import {
   archiveTarget,
+  dataPathsIn,
   FILES_LABEL,
   FILES_ONCE_LABEL,
+  FILES_REMOVE_LABEL,
   PROJECT_PATH_LABEL,
 } from '../../shared/api/shipped_files.ts';
 import type { Clock } from '../../shared/clock.ts';
@@ -53,7 +55,12 @@ export async function shipFiles(
     if (name !== undefined) {
       const manner = mount.source === '' ? 'copy' : labels[FILES_ONCE_LABEL] === 'true' ? 'once' : 'merge';
       const unpack = (folder: string) => unpackInto(folder, { name, mount }, dependencies, receiver);
-      await volumes.receive(volume, { name, manner, unpack }, signal);
+      const mayRemoveMany = labels[FILES_REMOVE_LABEL] === 'true';
+      await volumes.receive(
+        volume,
+        { name, manner, unpack, dataPaths: dataPathsIn(labels), mayRemoveMany },
+        signal,
+      );
       archives.add(archiveTarget(name));
     }
     if (subpath !== undefined) {

@@ -161,6 +161,11 @@ export interface ImageStore {
     readonly sizeBytes: number;
     readonly platforms: readonly Platform[];
   }>;
+  /** Asks the registry for the paths that an image declares as volumes, without a pull. */
+  volumesAtRegistry(
+    reference: string,
+    options: { readonly auth?: RegistryAuth; readonly signal: AbortSignal },
+  ): Promise<readonly string[]>;
   /**
    * Keeps the image for a task or container, also over restarts.
    * @returns the directories of its layers for overlayfs, top first

@@ -259,6 +259,15 @@ export class LocalImageStore implements ImageStore {
     return this.puller(client, parsed).resolve(parsed, options.signal);
   }
 
+  async volumesAtRegistry(
+    reference: string,
+    options: { readonly auth?: RegistryAuth; readonly signal: AbortSignal },
+  ) {
+    const parsed = parseReference(reference);
+    const client = await this.registries.client(parsed, options.auth, { isHurried: true });
+    return this.puller(client, parsed).volumes(parsed, options.signal);
+  }
+
   async load(archive: Readable, options: { readonly signal: AbortSignal }): Promise<readonly LocalImage[]> {
     return this.records.addition(async () => {
       const scratch = await this.content.scratch();

@@ -104,6 +104,15 @@ it.each<[string, () => { digest: string }]>([
   expect(later.map(({ method }) => method)).toEqual(['HEAD', 'HEAD']);
 });
 
+it.each([false, true])(
+  'reads the volumes of an image without its layers, behind an index: %s',
+  async (hasIndex) => {
+    const declaring = image({ ...CONFIG, config: { Volumes: { '/db': {} } } }, absentLayer({}));
+    tagged = (hasIndex ? index(foreign(), { ...declaring, platform }) : declaring).digest;
+    expect(await store.volumesAtRegistry(`${host}/app:1@${tagged}`, { signal })).toEqual(['/db']);
+  },
+);
+
 it.each([undefined, { status: 405 }, { status: 200 }])(
   'follows a moved tag when HEAD gets %j',
   async (reply) => {

@@ -64,6 +64,21 @@ export class Puller {
     };
   }
 
+  /** The paths that the image declares as volumes. It fetches no layer, and stores nothing. */
+  async volumes(reference: Reference, signal: AbortSignal): Promise<readonly string[]> {
+    const top = await this.topManifest(reference, signal);
+    let json = parseJson(top.bytes, 'the manifest');
+    if (isIndex(top.mediaType, json)) {
+      const document = (entry: Descriptor) => this.document(entry, signal);
+      const entry = await findManifest(parseIndex(json, 'the index'), '', reference.path, {
+        platformOf: (config) => this.platformOf(config, signal),
+        document,
+      });
+      json = parseJson(await document(entry), 'the manifest');
+    }
+    return (await this.configOf(parseManifest(json, 'the manifest').config, signal)).config.volumes;
+  }
+
   /** @returns the image, and the digest of the reference: that of the index, if there is one */
   async pull(
     reference: Reference,
@@ -120,15 +135,12 @@ export class Puller {
 
   /** Stores each document on the way, so that the next pull need not fetch it. @returns their digests */
   private async choose(index: readonly Descriptor[], { platform, signal }: PullOptions, name: string) {
-    const { client, content } = this.dependencies;
+    const { content } = this.dependencies;
     const read = new Set<string>();
     const { digest } = await findManifest(index, platform, name, {
       platformOf: (config) => this.platformOf(config, signal),
       document: async (entry) => {
-        const bytes =
-          (await this.stored(entry.digest)) ??
-          embedded(entry) ??
-          (await client.manifest(entry.digest, signal)).bytes;
+        const bytes = await this.document(entry, signal);
         read.add((await content.put(bytes)).digest);
         return bytes;
       },
@@ -136,10 +148,19 @@ export class Puller {
     return { chosen: digest, others: [...read].filter((other) => other !== digest) };
   }
 
-  private async platformOf(config: Descriptor, signal: AbortSignal): Promise<Platform> {
+  private async document(entry: Descriptor, signal: AbortSignal): Promise<Buffer> {
+    const known = (await this.stored(entry.digest)) ?? embedded(entry);
+    return known ?? (await this.dependencies.client.manifest(entry.digest, signal)).bytes;
+  }
+
+  private async configOf(config: Descriptor, signal: AbortSignal) {
     const bytes =
       (await this.stored(config.digest)) ?? embedded(config) ?? (await this.fetchConfig(config, signal));
-    const { os, architecture, variant } = parseImageConfig(bytes, 'the image config');
+    return parseImageConfig(bytes, 'the image config');
+  }
+
+  private async platformOf(config: Descriptor, signal: AbortSignal): Promise<Platform> {
+    const { os, architecture, variant } = await this.configOf(config, signal);
     return { os, architecture, ...(variant !== undefined && { variant }) };
   }
 

@@ -1,16 +1,21 @@
 // /skein/images: skein's own calls about the images of the whole cluster. Managers reach them on any node through a channel.
+import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
+import { ARCHIVE_ROOT, carrierName } from '../../../shared/api/shipped_files.ts';
+import { newId } from '../../../shared/ids.ts';
+import { listOfFiles, statesBelow } from '../../../worker/volume/shipped/file_states.ts';
 import { pruneTest } from './image_filter.ts';
 import { writeRemoved } from './json/image.ts';
 import { callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
-import { filterContext, type ImageBackend } from './images.ts';
+import { filterContext, type ImageBackend, mustFind } from './images.ts';
+import { registryAuth } from './registry_auth.ts';
 
 export function clusterImageRoutes(
   app: FastifyInstance,
   { images, clusterImages }: ImageBackend,
-  { log }: RouteTools,
+  { log, random }: RouteTools,
 ): void {
   app.get('/skein/images/makers', async (request, reply) => {
     const { claims } = await clusterImages.pinner.claims(
@@ -27,7 +32,30 @@ export function clusterImageRoutes(
     return sendStream(reply, 'application/octet-stream', part, log);
   });
 
-  // With `?node=`, a manager forwards it there.
+  // With `?node=`, a manager forwards the next three there.
+  app.get('/skein/images/volumes', async (request, reply) => {
+    const [query, auth] = [new Query(request), registryAuth(request)];
+    const name = query.string('name');
+    const options = { signal: callContext(reply).signal, ...(auth !== undefined && { auth }) };
+    return {
+      Volumes: query.boolean('registry')
+        ? await images.volumesAtRegistry(name, options)
+        : mustFind(images, name).config.volumes,
+    };
+  });
+
+  app.get('/skein/images/shipped', async (request, reply) => {
+    const { id } = mustFind(images, carrierName(new Query(request).string('archive')));
+    // It looks like a task's id, so the next skeind ends a hold that is left over.
+    const holder = newId(random);
+    try {
+      const [layer = ''] = (await images.hold(id, holder)).lowerDirs;
+      return { Files: listOfFiles(await statesBelow(join(layer, ARCHIVE_ROOT), callContext(reply).signal)) };
+    } finally {
+      await images.release(holder);
+    }
+  });
+
   app.post('/skein/images/prune', async (request) => {
     const pruned = await clusterImages.guard.pruneForCluster(
       pruneTest(new Query(request).filters(), filterContext(images)),

@@ -152,7 +152,7 @@ export function filterContext(images: ImageStore): FilterContext {
   return { mustFind: (reference) => mustFind(images, reference), now: systemClock.now() };
 }
 
-function mustFind(images: ImageStore, reference: string): LocalImage {
+export function mustFind(images: ImageStore, reference: string): LocalImage {
   const image = images.find(reference);
   if (image === undefined) {
     throw imageNotFound(reference);

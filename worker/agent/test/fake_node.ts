@@ -59,6 +59,7 @@ export function fakeImages(
     tag: unused,
     remove: unused,
     prune: unused,
+    volumesAtRegistry: unused,
     history: unused,
   };
 }

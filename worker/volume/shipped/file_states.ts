@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { lstat, open, readdir, readlink } from 'node:fs/promises';
+import { fileContent, type FileList, linkContent } from '../../../shared/api/shipped_files.ts';
 import { eachOf } from '../../../shared/async/each_of.ts';
 import { bytesOf } from '../../../shared/file_tree/names.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
@@ -36,7 +37,7 @@ export async function stateOf(path: Buffer): Promise<FileState | undefined> {
 
 async function contentOf(path: Buffer, status: Stats): Promise<string> {
   if (status.isSymbolicLink()) {
-    return `link ${await readlink(path, 'latin1')}`;
+    return linkContent(await readlink(path, 'latin1'));
   }
   if (!status.isFile()) {
     return status.isDirectory() ? FOLDER : 'special';
@@ -46,7 +47,7 @@ async function contentOf(path: Buffer, status: Stats): Promise<string> {
   for await (const chunk of file.createReadStream()) {
     hash.update(chunk);
   }
-  return `file ${hash.digest('base64url')}`;
+  return fileContent(hash.digest('base64url'));
 }
 
 /** @param root no other program may change it meanwhile */
@@ -67,6 +68,12 @@ export async function statesBelow(root: string, signal: AbortSignal): Promise<Fi
     });
   }
   return states;
+}
+
+export function listOfFiles(states: FileStates): FileList {
+  return [...states]
+    .filter(([, { content }]) => content !== FOLDER)
+    .map(([path, { content }]) => [path, content]);
 }
 
 export function below(root: string, path: string): Buffer {

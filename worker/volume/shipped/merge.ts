@@ -3,14 +3,28 @@
 import { closeSync, constants } from 'node:fs';
 import { lchown, link, lutimes, mkdir, open, rename, rm, rmdir, unlink } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { isDatabaseFile, marksDatabase } from '../../../shared/api/shipped_files.ts';
+import {
+  type FileList,
+  isAmong,
+  isDatabaseFile,
+  marksDatabase,
+  removesMany,
+} from '../../../shared/api/shipped_files.ts';
 import { eachOf } from '../../../shared/async/each_of.ts';
-import { bytesOf } from '../../../shared/file_tree/names.ts';
+import { bytesOf, readable } from '../../../shared/file_tree/names.ts';
 import { inDirectory } from '../../../shared/file_tree/open_directory.ts';
 import { same } from '../../../shared/model/same.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { O_PATH, openInRoot } from '../../../shared/system_calls/open_file.ts';
-import { below, FILES_AT_ONCE, type FileState, type FileStates, FOLDER, stateOf } from './file_states.ts';
+import {
+  below,
+  FILES_AT_ONCE,
+  type FileState,
+  type FileStates,
+  FOLDER,
+  listOfFiles,
+  stateOf,
+} from './file_states.ts';
 
 const MAX_NAME_BYTES = 255;
 
@@ -25,6 +39,10 @@ export interface Merge {
   readonly after: FileStates;
   /** No container has used the volume yet. */
   readonly isFirst: boolean;
+  /** Paths that only the first version fills. */
+  readonly dataPaths: readonly string[];
+  /** Without it, a version that lacks many files removes none. They may be users' files that a checkout lacks. */
+  readonly mayRemoveMany: boolean;
   /** The time of new files. Web servers and compilers tell versions apart by it. */
   readonly now: Date;
   readonly signal: AbortSignal;
@@ -35,9 +53,10 @@ export async function mergeFiles(merge: Merge): Promise<ReadonlySet<string>> {
   const { before, after, signal } = merge;
   const kept = new Set<string>();
   const isOfDatabase = databaseTest([...before.keys(), ...after.keys()]);
+  const isData = (path: string) => isOfDatabase(path) || isAmong(readable(path), merge.dataPaths);
   const step = (change: typeof put) => async (path: string) => {
     signal.throwIfAborted();
-    const isFree = merge.isFirst || !isOfDatabase(path);
+    const isFree = merge.isFirst || !isData(path);
     if (!(isFree && (await inVolume(merge.root, path, (place) => change(merge, path, place))))) {
       kept.add(path);
     }
@@ -51,14 +70,30 @@ export async function mergeFiles(merge: Merge): Promise<ReadonlySet<string>> {
     changed.filter((path) => isFolder(path)),
     changed.filter((path) => !isFolder(path)),
   ];
-  await eachOf(gone.sort().reverse(), 1, signal, step(remove));
+  const shipped = listOfFiles(before);
+  const lacking = shipped.filter(([path]) => (!after.has(path) || isFolder(path)) && !isData(path));
+  const isRefused =
+    !merge.mayRemoveMany &&
+    removesMany((await untouched(merge.root, lacking, signal)).length, shipped.length);
+  await eachOf(gone.sort().reverse(), 1, signal, step(isRefused ? async () => false : remove));
   await eachOf(folders, 1, signal, step(put));
   await eachOf(files, FILES_AT_ONCE, signal, step(put));
   return kept;
 }
 
+/** Those of the files that the volume still has as they were shipped. */
+export async function untouched(root: number, files: FileList, signal: AbortSignal): Promise<FileList> {
+  const found = new Set<string>();
+  await eachOf(files, FILES_AT_ONCE, signal, async ([path, content]) => {
+    if (await inVolume(root, path, async (place) => (await stateOf(place))?.content === content)) {
+      found.add(path);
+    }
+  });
+  return files.filter(([path]) => found.has(path));
+}
+
 /** The files of a database belong together. One from another copy would corrupt it. */
-function databaseTest(paths: readonly string[]): (path: string) => boolean {
+export function databaseTest(paths: readonly string[]): (path: string) => boolean {
   const folders = new Set(paths.filter((path) => marksDatabase(posix.basename(path))).map(posix.dirname));
   const isInside = (path: string): boolean =>
     folders.has(path) || (path !== '.' && isInside(posix.dirname(path)));

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { receive, type Shipment } from './receive.ts';
+import { receive, type Shipment, shippedState } from './receive.ts';
 
 type Files = Readonly<Record<string, string>>;
 let top: string;
@@ -38,11 +38,11 @@ function read(folder = data): Files {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
 
-function ship(files: Files, manner: Shipment['manner'] = 'merge') {
+function ship(files: Files, manner: Shipment['manner'] = 'merge', more: Partial<Shipment> = {}) {
   const unpack = async (folder: string) => write(join(folder, 'files'), files);
   return receive(
     data,
-    { name: JSON.stringify(files), manner, unpack },
+    { name: JSON.stringify(files), manner, unpack, ...more },
     new Date(0),
     new AbortController().signal,
   );
@@ -80,4 +80,31 @@ it('follows no link out of the volume', async () => {
   symlinkSync(join(top, 'outside'), join(data, 'a'));
   await ship({ 'a/x': '2', 'a/y': '2' });
   expect(read(join(top, 'outside'))).toEqual({ x: '1' });
+});
+
+const UPLOADS = { 'up/a': '1', 'up/b': '1', 'up/c': '1' };
+
+it('removes many files only with leave, and still updates the others', async () => {
+  await ship({ ...UPLOADS, code: '1' });
+  await ship({ code: '2' });
+  expect(read()).toEqual({ ...UPLOADS, code: '2' });
+  await ship({ code: '3' }, 'merge', { mayRemoveMany: true });
+  expect(read()).toEqual({ code: '3' });
+});
+
+it('fills a data path only the first time', async () => {
+  const more = { dataPaths: ['up'], mayRemoveMany: true };
+  await ship({ ...UPLOADS, upper: '1' }, 'merge', more);
+  await ship({ 'up/a': '2', 'up/new': '2', upper: '2' }, 'merge', more);
+  expect(read()).toEqual({ ...UPLOADS, upper: '2' });
+});
+
+it('tells which shipped files the next archive may touch', async () => {
+  await ship({ ...UPLOADS, 'a.db': '1' });
+  write(data, { 'up/a': 'app', new: 'app' });
+  rmSync(join(data, 'up/b'));
+  expect(await shippedState(data, new AbortController().signal)).toMatchObject({
+    Total: 4,
+    Files: [['up/c', expect.any(String)]],
+  });
 });

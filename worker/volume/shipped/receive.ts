@@ -2,19 +2,19 @@
 // can tell the application's changes from the user's.
 import { lstat, lutimes, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { ARCHIVE_ROOT } from '../../../shared/api/shipped_files.ts';
+import { ARCHIVE_ROOT, type ShippedState } from '../../../shared/api/shipped_files.ts';
 import { eachOf } from '../../../shared/async/each_of.ts';
 import { writeDurably } from '../../../shared/durable_file.ts';
 import { readable, textOf } from '../../../shared/file_tree/names.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { badVolume } from '../errors.ts';
-import { below, FILES_AT_ONCE, type FileState, statesBelow } from './file_states.ts';
-import { inVolume, mergeFiles, setAccess } from './merge.ts';
+import { below, FILES_AT_ONCE, type FileState, listOfFiles, statesBelow } from './file_states.ts';
+import { databaseTest, inVolume, type Merge, mergeFiles, setAccess, untouched } from './merge.ts';
 
 /** Beside the volume's data. */
 export const RECEIPT_FILE = 'shipped.json';
 
-export interface Shipment {
+export interface Shipment extends Partial<Pick<Merge, 'dataPaths' | 'mayRemoveMany'>> {
   /** Changes with the content. */
   readonly name: string;
   /** `copy`: the volume is new and ends with its container. `once`: only an empty volume gets the files. */
@@ -36,7 +36,7 @@ export async function receive(
   now: Date,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const { name, manner } = shipment;
+  const { name, manner, dataPaths = [], mayRemoveMany = false } = shipment;
   const receiptFile = join(dirname(mountpoint), RECEIPT_FILE);
   const receipt = await readReceipt(receiptFile);
   const isFirst = receipt === undefined ? (await readdir(mountpoint)).length === 0 : receipt.name === '';
@@ -57,7 +57,7 @@ export async function receive(
     const before = new Map(receipt?.files);
     const aside = join(dirname(mountpoint), 'replaced');
     const kept = await withRoot(mountpoint, (root) =>
-      mergeFiles({ root, staged, aside, before, after, isFirst, now, signal }),
+      mergeFiles({ root, staged, aside, before, after, isFirst, dataPaths, mayRemoveMany, now, signal }),
     );
     const files = [
       ...[...after].filter(([path]) => !kept.has(path)),
@@ -66,6 +66,19 @@ export async function receive(
     await writeDurably(receiptFile, JSON.stringify({ name, files } satisfies Receipt));
     return [...kept].map(readable);
   });
+}
+
+export async function shippedState(mountpoint: string, signal: AbortSignal): Promise<ShippedState> {
+  const receipt = await readReceipt(join(dirname(mountpoint), RECEIPT_FILE));
+  const states = new Map(receipt?.files);
+  const files = listOfFiles(states);
+  const isOfDatabase = databaseTest([...states.keys()]);
+  const plain = files.filter(([path]) => !isOfDatabase(path));
+  return {
+    Archive: receipt?.name ?? '',
+    Total: files.length,
+    Files: await withRoot(mountpoint, (root) => untouched(root, plain, signal)),
+  };
 }
 
 /** Creates the missing folders of a path in the volume. */
