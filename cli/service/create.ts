@@ -1,7 +1,10 @@
 // skein service create: turns flags into a spec, names into ids and the image into a digest, and waits for the service.
+import { posix } from 'node:path';
 import { registryAuthFor } from '../client/registry_auth.ts';
+import type { Mount } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { tellAddresses } from '../domain/addresses.ts';
+import { imageVolumes } from '../image/declared_volumes.ts';
 import { readEnvironmentFile } from '../opts/pairs.ts';
 import { waitForService } from '../progress/wait.ts';
 import { CREATE_FLAGS } from './spec/create_flags.ts';
@@ -58,6 +61,15 @@ export const command = defineCommand({
       configs,
       env,
     });
+    const mounted = new Set(
+      (flags.mount as readonly Mount[]).map(({ Target = '' }) => posix.resolve('/', Target)),
+    );
+    const declared = await imageVolumes(context, pinned.image, pinned.image !== image);
+    for (const path of declared?.filter((one) => !mounted.has(one)) ?? []) {
+      stderr.write(
+        `the image keeps data in ${path}, which is deleted when a task ends. To keep it, add --mount type=volume,src=NAME,dst=${path}\n`,
+      );
+    }
     const auth = flags['with-registry-auth'] ? await registryAuthFor(image, { env, stderr }) : undefined;
     const call = {
       body: spec,

@@ -1,12 +1,13 @@
 // Builds the images of a project on the manager that the command talks to. The other nodes fetch them from there.
 import { isAbsolute, resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { slugOf } from '../../shared/api/stack_names.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
+import { imageVolumes } from '../image/declared_volumes.ts';
 import { atPlace } from './compose/errors.ts';
 import type { LoadedProject } from './compose/load.ts';
 import type { Build, Project } from './compose/project.ts';
-import { slugOf } from './files/places.ts';
 import { builtTag, type ChosenImage } from './images.ts';
 import { groupBy } from './model.ts';
 import { ulimitsOf } from './specs/container.ts';
@@ -53,7 +54,10 @@ export async function buildAll(
       id ??= await buildOne(context, loaded, { key, build, names, quiet });
       const query = { repo: builtName(project, key), tag: builtTag(id) };
       await context.api.post(`/images/${id}/tag`, { query });
-      images.set(key, { reference: `${query.repo}:${query.tag}` });
+      images.set(key, {
+        reference: `${query.repo}:${query.tag}`,
+        volumes: await imageVolumes(context, id, false),
+      });
     }
   }
   return images;

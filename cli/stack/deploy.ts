@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { list, text, toggle, type Values } from '../flags/flag.ts';
+import { imageVolumes } from '../image/declared_volumes.ts';
 import { buildAll, buildsOf, builtName } from './builds.ts';
 import { COMPOSE_FLAGS, loadOptions } from './compose/flags.ts';
 import { type LoadedProject, loadProject } from './compose/load.ts';
@@ -88,9 +89,13 @@ async function goalOf(
     [sources.stored.get(serviceName(project.name, key))?.TaskTemplate.ContainerSpec.Image ?? ''].find(
       isBuiltImage,
     );
-  const wanted = withImages(
-    [...builds.keys()].map((key) => [key, { reference: lastBuild(key) ?? builtName(project, key) }]),
-  );
+  const lastBuilds = new Map<string, ChosenImage>();
+  for (const key of builds.keys()) {
+    const reference = lastBuild(key);
+    const volumes = reference === undefined ? undefined : await imageVolumes(context, reference, false);
+    lastBuilds.set(key, { reference: reference ?? builtName(project, key), volumes });
+  }
+  const wanted = withImages(lastBuilds);
   const goal = { wanted, cause: 'deploy', prune: flags.prune };
   if (builds.size === 0) {
     return goal;

@@ -1,8 +1,10 @@
 // Finds out exactly which image each service gets, so that a plan sees a change and a rollback can return to it.
+import { IMAGE_PATHS_LABEL } from '../../shared/api/stack_names.ts';
 import { once } from '../../shared/once.ts';
 import type { Client } from '../client/client.ts';
 import type { Placement, ServiceSpec } from '../client/types.ts';
 import type { Context } from '../context.ts';
+import { imageVolumes, makerOf } from '../image/declared_volumes.ts';
 import { imagePath } from '../image/reference.ts';
 import { pinImage } from '../service/spec/resolve.ts';
 import type { Project } from './compose/project.ts';
@@ -16,12 +18,8 @@ export interface ChosenImage {
   readonly platforms?: Placement['Platforms'];
   /** Neither its registry nor a node that made it has answered for it. */
   readonly isUnknown?: boolean;
-  /** Paths that it declares as volumes, if this manager has it. */
-  readonly volumes?: readonly string[];
-}
-
-interface LocalImage {
-  readonly Config?: { readonly Volumes?: object | null };
+  /** Paths that it declares as volumes. Undefined if nobody could tell. */
+  readonly volumes?: readonly string[] | undefined;
 }
 
 /** Each build has a tag of its own, so that it cannot reach a service before the deploy says so. */
@@ -33,13 +31,9 @@ export function isBuiltImage(reference: string): boolean {
   return /:build-[0-9a-f]{12}$/.test(reference);
 }
 
-/** The image that a node has made under this name. The asked manager's comes first, then another manager's. */
+/** The image that a node has made under this name. */
 export async function madeImageId(api: Client, name: string): Promise<string | undefined> {
-  const makers = await api.get<readonly { readonly ImageID: string; readonly Manager: boolean }[]>(
-    '/skein/images/makers',
-    { query: { name } },
-  );
-  return (makers.find(({ Manager }) => Manager) ?? makers[0])?.ImageID;
+  return (await makerOf(api, name))?.ImageID;
 }
 
 /** @param keys of the services @param policy as `--resolve-image` has it */
@@ -63,8 +57,14 @@ export async function resolveImages(
     groupBy(keys, (key) => project.services[key]?.image ?? ''),
     async ([name, users]) => {
       const id = await madeImageId(api, name);
-      const local = await api.get<LocalImage>(`/images/${imagePath(name)}/json`).catch(accepting(400, 404));
+      const local = await api.get<object>(`/images/${imagePath(name)}/json`).catch(accepting(400, 404));
       const lookUp = once(() => pinImage(api, name, env, SILENT));
+      const asked = new Map<string, ChosenImage['volumes']>();
+      const volumesOf = async (reference: string, asksRegistry: boolean) => {
+        const paths = asked.get(reference) ?? (await imageVolumes(context, reference, asksRegistry));
+        asked.set(reference, paths);
+        return paths;
+      };
       for (const key of users) {
         const spec = stored.get(serviceName(project.name, key));
         const before =
@@ -83,11 +83,15 @@ export async function resolveImages(
         const stays = id === undefined || id === before?.id || before?.reference === `${name}:latest`;
         const usual = before && stays ? { ...before, id: id ?? before.id } : { reference: name, id };
         const isUnknown = !isSettled && (found ?? before ?? id ?? local) === undefined;
-        chosen.set(key, {
-          ...(found ?? usual),
-          isUnknown,
-          volumes: Object.keys(local?.Config?.Volumes ?? {}),
-        });
+        const image: ChosenImage = found ?? usual;
+        // Registries limit requests, so an unchanged image is not asked for again.
+        const isSame =
+          image.reference === before?.reference &&
+          (found !== undefined || (id !== undefined && id === before.id));
+        const volumes =
+          (isSame ? before.volumes : undefined) ??
+          (await volumesOf(image.reference, !isSettled && !isUnknown));
+        chosen.set(key, { ...image, isUnknown, volumes });
       }
     },
   );
@@ -95,9 +99,11 @@ export async function resolveImages(
 }
 
 function imageIn({ Labels, TaskTemplate }: ServiceSpec): ChosenImage {
+  const [image, ...paths] = Labels?.[IMAGE_PATHS_LABEL]?.split('\n') ?? [];
   return {
     reference: TaskTemplate.ContainerSpec.Image,
     id: Labels?.[IMAGE_ID_LABEL],
+    volumes: image === TaskTemplate.ContainerSpec.Image ? paths : undefined,
     platforms: TaskTemplate.Placement?.Platforms,
   };
 }

@@ -1,5 +1,6 @@
 // The words that the steps of a deploy share: what a stack should be, and what the cluster has. Pure.
 import { createHash } from 'node:crypto';
+import { IMAGE_VOLUME_LABEL } from '../../shared/api/stack_names.ts';
 import type { DataCopy } from '../client/cluster_data.ts';
 import type { DataObject, Mount, Network, Service, ServiceSpec, SwarmNode, Task } from '../client/types.ts';
 import type { Output } from '../context.ts';
@@ -115,16 +116,34 @@ export function serviceName(stack: string, key: string): string {
     : `${name.slice(0, 56)}-${createHash('sha256').update(key).digest('hex').slice(0, 6)}`;
 }
 
-export function shortName(stack: string, name: string): string {
-  return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
-}
-
 export function mountsOf(spec: ServiceSpec): readonly Mount[] {
   return spec.TaskTemplate.ContainerSpec.Mounts ?? [];
 }
 
 export function volumeLabels(mount: Mount): Labels {
   return mount.VolumeOptions?.Labels ?? {};
+}
+
+export function isImageVolume(mount: Mount): boolean {
+  return IMAGE_VOLUME_LABEL in volumeLabels(mount);
+}
+
+export function withMounts(spec: ServiceSpec, Mounts: readonly Mount[]): ServiceSpec {
+  const { TaskTemplate: task } = spec;
+  return { ...spec, TaskTemplate: { ...task, ContainerSpec: { ...task.ContainerSpec, Mounts } } };
+}
+
+export function withVolumeLabels(mount: Mount, labels: Labels): Mount {
+  return {
+    ...mount,
+    VolumeOptions: { ...mount.VolumeOptions, Labels: { ...volumeLabels(mount), ...labels } },
+  };
+}
+
+export function hasFeature({ Description }: SwarmNode, feature: string): boolean {
+  return (
+    Description?.Engine?.Plugins?.some(({ Type, Name }) => Type === 'Feature' && Name === feature) === true
+  );
 }
 
 export function dataNames(

@@ -9,6 +9,7 @@ import {
   type ClusterState,
   type DataKind,
   dataNames,
+  hasFeature,
   STACK_LABEL,
   type WantedStack,
 } from './model.ts';
@@ -51,11 +52,9 @@ export async function readCluster(api: Client, stack: string): Promise<ClusterSt
 
 /** An earlier release would publish a port of 127.0.0.1 to everybody, and leave shipped folders empty. */
 function requireRelease(nodes: readonly SwarmNode[]): void {
-  const earlier = nodes.flatMap(({ Description }) =>
-    Description?.Engine?.Plugins?.some(({ Type, Name }) => Type === 'Feature' && Name === 'stacks')
-      ? []
-      : (Description?.Hostname ?? []),
-  );
+  const earlier = nodes
+    .filter((node) => !hasFeature(node, 'stacks'))
+    .flatMap(({ Description }) => Description?.Hostname ?? []);
   if (earlier.length > 0) {
     throw new CliError(
       `skein stack needs skein 1.1.0 on every node: upgrade ${earlier[0]} first, or use docker stack deploy`,

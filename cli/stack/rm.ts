@@ -1,14 +1,15 @@
 // skein stack rm: removes the objects of a stack, and waits until they are gone. Volumes go only if the user says so.
+import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
 import { ApiError } from '../client/client.ts';
-import type { DataCopy } from '../client/cluster_data.ts';
-import type { DataObject, Network, Service, SwarmNode } from '../client/types.ts';
+import type { DataCopy, DataList } from '../client/cluster_data.ts';
+import type { DataObject, Mount, Network, Service, SwarmNode } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { confirm } from '../confirm.ts';
 import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
-import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL } from './model.ts';
+import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL, volumeLabels } from './model.ts';
 import { accepting, callEach, nothingFound, ofStack, stackServices } from './read_cluster.ts';
 import { readReleases, specsOf } from './releases.ts';
 import { awaitTaskEnds } from './rollout/apply.ts';
@@ -21,13 +22,18 @@ const TURN_WAIT_MS = 15 * 60_000;
 
 type Volume = Pick<DataCopy, 'Name' | 'NodeID' | 'Hostname'>;
 
+interface VolumesOfStack {
+  readonly Names: readonly string[];
+  readonly Spared?: readonly string[];
+}
+
 export const command = defineCommand({
   usage: 'stack rm [OPTIONS] STACK [STACK...]',
   summary: 'Remove one or more stacks',
   aliases: ['stack rm', 'stack remove', 'stack down'],
   examples: [
     ['stack rm shop', 'remove it and keep its data for the next deploy'],
-    ['stack rm --volumes shop', 'also delete its volumes on all nodes, after a question'],
+    ['stack rm --volumes shop', 'also delete its named volumes on all nodes, after a question'],
   ],
   flags: {
     detach: toggle('Do not wait for the tasks to end', 'd'),
@@ -79,6 +85,7 @@ async function remove(
   }
   try {
     const services = await stackServices(api, stack);
+    await noteExternalVolumes(context, stack, services);
     const objects = await otherObjects(context, stack, lease?.id);
     for (const { Name, NodeID, Hostname } of volumes ?? []) {
       const query = new URLSearchParams({ node: NodeID, stack, name: Name });
@@ -112,6 +119,27 @@ async function remove(
   }
 }
 
+/** A later `--volumes` has no spec to tell them by. A node that is down or older knows only those that a task has used. */
+async function noteExternalVolumes(
+  { api }: Context,
+  stack: string,
+  services: readonly Service[],
+): Promise<void> {
+  const external = services
+    .flatMap(({ Spec }) => dataMounts(Spec))
+    .filter((mount) => mount.Type === 'volume' && !(STACK_LABEL in volumeLabels(mount)));
+  const names = new Set(external.map(({ Source }) => ofFirstSlot(Source)));
+  const list =
+    names.size === 0 ? undefined : await api.get<DataList>('/skein/volumes').catch(accepting(404, 501, 503));
+  await callEach(
+    list?.Copies.filter(({ Name, NodeState }) => names.has(Name) && NodeState !== 'down') ?? [],
+    ({ Name, NodeID }) =>
+      api
+        .post('/skein/volumes/of-stack', { query: { node: NodeID, stack, name: Name } })
+        .catch(accepting(404, 501, 503)),
+  );
+}
+
 /** Titles by the paths of the API. */
 async function otherObjects(
   { api }: Context,
@@ -131,29 +159,45 @@ async function otherObjects(
   return objects;
 }
 
-/** Those that a task of the stack has created, and no other service names. External volumes lack the stack's label. */
+/** Those that a task of the stack has created, without bound paths, external ones, and those that another service names. */
 async function volumesOf({ api, stderr }: Context, stack: string): Promise<readonly Volume[]> {
-  const others = (await api.get<readonly Service[]>('/services')).filter(
-    ({ Spec }) => Spec.Labels?.[STACK_LABEL] !== stack,
-  );
-  const own = (await stackServices(api, stack)).flatMap(({ Spec }) => dataMounts(Spec));
-  const external = own.filter(({ VolumeOptions }) => VolumeOptions?.Labels?.[STACK_LABEL] === undefined);
-  const spared = new Set(
-    [...others.flatMap(({ Spec }) => dataMounts(Spec)), ...external].map(({ Source }) => Source),
-  );
+  const services = await api.get<readonly Service[]>('/services');
+  const isOwn = ({ Spec }: Service) => Spec.Labels?.[STACK_LABEL] === stack;
+  const own = services.filter(isOwn).flatMap(({ Spec }) => dataMounts(Spec));
+  const others = services.filter((one) => !isOwn(one)).flatMap(({ Spec }) => dataMounts(Spec));
+  const isSpared = (mount: Mount) =>
+    !(STACK_LABEL in volumeLabels(mount)) || PROJECT_PATH_LABEL in volumeLabels(mount);
+  const spared = new Set([...others, ...own.filter(isSpared)].map(({ Source }) => Source));
+  const named = new Set(own.map(({ Source }) => ofFirstSlot(Source)));
   const found: Volume[] = [];
+  const kept: Volume[] = [];
   await callEach(await api.get<readonly SwarmNode[]>('/nodes'), async ({ ID, Status, Description }) => {
     const Hostname = Description?.Hostname ?? ID;
     if (Status.State === 'down') {
       stderr.write(`${Hostname} is down and keeps its volumes: run the command again when it is back\n`);
       return;
     }
-    const { Names } = await api.get<{ readonly Names: readonly string[] }>('/skein/volumes/of-stack', {
+    const { Names, Spared } = await api.get<VolumesOfStack>('/skein/volumes/of-stack', {
       query: { node: ID, stack },
     });
-    found.push(...Names.filter((name) => !spared.has(name)).map((Name) => ({ Name, NodeID: ID, Hostname })));
+    // A node of 1.1.0 cannot tell which ones to spare, so only a spec can.
+    const unknown = Spared === undefined ? Names.filter((name) => !named.has(name)) : [];
+    if (unknown.length > 0) {
+      stderr.write(
+        `${Hostname} keeps ${unknown.join(', ')}, which may be bound or external: upgrade it, and run the command again\n`,
+      );
+    }
+    const here = (Name: string) => ({ Name, NodeID: ID, Hostname });
+    found.push(...Names.filter((name) => !unknown.includes(name)).map(here));
+    kept.push(...(Spared ?? []).map(here));
   });
-  return found;
+  for (const { Name, Hostname } of kept) {
+    spared.add(Name);
+    stderr.write(
+      `${Name} is bound or external, and stays. To delete it, run \`skein volume rm --node ${Hostname} ${Name}\`\n`,
+    );
+  }
+  return found.filter(({ Name }) => !spared.has(Name));
 }
 
 async function removeWhenFree(context: Context, path: string): Promise<void> {

@@ -1,6 +1,7 @@
 // skein stack rollback: deploys the specs of an earlier release again.
+import { FILES_DATA_LABEL, FILES_ONCE_LABEL } from '../../shared/api/shipped_files.ts';
 import type { Client } from '../client/client.ts';
-import type { ServiceSpec } from '../client/types.ts';
+import type { Mount, ServiceSpec } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { toggle, unsigned } from '../flags/flag.ts';
@@ -13,9 +14,14 @@ import {
   IMAGE_ID_LABEL,
   isJob,
   isScheduled,
+  mountsOf,
+  volumeLabels,
+  withMounts,
   without,
+  withVolumeLabels,
 } from './model.ts';
 import { imageText } from './plan/difference.ts';
+import { mergedArchive } from './plan/files.ts';
 import { accepting } from './read_cluster.ts';
 import { isGood, type Release, releasesAmong, specsOf } from './releases.ts';
 import { ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
@@ -50,7 +56,8 @@ export const command = defineCommand({
         const isSettled =
           spared.has(spec.Name) ||
           (running.has(imageText(spec)) && isBuiltImage(spec.TaskTemplate.ContainerSpec.Image));
-        services.push(withoutWaits(isSettled ? spec : await withSameImage(context.api, spec), spared));
+        const pinned = isSettled ? spec : await withSameImage(context.api, spec);
+        services.push(withoutWaits(withPresentData(pinned, cluster), spared));
       }
       const warnings = [
         DATA_STAYS,
@@ -77,6 +84,23 @@ function choose({ stack, data }: ClusterState, number: number | undefined): Rele
     throw new CliError(`stack ${stack} has no ${missing}: see \`skein stack history ${stack}\``);
   }
   return release;
+}
+
+/** A path that is data today stays data, although the earlier release shipped files into it. */
+function withPresentData(spec: ServiceSpec, { services }: ClusterState): ServiceSpec {
+  const present = services.flatMap(({ Spec }) => mountsOf(Spec));
+  const marked = (mount: Mount) => {
+    const now = present.find(({ Source }) => Source === mount.Source);
+    if (now === undefined || mergedArchive(mount) === undefined) {
+      return mount;
+    }
+    const dataPaths = volumeLabels(now)[FILES_DATA_LABEL];
+    return withVolumeLabels(mount, {
+      ...(mergedArchive(now) === undefined && { [FILES_ONCE_LABEL]: 'true' }),
+      ...(dataPaths !== undefined && { [FILES_DATA_LABEL]: dataPaths }),
+    });
+  };
+  return withMounts(spec, mountsOf(spec).map(marked));
 }
 
 function withoutWaits(spec: ServiceSpec, jobs: ReadonlySet<string>): ServiceSpec {

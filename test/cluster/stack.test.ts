@@ -132,6 +132,7 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       './work:/work',
       './one.conf:/one.conf',
       './data:/data',
+      'named:/named',
     ];
     const deploy = { ...QUICK, placement: { constraints: ['node.hostname==h3'] } };
     const inApp = (line: string) => folder.skein('exec files_app.1 sh -c', line);
@@ -149,7 +150,7 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     };
     const secrets = { key: { file: 'key' }, none: { file: 'none' } };
     folder.write({
-      ...compose({ app, side: { ...BOX, volumes: ['./data/in:/in'] } }, { secrets }),
+      ...compose({ app, side: { ...BOX, volumes: ['./data/in:/in'] } }, { secrets, volumes: { named: {} } }),
       none: '',
       'large/noise': randomBytes(1_200_000),
     });
@@ -167,12 +168,15 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     expect(plan.Objects).toContainEqual(expect.objectContaining({ Action: 'update', Name: 'files_app' }));
     expect(await read()).toBe('111X11R');
 
-    expect(await folder.attempt('stack rm --volumes files', { input: 'n\n' })).toMatchObject({ code: 1 });
     expect(await folder.skein('stack rm files')).toContain('Keeping the data of files_data-');
     const { Data } = JSON.parse(await folder.skein('stack deploy --format json files'));
     expect(Data).toContainEqual(expect.objectContaining({ Path: './data', Nodes: ['h3'] }));
     expect(await read()).toBe('222X22R');
-    expect(await folder.attempt('stack rm --volumes files', { input: 'y\n' })).toMatchObject({ code: 0 });
+    expect(await folder.attempt('stack rm --volumes files', { input: 'n\n' })).toMatchObject({ code: 1 });
+    const { code, stderr } = await folder.attempt('stack rm --volumes files', { input: 'y\n' });
+    const advice = [...stderr.matchAll(/`skein (volume rm --node h3 \S+)`/g)].map(([, line = '']) => line);
+    expect([code, advice.length]).toEqual([0, 3]);
+    await Promise.all(advice.map((line) => folder.skein(line)));
     for (const [host, path] of [
       ['h3', '/volumes'],
       ['h1', '/configs'],
@@ -181,6 +185,70 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     ] as const) {
       expect(JSON.stringify(await cluster.on(host).call('GET', path))).not.toMatch(/"files[_.]/);
     }
+  });
+
+  test('keeps uploads that a checkout lacks', async ({ folder }) => {
+    const services = { app: { ...BOX, volumes: ['./site:/site'] } };
+    const uploads = Object.fromEntries(
+      Array.from({ length: 12 }, (_, at) => [`site/up/${at}`, randomBytes(100_000)]),
+    );
+    const count = () => folder.skein('exec ups_app.1 sh -c', 'set -- /site/up/*; echo $# $(cat /site/code)');
+    folder.write({ ...compose(services), 'site/code': '1' });
+    await folder.skein('stack deploy ups');
+    folder.write(uploads);
+    await folder.skein('stack deploy ups');
+    expect((await folder.attempt('stack rollback ups')).stderr).toMatch(/lose\s+12\s+of\s+its\s+13/);
+
+    await folder.skein('stack rm ups');
+    rmSync(`${folder.path}/site/up`, { recursive: true });
+    folder.write({ 'site/code': '2' });
+    const { code, stdout, stderr } = await folder.attempt('stack deploy ups');
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/removes 12 files .*replaces 1 file/)]);
+    const [, advised = ''] = /`x-skein-data:\s+(\S+)`/.exec(stderr) ?? [];
+    folder.write(compose(services, { 'x-skein-data': JSON.parse(advised) }));
+    await folder.skein('stack deploy ups');
+    expect(await count()).toBe('12 2\n');
+
+    folder.write({ ...compose(services), 'site/code': '3' });
+    await folder.skein('stack deploy --remove-files ups');
+    expect(await folder.skein('exec ups_app.1 sh -c', 'echo /site/*')).toBe('/site/code\n');
+  });
+
+  test("keeps an image's volume, the hostname and a volume that became external", async ({ folder }) => {
+    const build = { dockerfile_inline: 'FROM web:1\nVOLUME /db' };
+    const db = (V: string) => ({
+      ...BOX,
+      image: undefined,
+      build,
+      environment: { V },
+      volumes: ['old:/db/old'],
+    });
+    const inDb = (line: string) => folder.skein('exec last_db.1 sh -c', line);
+    const idle = { ...BOX, volumes: ['idle:/idle'] };
+    folder.write(compose({ db: db('1'), idle }, { volumes: { old: {}, idle: {} } }));
+    expect((await folder.attempt('stack deploy last')).stderr).toContain('last_db gets a home');
+    await inDb('busybox hostname >/db/name');
+    const volumes = {
+      old: { external: true, name: 'last_old' },
+      idle: { external: true, name: 'last_idle' },
+    };
+    folder.write(compose({ db: db('2'), idle: { ...idle, scale: 0 } }, { volumes }));
+    await folder.skein('stack deploy last');
+    expect(await inDb('cat /db/name; busybox hostname')).toBe('last-db-1\n'.repeat(2));
+
+    const image = (
+      await folder.skein('stack services --format {{.Image}} --filter name=last_db last')
+    ).trim();
+    const create = `service create --dry-run --name plain ${image}`;
+    const [, mount] = /To keep it, add (.*)/.exec((await folder.attempt(create)).stderr) ?? [];
+    expect(await folder.attempt(create.replace('--name', `${mount} --name`))).toMatchObject({
+      code: 0,
+      stderr: expect.not.stringContaining('keeps data'),
+    });
+
+    await folder.skein('stack rm last');
+    const removed = await folder.skein('stack rm --volumes --yes last');
+    expect(removed.match(/volume \S+/g)).toEqual([expect.stringMatching(/^volume last_db-db-/)]);
   });
 
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {

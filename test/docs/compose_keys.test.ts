@@ -5,7 +5,7 @@ import { PROJECT_VERDICTS, type Verdict } from '../../cli/stack/specs/verdicts.t
 const HEAD = `# Keys of a compose file
 
 What [\`skein stack deploy\`](stacks.md) does with each key. It warns of an ignored key, and a refused key stops it before anything changes.
-The [loader](compose-files.md) has resolved \`include\`, \`extends\`, \`env_file\`, \`version\` and \`x-\` keys by then. A test writes this page from the source.
+The [loader](compose-files.md) has resolved \`include\`, \`extends\`, \`env_file\`, \`version\` and other programs' \`x-\` keys by then. A test writes this page from the source.
 `;
 
 function sections(table: Readonly<Record<string, Verdict>>, path: string): string {

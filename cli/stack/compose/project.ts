@@ -7,6 +7,9 @@ export type Duration = string;
 /** A whole number in decimal digits: `1048576`, or `-1`. */
 export type Bytes = string;
 
+/** At the top of a file: the paths of the project that hold data. */
+export const DATA_KEY = 'x-skein-data';
+
 export interface Project {
   readonly name: string;
   readonly services: Named<Service>;
@@ -15,6 +18,8 @@ export interface Project {
   readonly secrets?: Named<Secret>;
   readonly configs?: Named<Config>;
   readonly models?: Named<Model>;
+  /** To the loader it is an extension, so nothing has checked it. */
+  readonly [DATA_KEY]?: unknown;
 }
 
 export interface Service {

@@ -4,6 +4,7 @@ import { createHmac } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { CERTIFICATE_LABEL } from '../../../shared/api/https_labels.ts';
+import { slugOf } from '../../../shared/api/stack_names.ts';
 import { CliError, messageOf } from '../../errors.ts';
 import { ComposeError } from '../compose/errors.ts';
 import type { LoadedProject } from '../compose/load.ts';
@@ -17,7 +18,6 @@ import {
   type Payload,
   STACK_LABEL,
 } from '../model.ts';
-import { slugOf } from './places.ts';
 import { MAX_CONFIG_BYTES } from './survey.ts';
 
 /** With the dot between them, the 64 characters that a name may have. */

@@ -1,7 +1,7 @@
 // Decides what each relative bind becomes on the cluster. Data that exists there decides first, so that a changed file or
 // another laptop never parts a service from its data. Pure.
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { volumeName } from '../../../shared/api/stack_names.ts';
 import type { Service } from '../../client/types.ts';
 import { type ClusterState, mountsOf, PATHS_LABEL } from '../model.ts';
 import type { Finding } from './survey.ts';
@@ -13,6 +13,8 @@ export interface BoundPath extends Finding {
   /** From the project's folder: `./data`, `.` or `../shared`. */
   readonly path: string;
   readonly absolute: string;
+  /** The file says that it holds data. */
+  readonly isDeclaredData: boolean;
   readonly uses: readonly {
     readonly service: string;
     readonly target: string;
@@ -42,15 +44,6 @@ export type Place =
   | InVolume
   | { readonly kind: 'copy' }
   | { readonly kind: 'refused'; readonly reason: string };
-
-export function slugOf(path: string): string {
-  return (path.match(/[a-zA-Z0-9]+/g)?.join('-') ?? 'project').slice(0, 60);
-}
-
-/** The name has the kind in its digest, so the decision lasts as long as the volume. */
-export function volumeName(stack: string, kind: string, path: string): string {
-  return `${stack}_${slugOf(path)}-${createHash('sha256').update(`${kind} ${path}`).digest('hex').slice(0, 6)}`;
-}
 
 /** Nearest first. */
 export function foldersAbove(path: string): readonly string[] {
@@ -83,10 +76,11 @@ export function choosePlaces(
   for (const bound of paths.toSorted((a, b) => a.path.length - b.path.length)) {
     const isShipped = !isWritten(bound) && bound.content === 'settings';
     const [inside] = isShipped ? [] : foldersAbove(bound.path).flatMap((folder) => inFolder(bound, folder));
-    places.set(
-      bound.path,
-      (isShipped ? undefined : known.of(bound)) ?? inside ?? newPlace(bound, cluster.stack, ownNode),
-    );
+    const place =
+      (isShipped ? undefined : known.of(bound)) ?? inside ?? newPlace(bound, cluster.stack, ownNode);
+    // A volume that has followed the project keeps its name and its files.
+    const becomesData = bound.isDeclaredData && place.kind === 'files' && place.root === bound.path;
+    places.set(bound.path, becomesData ? { ...place, kind: 'data' } : place);
   }
   return places;
 }
@@ -95,8 +89,8 @@ function isWritten({ uses }: BoundPath): boolean {
   return uses.some((use) => use.isWritten);
 }
 
-function isData({ type, content }: BoundPath): boolean {
-  return content === 'database' || (content === 'nothing' && type !== 'file');
+function isData({ type, content, isDeclaredData }: BoundPath): boolean {
+  return isDeclaredData || content === 'database' || (content === 'nothing' && type !== 'file');
 }
 
 function looksLikeFile({ type, path, uses }: BoundPath): boolean {

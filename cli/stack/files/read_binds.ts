@@ -1,10 +1,12 @@
 // Finds the relative binds of a project, and packs those whose files travel. places.ts decides what each becomes.
 import { readFileSync, statSync } from 'node:fs';
-import { basename, dirname, relative } from 'node:path';
-import { FILES_LABEL } from '../../../shared/api/shipped_files.ts';
+import { basename, dirname, resolve } from 'node:path';
+import { FILES_LABEL, isAmong } from '../../../shared/api/shipped_files.ts';
+import { slugOf } from '../../../shared/api/stack_names.ts';
 import { messageOf } from '../../errors.ts';
-import { ComposeError } from '../compose/errors.ts';
+import { atPlace, ComposeError } from '../compose/errors.ts';
 import type { LoadedProject } from '../compose/load.ts';
+import { DATA_KEY } from '../compose/project.ts';
 import {
   type ClusterState,
   dataNames,
@@ -15,9 +17,10 @@ import {
   serviceName,
   volumeLabels,
 } from '../model.ts';
+import { projectPath, readDataPaths } from './data_key.ts';
 import { pack } from './pack.ts';
 import { archiveOf, namedByContent } from './payloads.ts';
-import { type BoundPath, choosePlaces, type Place, slugOf } from './places.ts';
+import { type BoundPath, choosePlaces, type Place } from './places.ts';
 import { survey } from './survey.ts';
 
 export interface Cargo {
@@ -38,6 +41,8 @@ export interface Binds {
   readonly cargo: ReadonlyMap<string, Cargo>;
   readonly payloads: readonly Payload[];
   readonly archives: readonly LargeArchive[];
+  /** Paths in the project that the file calls data. */
+  readonly dataPaths: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -56,11 +61,15 @@ export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode:
     }
   };
   const all = new Set(uses.keys());
+  const written = [...all].filter((path) => uses.get(path)?.some(({ isWritten }) => isWritten));
+  const { paths: dataPaths, strays } = readDataPaths(loaded, written);
+  const declared = dataPaths.map((path) => resolve(loaded.directory, path));
   const paths = [...uses].map(([absolute, own]) => ({
     ...reading(absolute, () => survey(absolute, all)),
     path: projectPath(loaded.directory, absolute),
     absolute,
     uses: own,
+    isDeclaredData: isAmong(absolute, declared),
   }));
   const places = choosePlaces(paths, cluster, ownNode);
   const binds = new Map<string, Bind>(
@@ -73,7 +82,12 @@ export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode:
   const present = cargoOfVolumes(cluster);
   const cargo = new Map<string, Cargo>();
   const loads: (Payload | LargeArchive)[] = [];
-  const warnings: string[] = [];
+  const warnings = strays.map((index) =>
+    atPlace(
+      loaded.locate([DATA_KEY, index]),
+      'ignored: no service of this deploy has a writable bind with this path',
+    ),
+  );
   for (const bind of binds.values()) {
     const { place, path, absolute, content } = bind;
     if (
@@ -85,7 +99,7 @@ export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode:
       if (earlier !== undefined && place.root === path) {
         cargo.set(path, earlier);
       }
-      if (content !== 'nothing') {
+      if (content !== 'nothing' && !bind.isDeclaredData) {
         warnings.push(`${path} is data in the volume ${place.volume}, so the files here are not shipped`);
       }
     } else if (isShipped(bind)) {
@@ -102,6 +116,7 @@ export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode:
   return {
     binds,
     cargo,
+    dataPaths,
     warnings,
     payloads: loads.filter((one) => 'data' in one),
     archives: loads.filter((one) => 'read' in one),
@@ -125,11 +140,6 @@ function relativeBinds({ project, isRelative }: LoadedProject) {
     }),
   );
   return groupBy(uses, ({ source }) => source);
-}
-
-function projectPath(directory: string, absolute: string): string {
-  const path = relative(directory, absolute);
-  return path === '' ? '.' : /^\.\.(?:\/|$)/.test(path) ? path : `./${path}`;
 }
 
 /** An empty folder travels too, because the container may need its owner and mode. */

@@ -3,7 +3,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DOMAIN_LABEL, formatDomain } from '../../../shared/api/domain_label.ts';
 import { addressesOf } from '../../../shared/api/port_address.ts';
-import { archiveTarget, FILES_IMAGE_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
+import {
+  archiveTarget,
+  FILES_IMAGE_LABEL,
+  FILES_REMOVE_LABEL,
+  PROJECT_PATH_LABEL,
+} from '../../../shared/api/shipped_files.ts';
+import { IMAGE_PATHS_LABEL } from '../../../shared/api/stack_names.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
 import { domainsOf } from '../../service/spec/domains.ts';
 import { specDifference } from '../../service/spec/spec_difference.ts';
@@ -19,6 +25,7 @@ const FILLED_IN = new Set([
   'Platforms',
   'CreateMountpoint',
 ]);
+const FILLED_IN_LABELS = new Set([FILES_IMAGE_LABEL, FILES_REMOVE_LABEL]);
 /** Their keys and values are the user's, so an empty one counts. */
 const MAPS = new Set(['Labels', 'Sysctls', 'Options', 'DriverOpts']);
 const ZERO_COUNTS = new Set(['StopGracePeriod', 'Init', 'Replicas']);
@@ -47,7 +54,7 @@ function essence(value: unknown, key = ''): unknown {
     return value || (ZERO_COUNTS.has(key) ? value : undefined);
   }
   const entries = Object.entries(value)
-    .filter(([name]) => (MAPS.has(key) ? name !== FILES_IMAGE_LABEL : !FILLED_IN.has(name)))
+    .filter(([name]) => (MAPS.has(key) ? !FILLED_IN_LABELS.has(name) : !FILLED_IN.has(name)))
     .map(([name, inner]) => [name, MAPS.has(key) ? inner : essence(inner, name)] as const)
     .filter(([, inner]) => inner !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1));
@@ -112,7 +119,7 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
 }
 
 function ownLabels({ Labels }: ServiceSpec) {
-  return without(without(without(Labels, IMAGE_LABEL), IMAGE_ID_LABEL), DOMAIN_LABEL);
+  return [IMAGE_LABEL, IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, DOMAIN_LABEL].reduce(without, Labels ?? {});
 }
 
 /** Of a field whose entries have names that may be shown. */

@@ -22,6 +22,8 @@ import {
 import { type DataPlace, dataPlaces, dataWarnings } from './data.ts';
 import { differences, modeOf } from './difference.ts';
 import { domainProblems } from './domains.ts';
+import type { FileChange } from './files.ts';
+import { lastingRemarks, withLasting } from './lasting.ts';
 import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { hasGivenUp, isDown } from './standing.ts';
 
@@ -48,6 +50,8 @@ export interface Plan extends Remarks {
   readonly payloads: readonly Payload[];
   readonly archives: readonly LargeArchive[];
   readonly data: readonly DataPlace[];
+  /** Empty until the nodes have been asked. */
+  readonly files: readonly FileChange[];
   /** The whole stack after the deploy. */
   readonly release: StackSpecs;
 }
@@ -65,19 +69,18 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
   const stored = new Map(present.map((service) => [service.Spec.Name, service]));
   const last = new Map(options.lastSpecs?.map((spec) => [spec.Name, spec]));
   const tasks = groupBy(cluster.tasks, ({ ServiceID }) => ServiceID);
-  const names = new Set(wanted.services.map(({ Name }) => Name));
+  const names = new Map(wanted.services.map((spec) => [spec.Name, spec]));
   const { steps, problems: circles } = inOrder(
     wanted.services
       .filter(({ Name }) => !options.spared?.has(Name))
       .map((spec) => {
         const service = stored.get(spec.Name);
-        return stepOf(
-          withReplicas(spec, service?.Spec, last.get(spec.Name)),
-          service,
-          tasks.get(service?.ID ?? '') ?? [],
-        );
+        const own = tasks.get(service?.ID ?? '') ?? [];
+        const scaled = withReplicas(spec, service?.Spec, last.get(spec.Name));
+        return stepOf(withLasting(scaled, service?.Spec, own), service, own);
       }),
   );
+  const lasting = steps.map((step) => lastingRemarks(names.get(step.spec.Name) ?? step.spec, step, cluster));
   const orphans = present.filter(({ Spec }) => !names.has(Spec.Name));
   const [removed, left] = options.prune ? [orphans, []] : [[], orphans];
   const rivals = rivalsOf(steps, orphans);
@@ -99,15 +102,18 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     payloads: wanted.payloads.filter(isNews),
     archives: wanted.archives.filter(({ name }) => !shipped.has(name)),
     data: dataPlaces(wanted.services, cluster.copies),
+    files: [],
     release: { services: [...wanted.services, ...left.map(({ Spec }) => Spec)], networks: wanted.networks },
     warnings: [
       ...wanted.warnings,
       ...left.map(({ Spec }) => `${Spec.Name} is not in the file and runs on: --prune removes it`),
       ...dataWarnings(steps),
+      ...lasting.flatMap(({ warnings }) => warnings),
     ],
     problems: [
       ...wanted.problems,
       ...circles,
+      ...lasting.flatMap(({ problems }) => problems),
       ...portProblems(steps),
       ...domainProblems(wanted.services),
       ...left.flatMap((service) => rivals.get(service) ?? []),

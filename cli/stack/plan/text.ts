@@ -1,11 +1,13 @@
 // A plan for people and for programs. Neither form has a value of a secret or of the environment. Pure.
+import { shortName } from '../../../shared/api/stack_names.ts';
 import { counted } from '../../../shared/formats/amount_text.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { wrapped } from '../../format/cells.ts';
 import { addressesOfDomains } from '../../service/spec/domains.ts';
-import { groupBy, isJob, type Remarks, shortName } from '../model.ts';
+import { groupBy, isJob, type Remarks } from '../model.ts';
 import type { DataPlace } from './data.ts';
 import { imageText, portText } from './difference.ts';
+import { changeText } from './files.ts';
 import { changesNothing, type Plan } from './plan.ts';
 
 const SIGNS = { create: '+', update: '~', replace: '~', retry: '~', resume: '~', remove: '-', keep: '=' };
@@ -60,6 +62,12 @@ export function planJson(plan: Plan): object {
       Services: users,
       Nodes: nodes,
     })),
+    Files: plan.files.map(({ path, hostname, removed, replaced }) => ({
+      Path: path,
+      Node: hostname,
+      Removed: removed.length,
+      Replaced: replaced,
+    })),
     Addresses: plan.steps.flatMap(({ spec }) =>
       addressesOfDomains(spec).map((URL) => ({ URL, Service: spec.Name })),
     ),
@@ -86,6 +94,7 @@ export function planLines(plan: Plan, width: number): readonly string[] {
     ...lines,
     ...(kept.length === 0 ? [] : wrapped(`unchanged: ${kept.join(', ')}`, width, `  ${SIGNS.keep} `)),
     ...dataLines(plan.stack, plan.data, width),
+    ...section('Writable folders:', plan.files.map(changeText), '*', width),
   ];
 }
 

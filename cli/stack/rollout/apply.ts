@@ -1,7 +1,7 @@
 // Makes the calls of a plan. The managers hold each service back until its dependencies are ready, so the order is kept also
 // if this command dies.
 import { Readable } from 'node:stream';
-import { archiveTarget, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
+import { archiveTarget, carrierName, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { Client } from '../../client/client.ts';
 import { jsonLines } from '../../client/json_lines.ts';
 import { registryAuthFor } from '../../client/registry_auth.ts';
@@ -73,10 +73,6 @@ export function largeArchivesOf(spec: ServiceSpec): readonly string[] {
   return mountsOf(spec)
     .flatMap((mount) => volumeLabels(mount)[FILES_LABEL] ?? [])
     .filter((name) => !configs.has(archiveTarget(name)));
-}
-
-export function carrierName(archive: string): string {
-  return `localhost/skein-files:${archive}`;
 }
 
 async function carrierOf(

@@ -2,7 +2,15 @@
 import { ALL_ADDRESSES, addressesOf, withAddresses } from '../../../shared/api/port_address.ts';
 import { FILES_IMAGE_LABEL, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
-import { type ClusterState, DATA_KINDS, IMAGE_ID_LABEL, isJob, mountsOf, volumeLabels } from '../model.ts';
+import {
+  type ClusterState,
+  DATA_KINDS,
+  IMAGE_ID_LABEL,
+  isJob,
+  mountsOf,
+  volumeLabels,
+  withVolumeLabels,
+} from '../model.ts';
 import { isEquivalent } from '../plan/difference.ts';
 import type { Step } from '../plan/plan.ts';
 
@@ -64,10 +72,5 @@ export function hasNewImage(spec: ServiceSpec, stored: Service): boolean {
 function withCarrier(mount: Mount, ids: Ids): Mount {
   const labels = volumeLabels(mount);
   const image = ids.get(`files ${labels[FILES_LABEL]}`);
-  return image === undefined
-    ? mount
-    : {
-        ...mount,
-        VolumeOptions: { ...mount.VolumeOptions, Labels: { ...labels, [FILES_IMAGE_LABEL]: image } },
-      };
+  return image === undefined ? mount : withVolumeLabels(mount, { [FILES_IMAGE_LABEL]: image });
 }

@@ -14,6 +14,7 @@ import { dataLines, planJson, planLines, planSummary, remarkLines } from '../pla
 import { readCluster, withForeignData } from '../read_cluster.ts';
 import { isGood, type Release, releaseConfig, releasesAmong, specsOf } from '../releases.ts';
 import { createObjects, finish, type Rollout, sendServices } from './apply.ts';
+import { withFileChanges } from './file_changes.ts';
 import { awaitTurn, checkInterrupt, Lease } from './lease.ts';
 import { tidy } from './tidy.ts';
 import { tryPlan } from './trial.ts';
@@ -28,6 +29,7 @@ export const ROLLOUT_FLAGS = {
   'dry-run': toggle('Show the plan and change nothing'),
   format: text('Print the plan as "json"'),
   quiet: toggle('Suppress progress output', 'q'),
+  'remove-files': toggle('Allow the removal of many shipped files from a writable folder'),
   timeout: duration('How long to wait for the services, 0 for no limit (default 15m)'),
   'with-registry-auth': toggle('Send registry authentication details to Swarm agents'),
   yes: toggle('Do not ask before the change', 'y'),
@@ -67,6 +69,7 @@ export async function rollOut(
       cluster,
       { ...goal, build: flags['dry-run'] ? undefined : goal.build },
       last,
+      flags['remove-files'],
     );
     await present(context, plan, flags);
     if (flags['dry-run']) {
@@ -119,11 +122,14 @@ async function checkedPlan(
   cluster: ClusterState,
   goal: Goal,
   last: Release | undefined,
+  mayRemoveFiles: boolean,
 ): Promise<Plan> {
   const options = { ...goal, lastSpecs: last && specsOf(last).services };
   const check = async (wanted: WantedStack) => {
     const plan = makePlan(wanted, cluster, options);
-    return plan.problems.length > 0 ? plan : tryPlan(api, plan, cluster);
+    return plan.problems.length > 0
+      ? plan
+      : tryPlan(api, await withFileChanges({ api, plan, cluster }, mayRemoveFiles), cluster);
   };
   const plan = await check(goal.wanted);
   return plan.problems.length > 0 || goal.build === undefined ? plan : check(await goal.build());

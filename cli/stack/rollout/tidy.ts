@@ -1,4 +1,5 @@
 // Removes old releases, with the secrets, configs and images that only they need.
+import { carrierName } from '../../../shared/api/shipped_files.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { imagePath } from '../../image/reference.ts';
@@ -6,7 +7,7 @@ import { isBuiltImage } from '../images.ts';
 import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames } from '../model.ts';
 import { callEach } from '../read_cluster.ts';
 import { isGood, releasesAmong, specsOf } from '../releases.ts';
-import { carrierName, largeArchivesOf } from './apply.ts';
+import { largeArchivesOf } from './apply.ts';
 
 /** The last good one stays besides. */
 const RELEASES_KEPT = 10;

@@ -2,18 +2,20 @@
 import { posix } from 'node:path';
 import {
   archiveTarget,
+  FILES_DATA_LABEL,
   FILES_LABEL,
   FILES_ONCE_LABEL,
   PROJECT_PATH_LABEL,
 } from '../../../shared/api/shipped_files.ts';
 import { TMPFS_LABEL_PREFIX, TMPFS_OPTION } from '../../../shared/api/stack_labels.ts';
+import { replicaVolume } from '../../../shared/api/stack_names.ts';
 import { bytesOf } from '../../../shared/formats/amount_text.ts';
 import type { FileReference, Mount } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
 import type { KeyPath } from '../compose/tree.ts';
-import { foldersAbove, type OnNode, volumeName } from '../files/places.ts';
+import { foldersAbove, type OnNode } from '../files/places.ts';
 import { type Bind, hasOwnData } from '../files/read_binds.ts';
-import { groupBy, type Labels, mountsOf, STACK_LABEL, serviceName } from '../model.ts';
+import { groupBy, isImageVolume, type Labels, mountsOf, STACK_LABEL, serviceName } from '../model.ts';
 import { defined, type Sources, type Subject } from './subject.ts';
 
 export interface Storage {
@@ -159,9 +161,15 @@ export class Mounts {
         `no node has this external volume: run \`skein volume create ${declared.name}\` on one`,
       );
     }
+    const stored = subject.sources.stored.get(serviceName(this.stack, subject.key));
+    const before =
+      stored && mountsOf(stored).find(({ Target, Type }) => Target === target && Type === 'volume');
+    if (declared === undefined && before !== undefined && isImageVolume(before)) {
+      return { Type: 'volume', Source: before.Source ?? '', VolumeOptions: before.VolumeOptions ?? {} };
+    }
     return {
       Type: 'volume',
-      Source: declared?.name ?? this.nameForAnonymous(subject, target),
+      Source: declared?.name ?? this.nameForAnonymous(subject, target, before),
       VolumeOptions: defined({
         NoCopy: volume?.nocopy,
         Subpath: volume?.subpath,
@@ -171,16 +179,10 @@ export class Mounts {
     };
   }
 
-  /** Compose keeps an anonymous volume when it replaces the container. A task's own would end with the task. */
-  private nameForAnonymous({ key, service, sources }: Subject, target: string): string {
-    const stored = sources.stored.get(serviceName(this.stack, key));
-    const before =
-      stored && mountsOf(stored).find(({ Target, Type }) => Target === target && Type === 'volume');
-    if (before !== undefined && !before.Source) {
-      return '';
-    }
-    const name = volumeName(this.stack, 'anonymous', `${key}${target}`);
-    return service.deploy?.mode?.startsWith('global') ? name : `${name}-{{.Task.Slot}}`;
+  /** Compose keeps an anonymous volume when it replaces the container. The node names one that the docker command has made. */
+  private nameForAnonymous({ key, service }: Subject, target: string, before: Mount | undefined): string {
+    const isGlobal = service.deploy?.mode?.startsWith('global') === true;
+    return before !== undefined && !before.Source ? '' : replicaVolume(this.stack, key, target, isGlobal);
   }
 
   private boundPart({ sources, refuse }: Subject, mount: Compose.Mount, bind: Bind, path: KeyPath): Part {
@@ -207,11 +209,15 @@ export class Mounts {
     }
     // People forget :ro on a file of settings. That must not tie the service to a node.
     const isLoose = place.kind === 'files' && root === bind.path && content === 'settings';
+    const inner = sources.files.dataPaths
+      .filter((one) => foldersAbove(one).includes(root))
+      .map((one) => one.slice(root.length + 1));
     const Labels = defined({
       [STACK_LABEL]: volume === '' ? undefined : this.stack,
       [PROJECT_PATH_LABEL]: root,
       [FILES_LABEL]: cargo?.name,
       [FILES_ONCE_LABEL]: cargo && place.kind === 'data' ? 'true' : undefined,
+      [FILES_DATA_LABEL]: (place.kind === 'files' && inner.join('\n')) || undefined,
       'skein.wait-for-data': isLoose ? 'false' : undefined,
     });
     const VolumeOptions = { NoCopy: place.kind !== 'data' || cargo !== undefined, Subpath: subpath, Labels };

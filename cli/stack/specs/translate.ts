@@ -1,19 +1,28 @@
 // Translates a project into the specs of a stack. Pure: files and images were looked at before.
+import { posix } from 'node:path';
 import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import { COMPOSE_LABEL, CONTAINER_NAME_LABEL, VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
+import {
+  IMAGE_PATHS_LABEL,
+  IMAGE_VOLUME_LABEL,
+  replicaVolume,
+  shortName,
+  volumeName,
+} from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
-import { volumeName } from '../files/places.ts';
 import {
   DEPENDS_ON_LABEL,
   dataMounts,
   groupBy,
   IMAGE_ID_LABEL,
   IMAGE_LABEL,
+  isJob,
   mountsOf,
   PATHS_LABEL,
   STACK_LABEL,
   serviceName,
   type WantedStack,
+  withMounts,
 } from '../model.ts';
 import { containerOf } from './container.ts';
 import { domainLabel } from './domains.ts';
@@ -46,7 +55,10 @@ export function translate(sources: Sources): WantedStack {
   const relations = new Relations(project);
   const mounts = new Mounts(sources, new Map(subjects.map((subject) => [subject.key, subject])));
   const services = subjects.map((subject) =>
-    withHomeForHostNetwork(subject, specOf(subject, mounts.of(subject), relations)),
+    withImageVolumes(
+      subject,
+      withHomeForHostNetwork(subject, specOf(subject, mounts.of(subject), relations)),
+    ),
   );
   const networks = networksOf(project, notes);
   return {
@@ -64,7 +76,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
   const stack = sources.loaded.project.name;
   const Name = serviceName(stack, key);
   const Mode = modeOf(subject, relations.isAwaited(key));
-  const isJob = Mode.Replicated === undefined && Mode.Global === undefined;
+  const runsOnce = Mode.Replicated === undefined && Mode.Global === undefined;
   const [image, stored, onNodes] = [
     sources.images.get(key),
     sources.stored.get(Name),
@@ -73,9 +85,9 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
   // A service that the docker command has made keeps Swarm's default, and so its tasks.
   const keepsDefault =
     stored !== undefined &&
-    !isJob &&
+    !runsOnce &&
     !(stored.TaskTemplate.RestartPolicy ?? service.restart ?? service.deploy?.restart_policy);
-  checkImage(subject, storage, stored !== undefined);
+  checkImage(subject, stored !== undefined);
   return {
     Name,
     Labels: {
@@ -104,7 +116,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
       ),
       Networks: attachmentsOf(subject, relations.linkedNames(key)),
       ...defined({
-        RestartPolicy: keepsDefault ? undefined : restartOf(subject, isJob),
+        RestartPolicy: keepsDefault ? undefined : restartOf(subject, runsOnce),
         LogDriver:
           service.logging && defined({ Name: service.logging.driver, Options: service.logging.options }),
       }),
@@ -115,27 +127,39 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
       Ports: portsOf(subject),
     },
     ...defined({
-      UpdateConfig: updateOf(subject, 'update_config', isJob),
-      RollbackConfig: updateOf(subject, 'rollback_config', isJob),
+      UpdateConfig: updateOf(subject, 'update_config', runsOnce),
+      RollbackConfig: updateOf(subject, 'rollback_config', runsOnce),
     }),
   };
 }
 
-function checkImage(subject: Subject, storage: Storage, isUpdate: boolean): void {
+function checkImage(subject: Subject, isUpdate: boolean): void {
   const image = subject.sources.images.get(subject.key);
   if (image?.isUnknown) {
     const text = `the manager finds no image ${image.reference}: check the name and \`skein login\`. If the nodes can get it, add --resolve-image never`;
     // An update would stop tasks that run, and then find no image.
     subject[isUpdate ? 'refuse' : 'warn'](['image'], text);
   }
-  for (const path of image?.volumes ?? []) {
-    if (!storage.mounts.some(({ Target = '' }) => `${Target}/`.startsWith(path.replace(/\/?$/, '/')))) {
-      subject.warn(
-        [],
-        `its image keeps data in ${path}, which ends with each task: add it under "volumes" to keep it`,
-      );
-    }
+}
+
+/** Compose hands the volumes that an image declares to the next container. A job begins anew with each run. */
+function withImageVolumes({ key, sources }: Subject, spec: ServiceSpec): ServiceSpec {
+  const { reference, volumes } = sources.images.get(key) ?? {};
+  if (volumes === undefined || isJob(spec)) {
+    return spec;
   }
+  const stack = sources.loaded.project.name;
+  const covered = new Set(mountsOf(spec).map(({ Target = '' }) => posix.resolve('/', Target)));
+  const added = volumes
+    .filter((Target) => !covered.has(Target))
+    .map((Target) => ({
+      Type: 'volume',
+      Source: replicaVolume(stack, shortName(stack, spec.Name), Target, spec.Mode?.Global !== undefined),
+      Target,
+      VolumeOptions: { Labels: { [STACK_LABEL]: stack, [IMAGE_VOLUME_LABEL]: Target } },
+    }));
+  const Labels = { ...spec.Labels, [IMAGE_PATHS_LABEL]: [reference, ...volumes].join('\n') };
+  return withMounts({ ...spec, Labels }, [...mountsOf(spec), ...added]);
 }
 
 /** Clients know such a service by its node's address. If nothing else keeps it there, an empty volume does. */
@@ -157,8 +181,5 @@ function withHomeForHostNetwork({ key, service, sources }: Subject, spec: Servic
     Target: '/.skein-home',
     VolumeOptions: { Labels: { [STACK_LABEL]: stack } },
   };
-  return {
-    ...spec,
-    TaskTemplate: { ...task, ContainerSpec: { ...task.ContainerSpec, Mounts: [...mountsOf(spec), home] } },
-  };
+  return withMounts(spec, [...mountsOf(spec), home]);
 }

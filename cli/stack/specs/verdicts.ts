@@ -255,6 +255,7 @@ export const PROJECT_VERDICTS: Table<Compose.Project> = {
     template_driver: YES,
   }),
   models: NO_MODELS,
+  'x-skein-data': honoured('paths of the project that [hold data](stacks.md#uploads-and-other-data)'),
 };
 
 /** Notes each key that is ignored or refused. @param isWritten false for a value that the loader has derived */

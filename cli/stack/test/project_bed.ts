@@ -25,12 +25,14 @@ interface Setting {
   readonly top?: object;
   readonly cluster?: ClusterState;
   readonly ownNode?: string;
+  /** What every image declares. */
+  readonly volumes?: readonly string[] | undefined;
 }
 
 /** Each call has a new folder, as another laptop would. */
 export async function wantedOf(
   services: Readonly<Record<string, object>>,
-  { files, top, cluster = EMPTY, ownNode }: Setting = {},
+  { files, top, cluster = EMPTY, ownNode, volumes }: Setting = {},
 ): Promise<WantedStack> {
   const cwd = mkdtempSync(join(tmpdir(), 'skt-project-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -45,7 +47,7 @@ export async function wantedOf(
     writeFileSync(join(cwd, name), text);
   }
   const loaded = await loadProject({ name: 's', cwd, env: {}, files: [], envFiles: [] });
-  const images = new Map(Object.keys(services).map((key) => [key, { reference: 'a:1' }]));
+  const images = new Map(Object.keys(services).map((key) => [key, { reference: 'a:1', volumes }]));
   return translate({ ...readSources(loaded, cluster, ownNode), images, constraints: [] });
 }
 
@@ -54,7 +56,10 @@ export function deployed(wanted: WantedStack): ClusterState {
   const data = (kind: string) =>
     wanted.payloads
       .filter((one) => one.kind === kind)
-      .map(({ name, labels }) => ({ ...meta(name), Spec: { Name: name, Labels: labels } }));
+      .map(({ name, labels, data }) => ({
+        ...meta(name),
+        Spec: { Name: name, Labels: labels, Data: data.toString('base64') },
+      }));
   return {
     ...EMPTY,
     networks: wanted.networks.map((one) => ({ ...one, Id: one.Name, Scope: 'swarm' })),

@@ -23,9 +23,9 @@ import { type RemoteBackend, RemoteContainers } from './remote_containers.ts';
 /** Calls about one container or one command. */
 const CONTAINER_CALL = /^\/containers\/(?!(?:create|json|prune)(?:[/?]|$))([^/?]+)/;
 const COMMAND_CALL = /^\/exec\/([^/?]+)/;
-/** The list of another node's containers, its figures, its volumes, or a prune of its images. `node` is skein's own parameter. */
+/** The list of another node's containers, its figures, its volumes, or its images. `node` is skein's own parameter. */
 const LIST_CALL =
-  /^\/(?:containers\/json|skein\/figures\/history|skein\/images\/prune|skein\/volumes\/of-stack|skein\/node\/volumes[^?]*)\?(?:.*&)?node=([^&]+)/;
+  /^\/(?:containers\/json|skein\/figures\/history|skein\/images\/(?:prune|volumes|shipped)|skein\/volumes\/(?:of-stack|shipped)|skein\/node\/volumes[^?]*)\?(?:.*&)?node=([^&]+)/;
 const INSPECTS = /^\/containers\/([^/?]+)\/json(?:\?|$)/;
 const MAKES_COMMAND = /^\/containers\/[^/?]+\/exec(?:\?|$)/;
 /** Calls whose connection leaves HTTP, also when the client did not ask for an upgrade. */

@@ -1,6 +1,8 @@
 // /skein/volumes lists the data of all nodes, and /skein/volumes/release gives up a home. /skein/volumes/sizes is how a
-// manager asks each node. /skein/volumes/of-stack serves `stack rm`.
+// manager asks each node. /skein/volumes/of-stack serves `stack rm`, and /skein/volumes/shipped the plan of a deploy.
 import type { FastifyInstance } from 'fastify';
+import { PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
+import { EXTERNAL_LABEL } from '../../../shared/api/stack_names.ts';
 import { eachOf } from '../../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { systemClock } from '../../../shared/clock.ts';
@@ -9,6 +11,7 @@ import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../../../shared/protocol/data.ts';
 import { dataSizes, MEASURE_MS, UNKNOWN_SIZE } from '../../../worker/volume/data_sizes.ts';
+import { shippedState } from '../../../worker/volume/shipped/receive.ts';
 import { askNode } from '../remote/ask_node.ts';
 import { body, callContext, Query } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
@@ -44,20 +47,39 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
     Sizes: await dataSizes(systemClock, volumes, body(request, 'SizesRequest').strings('Names')),
   }));
 
-  // With `?node=`, a manager forwards these two there.
-  app.get('/skein/volumes/of-stack', async (request) => ({ Names: await namesOfStack(new Query(request)) }));
+  // With `?node=`, a manager forwards these four there.
+  app.get('/skein/volumes/shipped', async (request, reply) => {
+    const { mountpoint } = await volumes.inspect(new Query(request).string('name'));
+    return shippedState(mountpoint, callContext(reply).signal);
+  });
+
+  app.get('/skein/volumes/of-stack', (request) => namesOfStack(new Query(request)));
+
+  app.post('/skein/volumes/of-stack', async (request, reply) => {
+    const query = new Query(request);
+    if ((await namesOfStack(query)).Names.includes(query.string('name'))) {
+      const { name, labels } = await volumes.inspect(query.string('name'));
+      await volumes.relabel(name, { ...labels, [EXTERNAL_LABEL]: 'true' });
+    }
+    return reply.code(204).send();
+  });
 
   app.delete('/skein/volumes/of-stack', async (request, reply) => {
     const query = new Query(request);
-    if ((await namesOfStack(query)).includes(query.string('name'))) {
+    if ((await namesOfStack(query)).Names.includes(query.string('name'))) {
       await volumes.remove(query.string('name'));
     }
     return reply.code(204).send();
   });
 
-  async function namesOfStack(query: Query): Promise<readonly string[]> {
-    const all = await volumes.list();
-    return all.filter(({ labels }) => labels[STACK_LABEL] === query.string('stack')).map(({ name }) => name);
+  /** `Spared`: those that stand for a bound path, and those that the stack has since called external. */
+  async function namesOfStack(query: Query): Promise<Record<'Names' | 'Spared', readonly string[]>> {
+    const all = (await volumes.list()).filter(({ labels }) => labels[STACK_LABEL] === query.string('stack'));
+    const spared = all.filter(({ labels }) => PROJECT_PATH_LABEL in labels || EXTERNAL_LABEL in labels);
+    return {
+      Names: all.filter((volume) => !spared.includes(volume)).map(({ name }) => name),
+      Spared: spared.map(({ name }) => name),
+    };
   }
 
   /** A node that is away, late or of an earlier release leaves its sizes unknown. */

@@ -1,5 +1,6 @@
 // A form says all about one kind of value: what a file may write, its long form, how two files merge it, and its defaults.
 // This file makes forms of mappings and lists from the forms of their parts.
+import { DATA_KEY } from '../project.ts';
 import {
   entriesOf,
   find,
@@ -148,11 +149,16 @@ export function record(fields: Readonly<Record<string, Form>>, options: RecordOp
       patternProperties: { '^x-': true },
       additionalProperties: false,
     },
-    read: (tree) =>
-      withEntries(
+    read(tree) {
+      const misplaced = options.keepsExtensions ? undefined : find(tree, DATA_KEY);
+      if (misplaced !== undefined) {
+        refuse(misplaced, `belongs at the top of the file, as a list of paths: ${DATA_KEY}: [./uploads]`);
+      }
+      return withEntries(
         tree,
         entriesOf(tree).map(([key, child]) => [key, counts(key, child) ? readField(key, child) : undefined]),
-      ),
+      );
+    },
     merge: (earlier, later) => mergeEntries(earlier, later, formOf),
     finish(tree) {
       const result: Record<string, Literal> = {};

@@ -1,0 +1,92 @@
+// Counts what a new archive removes and replaces in a writable folder, and refuses a large removal. Pure.
+import { posix } from 'node:path';
+import {
+  FILES_LABEL,
+  FILES_ONCE_LABEL,
+  FILES_REMOVE_LABEL,
+  type FileList,
+  isAmong,
+  removesMany,
+  type ShippedState,
+} from '../../../shared/api/shipped_files.ts';
+import { readable } from '../../../shared/file_tree/names.ts';
+import { counted } from '../../../shared/formats/amount_text.ts';
+import type { Mount, ServiceSpec } from '../../client/types.ts';
+import { printable } from '../../format/cells.ts';
+import { DATA_KEY } from '../compose/project.ts';
+import { mountsOf, volumeLabels, withMounts, withVolumeLabels } from '../model.ts';
+
+const EXAMPLES = 3;
+
+/** In one copy of a volume. */
+export interface FileChange {
+  /** In the project. */
+  readonly path: string;
+  readonly hostname: string;
+  /** Paths in the volume. */
+  readonly removed: readonly string[];
+  readonly replaced: number;
+  readonly total: number;
+}
+
+/** The archive that changes the files of this mount's volume. Undefined if there is none. */
+export function mergedArchive(mount: Mount): string | undefined {
+  const labels = volumeLabels(mount);
+  return mount.Source && labels[FILES_ONCE_LABEL] !== 'true' ? labels[FILES_LABEL] : undefined;
+}
+
+/** @param dataPaths in the volume */
+export function compareFiles(
+  before: Omit<ShippedState, 'Archive'>,
+  after: FileList,
+  dataPaths: readonly string[],
+): Pick<FileChange, 'removed' | 'replaced' | 'total'> {
+  const next = new Map(after);
+  const changed = before.Files.filter(
+    ([path, content]) => next.get(path) !== content && !isAmong(readable(path), dataPaths),
+  );
+  const removed = changed
+    .filter(([path]) => !next.has(path))
+    .map(([path]) => readable(path))
+    .sort();
+  return { removed, replaced: changed.length - removed.length, total: before.Total };
+}
+
+export function changeText({ path, hostname, removed, replaced }: FileChange): string {
+  const examples = [
+    ...removed.slice(0, EXAMPLES).map(printable),
+    ...(removed.length > EXAMPLES ? ['…'] : []),
+  ];
+  const parts = [
+    ...(removed.length === 0 ? [] : [`removes ${counted(removed.length, 'file')} (${examples.join(', ')})`]),
+    ...(replaced === 0 ? [] : [`replaces ${counted(replaced, 'file')}`]),
+  ];
+  return `${path} on ${hostname}: ${parts.join(', ')}`;
+}
+
+export function removalProblems(changes: readonly FileChange[]): readonly string[] {
+  return changes
+    .filter(({ removed, total }) => removesMany(removed.length, total))
+    .map(
+      ({ path, hostname, removed, total }) =>
+        `${path} on ${hostname} would lose ${removed.length} of its ${total} shipped files. ${removalAdvice(`${path}/${commonFolder(removed)}`)}`,
+    );
+}
+
+export function removalAdvice(folder: string): string {
+  const key = `${DATA_KEY}: [${JSON.stringify(printable(folder.replace(/\/\.$/, '')))}]`;
+  return `To keep them, deploy with \`${key}\` at the top of the compose file. To remove them, add --remove-files`;
+}
+
+/** Without this label, a node removes no large number of files. */
+export function withRemovalAllowed(spec: ServiceSpec): ServiceSpec {
+  const allowed = (mount: Mount) =>
+    mergedArchive(mount) === undefined ? mount : withVolumeLabels(mount, { [FILES_REMOVE_LABEL]: 'true' });
+  return withMounts(spec, mountsOf(spec).map(allowed));
+}
+
+/** The top folder that has all of the paths, or `.`. The users' next files may lie beside a deeper one. */
+function commonFolder(paths: readonly string[]): string {
+  const [top = '.', other] = new Set(paths.map((path) => posix.dirname(path).split('/')[0]));
+  return other === undefined ? top : '.';
+}

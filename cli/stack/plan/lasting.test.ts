@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest';
+import type { SwarmNode, Task } from '../../client/types.ts';
+import { type ClusterState, mountsOf } from '../model.ts';
+import { deployed, EMPTY, wantedOf } from '../test/project_bed.ts';
+import { changesNothing, makePlan } from './plan.ts';
+
+const DB = ['/db'];
+const top = { volumes: { data: {} } };
+
+async function planOf(db: object, volumes: readonly string[] | undefined, cluster = EMPTY) {
+  const plan = makePlan(await wantedOf({ db }, { top, volumes, cluster }), cluster, { prune: false });
+  const { spec } = plan.steps[0] ?? expect.fail('no step');
+  return { ...plan, spec, hostname: spec.TaskTemplate.ContainerSpec.Hostname };
+}
+
+/** As 1.1.0 has stored it, with a task that runs on a node with these features. */
+async function ofEarlierRelease(db: object, features: readonly string[]): Promise<ClusterState> {
+  const wanted = await wantedOf({ db }, { top });
+  const Plugins = features.map((Name) => ({ Type: 'Feature', Name }));
+  const Status = { State: 'running', ContainerStatus: { ContainerID: '0123456789abcdef' } };
+  return {
+    ...deployed(wanted),
+    services: wanted.services.map((Spec) => ({
+      ID: 'db',
+      Version: { Index: 1 },
+      Spec: { ...Spec, Mode: { Replicated: { Replicas: 1 } } },
+    })),
+    nodes: [{ ID: 'n', Description: { Hostname: 'h2', Engine: { Plugins } } } as unknown as SwarmNode],
+    tasks: [{ ServiceID: 'db', NodeID: 'n', Slot: 1, DesiredState: 'running', Status } as Task],
+  };
+}
+
+describe("an image's volume", () => {
+  it.each([
+    [[], ['/db']],
+    [['data:/db/below'], ['/db/below', '/db']],
+    [['data:/db/'], ['/db']],
+  ])('gets a volume beside the mounts %j', async (volumes, targets) => {
+    const { spec } = await planOf({ volumes }, DB);
+    expect(mountsOf(spec).map(({ Target }) => Target)).toEqual(targets);
+  });
+
+  it('gets a volume below a named one, and the plan names the label against a home', async () => {
+    const { spec, warnings } = await planOf({ volumes: ['data:/db'] }, ['/db/data']);
+    expect(mountsOf(spec)[1]?.Source).toMatch(/^s_db-db-data-\w{6}-\{\{\.Task\.Slot\}\}$/);
+    expect(warnings).toEqual([
+      expect.stringMatching(/s_db gets a home.*\/db\/data.*skein\.wait-for-data=false/),
+    ]);
+    expect((await planOf({ labels: ['skein.wait-for-data=false'] }, DB)).warnings).toEqual([]);
+  });
+
+  it('is not made for a job', async () => {
+    expect(mountsOf((await planOf({ deploy: { mode: 'replicated-job' } }, DB)).spec)).toEqual([]);
+  });
+
+  it('stays until the image is known to lack it', async () => {
+    const cluster = deployed(await wantedOf({ db: {} }, { top, volumes: DB }));
+    expect(changesNothing(await planOf({}, DB, cluster))).toBe(true);
+    expect(changesNothing(await planOf({}, undefined, cluster))).toBe(true);
+    expect(changesNothing(await planOf({ volumes: DB }, DB, cluster))).toBe(true);
+    expect((await planOf({}, [], cluster)).warnings).toEqual([expect.stringContaining('no longer uses')]);
+  });
+
+  it('restarts no stored task by itself', async () => {
+    expect(changesNothing(await planOf({}, DB, await ofEarlierRelease({}, [])))).toBe(true);
+  });
+
+  it('stops a deploy that a node of 1.1.0 would delete it for', async () => {
+    const problems = async (features: readonly string[]) =>
+      (await planOf({ command: 'new' }, DB, await ofEarlierRelease({}, features))).problems;
+    expect(await problems([])).toEqual([expect.stringMatching(/data in \/db .* upgrade h2 first/)]);
+    expect(await problems(['stack-data'])).toEqual([]);
+  });
+});
+
+describe('the hostname', () => {
+  const db = { volumes: ['data:/db'] };
+
+  it.each([
+    [db, 's-db-{{.Task.Slot}}'],
+    [{ ...db, hostname: 'own' }, 'own'],
+    [{ ...db, scale: 2 }, undefined],
+    [{ volumes: ['data:/db:ro'] }, undefined],
+    [{}, undefined],
+  ])('of %j is %s', async (service, hostname) => {
+    expect((await planOf(service, [])).hostname).toBe(hostname);
+  });
+
+  it('of a stored replica stays', async () => {
+    const cluster = await ofEarlierRelease(db, []);
+    expect(changesNothing(await planOf(db, [], cluster))).toBe(true);
+    const { spec, hostname } = await planOf({ ...db, command: 'new' }, [], cluster);
+    expect(spec.Labels).toMatchObject({ 'skein.stack.hostname.1': '0123456789ab' });
+    const services = [{ ID: 'db', Version: { Index: 2 }, Spec: spec }];
+    const later = await planOf({ ...db, scale: 2 }, [], { ...cluster, services });
+    expect([later.hostname, later.spec.Labels]).toEqual([hostname, spec.Labels]);
+  });
+});

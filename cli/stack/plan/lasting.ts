@@ -1,0 +1,157 @@
+// What lasts under Compose lasts in a stack: an image's volumes, and the hostname of a stateful replica. This completes a
+// wanted spec with those of the stored service, and says what they mean. manager/homes/lasting.ts completes stored specs. Pure.
+import { COMPOSE_LABEL } from '../../../shared/api/stack_labels.ts';
+import { hostnameLabels, IMAGE_PATHS_LABEL, lastingHostname } from '../../../shared/api/stack_names.ts';
+import type { Mount, Service, ServiceSpec, Task } from '../../client/types.ts';
+import {
+  type ClusterState,
+  dataMounts,
+  hasFeature,
+  IMAGE_ID_LABEL,
+  isImageVolume,
+  isJob,
+  mountsOf,
+  type Remarks,
+  withMounts,
+  without,
+} from '../model.ts';
+import { isEquivalent } from './difference.ts';
+import { newestFirst } from './standing.ts';
+
+const WAIT_LABEL = 'skein.wait-for-data';
+/** A container without a hostname has so much of its id. */
+const SHORT_ID_LENGTH = 12;
+
+/** @param tasks of the stored service */
+export function withLasting(
+  wanted: ServiceSpec,
+  stored: ServiceSpec | undefined,
+  tasks: readonly Task[],
+): ServiceSpec {
+  if (isJob(wanted)) {
+    return wanted;
+  }
+  const spec = stored === undefined ? wanted : withStoredHostname(withStoredVolumes(wanted, stored), stored);
+  const added = newImageVolumes(spec, stored);
+  const bare = withMounts(
+    spec,
+    mountsOf(spec).filter((mount) => !added.includes(mount)),
+  );
+  // These alone restart no task. The managers add them from what the tasks have.
+  if (stored !== undefined && hasSameTasks(stored, bare)) {
+    return added.length === 0 ? spec : { ...bare, Labels: without(spec.Labels, IMAGE_PATHS_LABEL) };
+  }
+  return spec.TaskTemplate.ContainerSpec.Hostname || !isStateful(spec)
+    ? spec
+    : withHostname(spec, lastingHostname(spec.Name, hostnamesOf(tasks)));
+}
+
+/** @param wanted as the file has it @param spec as it is sent */
+export function lastingRemarks(
+  wanted: ServiceSpec,
+  { spec, stored }: { readonly spec: ServiceSpec; readonly stored: Service | undefined },
+  { nodes, tasks }: ClusterState,
+): Remarks {
+  const paths = newImageVolumes(wanted, stored?.Spec)
+    .map(({ Target }) => Target)
+    .join(', ');
+  const isCache = [spec.Labels, spec.TaskTemplate.ContainerSpec.Labels].some(
+    (labels) => labels?.[WAIT_LABEL] === 'false',
+  );
+  if (paths === '' || isCache) {
+    return { warnings: [], problems: [] };
+  }
+  const forCache = `For a cache, give the service the label ${WAIT_LABEL}=false`;
+  const replaced =
+    stored === undefined || hasSameTasks(stored.Spec, spec)
+      ? []
+      : tasks.filter(({ ServiceID, Status }) => ServiceID === stored.ID && Status.State === 'running');
+  const isTakeover = replaced.length > 0 && stored?.Spec.Labels?.[COMPOSE_LABEL] === undefined;
+  const earlier = nodes.filter(
+    (node) => !hasFeature(node, 'stack-data') && replaced.some(({ NodeID }) => NodeID === node.ID),
+  );
+  const home = `${spec.Name} gets a home, because its image keeps data in ${paths}. Each replica stays on its node, and waits while that is away. ${forCache}`;
+  const loss = `${spec.Name} has data in ${paths} that ends with its present task`;
+  return {
+    warnings: [
+      ...(spec.Mode?.Global === undefined ? [home] : []),
+      ...(isTakeover
+        ? [`${loss}, because docker stack deploy made it. To keep the data, save it first with \`skein cp\``]
+        : []),
+    ],
+    problems: (isTakeover ? [] : earlier).map(
+      ({ ID, Description }) =>
+        `${loss}: upgrade ${Description?.Hostname ?? ID} first, which keeps it. ${forCache}`,
+    ),
+  };
+}
+
+function hasSameTasks(stored: ServiceSpec, spec: ServiceSpec): boolean {
+  // A spec of the docker command has no id of its image.
+  const id = stored.Labels?.[IMAGE_ID_LABEL];
+  return (
+    (id === undefined || id === spec.Labels?.[IMAGE_ID_LABEL]) &&
+    isEquivalent(stored.TaskTemplate, spec.TaskTemplate)
+  );
+}
+
+function newImageVolumes(spec: ServiceSpec, stored: ServiceSpec | undefined): readonly Mount[] {
+  const known = new Set((stored === undefined ? [] : mountsOf(stored)).map(({ Source }) => Source));
+  return mountsOf(spec).filter((mount) => isImageVolume(mount) && !known.has(mount.Source));
+}
+
+/** If nobody could tell what the image declares, or the spec is a release of 1.1.0, the stored volumes stay. */
+function withStoredVolumes(spec: ServiceSpec, stored: ServiceSpec): ServiceSpec {
+  const covered = new Set(
+    mountsOf(spec).flatMap(({ Type, Source, Target }) => (Type === 'volume' && !Source ? [] : Target)),
+  );
+  const kept = mountsOf(stored).filter((mount) => isImageVolume(mount) && !covered.has(mount.Target));
+  const others = mountsOf(spec).filter(({ Target }) => !kept.some((mount) => mount.Target === Target));
+  return spec.Labels?.[IMAGE_PATHS_LABEL] !== undefined || kept.length === 0
+    ? spec
+    : withMounts(spec, [...others, ...kept]);
+}
+
+function withStoredHostname(spec: ServiceSpec, stored: ServiceSpec): ServiceSpec {
+  const { Hostname } = stored.TaskTemplate.ContainerSpec;
+  return Hostname && !spec.TaskTemplate.ContainerSpec.Hostname && writtenMounts(spec).length > 0
+    ? withHostname(spec, { hostname: Hostname, labels: hostnameLabels(stored.Labels) })
+    : spec;
+}
+
+function withHostname(
+  spec: ServiceSpec,
+  { hostname, labels }: ReturnType<typeof lastingHostname>,
+): ServiceSpec {
+  const { TaskTemplate: task } = spec;
+  return {
+    ...spec,
+    Labels: { ...spec.Labels, ...labels },
+    TaskTemplate: { ...task, ContainerSpec: { ...task.ContainerSpec, Hostname: hostname } },
+  };
+}
+
+function writtenMounts(spec: ServiceSpec) {
+  return dataMounts(spec).filter(({ ReadOnly }) => !ReadOnly);
+}
+
+function isStateful(spec: ServiceSpec): boolean {
+  const { Replicated } = spec.Mode ?? {};
+  return (
+    Replicated !== undefined &&
+    writtenMounts(spec).some(({ Source }) => (Replicated.Replicas ?? 1) <= 1 || Source.includes('.Task.Slot'))
+  );
+}
+
+/** By slot, that of the newest container. */
+function hostnamesOf(tasks: readonly Task[]): ReadonlyMap<string, string> {
+  return new Map(
+    newestFirst(tasks)
+      .toReversed()
+      .flatMap(({ Slot, Status: { ContainerStatus } }) =>
+        ContainerStatus?.ContainerID
+          ? [[String(Slot), ContainerStatus.ContainerID.slice(0, SHORT_ID_LENGTH)] as const]
+          : [],
+      ),
+  );
+}

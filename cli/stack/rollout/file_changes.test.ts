@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import type { Client } from '../../client/client.ts';
+import type { DataCopy } from '../../client/cluster_data.ts';
+import { type ClusterState, mountsOf, volumeLabels, type WantedStack } from '../model.ts';
+import { makePlan } from '../plan/plan.ts';
+import { planJson, planLines } from '../plan/text.ts';
+import { deployed, wantedOf } from '../test/project_bed.ts';
+import { withFileChanges } from './file_changes.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const web = { volumes: ['./site:/site'] };
+const numbered = (folder: string, count: number): Files =>
+  Object.fromEntries(Array.from({ length: count }, (_, index) => [`${folder}/${index}`, '1']));
+const mountOf = ({ services }: WantedStack) => services.flatMap(mountsOf)[0] ?? expect.fail('no mount');
+
+/** The volume is on a node of 1.1.0, so the stored archive tells what it has. */
+async function planOf(before: Files, files: Files, { top = {}, mayRemove = false } = {}) {
+  const first = await wantedOf({ web }, { files: before });
+  const copy = { Name: mountOf(first).Source, NodeID: 'n', Hostname: 'h2', State: 'home' } as DataCopy;
+  const cluster: ClusterState = { ...deployed(first), copies: [copy] };
+  const plan = makePlan(await wantedOf({ web }, { files, cluster, top }), cluster, { prune: false });
+  return withFileChanges({ api: {} as Client, plan, cluster }, mayRemove);
+}
+
+it('counts what a deploy removes and replaces', async () => {
+  const plan = await planOf(
+    { ...numbered('site', 3), 'site/ä': '1' },
+    { ...numbered('site', 3), 'site/0': '2' },
+  );
+  expect(planLines(plan, 100)).toContain('  * ./site on h2: removes 1 file (ä), replaces 1 file');
+  expect(planJson(plan)).toMatchObject({
+    Files: [{ Path: './site', Removed: 1, Replaced: 1 }],
+    Problems: [],
+  });
+});
+
+it.each([
+  [1, 1, false],
+  [2, 2, false],
+  [1, 2, true],
+  [50, 9, false],
+  [50, 10, true],
+])('beside %i files that stay, the removal of %i is refused: %s', async (staying, going, isRefused) => {
+  const code = numbered('site', staying);
+  const all = { ...code, ...numbered('site/up/2026', going) };
+  expect((await planOf(all, code)).problems).toEqual(
+    isRefused ? [expect.stringMatching(/x-skein-data: \["\.\/site\/up"\].*--remove-files/)] : [],
+  );
+  expect((await planOf(all, code, { mayRemove: true })).problems).toEqual([]);
+});
+
+it.each(['./site', 'site/', '.'])(
+  'the data path %s keeps the volume and ships nothing more',
+  async (path) => {
+    const plan = await planOf(numbered('site', 20), { 'site/0': '2' }, { top: { 'x-skein-data': [path] } });
+    expect(plan).toMatchObject({ problems: [], warnings: [], files: [], payloads: [] });
+    expect(plan.steps.flatMap(({ spec }) => mountsOf(spec)).map(volumeLabels)).toMatchObject([
+      { 'skein.files.once': 'true' },
+    ]);
+  },
+);
+
+it('names a data path inside a bound folder to the node', async () => {
+  const top = { 'x-skein-data': ['./site/up', './typo'] };
+  const wanted = await wantedOf({ web }, { files: numbered('site/up', 1), top });
+  expect(volumeLabels(mountOf(wanted))).toMatchObject({ 'skein.files.data': 'up' });
+  expect(wanted.warnings).toEqual([expect.stringMatching(/x-skein-data.1.*no service/)]);
+});
+
+it.each([
+  [{ web }, { 'x-skein-data': './site' }, 'must be a list'],
+  [{ web }, { 'x-skein-data': ['/site'] }, 'must be a path of the project'],
+  [{ web }, { 'x-skein-data': [{ path: './site' }] }, 'must be a path of the project'],
+  [{ web: { ...web, 'x-skein-data': ['./site'] } }, {}, 'belongs at the top'],
+])('refuses the key in %j %j', async (services, top, message) => {
+  await expect(wantedOf(services, { top })).rejects.toThrow(message);
+});
