@@ -196,6 +196,7 @@ export class Host {
   startFrom(saved: SavedState, raftId: number): void {
     this.member = { raftId, members: [] };
     this.restored = saved;
+    this.managers.list = [{ nodeId: this.nodeId, address: addressOf(this.place) }];
     this.startManager();
   }
 
