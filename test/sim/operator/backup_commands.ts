@@ -164,13 +164,18 @@ export class BackupCommands {
     this.orders += 1;
     const result =
       verb === 'save'
-        ? this.save(node, order as SaveOrder)
+        ? await this.save(node, order as SaveOrder)
         : this.fetch(node, order as { fetches: readonly Fetch[] });
     await travel();
     return result;
   }
 
-  private save({ machine }: Executor, order: SaveOrder) {
+  private async save({ machine, volumes }: Executor, order: SaveOrder) {
+    for (const { expected } of order.data) {
+      if (expected !== undefined && (await volumes.marks.check(expected)) !== undefined) {
+        throw backupFailed('it is not the data that was last written');
+      }
+    }
     const rows = new Map<string, readonly number[]>();
     for (const name of order.names) {
       const files = machine.data.visible.get(name);

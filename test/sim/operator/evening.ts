@@ -72,6 +72,7 @@ function needlessWaits(
       if (
         holder === undefined ||
         account.isForked ||
+        account.hasRival ||
         ledger.serversOf(account).length > 0 ||
         !allows(view, constraintsOf(service), siteOf(view, holder.nodeId))
       ) {

@@ -25,8 +25,10 @@ export class Account {
   typed: readonly string[] = [];
   /** Set while a command may be giving the data up. A violation counts only if the command is refused. */
   doubts: Violation[] | undefined;
-  /** A restored state that lacks this copy's last change of place cannot know of it, until its host has reported. */
-  isUnknown = false;
+  /** A restored state that lacks this copy's last change of place cannot know of it, until its host has reported. Counts down while that is ready. */
+  unknownFor = 0;
+  /** The data was given up in such a state. The copy that the state did not know may then make a task wait for a choice. */
+  hasRival = false;
   /** A task has started meanwhile. The data has two histories now, and only a person can choose. */
   isForked = false;
 
@@ -71,6 +73,9 @@ export class Ledger {
 
   /** Every server acknowledges one more row, also while it stops or is cut off. */
   write(): void {
+    for (const account of this.all().filter((one) => one.unknownFor > 0 && this.isHolderReady(one))) {
+      account.unknownFor -= 1;
+    }
     for (const { containers } of this.fleet.hosts) {
       for (const task of containers.running().filter(({ status }) => status.state === 'running')) {
         for (const { name } of dataUses(task).filter(({ isWritten }) => isWritten)) {
@@ -97,7 +102,12 @@ export class Ledger {
           this.giveUp(account, [], (other) => other.nodeId !== task.nodeId);
         }
       }
-      if (account.isUnknown && !account.isForked && files !== account.files) {
+      if (
+        account.unknownFor > 0 &&
+        !this.isHolderReady(account) &&
+        !account.isForked &&
+        files !== account.files
+      ) {
         account.isForked = true;
         this.counts.forked += 1;
       }
@@ -128,7 +138,7 @@ export class Ledger {
 
   /** For a command that must not delete the promised rows. */
   requireHeld(account: Account, command: string): void {
-    if (this.holderOf(account) === undefined && !account.isUnknown) {
+    if (this.holderOf(account) === undefined && account.unknownFor === 0) {
       this.violate(
         account,
         'rows-served',
@@ -159,11 +169,12 @@ export class Ledger {
   ): void {
     this.world.log('ledger', `${account.name} is given up, but for ${kept.length} rows`);
     this.counts.givenUp += 1;
+    account.hasRival ||= account.unknownFor > 0;
     Object.assign(account, {
       rows: kept,
       files: undefined,
       doubts: undefined,
-      isUnknown: false,
+      unknownFor: 0,
       hasBackup: false,
     });
     const onHosts = this.fleet.hosts.flatMap(({ containers }) => [...containers.kept.values()]);
@@ -176,6 +187,10 @@ export class Ledger {
 
   private get view(): ReadView | undefined {
     return this.fleet.leader()?.manager?.parts.store.view;
+  }
+
+  private isHolderReady(account: Account): boolean {
+    return this.view?.get('node', this.holderOf(account)?.nodeId ?? '')?.status.state === 'ready';
   }
 
   private isWanted({ id }: Task): boolean {

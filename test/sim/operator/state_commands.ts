@@ -8,6 +8,8 @@ import type { HostCommands } from './host_commands.ts';
 import type { Terminal } from './terminal.ts';
 
 const LEAD_MS = 30_000;
+/** A host that is ready for so many rounds of writes has reported its marks. */
+const REPORT_WRITES = 10;
 
 export class StateCommands {
   /** No fault strikes meanwhile, because a restore that breaks off is begun anew. */
@@ -57,7 +59,7 @@ export class StateCommands {
       hosts.leave(other);
     }
     for (const account of terminal.ledger.all()) {
-      account.isUnknown ||= saved.files.get(account.name) !== account.files;
+      account.unknownFor = saved.files.get(account.name) === account.files ? 0 : REPORT_WRITES;
       account.hasBackup = false;
     }
     const host = hosts.setUp(vacancy ?? { ...first, machine: undefined });
