@@ -162,6 +162,18 @@ describe('a bound folder', () => {
     expect(await marks.check(expected(folder))).toBeUndefined();
   });
 
+  it('is older if the disk of an earlier generation hides it, until a person chooses that', async () => {
+    writeFileSync(join(folder, 'rows'), '1');
+    const mount = unmount(folder);
+    await start(expected(folder, 'any', mark(2)));
+    mount();
+    boot();
+    expect(await marks.check(expected(folder, 'marked', mark(2)))).toBe('older');
+    expect(await states()).toEqual([`${folder} missing`]);
+    await start(expected(folder, 'any', mark(3)));
+    expect(await marks.check(expected(folder, 'marked', mark(3)))).toBeUndefined();
+  });
+
   it('may be replaced by an empty one if its last task left it empty', async () => {
     await start(expected(folder), 't2');
     await marks.release('t1');
@@ -212,6 +224,7 @@ it('reads a note that it wrote, and nothing else as one', () => {
     {
       mark: fc.record({ id: fc.string({ minLength: 1 }), generation: fc.nat(), origin: fc.string() }),
       place: fc.string(),
+      formerPlaces: fc.array(fc.string()),
       wasEmpty: flag,
       isLeft: flag,
       isRemoved: flag,

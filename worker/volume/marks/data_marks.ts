@@ -17,7 +17,7 @@ import {
 } from '../../../shared/model/volumes/mark.ts';
 import { MAX_VOLUME_NAME } from '../../../shared/model/volumes/node_volumes.ts';
 import type { DataNote, DataSight, MarkStorage } from './api.ts';
-import { hasChangedPlace, troubleOf, troubleText } from './judge.ts';
+import { hasChangedPlace, nextNote, troubleOf, troubleText } from './judge.ts';
 import type { DataUser } from './kept.ts';
 
 /** A waiting task looks so often. Mounting a disk has no event that reaches every kind of folder. */
@@ -184,7 +184,7 @@ export class DataMarks implements Startable {
     const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
     const trouble = troubleOf(expected, sight, isEmpty);
     if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
-      this.setMissing(name, trouble === 'missing');
+      this.setMissing(name, trouble !== undefined);
     }
     return { sight, trouble };
   }
@@ -193,7 +193,7 @@ export class DataMarks implements Startable {
     const { name, mark } = expected;
     return this.turns.run(name, async () => {
       const { sight, trouble } = await this.judge(expected);
-      const note = { mark, place: sight.place ?? '' };
+      const note = nextNote(sight, mark, sight.place ?? '');
       if (trouble === undefined && sight.place !== undefined && !same(sight.note, note)) {
         await this.write(name, note);
       }

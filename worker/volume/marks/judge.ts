@@ -1,13 +1,16 @@
 // Compares the data that a node has with the data that a task last wrote. Pure.
 import {
+  type DataMark,
   type DataTrouble,
   type ExpectedData,
   isEarlierMark,
   isSameMark,
 } from '../../../shared/model/volumes/mark.ts';
 import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
-import type { DataSight } from './api.ts';
+import type { DataNote, DataSight } from './api.ts';
 
+/** Each restore of a folder adds one. */
+const MAX_FORMER_PLACES = 8;
 const TROUBLE_TEXT: Readonly<Record<DataTrouble, string>> = {
   missing: 'is missing on this node',
   older: 'is an older copy on this node',
@@ -28,7 +31,7 @@ export function troubleOf(
   }
   const note = sight.note?.isRemoved ? undefined : sight.note;
   if (note !== undefined && isSameMark(note.mark, mark)) {
-    if (note.isLeft) {
+    if (note.isLeft || note.formerPlaces?.includes(sight.place)) {
       return 'older';
     }
     return hasChangedPlace(sight) && isEmpty && !note.wasEmpty ? 'missing' : undefined;
@@ -41,6 +44,15 @@ export function troubleOf(
     return isEmpty ? 'missing' : undefined;
   }
   return isEarlierMark(note?.mark, mark) ? 'older' : 'other';
+}
+
+/** The note for data that has passed `troubleOf`. */
+export function nextNote({ note }: DataSight, mark: DataMark, place: string): DataNote {
+  const replaced = note === undefined || isSameMark(note.mark, mark) ? [] : [note.place];
+  const formerPlaces = [...(note?.formerPlaces ?? []), ...replaced]
+    .filter((former) => former !== place)
+    .slice(-MAX_FORMER_PLACES);
+  return { mark, place, ...(formerPlaces.length > 0 && { formerPlaces }) };
 }
 
 /** True unless the note is of this very folder. */

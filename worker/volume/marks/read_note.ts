@@ -3,7 +3,7 @@ import type { DataNote } from './api.ts';
 
 /** @returns undefined unless the value is a note */
 export function readNote(value: unknown): DataNote | undefined {
-  const { mark, place, wasEmpty, isLeft, isRemoved } = fieldsOf(value);
+  const { mark, place, formerPlaces, wasEmpty, isLeft, isRemoved } = fieldsOf(value);
   const { id, generation, origin } = fieldsOf(mark);
   if (typeof id !== 'string' || id === '' || typeof origin !== 'string' || typeof place !== 'string') {
     return undefined;
@@ -14,6 +14,9 @@ export function readNote(value: unknown): DataNote | undefined {
   return {
     mark: { id, generation, origin },
     place,
+    ...(Array.isArray(formerPlaces) && {
+      formerPlaces: formerPlaces.filter((one) => typeof one === 'string'),
+    }),
     ...(wasEmpty === true && { wasEmpty }),
     ...(isLeft === true && { isLeft }),
     ...(isRemoved === true && { isRemoved }),
