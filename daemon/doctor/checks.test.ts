@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
-import { checkCluster, checkImages } from './cluster_checks.ts';
+import { checkCluster, checkImages, imagesFor } from './cluster_checks.ts';
 import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';
 import { DAY_MS, type Finding } from './finding.ts';
 import { checkClocks, checkPorts } from './link_checks.ts';
@@ -136,4 +136,17 @@ it('damaged facts are refused or judged, and break nothing', () => {
     }),
     { seed: 1, numRuns: 300 },
   );
+});
+
+it('a drained node is not told to pull an image that only the cluster has', () => {
+  const imagePin = { id: 'sha256:1', likeness: '', architecture: '', nodeId: 'a', namedAt: 0 };
+  const { container } = taskSpec();
+  const services = [
+    { ...container, image: 'pulled:1' },
+    { ...container, image: 'built:1', imagePin },
+  ].map((one) => service({ id: one.image, spec: serviceSpec({ task: taskSpec({ container: one }) }) }));
+  const base = node({ id: 'b' });
+  expect(imagesFor({ ...base, spec: { ...base.spec, availability: 'drain' } }, services)).toEqual([
+    'pulled:1',
+  ]);
 });

@@ -77,7 +77,7 @@ function checkManagers(nodes: readonly Node[]): readonly Finding[] {
       severity: 'warning',
       check: 'managers',
       node: '',
-      problem: `${managers.length} managers survive no more failures than ${managers.length - 1}. Make their number odd.`,
+      problem: `${managers.length} managers survive no more failures than ${managers.length - 1}. Make their number odd.${lost.length === 0 ? '' : ' If the unreachable one is gone for good, demote it, and add a host in its place.'}`,
       command:
         workers.length > 0 && lost.length === 0
           ? change('promote', workers.slice(0, 1))
@@ -176,13 +176,19 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
     : [];
 }
 
-/** The images that a drained node may need when it is active again. It has missed every update since its drain. */
+/**
+ * The images that a drained node may need when it is active again. It has missed every update since its drain.
+ * No registry has a pinned image, so nobody can pull it: other nodes send it.
+ */
 export function imagesFor(node: Node, services: readonly Service[]): readonly string[] {
   const allowed =
     node.spec.availability === 'drain'
       ? services.filter(({ spec }) => placementAllows(spec.task.placement, node))
       : [];
-  return [...new Set(allowed.map(({ spec }) => spec.task.container.image))].slice(0, MAX_FACTS);
+  const pulled = allowed
+    .map(({ spec }) => spec.task.container)
+    .filter(({ imagePin }) => imagePin === undefined);
+  return [...new Set(pulled.map(({ image }) => image))].slice(0, MAX_FACTS);
 }
 
 export function checkImages(node: Node, missing: readonly string[]): readonly Finding[] {

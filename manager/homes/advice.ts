@@ -53,7 +53,13 @@ export function troubleWays(sources: AdviceSources, home: Site, names: readonly 
   // The node's report may come later than the wait of its task.
   const troubled = names.filter((name) => copyOn(sources.view, name, home.nodeId)?.trouble !== undefined);
   const on = caseOf(sources, home, troubled.length > 0 ? troubled : names);
-  const disk = way('return', `bring its disk or its files back on ${home.hostname}`);
+  const isOlder = troubled.some((name) => copyOn(on.view, name, home.nodeId)?.trouble === 'older');
+  const disk = way(
+    'return',
+    isOlder
+      ? 'bring back the node or the disk with the newer copy'
+      : `bring its disk or its files back on ${home.hostname}`,
+  );
   return [disk, ...rescueWays(on), giveUpWay({ ...on, names })];
 }
 
@@ -70,13 +76,15 @@ export function foundWays(view: ReadView, task: Task, site: Site): readonly Way[
 
 /** For a task whose data no single node has. */
 export function choiceWays(view: ReadView, task: Task, data: readonly Whereabouts[]): readonly Way[] {
-  const homes = data.flatMap(({ name, sites }) =>
-    sites
-      .filter(({ nodeId }) => copyOn(view, name, nodeId)?.state === 'home')
-      .map((site) => ({ name, site })),
-  );
+  const homes = data
+    .filter(({ sites }) => sites.length === 1)
+    .flatMap(({ name, sites }) =>
+      sites
+        .filter(({ nodeId }) => copyOn(view, name, nodeId)?.state === 'home')
+        .map((site) => ({ name, site })),
+    );
   const [first] = homes;
-  const apart = homes.find(({ name, site }) => name !== first?.name && site.nodeId !== first?.site.nodeId);
+  const apart = homes.find(({ site }) => site.nodeId !== first?.site.nodeId);
   const together = apart && moveWays(caseOf({ view }, apart.site, [apart.name]), first?.site);
   const pin = `skein service update --constraint-add node.hostname==NODE ${task.serviceName}`;
   return [...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];

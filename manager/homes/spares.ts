@@ -24,9 +24,11 @@ export function recordOf(view: ReadView, name: string, { nodeId }: Site): CopyRe
     .find(({ copy }) => copy.nodeId === nodeId);
 }
 
-/** 0 if no backup can be restored. */
-export function backedUpAt(view: ReadView, { copy }: CopyRecord): number {
-  return clusterOf(view)?.backups === undefined ? 0 : (copy.backup?.goodAt ?? 0);
+/** 0 if no backup can be restored. A home that has had no backup yet counts that of an earlier home. */
+export function backedUpAt(view: ReadView, { spec, copy }: CopyRecord): number {
+  const backups = clusterOf(view)?.backups;
+  const earlier = () => backups?.saved?.find(({ name }) => name === spec.name)?.time ?? 0;
+  return backups === undefined ? 0 : copy.backup?.goodAt || earlier();
 }
 
 /** The other nodes of the cluster with a copy that is nobody's home. The one that was left last comes first. */

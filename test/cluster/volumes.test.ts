@@ -1,11 +1,12 @@
 // Volumes of services on a cluster: what the local driver's options mount, and that a replica finds its data again. Volumes
 // on servers are tried on virtual machines (test/lab).
-import { readFile } from 'node:fs/promises';
-import { describe, expect, test } from 'vitest';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { Docker, dockerClients } from '../support/api/docker_client.ts';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import type { TaskJson } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, stateOf } from './support/lab.ts';
+import { type Host, lab, labName, socketOf, stateOf } from './support/lab.ts';
 import { service } from './support/services.ts';
 import { inside } from './support/traffic.ts';
 
@@ -129,6 +130,73 @@ describe('a database on a worker', () => {
     expect((await skein('volume inspect --node h3 stray')).stderr).toContain('no such volume');
     await cluster.remove('rows');
     await eventually('its removal', 30_000, async () => (await skein('volume rm --node h2 rows')).code === 0);
+  });
+});
+
+describe('constraints that exclude the home', () => {
+  const FILE = `/tmp/${labName}-pinned.yaml`;
+  const write = (name: string, host: Host) =>
+    writeFile(
+      FILE,
+      JSON.stringify({
+        version: '3.8',
+        services: {
+          [name]: {
+            image: WEB_IMAGE,
+            stop_grace_period: '1s',
+            volumes: ['data:/data'],
+            deploy: { placement: { constraints: [`node.hostname==${host}`] } },
+          },
+        },
+        volumes: { data: {} },
+      }),
+    );
+  const refused = { code: 1, output: expect.stringContaining('`skein volume move pinned_data h3`') };
+  const outcome = ({ code, stdout, stderr }: { code: number; stdout: string; stderr: string }) => ({
+    code,
+    output: stdout + stderr,
+  });
+  const runsOn = (host: Host) =>
+    expect.poll(() => cluster.runsOn(host, 'pinned_db'), { timeout: 30_000 }).toBe(true);
+
+  test('are refused in a deploy and a rollback, and give it up when a person types them', async () => {
+    const dockers = dockerClients().map((client) => new Docker(client, socketOf('h1')));
+    onTestFinished(async () => {
+      for (const docker of dockers) {
+        docker.close();
+      }
+      await rm(FILE, { force: true });
+      await skein('stack rm --volumes --yes pinned');
+    });
+    await write('db', 'h2');
+    expect(await skein(`stack deploy -c ${FILE} pinned`)).toMatchObject({ code: 0 });
+    for (const name of ['renamed', 'db']) {
+      await write(name, 'h3');
+      expect(outcome(await skein(`stack deploy --prune --with-registry-auth -c ${FILE} pinned`))).toEqual(
+        refused,
+      );
+    }
+    for (const docker of dockers) {
+      const deploy = `stack deploy --with-registry-auth --resolve-image never -c ${FILE} pinned`;
+      expect(outcome(await docker.run(deploy.split(' ')))).toEqual(refused);
+    }
+    const typed = (from: Host, to: Host) =>
+      `service update -d --constraint-rm node.hostname==${from} --constraint-add node.hostname==${to} pinned_db`;
+    await skein(typed('h2', 'h3'));
+    await runsOn('h3');
+    expect((await skein('service rollback -d pinned_db')).stderr).toContain(
+      'skein volume move pinned_data h2',
+    );
+    for (const docker of dockers.slice(0, 1)) {
+      await docker.run([...typed('h3', 'h2').split(' '), '--with-registry-auth']);
+      await runsOn('h2');
+      const released = async () => (await skein('volume release -f --node h3 pinned_data')).stderr;
+      await expect
+        .poll(async () => (await skein('volume ls --cluster')).stdout)
+        .toMatch(/pinned_data +h3 +left/);
+      const [, removal = ''] = /`skein (volume rm .*)`/.exec(await released()) ?? [];
+      await expect.poll(() => skein(removal), { timeout: 30_000 }).toMatchObject({ code: 0 });
+    }
   });
 });
 

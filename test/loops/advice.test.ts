@@ -4,10 +4,11 @@ import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
 import { copyOn, putCopy } from '../../manager/homes/records.ts';
 import { dataWaitOf } from '../../manager/homes/waiters.ts';
+import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';
 import { node, serviceSpec } from '../support/objects.ts';
-import { commandsIn, DataScene, using } from './data_scene.ts';
+import { checkUsage, commandsIn, DataScene, using } from './data_scene.ts';
 import { CONTEXT } from './operated.ts';
 
 let scene: DataScene;
@@ -170,6 +171,7 @@ it('a dump is saved, and the application stopped, before the database starts emp
     'skein volume restore --stdout data > db.dump',
     ['skein service scale web=0', 'skein volume release data'],
   ]);
+  await checkUsage(save?.split(' ').slice(1, -2) ?? []);
   await scene.type(...rest.slice(1));
   expect(scene.where()).not.toBe('');
 });
@@ -195,6 +197,17 @@ describe('the removal of a node', () => {
   it('gives up data without a backup or a copy', async () => {
     await scene.type('skein node rm n1');
     expect(['n2', 'n3']).toContain(scene.where());
+  });
+
+  it('keeps data that began anew after its last backup', async () => {
+    await scene.backUp();
+    await scene.store.update((tx) => {
+      const { backups, ...cluster } = clusterOf(tx) ?? expect.fail('no cluster');
+      const saved = [{ name: 'data', time: tx.now }];
+      tx.update('cluster', { ...cluster, ...(backups && { backups: { ...backups, saved } }) });
+    });
+    await scene.type('skein node rm n1');
+    expect(kinds()).toEqual(['return', 'restore', 'give-up']);
   });
 
   it('keeps data of which a node reports a copy', async () => {

@@ -1,5 +1,7 @@
 // For tests: a database on the loops of `operated.ts`, and a person who types the commands that skein advises.
 // The part of the nodes in a move or a restore succeeds at once.
+import { EXIT_USAGE } from '../../cli/errors.ts';
+import { skein } from '../../cli/test/fake_daemon.ts';
 import { readSettings } from '../../daemon/api/backups/json.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
@@ -40,6 +42,14 @@ export function using(sources: readonly string[], ...constraints: string[]): Par
 /** The commands that a text has in backticks, behind `from`. */
 export function commandsIn(text: string, from = ''): readonly string[] {
   return Array.from(text.slice(text.indexOf(from)).matchAll(/`(skein [^`]+)`/g), ([, line = '']) => line);
+}
+
+/** The real command reads the words, and then finds no daemon. */
+export async function checkUsage(words: readonly string[]): Promise<void> {
+  const { code, stderr } = await skein(words, { host: 'unix:///nonexistent/skein.sock' });
+  if (code === EXIT_USAGE || !stderr.includes('/nonexistent/skein.sock')) {
+    throw new Error(`skein ${words.join(' ')}: ${stderr}`);
+  }
 }
 
 export class DataScene extends OperatedLoops {
@@ -103,6 +113,7 @@ export class DataScene extends OperatedLoops {
   async type(...lines: readonly string[]): Promise<void> {
     for (const line of lines) {
       const [, noun, verb, ...words] = Array.from(line.matchAll(/'([^']*)'|\S+/g), (one) => one[1] ?? one[0]);
+      await checkUsage([noun ?? '', verb ?? '', ...words]);
       await this.call(`${noun} ${verb}`, words);
       await this.pass();
     }
