@@ -10,15 +10,25 @@ import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
+import {
+  commandsText,
+  MAX_NAMED,
+  pinCommand,
+  referenceOf,
+  replicasOf,
+  scaleCommand,
+  unmetOn,
+  unpinCommands,
+  updateCommand,
+  way,
+  wordsOf,
+} from './advice_commands.ts';
 import { isLostNode, isNodeAway, methodOf } from './backups.ts';
 import { cargoOf } from './move_plan.ts';
 import { bindingCopies, type CopyRecord, copyOn } from './records.ts';
 import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
 import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
-
-/** A command names so many volumes, and a way changes so many services. */
-const MAX_NAMED = 8;
 
 export interface AdviceSources extends SpareSources {
   /** Absent for a text that is stored, because an age would soon be wrong. */
@@ -43,7 +53,7 @@ export function homeWays(sources: AdviceSources, home: Site, names: readonly str
   if (!isAway && names.some((name) => copyOn(on.view, name, home.nodeId)?.trouble !== undefined)) {
     return troubleWays(sources, home, names);
   }
-  const rescue = isAway ? rescueWays(on) : moveWays(on);
+  const rescue = isAway ? rescueWays(on) : [...moveWays(on), ...namedCopyWays(on)];
   const giveUp = giveUpWay(on);
   return [returnWay(on), ...rescue, ...(giveUp.commands.length === 0 ? [] : [giveUp])];
 }
@@ -195,22 +205,40 @@ function moveWays(on: Case, target?: Site): readonly Way[] {
   return [way('move', 'move the data with', [...freeingCommands(on, target), move])];
 }
 
+/** After an automatic rollback, the constraints may exclude the home and name the node that had the data before. */
+function namedCopyWays(on: Case): readonly Way[] {
+  const { view, home, tasks } = on;
+  const suits = (site: Site) => tasks.every((task) => unmetOn(view, task, site).length === 0);
+  const spare = suits(home) ? undefined : wholeSpares(on).find(suits);
+  return spare === undefined ? [] : [copyWay(on, spare)];
+}
+
+/** The nodes that take tasks, and have a copy of each name. */
+function wholeSpares(on: Case): readonly Site[] {
+  const { view, home, names } = on;
+  return sparesOf(on, names[0] ?? '', home).filter(
+    (site) =>
+      site.hostname !== home.hostname &&
+      isActive(view, site) &&
+      names.every((name) => sparesOf(on, name, home).some(({ nodeId }) => nodeId === site.nodeId)),
+  );
+}
+
+function copyWay({ view, home, tasks }: Case, spare: Site): Way {
+  const pins = tasks.map((task) => pinCommand(view, task, spare, home));
+  return way('copy', `go on from the copy on ${spare.hostname}, without the later writes, with`, pins);
+}
+
 /** The ways that lose the latest writes. */
 function rescueWays(on: Case): readonly Way[] {
   const { view, home, names, tasks } = on;
   const backups = backupWays(on);
   const [name = ''] = names;
-  const spare = sparesOf(on, name, home).find(
-    (site) =>
-      site.hostname !== home.hostname &&
-      otherNodes(on).some(({ nodeId }) => nodeId === site.nodeId) &&
-      names.every((one) => sparesOf(on, one, home).some(({ nodeId }) => nodeId === site.nodeId)),
-  );
+  const [spare] = wholeSpares(on);
   if (spare === undefined || tasks.length === 0) {
     return backups;
   }
-  const pins = tasks.map((task) => pinCommand(view, task, spare));
-  const copy = way('copy', `go on from the copy on ${spare.hostname}, without the later writes, with`, pins);
+  const copy = copyWay(on, spare);
   const [own, left] = [recordOf(view, name, home), recordOf(view, name, spare)];
   const isNewerThanBackup =
     own !== undefined &&
@@ -313,42 +341,6 @@ function freeingCommands(on: Case, target?: Site): readonly string[] {
   return fewest;
 }
 
-function unpinCommands(view: ReadView, tasks: readonly Task[], site: Site): readonly string[] {
-  return tasks
-    .filter((task) => unmetOn(view, task, site).length > 0)
-    .map((task) => updateCommand(task.serviceName, unmetOn(view, task, site), []));
-}
-
-/** Only a constraint that is new gives up a home. */
-function pinCommand(view: ReadView, task: Task, site: Site): string {
-  const byName = `node.hostname==${site.hostname}`;
-  const isUsable = referenceOf(view, site) !== site.nodeId && !constraintsOf(task).includes(byName);
-  return updateCommand(task.serviceName, unmetOn(view, task, site), [
-    isUsable ? byName : `node.id==${site.nodeId}`,
-  ]);
-}
-
-function unmetOn(view: ReadView, task: Task, site: Site): readonly string[] {
-  return constraintsOf(task).filter((one) => !allows(view, [one], site));
-}
-
-/** Detached, because the service may not run before the next command. */
-function updateCommand(service: string, removed: readonly string[], added: readonly string[]): string {
-  const flags = [
-    ...removed.map((one) => `--constraint-rm ${shellWord(one)}`),
-    ...added.map((one) => `--constraint-add ${shellWord(one)}`),
-  ];
-  return `skein service update -d ${flags.join(' ')} ${service}`;
-}
-
-function scaleCommand(services: readonly Service[], count: (service: Service) => number): string {
-  return `skein service scale ${services.map((one) => `${one.spec.name}=${count(one)}`).join(' ')}`;
-}
-
-function replicasOf({ spec: { mode } }: Service): number {
-  return mode.kind === 'replicated' ? mode.replicas : 0;
-}
-
 /** The nodes besides the home that take tasks. */
 function otherNodes({ view, home }: Case): readonly Site[] {
   return Array.from(view.all('node'), ({ id }) => siteOf(view, id)).filter(
@@ -359,22 +351,4 @@ function otherNodes({ view, home }: Case): readonly Site[] {
 function isActive(view: ReadView, { nodeId }: Site): boolean {
   const node = view.get('node', nodeId);
   return node !== undefined && absence(node) === undefined;
-}
-
-/** The host name, unless another node has it too. */
-function referenceOf(view: ReadView, { nodeId, hostname }: Site): string {
-  const isShared = view.byName('node', hostname).some(({ id }) => id !== nodeId);
-  return isShared ? nodeId : shellWord(hostname);
-}
-
-function wordsOf(names: readonly string[]): string {
-  return names.slice(0, MAX_NAMED).map(shellWord).join(' ');
-}
-
-function way(kind: Way['kind'], words: string, commands: readonly string[] = []): Way {
-  return { kind, text: commands.length === 0 ? words : `${words} ${commandsText(commands)}`, commands };
-}
-
-function commandsText(commands: readonly string[]): string {
-  return commands.map((command) => `\`${command}\``).join(', then ');
 }

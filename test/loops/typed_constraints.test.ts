@@ -99,6 +99,17 @@ it('a later update does not end the wait that an automatic rollback began', asyn
   expect([scene.where(), scene.copies()]).toEqual(['', { n1: 'left', n2: 'home' }]);
 });
 
+it('after an automatic rollback of a typed constraint, the task waits and names the copy that it left', async () => {
+  const update = policy({ failureAction: 'rollback', monitorMs: 600_000 });
+  await scene.create('db', { ...using(['data'], 'node.id==n1'), update });
+  await scene.type('skein service update --constraint-rm node.id==n1 --constraint-add node.id==n2 db');
+  await scene.endAll('db', 'failed');
+  await scene.pass();
+  expect(scene.where()).toBe('');
+  await scene.type(commandsIn(await scene.waits(), 'go on from the copy')[0] ?? '');
+  expect(scene.where()).toBe('n1');
+});
+
 it('a typed constraint that was taken back counts no more', async () => {
   await scene.create('db', using(['data']));
   await scene.type(
