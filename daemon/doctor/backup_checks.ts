@@ -8,7 +8,7 @@ import {
   GAP_REASONS,
   type GapReason,
 } from '../../shared/api/backups.ts';
-import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
+import { EXCLUDE_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { type Finding, spanText } from './finding.ts';
 
@@ -84,7 +84,7 @@ function* checkLeftOut({ LeftOut = [] }: BackupStatus): Generator<Finding> {
     );
     yield finding(
       SURPRISES.includes(reason) ? 'warning' : 'note',
-      `Backups leave out ${namesText(names)}, because ${GAP_REASONS[reason]}. If that is right, set the label ${BACKUP_LABEL}=false or mount it read-only.`,
+      `Backups leave out ${namesText(names)}, because ${GAP_REASONS[reason]}. If that is right, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`,
       'status',
     );
   }

@@ -18,6 +18,9 @@ export type Method =
 /** A volume's labels go first. */
 export function wishOf({ id, spec }: Service, mount: Mount | undefined): Method {
   const sets = [mount?.volume?.labels, spec.labels, spec.task.container.labels];
+  if (mount !== undefined && sets.some((set) => entriesOf(set).some((entry) => isWhole(mount, entry)))) {
+    return { kind: 'excluded' };
+  }
   const files: Method = { kind: 'files', without: mount === undefined ? [] : excludedIn(mount, sets) };
   for (const labels of sets) {
     const isWanted = labelFlag(BACKUP_LABEL, labels);
@@ -36,7 +39,8 @@ export function wishOf({ id, spec }: Service, mount: Mount | undefined): Method 
 export function excludeWarnings({ labels, task: { container } }: ServiceSpec): readonly string[] {
   const ignored = (set: Labels | undefined, mounts: readonly Mount[]) =>
     entriesOf(set).filter(
-      (entry, index) => index >= MAX_EXCLUDED || mounts.every((mount) => pathIn(mount, entry) === undefined),
+      (entry, index) =>
+        index >= MAX_EXCLUDED || !mounts.some((mount) => isWhole(mount, entry) || pathIn(mount, entry)),
     );
   const entries = new Set([
     ...[labels, container.labels].flatMap((set) => ignored(set, container.mounts)),
@@ -59,6 +63,11 @@ function entriesOf(labels: Labels | undefined): readonly string[] {
     .split(',')
     .map((entry) => entry.trim())
     .filter((entry) => entry !== '');
+}
+
+/** A bound path has no labels of its own, so a service leaves it out by its target. */
+function isWhole({ target }: Mount, entry: string): boolean {
+  return entry.startsWith('/') && posix.resolve(entry) === posix.resolve('/', target);
 }
 
 /** @param entry as the container sees it, or relative to the mount. @returns undefined unless it is below the mount */

@@ -87,6 +87,7 @@ it.each<[string, Mount, Partial<ServiceSpec>, string[]]>([
   ['/etc/letsencrypt system', bind('/etc/letsencrypt'), {}, ['note']],
   ['a homeless', volume('a'), { mode: { kind: 'replicated', replicas: 0 } }, ['note']],
   ['a label', volume('a'), { ...TWO, labels: { 'skein.backup': 'false' } }, []],
+  ['/srv/a label', bind('/srv/a'), { ...TWO, labels: { [EXCLUDE]: '/data' } }, []],
 ])('the status names "%s"', async (gap, mount, over, severities) => {
   await create('app', mount, over);
   expect([gaps(), alarms(), dataJobs(loops.store.view)]).toEqual([[gap], severities, []]);
@@ -137,7 +138,7 @@ it('no entry of the label leads out of its mount', async () => {
   fc.assert(
     fc.property(label, (text) => {
       const wish = wishOf(loops.service('app'), volume('a', { labels: { [EXCLUDE]: text } }));
-      const parts = (wish.kind === 'files' ? wish.without : ['']).flatMap((path) => path.split('/'));
+      const parts = (wish.kind === 'files' ? wish.without : []).flatMap((path) => path.split('/'));
       expect(parts.filter((part) => ['', '.', '..'].includes(part) || part.includes('*'))).toEqual([]);
     }),
     { seed: 1, numRuns: 500 },
