@@ -1,5 +1,6 @@
 // skein backup ls: the backups that the repository has, newest first.
 import type { ListedBackup } from '../../shared/api/backups.ts';
+import { namesText } from '../../shared/formats/amount_text.ts';
 import { shortId, truncateText } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
@@ -39,6 +40,13 @@ export const command = defineCommand({
       Names: truncateText(printable(backup.Data.join(',')), NAMES_WIDTH),
     }));
     printList(context.stdout, COLUMNS, flags, rows);
+    // On standard error, because scripts read the table.
+    for (const { ID, LastOf = [] } of flags.quiet || flags.format !== undefined ? [] : rows) {
+      if (LastOf.length > 0) {
+        const text = `${ID} is the last backup with earlier data of ${namesText(LastOf)}. It stays until you forget it.`;
+        context.stderr.write(`${printable(text)}\n`);
+      }
+    }
     return 0;
   },
 });

@@ -15,6 +15,7 @@ import type { CallContext } from '../../shared/protocol/peer.ts';
 import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import { NodeBackups, type NodeBackupsDependencies } from '../../worker/backup/node_backups.ts';
+import { lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
 import { isSamePlace } from '../../worker/backup/target.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
 import { idOf, type Moment } from './choose.ts';
@@ -120,7 +121,12 @@ export class Backups implements Startable {
 
   async list(followed: Followed): Promise<readonly ListedBackup[]> {
     const { restic } = await this.runOf(followed);
-    return readBackups(await restic.snapshots(followed.signal)).map(listed);
+    const backups = readBackups(await restic.snapshots(followed.signal));
+    const earlier = lastOfEarlierGenerations(backups);
+    return backups.map((backup) => ({
+      ...listed(backup),
+      LastOf: earlier.filter((last) => last.backup === backup).map(({ name }) => name),
+    }));
   }
 
   make({ signal, tell }: Followed, what: Turn['what'] = 'backup'): Promise<ListedBackup> {

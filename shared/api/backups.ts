@@ -81,6 +81,8 @@ export interface ListedBackup {
   readonly Complete: boolean;
   readonly Data: readonly string[];
   readonly Images: number;
+  /** The data of which it has an earlier generation that no later backup has. Only in lists. */
+  readonly LastOf?: readonly string[];
 }
 
 /** A line of a long call. The call has succeeded only if a line has `Result`. */

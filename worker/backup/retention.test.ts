@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { backupTags, draftTags, partTags, readBackups } from './catalog.ts';
 import type { Snapshot } from './restic.ts';
-import { expired, heldOnlyBy, type Retention } from './retention.ts';
+import { expired, heldOnlyBy, lastOfEarlierGenerations, type Retention } from './retention.ts';
 
 const NO_PERIODS = { hourly: 0, daily: 0, weekly: 0, monthly: 0 };
 
@@ -116,4 +116,10 @@ it('a forgotten backup leaves the parts that another one holds', () => {
   const all = readBackups([...backup(1), { id: 's2', tags }]);
   expect(heldOnlyBy(all, all.slice(0, 1))).toEqual(['s1']);
   expect(heldOnlyBy(all, all).toSorted()).toEqual(['part s1', 's1', 's2']);
+});
+
+it('a generation is earlier once a complete backup lacks it', () => {
+  const history = [{ mark: 'x.1.n' }, { mark: 'x.2.n' }, { name: 'other', isComplete: false }];
+  const all = readBackups(history.flatMap((made, index) => backup(index + 1, { ...made, time: index })));
+  expect(lastOfEarlierGenerations(all).map(({ backup: { number } }) => number)).toEqual([1]);
 });

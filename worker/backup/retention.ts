@@ -67,6 +67,15 @@ export function lastOfGenerations(newestFirst: readonly Backup[]): readonly Last
   return [...last.values()];
 }
 
+/** Of the generations that the last complete backup of their cluster no longer has. */
+export function lastOfEarlierGenerations(newestFirst: readonly Backup[]): readonly LastSaved[] {
+  return lastOfGenerations(newestFirst).filter(({ backup }) =>
+    newestFirst.some(
+      ({ clusterId, isComplete, time }) => isComplete && clusterId === backup.clusterId && time > backup.time,
+    ),
+  );
+}
+
 /** The snapshots that go when a person forgets these backups. Other backups may hold the same image. */
 export function heldOnlyBy(all: readonly Backup[], forgotten: readonly Backup[]): readonly string[] {
   const needed = snapshotsOf(all.filter((backup) => !forgotten.includes(backup)));
