@@ -6,6 +6,7 @@ import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { runTool } from '../volume/tool.ts';
 import { backupFailed } from './errors.ts';
 import type { Omitted, Restic, Work } from './restic.ts';
+import { STALL_MS, unlessStalled } from './stall.ts';
 import { type DataPath, isWithin, runningOf, withWritersPaused, writersAmong } from './writers.ts';
 
 /** A writer that restarts spoils a pause. */
@@ -13,8 +14,6 @@ const MAX_PAUSES = 3;
 /** Some file systems keep whole seconds. */
 const TIME_STEP_MS = 1_000;
 const TOOL_MS = 3_600_000;
-/** With the seconds that restic gets to end, writers resume within 15 s. */
-const STALL_MS = 10_000;
 
 export interface FileBackup {
   readonly data: readonly DataPath[];
@@ -51,7 +50,7 @@ export async function saveFiles(
     const pausedAt = clock.monotonic();
     const writers = await untilAborted(writersAmong(runningOf(runtime), data), work.signal);
     const isStill = await withTimeLimit({ clock, limitMs: maxPauseMs, signal: work.signal, late }, (signal) =>
-      withWritersPaused(runtime, data, { limitMs: maxPauseMs, signal }, async () => {
+      withWritersPaused(runtime, data, { clock, limitMs: maxPauseMs, signal }, async () => {
         const onProgress = (text: string) => work.onProgress(`second pass, ${text}`);
         await markChanged(clock, paths, since, signal);
         const source = { paths, parent: draft, omitted, ...(writers.length > 0 && { stallMs: STALL_MS }) };
@@ -77,8 +76,8 @@ async function markChanged(
   signal: AbortSignal,
 ): Promise<void> {
   const inUse = ['-ignore_readdir_race', '-type', 'f', '-newerct', `@${since / 1_000}`];
-  await runTool(clock, ['find', ...paths, ...inUse, '-exec', 'touch', '-ach', '{}', '+'], {
-    timeoutMs: TOOL_MS,
-    signal,
-  });
+  const command = ['find', ...paths, ...inUse, '-exec', 'touch', '-ach', '{}', '+'] as const;
+  await unlessStalled({ clock, limitMs: STALL_MS, signal }, (own, onStart) =>
+    runTool(clock, command, { timeoutMs: TOOL_MS, signal: own, onStart }),
+  );
 }

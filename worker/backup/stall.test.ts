@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import { systemClock } from '../../shared/clock.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
-import { effortOf, StallWatch } from './stall.ts';
+import { runTool } from '../volume/tool.ts';
+import { effortOf, StallWatch, unlessStalled } from './stall.ts';
 
 const STILL = { bytes: 300, ticks: 1, files: 0, isRetrying: false };
 
@@ -34,4 +36,12 @@ it.each([
 it('the kernel counts the effort of a process', async () => {
   expect((await effortOf(process.pid)).ticks).toBeGreaterThan(0);
   expect(await effortOf(0)).toEqual({ bytes: 0, ticks: 0 });
+});
+
+it('a tool that hangs is ended', async () => {
+  const limit = { clock: systemClock, limitMs: 200, signal: new AbortController().signal };
+  const hung = unlessStalled(limit, (signal, onStart) =>
+    runTool(systemClock, ['sleep', '600'], { timeoutMs: 600_000, signal, onStart }),
+  );
+  await expect(hung).rejects.toThrow('did not answer for 0.2 s');
 });

@@ -1,8 +1,13 @@
-// Tells when a running restic makes no progress. Its counters stand still while it loads the index or sends its last packs,
-// so the bytes and the processor time of its process count too.
+// Tells when the work during a pause makes no progress. restic's counters stand still while it loads the index or sends its
+// last packs, so the bytes and the processor time of its process count too.
 import { readFile } from 'node:fs/promises';
+import { ChildAbort } from '../../shared/async/child_abort.ts';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { backupFailed } from './errors.ts';
 
+/** With the seconds that restic gets to end, paused writers resume within 15 s. */
+export const STALL_MS = 10_000;
 const LOOK_MS = 500;
 /** Far more than its lines of status have in a whole limit. */
 const MIN_BYTES = 64 * 1024;
@@ -50,6 +55,42 @@ export class StallWatch {
         this.movedAt = this.isRetrying ? this.movedAt : this.clock.monotonic();
       }
     }
+  }
+}
+
+/**
+ * Ends work on files that hangs, as on a dead disk.
+ * @param work may name its process. Each tick of that process is progress
+ * @throws SkeinError `backup-failed`
+ */
+export async function unlessStalled<T>(
+  {
+    clock,
+    limitMs,
+    signal,
+  }: { readonly clock: Clock; readonly limitMs: number; readonly signal: AbortSignal },
+  work: (signal: AbortSignal, onStart: (pid: number) => void) => Promise<T>,
+): Promise<T> {
+  const over = new ChildAbort(signal);
+  const watch = new StallWatch(clock);
+  let pid = 0;
+  const measure = async () => {
+    const effort = await effortOf(pid);
+    watch.noteCounters(String(effort.ticks));
+    return effort;
+  };
+  watch.untilStalled(limitMs, measure, over.signal).then(
+    () => over.abort(backupFailed(`a disk of the node did not answer for ${limitMs / 1_000} s`)),
+    () => undefined,
+  );
+  try {
+    const working = work(over.signal, (started) => {
+      pid = started;
+    });
+    return await untilAborted(working, over.signal);
+  } finally {
+    over.abort();
+    over.release();
   }
 }
 

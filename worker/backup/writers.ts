@@ -1,10 +1,11 @@
 // Finds the containers that write to some folders, and pauses them for a piece of work.
 import { realpath } from 'node:fs/promises';
 import { allEnded } from '../../shared/async/all_ended.ts';
-import { untilAborted } from '../../shared/async/until_aborted.ts';
+import type { Clock } from '../../shared/clock.ts';
 import type { ContainerInfo } from '../runtime/api.ts';
 import type { HeldContainer } from '../runtime/living_containers.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
+import { STALL_MS, unlessStalled } from './stall.ts';
 
 export interface DataPath {
   /** Without symbolic links. */
@@ -41,7 +42,11 @@ export function runningOf(runtime: Pick<ContainerRuntime, 'list'>): readonly Con
 export async function withWritersPaused(
   runtime: Pick<ContainerRuntime, 'list' | 'get' | 'onExit' | 'living'>,
   data: readonly DataPath[],
-  { limitMs, signal }: { readonly limitMs: number; readonly signal: AbortSignal },
+  {
+    clock,
+    limitMs,
+    signal,
+  }: { readonly clock: Clock; readonly limitMs: number; readonly signal: AbortSignal },
   work: () => Promise<void>,
 ): Promise<boolean> {
   const held = new Map<string, HeldContainer>();
@@ -49,7 +54,7 @@ export async function withWritersPaused(
   const stopListening = runtime.onExit((id) => ended.push(...[runtime.get(id) ?? []].flat()));
   // A bind of a dead file server never answers, and that must not keep the pause up.
   const among = (containers: readonly ContainerInfo[]) =>
-    untilAborted(writersAmong(containers, data), signal);
+    unlessStalled({ clock, limitMs: STALL_MS, signal }, () => writersAmong(containers, data));
   try {
     for (const { id } of await among(runningOf(runtime))) {
       held.set(id, await runtime.living.hold(id, limitMs));

@@ -13,7 +13,11 @@ const TEXT_MAX_BYTES = 2000;
 export async function runTool(
   clock: Clock,
   command: readonly [file: string, ...args: string[]],
-  options: { readonly timeoutMs: number; readonly signal: AbortSignal },
+  options: {
+    readonly timeoutMs: number;
+    readonly signal: AbortSignal;
+    readonly onStart?: (pid: number) => void;
+  },
 ): Promise<string> {
   const { timeoutMs, signal } = options;
   signal.throwIfAborted();
@@ -24,6 +28,7 @@ export async function runTool(
     env: { PATH: process.env['PATH'] ?? '/usr/sbin:/usr/bin:/sbin:/bin' },
     readFrom: [1, 2],
   });
+  options.onStart?.(child.pid);
   const late = (): SkeinError => toolFailed(`${file} did not end within ${timeoutMs} ms`);
   const { code, stdout, stderr } = await childResult(
     child,
