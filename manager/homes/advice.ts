@@ -25,7 +25,7 @@ import {
 } from './advice_commands.ts';
 import { isLostNode, isNodeAway, methodOf } from './backups.ts';
 import { cargoOf } from './move_plan.ts';
-import { bindingCopies, type CopyRecord, copyOn } from './records.ts';
+import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn } from './records.ts';
 import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
 import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
@@ -288,7 +288,11 @@ function restoreCommands(
     return [...freeingCommands(on, target), restore];
   }
   const running = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []).filter(replicasOf);
-  return running.length === 0
+  // A restore replaces the tasks that only wait for their data.
+  const isIdle = records.every(
+    ({ spec, copy }) => copy.trouble !== undefined && !usersOn(view, spec.name, home.nodeId).some(hasStarted),
+  );
+  return running.length === 0 || (isIdle && target === undefined)
     ? [restore]
     : [scaleCommand(running, () => 0), restore, scaleCommand(running, replicasOf)];
 }

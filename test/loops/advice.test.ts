@@ -142,10 +142,11 @@ it('for data that is missing on its node, the disk comes first, and the restore 
   expect(await scene.waits()).toMatch(/^the fact: bring its disk/);
   expect(kinds()).toEqual(['return', 'restore', 'copy', 'give-up']);
   expect(await note('left behind')).not.toContain('volume rm');
-  const [stop = '', ...rest] = commandsOf('restore');
-  await scene.type(stop);
-  scene.behaviour = { ...scene.behaviour, start: () => 'running' };
-  await scene.type(...rest);
+  const commands = commandsOf('restore');
+  expect(commands).toEqual(['skein volume restore data']);
+  const known = new Set(scene.tasks('db').map(({ id }) => id));
+  scene.behaviour = { ...scene.behaviour, start: ({ id }) => (known.has(id) ? 'preparing' : 'running') };
+  await scene.type(...commands);
   expect(scene.where()).toBe('n2');
 });
 
