@@ -1,11 +1,103 @@
-// Defects that lose data: a forgotten home, a second writer, and half a move.
+// Defects that lose data, at least one for each rule of data. The operator's histories show them.
+import { BackupMaker } from '../../../manager/backup/service.ts';
+import { ServiceCalls } from '../../../manager/control/calls/services.ts';
 import { Attempt } from '../../../manager/data_moves/attempt.ts';
 import { ServiceLoop } from '../../../manager/orchestrator/loops/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
 import { Transaction } from '../../../manager/store/commit/transaction.ts';
-import { type Method, type Mutant, patch } from './mutant.ts';
+import { COMPOSE_LABEL } from '../../../shared/api/stack_labels.ts';
+import type { ServiceSpec } from '../../../shared/model/service.ts';
+import { SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
+import type { BackupJob } from '../../../shared/protocol/backup.ts';
+import type { DataNote } from '../../../worker/volume/marks/api.ts';
+import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
+import { type Method, type Mutant, patch, patchAll } from './mutant.ts';
+
+type Request = { readonly spec: ServiceSpec };
+
+function changeRequests(change: (request: Request) => object): () => void {
+  return patchAll(
+    ['create', 'update'].map((name) =>
+      patch(ServiceCalls.prototype, name, (original) => {
+        return function call(this: ServiceCalls, request: Request, context: unknown) {
+          return Reflect.apply(original, this, [change(request), context]);
+        } as Method;
+      }),
+    ),
+  );
+}
+
+function withLabel(key: string, value: string): (request: Request) => Request {
+  return ({ spec, ...request }) => ({ ...request, spec: { ...spec, labels: { ...spec.labels, [key]: value } } });
+}
 
 export const HOME_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'starts a task on whatever data its node has',
+    rules: ['rows-served'],
+    seed: 1,
+    hasOperator: true,
+    breakIt: () =>
+      patch(DataMarks.prototype, 'judge', (original) => {
+        return function judge(this: DataMarks, expected: object) {
+          return Reflect.apply(original, this, [{ ...expected, accepts: 'any' }]);
+        } as Method;
+      }),
+  },
+  {
+    name: 'takes the folder of a returning disk for the one that it hides',
+    rules: ['rows-served'],
+    seed: 101,
+    hasOperator: true,
+    breakIt: () =>
+      patch(DataMarks.prototype, 'write', (original) => {
+        return function write(this: DataMarks, name: string, { formerPlaces: _, ...note }: DataNote) {
+          return Reflect.apply(original, this, [name, note]);
+        } as Method;
+      }),
+  },
+  {
+    name: 'does not know a host that joins again by its marks',
+    rules: ['no-needless-wait'],
+    seed: 1,
+    hasOperator: true,
+    breakIt: () => patch(DataMarks.prototype, 'list', () => async () => []),
+  },
+  {
+    name: 'lets the constraints of a deploy give up data',
+    rules: ['rows-served'],
+    seed: 1,
+    hasOperator: true,
+    breakIt: () => changeRequests((request) => ({ ...request, isTyped: true })),
+  },
+  {
+    name: 'lets new backups push out the last one of a generation',
+    rules: ['backups-last'],
+    seed: 1,
+    hasOperator: true,
+    breakIt: () =>
+      patch(BackupMaker.prototype, 'plan', (original) => {
+        return async function plan(this: BackupMaker, context: unknown) {
+          const jobs: readonly BackupJob[] = await Reflect.apply(original, this, [context]);
+          const mark = { id: 'all', generation: 1, origin: '' };
+          return jobs.map((job) => ({ ...job, data: job.data.map((data) => ({ ...data, mark })) }));
+        } as Method;
+      }),
+  },
+  {
+    name: 'starts a second server on a database',
+    rules: ['one-server'],
+    seed: 1,
+    hasOperator: true,
+    breakIt: () => changeRequests(withLabel(SHARED_WRITES_LABEL, 'true')),
+  },
+  {
+    name: 'lets a health check stop a first import',
+    rules: ['first-import'],
+    seed: 1,
+    hasOperator: true,
+    breakIt: () => changeRequests(withLabel(COMPOSE_LABEL, 'false')),
+  },
   {
     name: 'stores no home',
     rules: ['rows-served'],

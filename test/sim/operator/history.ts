@@ -7,6 +7,7 @@ import { drawApplications } from './applications.ts';
 import { Day } from './day.ts';
 import { endDay } from './evening.ts';
 import { Ledger } from './ledger.ts';
+import { recordLines } from './record_lines.ts';
 import { drawSteps, type Step } from './steps.ts';
 import { Terminal } from './terminal.ts';
 
@@ -37,8 +38,15 @@ export async function operate({ seed, steps: given, onLine }: OperatorOptions) {
     size: SIZES[seed % SIZES.length] ?? { managers: 1, workers: 2 },
     observer: {
       onContainer: (task) => ledger.started(task),
-      onManager: (_host, { parts }) =>
-        void parts.store.watch((event) => event.kind === 'commit' && ledger.follow(event.commit)),
+      onManager: (host, manager) =>
+        void manager.parts.store.watch((event) => {
+          if (event.kind === 'commit') {
+            ledger.follow(event.commit);
+            for (const line of onLine && manager.leads ? recordLines(event.commit) : []) {
+              onLine(`${world.now.toFixed(2).padStart(10)} ${host.name.padEnd(10)} record: ${line}`);
+            }
+          }
+        }),
     },
     ...(onLine && { onLine }),
   });
