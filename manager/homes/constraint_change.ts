@@ -1,12 +1,11 @@
 // Judges new constraints of a service against the homes of its data. Only those that a person types into `service update` may
 // give up a home. Any other change that excludes one is refused. Pure.
-import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
-import { type Copy, dataText, isFolder } from '../../shared/model/volumes/volume.ts';
+import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../store/api.ts';
 import { type AdviceSources, exclusionWays, waysText } from './advice.ts';
-import { type Claim, homeClaims } from './claims.ts';
+import { homeClaims } from './claims.ts';
+import { homesOf } from './heirs.ts';
 import { managersKnowMarks } from './marks.ts';
 import { activeMoveOf } from './move_records.ts';
 import { bindingCopies, writerOf } from './records.ts';
@@ -82,14 +81,4 @@ function constraintsFor(
 ): readonly string[] {
   const task = stored && nextTask(view, stored, slot);
   return task && homeClaims(view, task).some((claim) => claim.name === name) ? constraintsOf(task) : [];
-}
-
-/** Services with other names may have homes of their own. But in a stack, a renamed service takes over the only one. */
-function homesOf(view: ReadView, task: Task, { name, role }: Claim): readonly Copy[] {
-  const homes = bindingCopies(view, name).filter(({ state }) => state === 'home');
-  const own = homes.filter((copy) => writerOf(copy, task.serviceName) !== undefined);
-  const isOrphan = ({ writers }: Copy) =>
-    writers.every(({ service }) => view.byName('service', service).length === 0);
-  const inherits = role === 'writer' && STACK_LABEL in task.labels && homes.length === 1;
-  return own.length === 0 && inherits ? homes.filter(isOrphan) : own;
 }

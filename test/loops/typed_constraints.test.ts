@@ -160,6 +160,17 @@ it.each([
   expect([scene.where(name), scene.copies()]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
 });
 
+it('a renamed service of a stack has the home before its first start', async () => {
+  await scene.create('db', { ...using(['data'], 'node.id==n1'), ...IN_STACK });
+  await scene.pass();
+  await scene.setNode('n1', { state: 'down' });
+  await scene.remove('db');
+  await scene.create('renamed', { ...using(['data']), ...IN_STACK });
+  await scene.type('skein service update -d --constraint-add node.id==n3 renamed');
+  await scene.pass();
+  expect([scene.where('renamed'), scene.copies()]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
+});
+
 it('a service that waits for a changed label still takes new code', async () => {
   await scene.setNode('n1', { labels: { db: 'yes' } });
   await scene.create('db', using(['data'], 'node.labels.db==yes'));

@@ -18,6 +18,7 @@ import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../homes/second_server.ts';
 import { exclusionProblem, withTypedConstraints } from '../../homes/constraint_change.ts';
 import { keepingLasting } from '../../homes/lasting.ts';
+import { inheritHomes } from '../../homes/heirs.ts';
 import { dataWarnings } from '../../homes/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -104,6 +105,7 @@ export class ServiceCalls {
       const decided = decideCreation(tx, request, id, tx.now);
       warnings = this.admit(tx, decided);
       tx.create('service', decided.service);
+      inheritHomes(tx, decided.service);
       return id;
     });
     return { service, warnings };
