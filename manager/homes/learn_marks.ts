@@ -1,7 +1,7 @@
 // Changes the records when a node reports a mark that they do not have for it. The marks outlive the cluster's state: a host
 // that joins again is known by them, and a restored state learns from them which copy is the newest.
 import type { Id } from '../../shared/model/meta.ts';
-import { isSameMark, type NodeMark } from '../../shared/model/volumes/mark.ts';
+import { isEarlierMark, isSameMark, type NodeMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { WriteTransaction } from '../store/api.ts';
 import { confirmed, leftBehind } from './marks.ts';
@@ -14,7 +14,8 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
   const { tx } = on;
   const { name, mark } = told;
   const own = copyOn(tx, name, nodeId);
-  if (isSameMark(own?.mark, mark) || isSameMark(own?.nextMark, mark)) {
+  // A task that never started may have left a mark. The next one has a later mark by now, and replaces it.
+  if (isSameMark(own?.mark, mark) || isSameMark(own?.nextMark, mark) || isEarlierMark(mark, own?.nextMark)) {
     return;
   }
   const kin = copiesOf(tx, name).filter((copy) => copy.storage === 'local' && markOf(copy)?.id === mark.id);

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { replaceManagers } from '../../manager/backup/restore.ts';
 import { changeHome, stopUsers } from '../../manager/homes/move_steps.ts';
-import { copiesOf, copyOn } from '../../manager/homes/records.ts';
+import { copiesOf, copyOn, putCopy } from '../../manager/homes/records.ts';
 import { forgetRemoved } from '../../manager/homes/release.ts';
 import { siteOf } from '../../manager/homes/whereabouts.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
@@ -139,6 +139,16 @@ describe('a home with a mark', () => {
     await register(other, second, 'removed');
     await crash();
     expect([second, markAt(where()).id === first.id]).toEqual([later(first), false]);
+  });
+
+  it('takes no late report of an earlier plan for a newer copy', async () => {
+    const mark = later(markAt());
+    const plan = { ...siteOf(loops.store.view, other), storage: 'local', writers: [], apart: [] } as const;
+    await loops.store.update((tx) =>
+      putCopy(tx, 'data', { ...plan, state: 'planned', nextMark: later(mark) }),
+    );
+    await register(other, mark);
+    expect([where(), copies()]).toEqual([home, { [home]: 'home', [other]: 'planned' }]);
   });
 
   it('follows its host to a new node id, but not a clone of a node that is up', async () => {
