@@ -26,6 +26,7 @@ import {
 import { isLostNode, isNodeAway, methodOf } from './backups.ts';
 import { cargoOf } from './move_plan.ts';
 import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn } from './records.ts';
+import { activeMoveOf } from './move_records.ts';
 import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
 import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
@@ -224,9 +225,13 @@ function wholeSpares(on: Case): readonly Site[] {
   );
 }
 
-function copyWay({ view, home, tasks }: Case, spare: Site): Way {
+function copyWay(on: Case, spare: Site): Way {
+  const { view, home, tasks } = on;
   const pins = tasks.map((task) => pinCommand(view, task, spare, home));
-  return way('copy', `go on from the copy on ${spare.hostname}, without the later writes, with`, pins);
+  return way('copy', `go on from the copy on ${spare.hostname}, without the later writes, with`, [
+    ...cancelCommands(on),
+    ...pins,
+  ]);
 }
 
 /** The ways that lose the latest writes. */
@@ -285,7 +290,7 @@ function restoreCommands(
   const node = target === undefined ? '' : `--node ${referenceOf(view, target)} `;
   const restore = `skein volume restore ${node}${wordsOf(records.map(({ spec }) => spec.name))}`;
   if (isNodeAway(view, home.nodeId)) {
-    return [...freeingCommands(on, target), restore];
+    return [...cancelCommands(on), ...freeingCommands(on, target), restore];
   }
   const running = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []).filter(replicasOf);
   // A restore replaces the tasks that only wait for their data.
@@ -332,9 +337,16 @@ function giveUpWay(on: Case): Way {
     bindingCopies(view, name).some(({ nodeId }) => nodeId !== home.nodeId);
   const node = bound.some(hasOtherHome) ? `--node ${referenceOf(view, home)} ` : '';
   return way('give-up', 'give up the data with', [
+    ...cancelCommands(on),
     ...(isActive(view, home) ? [] : freeingCommands(on)),
     ...(bound.length === 0 ? [] : [`skein volume release ${node}${wordsOf(bound)}`]),
   ]);
+}
+
+/** A move waits minutes for a node that is away, and nothing else may take its data meanwhile. */
+function cancelCommands({ view, names }: Case): readonly string[] {
+  const moving = names.find((name) => activeMoveOf(view, name) !== undefined);
+  return moving === undefined ? [] : [`skein volume move --cancel ${shellWord(moving)}`];
 }
 
 /** Removes the constraints that keep the tasks from the target, or from every other node. */

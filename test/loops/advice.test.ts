@@ -2,8 +2,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
+import { beginMove } from '../../manager/homes/move_steps.ts';
 import { copyOn, putCopy } from '../../manager/homes/records.ts';
 import { dataWaitOf } from '../../manager/homes/waiters.ts';
+import { siteOf } from '../../manager/homes/whereabouts.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';
@@ -103,6 +105,15 @@ it('the doctor first starts a node that is down, and does not say that its remov
     expect.objectContaining({ severity: 'critical', command: expect.stringContaining('systemctl start') }),
   );
   expect((await findings('nodes')).map(({ problem }) => problem).join()).not.toContain('gives up');
+});
+
+it('each way out first cancels a move that waits for the lost home', async () => {
+  await database();
+  await scene.setNode('n2', { state: 'down' });
+  const [from, to] = [siteOf(scene.store.view, 'n2'), siteOf(scene.store.view, 'n3')];
+  await scene.store.update((tx) => beginMove(tx, 'move', { names: ['data'], from, to }));
+  const cancel = 'skein volume move --cancel data';
+  expect(ways().map(({ commands }) => commands[0])).toEqual([undefined, cancel, cancel, cancel]);
 });
 
 it('a copy that is newer than the backup comes before the restore', async () => {

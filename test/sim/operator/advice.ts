@@ -10,6 +10,7 @@ import type { Account } from './ledger.ts';
 
 const FLAGS = {
   node: { type: 'string', default: '' },
+  cancel: { type: 'boolean' },
   force: { type: 'boolean' },
   detach: { type: 'boolean', short: 'd' },
   availability: { type: 'string' },
@@ -74,7 +75,7 @@ async function typeCommand(day: Day, command: string, { kind }: Way): Promise<vo
     case 'node rm':
       return keepsAll ? day.hosts.remove(first, []) : day.removeNode(first);
     case 'volume move':
-      return day.volumes.move(first, second);
+      return values.cancel ? day.volumes.cancelMove(first) : day.volumes.move(first, second);
     case 'volume restore':
       return day.backups.restore(names, values.node);
     case 'volume release':
