@@ -1,4 +1,5 @@
 // What the operator does with hosts, and what happens to them: drains, leaving and joining, death, and a missing disk.
+import { resolve } from '../../../manager/control/reference.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { localContext } from '../machine/agent_process.ts';
 import type { Machine } from '../machine/executor.ts';
@@ -13,6 +14,8 @@ interface Vacancy extends Pick<Host, 'place' | 'role'> {
 }
 
 const DRAIN_MS = 20_000;
+/** A change of a node is refused if the leader has written it meanwhile. */
+const MAX_TRIES = 3;
 const BOOT_MS = 500;
 /** Longer than every fault. */
 const JOIN_MS = 60_000;
@@ -26,13 +29,16 @@ export class HostCommands {
   }
 
   async setAvailability(nodeId: Id, availability: 'active' | 'drain'): Promise<void> {
-    await this.terminal.type(`node update --availability ${availability} ${nodeId}`, async ({ control }) => {
-      const { meta, spec } = await control.getNode({ ref: nodeId }, localContext());
-      await control.updateNode(
-        { ref: nodeId, version: meta.version, spec: { ...spec, availability } },
-        localContext(),
-      );
-    });
+    await this.terminal.type(
+      `node update --availability ${availability} ${nodeId}`,
+      async ({ control, parts }) => {
+        const { meta, spec } = resolve(parts.store.view, 'node', nodeId);
+        await control.updateNode(
+          { ref: nodeId, version: meta.version, spec: { ...spec, availability } },
+          localContext(),
+        );
+      },
+    );
   }
 
   async drainWithData({ nodeId }: Host): Promise<void> {
@@ -43,8 +49,10 @@ export class HostCommands {
 
   async activateAll(): Promise<void> {
     for (const { id, spec } of [...(await this.terminal.view()).all('node')]) {
-      if (spec.availability !== 'active') {
+      let isActive = spec.availability === 'active';
+      for (let tries = 0; tries < MAX_TRIES && !isActive; tries += 1) {
         await this.setAvailability(id, 'active');
+        isActive = (await this.terminal.view()).get('node', id)?.spec.availability === 'active';
       }
     }
   }
