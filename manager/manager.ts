@@ -129,6 +129,7 @@ export class Manager implements Startable {
     await running.startRaft(member, start.kind);
     await waitToLead(this.dependencies.clock, running);
     await replaceManagers(running.store, node, start.loss);
+    await running.endRestore();
     await running.keeper.start();
     await running.local.start();
   }

@@ -98,6 +98,8 @@ export class RunningManager {
   private readonly dispatcher: Dispatcher;
   private transport: StreamTransport | undefined;
   private leads = false;
+  /** The control loops would trust the homes of the backup, and the reports of nodes would be judged by them. */
+  private isRestoring = false;
   private readonly dependencies: ManagerDependencies;
   private readonly config: ManagerConfig;
   private readonly createLoops: () => readonly Startable[];
@@ -275,10 +277,11 @@ export class RunningManager {
     );
     const leadership = new LeaderLoops({ clock, log, createLoops: this.createLoops });
     this.leadership = leadership;
+    this.isRestoring = kind === 'restore';
     this.raft.onLeadership(({ leader }) => {
       this.leads = leader;
       this.images.clear();
-      leadership.set(leader).catch(onFatal);
+      leadership.set(leader && !this.isRestoring).catch(onFatal);
     });
     await this.raft.start();
     this.hosts = clusterWatch({
@@ -291,6 +294,12 @@ export class RunningManager {
     });
     this.hosts.start();
     await this.watcher.start();
+  }
+
+  /** Starts the control loops of a restored state, once its former managers are replaced. */
+  async endRestore(): Promise<void> {
+    this.isRestoring = false;
+    await this.leadership?.set(this.leads);
   }
 
   get leader(): boolean {

@@ -13,7 +13,15 @@ it('a seed gives the same history twice, also with a backup and a restore', asyn
 });
 
 it(`no command and no advice loses a row in ${SEEDS} histories from seed ${FROM} on`, async () => {
-  const total = { homecomings: 0, moved: 0, givenUp: 0, backups: 0, restores: 0, restoredStates: 0, adviceTaken: 0 };
+  const total = {
+    homecomings: 0,
+    moved: 0,
+    givenUp: 0,
+    backups: 0,
+    restores: 0,
+    restoredStates: 0,
+    adviceTaken: 0,
+  };
   for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
     const { violation, stats } = await operate({ seed });
     expect(violation, `seed ${seed}`).toBeUndefined();

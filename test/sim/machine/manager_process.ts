@@ -98,6 +98,8 @@ export class ManagerProcess {
   readonly control: ControlService;
   raft: ConsensusNode | undefined;
   leads = false;
+  /** Starts the control loops of a restored state. */
+  endRestore = (): void => undefined;
   private readonly dependencies: ManagerDependencies;
   private transport: Transport | undefined;
   private joinAttempt = '';
@@ -232,10 +234,15 @@ export class ManagerProcess {
     );
     this.raft = raft;
     const leadership = new LeaderLoops({ clock, log, createLoops: this.parts.createLoops });
+    let isRestoring = restored !== undefined;
     raft.onLeadership(({ leader }) => {
       this.leads = leader;
-      leadership.set(leader).catch(onFatal);
+      leadership.set(leader && !isRestoring).catch(onFatal);
     });
+    this.endRestore = () => {
+      isRestoring = false;
+      leadership.set(this.leads).catch(onFatal);
+    };
     await raft.start();
     const { sendProbe } = this.dependencies;
     if (sendProbe !== undefined) {

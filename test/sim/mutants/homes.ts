@@ -28,7 +28,10 @@ function changeRequests(change: (request: Request) => object): () => void {
 }
 
 function withLabel(key: string, value: string): (request: Request) => Request {
-  return ({ spec, ...request }) => ({ ...request, spec: { ...spec, labels: { ...spec.labels, [key]: value } } });
+  return ({ spec, ...request }) => ({
+    ...request,
+    spec: { ...spec, labels: { ...spec.labels, [key]: value } },
+  });
 }
 
 export const HOME_MUTANTS: readonly Mutant[] = [

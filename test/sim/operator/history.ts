@@ -43,7 +43,7 @@ export async function operate({ seed, steps: given, onLine }: OperatorOptions) {
           if (event.kind === 'commit') {
             ledger.follow(event.commit);
             for (const line of onLine && manager.leads ? recordLines(event.commit) : []) {
-              onLine(`${world.now.toFixed(2).padStart(10)} ${host.name.padEnd(10)} record: ${line}`);
+              onLine?.(`${world.now.toFixed(2).padStart(10)} ${host.name.padEnd(10)} record: ${line}`);
             }
           }
         }),

@@ -71,6 +71,7 @@ export class StateCommands {
     }
     const { store } = host.manager.parts;
     await replaceManagers(store, joinedNode(host));
+    host.manager.endRestore();
     host.start();
     this.isRestoring = false;
     // Hosts that have joined since the backup are strangers to this state.
