@@ -6,6 +6,7 @@ import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { judgeChange } from './checks/changed_parts.ts';
+import { checkHomes } from './checks/homes.ts';
 import { checkCertificateRelease } from './calls/certificates.ts';
 import { checkClusterChange } from './calls/cluster.ts';
 import { checkTemplateRelease } from './calls/data_objects.ts';
@@ -37,13 +38,19 @@ export function guardEarlierLeader(
     };
   return {
     ...control,
-    createService: checked(control.createService, (view, { spec }) =>
-      judgeChange(serviceChecks(view), [], spec),
-    ),
-    updateService: checked(control.updateService, (view, { ref, spec, rollback }) => {
+    createService: checked(control.createService, (view, { spec }) => {
+      judgeChange(serviceChecks(view), [], spec);
+      const meta = { version: 0, createdAt: 0, updatedAt: 0 };
+      checkHomes({ view }, undefined, { id: '', meta, spec, specVersion: 1 });
+    }),
+    updateService: checked(control.updateService, (view, { ref, spec, rollback, isTyped }) => {
       const stored = tryResolve(view, 'service', ref);
       if (stored !== undefined && rollback === 'none') {
         judgeChange(serviceChecks(view), [stored.spec, stored.previousSpec ?? stored.spec], spec);
+      }
+      const next = rollback === 'none' ? spec : stored?.previousSpec;
+      if (stored !== undefined && next !== undefined && !(isTyped && rollback === 'none')) {
+        checkHomes({ view }, stored, { ...stored, spec: next });
       }
     }),
     updateCluster: checked(control.updateCluster, checkClusterChange),

@@ -1,5 +1,6 @@
 // Of all changes of constraints, only a typed one gives up a home: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { guardEarlierLeader } from '../../manager/control/earlier_leader.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { serviceSpec } from '../support/objects.ts';
 import { commandsIn, DataScene, using } from './data_scene.ts';
@@ -86,6 +87,25 @@ describe.each([
     await scene.type(commandsIn(await scene.waits())[0] ?? '');
     expect(scene.where()).toBe('n2');
   });
+});
+
+it('a manager passes only a typed change on to a leader that would give up the home for any', async () => {
+  await moveAway();
+  await scene.setFeatures(FEATURE_PLUGINS.filter(({ name }) => name !== 'data-marks'));
+  const reached = () => Promise.reject(new Error('the leader was asked'));
+  const control = guardEarlierLeader(
+    { ...scene.api, createService: reached, updateService: reached },
+    { store: scene.store, leaderNodeId: () => 'n1' },
+  );
+  const deploy = request('none', using(['data'], 'node.id==n1'));
+  for (const call of [
+    () => control.updateService(deploy, CONTEXT),
+    () => control.updateService(request('previous'), CONTEXT),
+    () => control.createService(deploy, CONTEXT),
+  ]) {
+    expect(await refusalOf(call())).toContain('skein volume move data n1');
+  }
+  expect(await refusalOf(control.updateService({ ...deploy, isTyped: true }, CONTEXT))).toContain('asked');
 });
 
 it('a later update does not end the wait that an automatic rollback began', async () => {

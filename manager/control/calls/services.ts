@@ -16,7 +16,7 @@ import type {
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../homes/second_server.ts';
-import { exclusionProblem, withTypedConstraints } from '../../homes/constraint_change.ts';
+import { withTypedConstraints } from '../../homes/constraint_change.ts';
 import { keepingLasting } from '../../homes/lasting.ts';
 import { inheritHomes } from '../../homes/heirs.ts';
 import { dataWarnings } from '../../homes/warnings.ts';
@@ -28,12 +28,13 @@ import type { CallRunner, ControlDependencies } from '../call_runner.ts';
 import { withPortAddresses } from '../checks/addresses.ts';
 import { versionNotes, withVersions } from './data_versions.ts';
 import { withDefaults } from '../defaults.ts';
-import { outOfSequence, precondition, secondServer } from '../errors.ts';
+import { outOfSequence, secondServer } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
 import { withLocalIds } from './foreign_references.ts';
 import { afterRequest } from './jobs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
+import { checkHomes } from '../checks/homes.ts';
 import { checkDomains } from '../checks/domains.ts';
 import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
 import { serviceChecks } from '../checks/service_values.ts';
@@ -191,7 +192,7 @@ function decideCreation(
   const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   const service = { id, meta: NO_META, spec, specVersion: 1 };
-  checkHomes(view, undefined, service, now);
+  checkHomes({ view, now }, undefined, service);
   return { service: afterRequest(undefined, service, now), warnings };
 }
 
@@ -214,20 +215,13 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
   ];
   const isTyped = request.isTyped === true && request.rollback === 'none';
   if (!isTyped) {
-    checkHomes(view, service, changed, now);
+    checkHomes({ view, now }, service, changed);
   }
   const held = withHold(view, service, withHistory(service, changed, view, now), now);
   return {
     service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
     warnings,
   };
-}
-
-function checkHomes(view: ReadView, stored: Service | undefined, changed: Service, now: number): void {
-  const problem = exclusionProblem({ view, now }, stored, changed);
-  if (problem !== undefined) {
-    throw precondition(problem);
-  }
 }
 
 function respecified(view: ReadView, service: Service, spec: ServiceSpec): Service {
