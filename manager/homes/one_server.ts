@@ -1,5 +1,6 @@
 // One database, one server. Finds the first copy of a program that a task would run beside, on the same files or on an
 // empty twin of them. The scheduler, the control API and the doctor ask here, through second_server.ts. Pure.
+import { isImageVolume } from '../../shared/image_volumes.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { isJob } from '../../shared/model/job.ts';
@@ -71,6 +72,18 @@ export function writtenData({ view, places, task, service }: Seeker): readonly W
 export function outgrownHome({ task, service }: Seeker, data: Written): Copy | undefined {
   const hasSeveral = service.mode.kind === 'replicated' && !isSingle(service);
   return hasSeveral && !data.isPerSlot ? ownHomes(task, data)[0] : undefined;
+}
+
+/**
+ * True if the data is an image's `VOLUME` that only the task's slot has had. Its name has the slot, but no person chose
+ * that. So the volume of the next slot would be an empty twin.
+ */
+export function isLoneImageVolume({ view, task }: Seeker, data: Written): boolean {
+  const mount = containerSpecOf(task).mounts.find(
+    (one) => isImageVolume(one) && isMountOf(task, one, data.name),
+  );
+  const twin = mount && nameFor({ ...task, slot: task.slot + 1 }, mount.source);
+  return twin !== undefined && ownHomes(task, data).length > 0 && copiesOf(view, twin).length === 0;
 }
 
 /** Another replica of the task's service that has a place at its home. */

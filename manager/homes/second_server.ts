@@ -7,6 +7,7 @@ import { dataUses } from '../../shared/task_data.ts';
 import { claimsOf, isSingle } from './claims.ts';
 import {
   allowedSites,
+  isLoneImageVolume,
   outgrownHome,
   predecessor,
   type Rival,
@@ -164,7 +165,12 @@ function replicasText(seeker: Seeker, data: Written, stored: Service | undefined
         ({ name, role }) => name === data.name && role === 'writer',
       );
     const grows = wasOnlyWriter && !isSingle(service) && !data.isPerSlot;
-    return home !== undefined || grows ? growthText(service.name, data) : undefined;
+    const getsTwin =
+      stored !== undefined &&
+      replicasOf(stored) <= 1 &&
+      !isSingle(service) &&
+      isLoneImageVolume(seeker, data);
+    return home !== undefined || grows || getsTwin ? growthText(service.name, data) : undefined;
   }
   if (
     home?.storage !== 'local' ||

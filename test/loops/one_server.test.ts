@@ -1,6 +1,7 @@
 // One database, one server: the real control API and loops, with simulated agents on n1, n2 and n3.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkSharing } from '../../daemon/doctor/sharing_checks.ts';
+import { IMAGE_VOLUME_LABEL } from '../../shared/api/stack_names.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
@@ -281,5 +282,29 @@ describe('for other data, the command and the doctor', () => {
     expect(await update('web', { constraints, replicas: 2 })).toBe('');
     expect(await create('worker', { args: ['work'] })).toBe('');
     expect(await doctor()).toEqual([]);
+  });
+});
+
+describe("a database in an image's volume", () => {
+  const mount: Mount = {
+    ...POSTGRES,
+    source: 'd-{{.Task.Slot}}',
+    volume: { noCopy: false, labels: { [IMAGE_VOLUME_LABEL]: 'true' } },
+  };
+
+  it('gets no further replica on an empty twin, also after a stop', async () => {
+    await create('db', { mount });
+    await expect(update('db', { mount, replicas: 2 })).rejects.toThrow('would be a second server');
+    await update('db', { mount, replicas: 0 });
+    await expect(update('db', { mount, replicas: 2 })).rejects.toThrow('would be a second server');
+    await update('db', { mount, replicas: 2, labels: SHARED });
+    expect(where('db')).toHaveLength(2);
+  });
+
+  it('scales freely if it began with several replicas', async () => {
+    await create('db', { mount, replicas: 2 });
+    await update('db', { mount, replicas: 1 });
+    await update('db', { mount, replicas: 3 });
+    expect([where('db').length, await doctor()]).toEqual([3, []]);
   });
 });
