@@ -64,7 +64,11 @@ export const command = defineCommand({
     const mounted = new Set(
       (flags.mount as readonly Mount[]).map(({ Target = '' }) => posix.resolve('/', Target)),
     );
-    const declared = await imageVolumes(context, pinned.image, pinned.image !== image);
+    const declared = await imageVolumes(
+      context,
+      pinned.image,
+      !flags['no-resolve-image'] && pinned.image.includes('@'),
+    );
     for (const path of declared?.filter((one) => !mounted.has(one)) ?? []) {
       stderr.write(
         `the image keeps data in ${path}, which is deleted when a task ends. To keep it, add --mount type=volume,src=NAME,dst=${path}\n`,

@@ -6,7 +6,6 @@ import { join, posix } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ContainerSpec, Mount } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { cleanTarget } from '../../shared/mount_target.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from '../volume/api.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import type { HostMount } from './api.ts';
@@ -94,7 +93,7 @@ export function declaredMounts(
   spec: Pick<ContainerSpec, 'mounts'>,
   imageVolumes: readonly string[],
 ): readonly Mount[] {
-  const covered = new Set(spec.mounts.map(({ target }) => cleanTarget(target)));
+  const covered = new Set(spec.mounts.map(({ target }) => posix.resolve('/', target)));
   const undeclared = imageVolumes.filter((target) => !covered.has(posix.resolve('/', target)));
   return [
     ...spec.mounts,
