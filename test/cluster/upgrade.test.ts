@@ -135,7 +135,10 @@ function useRelease(commit: string, layout: Layout) {
     await isBack(leader);
   };
 
-  return { cluster, upgrade, containersOf, loseLeadership };
+  const oldSkein = (line: string, input: string) =>
+    run(join(old, 'bin/skein'), ['-H', `unix://${socketOf('h1')}`, ...line.split(' ')], { input });
+
+  return { cluster, upgrade, containersOf, loseLeadership, oldSkein };
 }
 
 describe.skipIf(!hasCommit(FIRST_RELEASE))(`an upgrade from ${FIRST_RELEASE}`, () => {
@@ -312,11 +315,12 @@ describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, (
 });
 
 describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, () => {
-  const { cluster, upgrade, containersOf, loseLeadership } = useRelease(RELEASE_1_1_0, {
+  const { cluster, upgrade, containersOf, loseLeadership, oldSkein } = useRelease(RELEASE_1_1_0, {
     managers: 3,
     workers: 1,
   });
   const worker = 'h4';
+  const emptyFolder = join(stateOf(worker), 'project');
   const volumeOn = (host: Host, name: string) => join(stateOf(host), 'volumes', name);
   const isMarked = (host: Host, name: string) =>
     'note' in JSON.parse(readFileSync(join(volumeOn(host, name), 'volume.json'), 'utf8'));
@@ -325,6 +329,20 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await skein('h1', `service create -d --no-resolve-image --name ${name} ${where} ${WEB_IMAGE}`);
     await cluster.whole(name, 1);
     await skein('h1', `exec ${name}.1 touch /data/row`);
+  };
+
+  /** By the command of 1.1.0, which knows nothing of the image's volume and the hostname. */
+  const deployStack = (V: string) => {
+    const mq = {
+      build: { dockerfile_inline: `FROM ${WEB_IMAGE}\nVOLUME /db` },
+      environment: { V },
+      stop_signal: 'SIGKILL',
+      deploy: { placement: { constraints: ['node.role==worker'] }, update_config: { monitor: '100ms' } },
+    };
+    return oldSkein(
+      `stack deploy --project-directory ${emptyFolder} -c - shop`,
+      JSON.stringify({ services: { mq } }),
+    );
   };
 
   it('data moves between old and new nodes, and gets its marks without a restart', async () => {
@@ -339,6 +357,10 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await create('idle', second, 'src=idle');
     await skein('h1', `service update -d --constraint-rm node.hostname==${worker} moved`);
     await skein('h1', 'service scale idle=0');
+    mkdirSync(emptyFolder);
+    await deployStack('1');
+    await skein('h1', 'exec shop_mq.1 busybox cp /etc/hostname /db/name');
+    const inStack = await containersOf('shop_mq');
     const before = [await containersOf('db'), await containersOf('files')];
 
     await upgrade(first);
@@ -356,6 +378,14 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await expect.poll(() => isMarked(worker, 'moved')).toBe(true);
     await skein(first, 'exec moved.1 test -e /data/row');
     expect([await containersOf('db'), await containersOf('files')]).toEqual(before);
+
+    await expect
+      .poll(async () => (await skein(first, 'volume ls --cluster')).stdout)
+      .toMatch(/^shop_mq-db-\S+ +h4 +home/m);
+    expect(await containersOf('shop_mq')).toEqual(inStack);
+    await deployStack('2');
+    expect(await containersOf('shop_mq')).not.toEqual(inStack);
+    await skein(first, 'exec shop_mq.1 busybox cmp /etc/hostname /db/name');
 
     await skein(second, 'volume prune --all --force');
     const away = join(stateOf(second), 'away');
