@@ -41,6 +41,7 @@ describe.runIf(hasTools)('an operator loses no row', { timeout }, () => {
       const hasFailed = task.result?.state === 'fail';
       await Promise.all(day.databases.map((database) => database.stopWriting()));
       if (hasFailed) {
+        day.note(`failed: ${task.result?.errors?.[0]?.message}`);
         await cluster.showLogs();
       }
       if (hasFailed || SKEIN_SEEDS !== undefined) {

@@ -1,7 +1,7 @@
 // What the operator does to the data itself: moves, backups, restores, and whatever skein advises for a wait.
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { addressOf } from '../support/lab.ts';
+import { addressOf, type Host } from '../support/lab.ts';
 import type { Database } from './database.ts';
 import type { Day } from './day.ts';
 import { HOSTS, MANAGER } from './hosts.ts';
@@ -58,13 +58,11 @@ async function restore(day: Day): Promise<boolean> {
   await database.stopWriting();
   await day.type(`skein service scale ${Spec.Name}=0`);
   const elsewhere = day.pick(['', `--node ${await otherNode(day, database)} `]);
-  const line = `skein volume restore ${elsewhere}${database.volume}`;
-  // A constraint may exclude another node.
-  const { code } = await (elsewhere === '' ? day.type(line) : day.attempt(line));
-  if (code === 0) {
-    database.ledger.restore();
-    database.place = 'anywhere';
-  }
+  // `--node` overrules a constraint, and the task would then wait until the service is changed.
+  const { Placement } = Spec['TaskTemplate'] as { readonly Placement?: { readonly Constraints?: string[] } };
+  await day.type(`skein volume restore ${Placement?.Constraints?.length ? '' : elsewhere}${database.volume}`);
+  database.ledger.restore();
+  database.place = 'anywhere';
   await day.type(`skein service scale -d ${Spec.Name}=1`);
   return true;
 }
@@ -82,6 +80,7 @@ async function restoreState(day: Day): Promise<boolean> {
   await day.type('skein swarm leave --force');
   await day.type(`skein swarm restore --advertise-addr ${addressOf(MANAGER)} ${file}`);
   await Promise.all(HOSTS.map((host) => day.hosts.untilReady(host)));
+  await day.type('skein backup resume');
   return true;
 }
 
@@ -101,15 +100,21 @@ export async function followAdvice(day: Day, database: Database): Promise<boolea
   for (const [, command = ''] of way.matchAll(/`(skein [^`]+)`/g)) {
     const line = command.includes('NODE') ? command.replace('NODE', await otherNode(day, database)) : command;
     await day.type(line, { input: 'y\n' });
-    noteAdvised(database, line, text);
+    noteAdvised(database, line, await pinnedHost(day, line), text);
   }
   return true;
 }
 
+/** The host that a new constraint in this command names. */
+async function pinnedHost({ hosts }: Day, line: string): Promise<Host | undefined> {
+  const [, reference] = /--constraint-add node\.\w+==(\w+)/.exec(line) ?? [];
+  const byId = (await hosts.manager.nodes()).find(({ ID }) => ID === reference)?.Description.Hostname;
+  return HOSTS.find((host) => host === reference || host === byId);
+}
+
 /** Books what the command gives up. Advice may give up all rows only if no backup has them. */
-function noteAdvised(database: Database, line: string, text: string): void {
+function noteAdvised(database: Database, line: string, pinned: Host | undefined, text: string): void {
   const { ledger } = database;
-  const pinned = HOSTS.find((host) => line.includes(`--constraint-add node.hostname==${host}`));
   if (line.startsWith('skein volume restore')) {
     ledger.restore();
     database.place = 'anywhere';

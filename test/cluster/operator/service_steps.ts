@@ -1,4 +1,5 @@
 // What the operator does to stacks and services. None of it may give up a row, whether skein obeys or refuses.
+import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import type { Database } from './database.ts';
 import type { Day } from './day.ts';
@@ -45,9 +46,12 @@ async function deployWithConstraint(day: Day): Promise<boolean> {
 
 async function rollBack(day: Day): Promise<boolean> {
   const database = day.pick(day.databases);
-  const { Spec } = await day.serviceOf(database);
+  const { Spec, PreviousSpec } = await day.serviceOf(database);
   const ofStack = `skein stack rollback ${rolloutFlags(database)} ${database.stack}`;
-  await day.attempt(day.pick([ofStack, ofStack, `skein service rollback -d ${Spec.Name}`]));
+  // The spec before a `service scale` may have no replica.
+  const wasScaled = !isDeepStrictEqual(PreviousSpec?.['Mode'], Spec['Mode']);
+  const ofService = wasScaled ? ofStack : `skein service rollback -d ${Spec.Name}`;
+  await day.attempt(day.pick([ofStack, ofStack, ofService]));
   return true;
 }
 
