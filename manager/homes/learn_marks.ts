@@ -19,7 +19,7 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
     return;
   }
   const kin = copiesOf(tx, name).filter((copy) => copy.storage === 'local' && markOf(copy)?.id === mark.id);
-  const former = kin.find((copy) => isSameMark(markOf(copy), mark));
+  const former = kin.find((copy) => isSameMark(copy.mark, mark) || isSameMark(copy.nextMark, mark));
   if (former !== undefined) {
     // While the other node is up, this one is a clone of its disk.
     if (own?.state !== 'home' && (tx.get('node', former.nodeId)?.status.state ?? 'down') === 'down') {

@@ -3,7 +3,12 @@ import { createHash } from 'node:crypto';
 import { upgradeProblem } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { type DataMark, type ExpectedData, isSameMark } from '../../shared/model/volumes/mark.ts';
+import {
+  type DataMark,
+  type ExpectedData,
+  isEarlierMark,
+  isSameMark,
+} from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
@@ -72,8 +77,32 @@ export function withNextMark({ tx, places }: MarkWriter, name: string, copy: Cop
     ...written.filter(({ state }) => state === 'home').map(markOf),
     ...[...written, copy, ...ownerless].map(markOf),
     told?.state === 'current' ? told.mark : undefined,
+    ...marksOfEarlierTasks({ tx, places }, name, task),
   ];
   return { ...copy, nextMark: issueMark(tx, name, copy.nodeId, earlier) };
+}
+
+/** Newest first. A home that was released while its data was missing has no record any more. `volume rm` ends an id. */
+function marksOfEarlierTasks({ tx, places }: MarkWriter, name: string, task: Task): readonly DataMark[] {
+  const removed = Array.from(places.marks.nodesWith(name), (nodeId) => places.marks.get(nodeId, name))
+    .filter((told) => told?.state === 'removed')
+    .map((told) => told?.mark.id);
+  return tx
+    .tasksBySlot(task.serviceId, task.slot)
+    .toSorted((a, b) => b.meta.createdAt - a.meta.createdAt)
+    .flatMap((other) => expectedOf(other, name)?.mark ?? [])
+    .filter(({ id }) => !removed.includes(id));
+}
+
+/** The mark that the node has reported, unless it is left or a later one is known. Data that is found keeps it. */
+export function foundMark({ tx, places }: MarkWriter, name: string, nodeId: Id): DataMark | undefined {
+  const told = places.marks.get(nodeId, name);
+  const known = [
+    ...copiesOf(tx, name).map(markOf),
+    ...Array.from(places.marks.nodesWith(name), (id) => places.marks.get(id, name)?.mark),
+  ];
+  const isLast = told?.state === 'current' && !known.some((mark) => isEarlierMark(told.mark, mark));
+  return isLast && managersKnowMarks(tx) ? told.mark : undefined;
 }
 
 /** After a restore of the state, a node that has not registered yet may have a newer copy. @returns the time left, ms */

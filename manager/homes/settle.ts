@@ -3,13 +3,13 @@ import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { ExpectedData } from '../../shared/model/volumes/mark.ts';
-import type { Copy } from '../../shared/model/volumes/volume.ts';
+import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { taskWeight } from '../store/commit/weight.ts';
 import { claimsOf, homeClaims, isScalingDown } from './claims.ts';
-import { expectedAt, leftBehind, withMark, withNextMark } from './marks.ts';
+import { confirmed, expectedAt, foundMark, leftBehind, withMark, withNextMark } from './marks.ts';
 import { destinationOf, isSomewhere } from './destination.ts';
 import {
   bindingCopies,
@@ -54,7 +54,10 @@ export function adoptFound(on: HomeWriter, task: Task): void {
   const { nodeId } = destination.site;
   for (const { name } of destination.data.filter(isSomewhere)) {
     const isWriter = homeClaims(tx, task).some((claim) => claim.name === name && claim.role === 'writer');
-    if (isWriter && copyOn(tx, name, nodeId) === undefined && !hasHome(tx, name, task)) {
+    // On a copy with an old mark, only the start of a task begins a generation.
+    const state = places.marks.get(nodeId, name)?.state;
+    const isOld = (state === 'current' || state === 'left') && foundMark(on, name, nodeId) === undefined;
+    if (isWriter && !isOld && copyOn(tx, name, nodeId) === undefined && !hasHome(tx, name, task)) {
       settle(on, { ...task, nodeId }, name, 'found');
     }
   }
@@ -181,8 +184,12 @@ function hasHome(view: ReadView, name: string, { serviceName }: Task): boolean {
 function settle(on: HomeWriter, task: Task, name: string, cause: 'found' | 'started'): void {
   const { tx } = on;
   const before = copyOn(tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
+  const marked = (): Copy => {
+    const found = markOf(before) === undefined ? foundMark(on, name, task.nodeId) : undefined;
+    return found === undefined ? withNextMark(on, name, before, task) : confirmed(before, found);
+  };
   const born = (): Copy => ({
-    ...(before.storage === 'local' ? withNextMark(on, name, before, task) : before),
+    ...(before.storage === 'local' ? marked() : before),
     state: 'home',
     writers: before.state === 'left' ? [] : before.writers,
     apart: readersElsewhere(tx, name, task.nodeId, cause === 'found' ? 0 : SAME_DEPLOY_MS),

@@ -7,7 +7,7 @@ import { placementAllows } from '../../shared/model/placement/placement_allows.t
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import { isEarlierMark } from '../../shared/model/volumes/mark.ts';
+import { isEarlierMark, isSameMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, markOf } from '../../shared/model/volumes/volume.ts';
 import { foldersAbove, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
@@ -237,7 +237,13 @@ function unrecorded(seeker: Seeker, name: string): readonly Site[] {
   for (const { nodeId } of copies) {
     nodeIds.delete(nodeId);
   }
-  return [...nodeIds].sort().map((nodeId) => siteOf(view, nodeId));
+  // A host that has joined again has reported under its old id too.
+  const isRecorded = (nodeId: Id) =>
+    copies.some(({ mark }) => isSameMark(mark, places.marks.get(nodeId, name)?.mark));
+  return [...nodeIds]
+    .filter((nodeId) => !isRecorded(nodeId))
+    .sort()
+    .map((nodeId) => siteOf(view, nodeId));
 }
 
 /** True if a global service or several replicas write the volume, each on its node. */

@@ -1,10 +1,12 @@
 // The leader's side of marks: the real control loops, with reports of n1, n2 and n3 as their agents would send them.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { replaceManagers } from '../../manager/backup/restore.ts';
+import { homeClaims } from '../../manager/homes/claims.ts';
 import { changeHome, stopUsers } from '../../manager/homes/move_steps.ts';
 import { copiesOf, copyOn, putCopy } from '../../manager/homes/records.ts';
 import { forgetRemoved } from '../../manager/homes/release.ts';
-import { siteOf } from '../../manager/homes/whereabouts.ts';
+import { nextTask } from '../../manager/homes/warnings.ts';
+import { siteOf, whereabouts } from '../../manager/homes/whereabouts.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { DataMark, MarkOrder, NodeMark } from '../../shared/model/volumes/mark.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';
@@ -126,6 +128,29 @@ describe('a home with a mark', () => {
     await pass();
     expect(markAt(where())).toEqual(later(first, where()));
     expect(orders).toContainEqual({ nodeId: home, action: 'leave', name: 'data', mark: first });
+  });
+
+  it('keeps its id if it is released while it is missing', async () => {
+    await register(home);
+    await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+    await pass();
+    expect(markAt(where())).toEqual(later(first, where()));
+  });
+
+  it('is one copy after its release, although its host has reported it under two ids', async () => {
+    await loops.change('db', { mode: { kind: 'replicated', replicas: 0 } });
+    await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+    await loops.setNode(home, { state: 'down' });
+    await register(other, first);
+    const view = loops.store.view;
+    const seeker = {
+      view,
+      places: loops.volumes,
+      task: nextTask(view, loops.service('db'), 1),
+      service: loops.service('db').spec,
+    };
+    const [claim] = homeClaims(view, seeker.task);
+    expect(claim && whereabouts(seeker, claim).avoided.map(({ nodeId }) => nodeId)).toEqual([other]);
   });
 
   it('gives no generation twice, although the newest was removed', async () => {

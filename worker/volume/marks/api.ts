@@ -5,7 +5,7 @@ export interface DataNote {
   readonly mark: DataMark;
   /** Identifies the folder that had the files. Empty if that cannot be known. */
   readonly place: string;
-  /** The folders of earlier generations. One of them hides the present one when a missing disk is mounted again. */
+  /** The folders that tasks wrote before. One of them hides the present one when a missing disk is mounted again. */
   readonly formerPlaces?: readonly string[];
   /** The folder had no files when its last task ended. Absent while a task may write. */
   readonly wasEmpty?: true;

@@ -69,7 +69,15 @@ describe('a volume', () => {
     expect(await marks.check(expected('data', 'marked', mark(2)))).toBe('older');
     expect(await marks.check(expected('data', 'marked', mark(1, 'b')))).toBe('other');
     expect(await marks.check(expected('data', 'unmarked', mark(0)))).toBe('other');
+    expect(await marks.check(expected('data', 'unmarked', mark(2)))).toBe('older');
     expect(await marks.check(expected('absent', 'unmarked'))).toBe('missing');
+  });
+
+  it('takes an ordered mark in place of its own only while a task writes it', async () => {
+    await marks.obey({ action: 'stamp', name: 'data', mark: mark(2) });
+    await marks.release('t1');
+    await marks.obey({ action: 'stamp', name: 'data', mark: mark(3) });
+    expect((await marks.list()).map((one) => one.mark)).toEqual([mark(2)]);
   });
 
   it('is awaited while its disk is away, and found without a restart', async () => {

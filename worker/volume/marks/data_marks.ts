@@ -118,7 +118,8 @@ export class DataMarks implements Startable {
   async obey({ action, name, mark }: MarkOrder): Promise<void> {
     try {
       if (action === 'stamp') {
-        await this.stamp({ name, mark, accepts: 'unmarked' });
+        // What a task writes now is the home, whatever it was before.
+        await this.stamp({ name, mark, accepts: this.isInUse(name) ? 'any' : 'unmarked' });
       } else {
         await this.turns.run(name, async () => {
           const note = (await this.dependencies.storage.notes()).get(name);
@@ -214,9 +215,13 @@ export class DataMarks implements Startable {
       return;
     }
     const isEmpty = !hasChangedPlace(await storage.look(name)) && (await storage.isEmpty(name));
-    if (isEmpty && ![...this.users.values()].some((names) => names.includes(name))) {
+    if (isEmpty && !this.isInUse(name)) {
       await this.write(name, { ...note, wasEmpty: true });
     }
+  }
+
+  private isInUse(name: string): boolean {
+    return [...this.users.values()].some((names) => names.includes(name));
   }
 
   private async write(name: string, note: DataNote): Promise<void> {

@@ -78,11 +78,11 @@ export class DiskMarkStorage implements MarkStorage {
   }
 }
 
-/** The time of birth tells a folder from a later one that got its inode. */
+/** The time of birth tells a folder from another one with its inode. The number of a device may change with each boot. */
 async function placeOf(path: string): Promise<string | undefined> {
   try {
-    const { dev, ino, birthtimeNs } = await stat(path, { bigint: true });
-    return `${dev}:${ino}:${birthtimeNs}`;
+    const { ino, birthtimeNs } = await stat(path, { bigint: true });
+    return `${ino}:${birthtimeNs}`;
   } catch (error) {
     if (hasErrno(error, 'ENOENT', 'ENOTDIR')) {
       return undefined;

@@ -36,7 +36,8 @@ export function troubleOf(
     }
     return hasChangedPlace(sight) && isEmpty && !note.wasEmpty ? 'missing' : undefined;
   }
-  if (accepts === 'unmarked') {
+  // A volume that has arrived has no note. One with a note is on a disk that hides it.
+  if (accepts === 'unmarked' && (note === undefined || isFolder(name))) {
     return isEarlierMark(mark, note?.mark) ? 'other' : undefined;
   }
   if (note === undefined && isFolder(name)) {
@@ -48,8 +49,7 @@ export function troubleOf(
 
 /** The note for data that has passed `troubleOf`. */
 export function nextNote({ note }: DataSight, mark: DataMark, place: string): DataNote {
-  const replaced = note === undefined || isSameMark(note.mark, mark) ? [] : [note.place];
-  const formerPlaces = [...(note?.formerPlaces ?? []), ...replaced]
+  const formerPlaces = (note === undefined ? [] : [...(note.formerPlaces ?? []), note.place])
     .filter((former) => former !== place)
     .slice(-MAX_FORMER_PLACES);
   return { mark, place, ...(formerPlaces.length > 0 && { formerPlaces }) };
