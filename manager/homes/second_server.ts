@@ -18,7 +18,7 @@ import {
   wantsToRun,
   writtenData,
 } from './one_server.ts';
-import { hasStarted, writerOf } from './records.ts';
+import { copiesOf, hasStarted, writerOf } from './records.ts';
 import { nextTask } from './warnings.ts';
 import type { HomeSources, Seeker } from './whereabouts.ts';
 
@@ -164,7 +164,13 @@ function replicasText(seeker: Seeker, data: Written, stored: Service | undefined
       claimsOf(view, nextTask(view, stored, 1)).some(
         ({ name, role }) => name === data.name && role === 'writer',
       );
-    const grows = wasOnlyWriter && !isSingle(service) && !data.isPerSlot;
+    const wasReleased =
+      stored !== undefined &&
+      replicasOf(stored) === 0 &&
+      copiesOf(view, data.name).some(
+        (copy) => copy.state === 'left' && writerOf(copy, service.name) !== undefined,
+      );
+    const grows = (wasOnlyWriter || wasReleased) && !isSingle(service) && !data.isPerSlot;
     const getsTwin =
       stored !== undefined &&
       replicasOf(stored) <= 1 &&

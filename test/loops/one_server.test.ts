@@ -308,3 +308,10 @@ describe("a database in an image's volume", () => {
     expect([where('db').length, await doctor()]).toEqual([3, []]);
   });
 });
+
+it('a database that was released at 0 replicas does not come back with two', async () => {
+  await create('db', { mount: POSTGRES });
+  await update('db', { mount: POSTGRES, replicas: 0 });
+  await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+  await expect(update('db', { mount: POSTGRES, replicas: 2 })).rejects.toThrow('a further replica of db');
+});
