@@ -27,6 +27,11 @@ export class DataDisk {
     return this.isMissing ? this.bare : this.mounted;
   }
 
+  /** Also if they are hidden, or their disk is missing. */
+  has(name: string, files: Files | undefined): boolean {
+    return files !== undefined && [this.mounted, this.bare].some((all) => all.get(name) === files);
+  }
+
   /** Makes the volume or folder if it is not there. */
   open(name: string): Files {
     return this.visible.get(name) ?? this.install(name, []);

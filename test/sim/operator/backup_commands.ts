@@ -198,7 +198,7 @@ export class BackupCommands {
     for (const { name, snapshotId } of fetches) {
       const account = ledger.of(name);
       const rows = this.repository.read(snapshotId, name) ?? [];
-      if (ledger.holderOf(account)?.containers === machine) {
+      if (machine.data.has(name, account.files)) {
         ledger.giveUp(account, common(rows, account.rows), () => false);
       }
       this.arrived.set(account, volumes.install(name, rows, snapshotId));

@@ -91,9 +91,14 @@ export class Day {
       this.services.deploy(application, [`node.hostname${dice < 0.7 ? '==' : '!='}${host.containers.name}`]),
     rename: ({ application }) => this.services.rename(application),
     'second-stack': ({ application }) => this.services.deployTwice(application),
-    scale: async ({ application, dice }) => {
+    scale: async ({ application, name, dice }) => {
       const service = await this.services.find(application);
-      return service && this.services.scale(service.spec.name, dice < 0.35 ? 0 : dice < 0.75 ? 1 : 2);
+      const replicas = dice < 0.35 ? 0 : dice < 0.75 ? 1 : 2;
+      // Without any data, two replicas are a service that begins with several, as a clustered database does.
+      const hasData = (await this.terminal.view())
+        .byName('volume', name)
+        .some(({ copy }) => copy?.writers.some((writer) => writer.service === service?.spec.name));
+      return service && this.services.scale(service.spec.name, hasData ? replicas : Math.min(1, replicas));
     },
     rollback: ({ application }) => this.services.rollBack(application),
     'constraint-add': async ({ application, host, holder }) => {

@@ -7,6 +7,7 @@ import { Violation } from '../world.ts';
 import { followAdvice, waitsIn } from './advice.ts';
 import { type Application, constraintsOf, servicesOf } from './applications.ts';
 import type { Day } from './day.ts';
+import { pick } from './steps.ts';
 
 /** Longer than the faults of the last step. */
 const FAULTS_MS = 6_000;
@@ -46,7 +47,7 @@ async function followAllAdvice(day: Day): Promise<void> {
   const { terminal } = day;
   for (let round = 0; ; round += 1) {
     await terminal.sleep(ADVICE_MS);
-    const [wait] = waitsIn(await terminal.view());
+    const wait = pick(waitsIn(await terminal.view()), round);
     if (wait === undefined) {
       return;
     }
@@ -73,6 +74,7 @@ function needlessWaits(
         holder === undefined ||
         account.isForked ||
         account.hasRival ||
+        account.isStranger ||
         ledger.serversOf(account).length > 0 ||
         !allows(view, constraintsOf(service), siteOf(view, holder.nodeId))
       ) {

@@ -23,10 +23,14 @@ export class Account {
   readonly disowned = new Set<Id>();
   /** Constraints that a person has typed, and that no task has followed yet. */
   typed: readonly string[] = [];
+  /** The task that has followed one, until the store has its start. A person may still take the constraint back. */
+  pioneer: Task | undefined;
   /** Set while a command may be giving the data up. A violation counts only if the command is refused. */
   doubts: Violation[] | undefined;
   /** A restored state that lacks this copy's last change of place cannot know of it, until its host has reported. Counts down while that is ready. */
   unknownFor = 0;
+  /** The data began anew, under another id, after the backup of a restored state. Nothing tells that state which is newer. */
+  isStranger = false;
   /** The data was given up in such a state. The copy that the state did not know may then make a task wait for a choice. */
   hasRival = false;
   /** A task has started meanwhile. The data has two histories now, and only a person can choose. */
@@ -39,6 +43,7 @@ export class Account {
 
 export class Ledger {
   readonly counts = { rows: 0, homecomings: 0, moved: 0, givenUp: 0, forked: 0 };
+  isStateRestored = false;
   private readonly world: World;
   private readonly fleet: Fleet;
   private readonly accounts = new Map<string, Account>();
@@ -73,6 +78,7 @@ export class Ledger {
 
   /** Every server acknowledges one more row, also while it stops or is cut off. */
   write(): void {
+    this.followPioneers();
     for (const account of this.all().filter((one) => one.unknownFor > 0 && this.isHolderReady(one))) {
       account.unknownFor -= 1;
     }
@@ -89,6 +95,7 @@ export class Ledger {
   }
 
   started(task: Task): void {
+    this.followPioneers();
     const host = this.hostOf(task.nodeId);
     for (const account of this.accountsOf(task)) {
       const files = host?.containers.data.open(account.name);
@@ -96,18 +103,19 @@ export class Ledger {
         return;
       }
       this.world.log(host.name, `${task.name} starts on ${files.rows.length} rows of ${account.name}`);
-      if (taskSpecOf(task).placement?.constraints.some((one) => account.typed.includes(one))) {
+      // A restored state lacks the typed constraint, but the marks may have followed it.
+      const followed = this.isStateRestored
+        ? [`node.hostname==${host.containers.name}`, `node.id==${host.nodeId}`]
+        : taskSpecOf(task).placement?.constraints;
+      if (followed?.some((one) => account.typed.includes(one))) {
         account.typed = [];
         if (files !== account.files) {
           this.giveUp(account, [], (other) => other.nodeId !== task.nodeId);
+          account.pioneer = task;
         }
       }
-      if (
-        account.unknownFor > 0 &&
-        !this.isHolderReady(account) &&
-        !account.isForked &&
-        files !== account.files
-      ) {
+      const isUnknown = account.isStranger || (account.unknownFor > 0 && !this.isHolderReady(account));
+      if (isUnknown && !account.isForked && files !== account.files) {
         account.isForked = true;
         this.counts.forked += 1;
       }
@@ -169,12 +177,13 @@ export class Ledger {
   ): void {
     this.world.log('ledger', `${account.name} is given up, but for ${kept.length} rows`);
     this.counts.givenUp += 1;
-    account.hasRival ||= account.unknownFor > 0;
+    account.hasRival ||= account.unknownFor > 0 || account.isStranger;
     Object.assign(account, {
       rows: kept,
       files: undefined,
       doubts: undefined,
       unknownFor: 0,
+      isStranger: false,
       hasBackup: false,
     });
     const onHosts = this.fleet.hosts.flatMap(({ containers }) => [...containers.kept.values()]);
@@ -187,6 +196,19 @@ export class Ledger {
 
   private get view(): ReadView | undefined {
     return this.fleet.leader()?.manager?.parts.store.view;
+  }
+
+  private followPioneers(): void {
+    for (const account of this.view === undefined ? [] : this.all()) {
+      const { pioneer } = account;
+      const stored = pioneer && this.view?.get('task', pioneer.id);
+      if (pioneer !== undefined && !this.isWanted(pioneer)) {
+        account.pioneer = undefined;
+        this.giveUp(account);
+      } else if (stored?.status.state === 'starting' || stored?.status.state === 'running') {
+        account.pioneer = undefined;
+      }
+    }
   }
 
   private isHolderReady(account: Account): boolean {

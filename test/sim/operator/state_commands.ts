@@ -5,6 +5,7 @@ import type { Files } from '../machine/data_disk.ts';
 import type { SavedState } from '../machine/manager_process.ts';
 import { Violation } from '../world.ts';
 import type { HostCommands } from './host_commands.ts';
+import type { Account } from './ledger.ts';
 import type { Terminal } from './terminal.ts';
 
 const LEAD_MS = 30_000;
@@ -18,7 +19,11 @@ export class StateCommands {
   private readonly terminal: Terminal;
   private readonly hosts: HostCommands;
   private saved:
-    | { readonly state: SavedState; readonly files: ReadonlyMap<string, Files | undefined> }
+    | {
+        readonly state: SavedState;
+        readonly ids: ReadonlyMap<string, string | undefined>;
+        readonly files: ReadonlyMap<string, Files | undefined>;
+      }
     | undefined;
 
   constructor(terminal: Terminal, hosts: HostCommands) {
@@ -35,6 +40,7 @@ export class StateCommands {
         term: raft?.status().term ?? 0,
         chunks: [...parts.store.snapshot()],
       },
+      ids: new Map(this.terminal.ledger.all().map((account) => [account.name, this.idOf(account)])),
       files: new Map(this.terminal.ledger.all().map(({ name, files }) => [name, files])),
     };
   }
@@ -49,6 +55,7 @@ export class StateCommands {
     }
     this.isRestoring = true;
     this.restored += 1;
+    terminal.ledger.isStateRestored = true;
     if (isDiskLost) {
       hosts.die(first);
     } else {
@@ -61,6 +68,8 @@ export class StateCommands {
     for (const account of terminal.ledger.all()) {
       account.unknownFor = saved.files.get(account.name) === account.files ? 0 : REPORT_WRITES;
       account.hasBackup = false;
+      account.isStranger ||=
+        account.files !== undefined && saved.ids.get(account.name) !== this.idOf(account);
     }
     const host = hosts.setUp(vacancy ?? { ...first, machine: undefined });
     terminal.log(`$ swarm restore on ${host.name}, as ${host.nodeId}`);
@@ -81,5 +90,15 @@ export class StateCommands {
     while (hosts.vacancies.some(({ role }) => role === 'manager')) {
       await hosts.join();
     }
+  }
+
+  /** The id in the mark of the promised copy. */
+  private idOf({ name, files }: Account): string | undefined {
+    const machines = [
+      ...this.terminal.simulation.fleet.hosts.map(({ containers }) => containers),
+      ...this.hosts.vacancies.map(({ machine }) => machine),
+    ];
+    const disk = machines.find((one) => one?.data.has(name, files))?.data;
+    return (files?.note ?? disk?.noteFile.get(name))?.mark.id;
   }
 }
