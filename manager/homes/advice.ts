@@ -24,8 +24,9 @@ import {
   wordsOf,
 } from './advice_commands.ts';
 import { isLostNode, isNodeAway, methodOf } from './backups.ts';
+import { homeClaims } from './claims.ts';
 import { cargoOf } from './move_plan.ts';
-import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn } from './records.ts';
+import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn, writerOf } from './records.ts';
 import { activeMoveOf } from './move_records.ts';
 import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
@@ -97,6 +98,24 @@ export function choiceWays(view: ReadView, task: Task, data: readonly Whereabout
   const [first] = homes;
   const apart = homes.find(({ site }) => site.nodeId !== first?.site.nodeId);
   const together = apart && moveWays(caseOf({ view }, apart.site, [apart.name]), first?.site);
+  // A constraint that the service has already chooses nothing, and may exclude the other node.
+  const forks = homeClaims(view, task)
+    .map(({ name }) =>
+      bindingCopies(view, name).filter((copy) => writerOf(copy, task.serviceName) !== undefined),
+    )
+    .find((own) => own.length > 1);
+  if (forks !== undefined && constraintsOf(task).length > 0) {
+    return forks.map((site) =>
+      way('choose', `go on with the data on ${site.hostname} by`, [
+        pinCommand(
+          view,
+          task,
+          site,
+          forks.find((one) => one !== site),
+        ),
+      ]),
+    );
+  }
   const pin = `skein service update --constraint-add node.hostname==NODE ${task.serviceName}`;
   return [...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];
 }

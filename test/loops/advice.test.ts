@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
-import { beginMove } from '../../manager/homes/move_steps.ts';
+import { beginMove, stopUsers } from '../../manager/homes/move_steps.ts';
 import { copyOn, putCopy } from '../../manager/homes/records.ts';
 import { dataWaitOf } from '../../manager/homes/waiters.ts';
 import { siteOf } from '../../manager/homes/whereabouts.ts';
@@ -186,6 +186,20 @@ it('a dump is saved, and the application stopped, before the database starts emp
   await checkUsage(save?.split(' ').slice(1, -2) ?? []);
   await scene.type(...rest.slice(1));
   expect(scene.where()).not.toBe('');
+});
+
+it.each(['n2', 'n3'])('of two homes of a constrained service, a person can choose %s', async (chosen) => {
+  await scene.create('db', using(['data'], 'node.id==n2'));
+  await scene.pass();
+  await scene.store.update((tx) => {
+    const home = copyOn(tx, 'data', 'n2');
+    stopUsers(tx, ['data'], 'n2');
+    return home && putCopy(tx, 'data', { ...home, ...siteOf(tx, 'n3') });
+  });
+  await scene.pass();
+  await scene.type(ways().find(({ text }) => text.includes(`on ${chosen} by`))?.commands[0] ?? '');
+  await scene.pass();
+  expect(scene.where()).toBe(chosen);
 });
 
 it('data with two homes is moved together', async () => {
