@@ -1,5 +1,12 @@
 // skein backup status: the settings, and the last backup of each home. It does not ask the repository.
-import { type BackupFacts, type BackupStatus, backupState, leftOutLines } from '../../shared/api/backups.ts';
+import {
+  type BackupFacts,
+  type BackupStatus,
+  backupState,
+  GAP_CURES,
+  gapsOf,
+  leftOutLines,
+} from '../../shared/api/backups.ts';
 import { humanDuration, naturalOrder, shortId } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
 import { printable } from '../format/cells.ts';
@@ -28,7 +35,11 @@ function settingsText({ Cluster, PausedTasks = [] }: BackupStatus, now: number):
     return "Backups have no target: see 'skein backup set --help'.\n";
   }
   const next = Cluster.NextAt > now ? `in ${humanDuration(Cluster.NextAt - now).toLowerCase()}` : 'now';
-  const failures = `${Cluster.Error}\n${Cluster.PruneError}`.split('\n').filter((line) => line !== '');
+  const rows = (title: string, text: string) =>
+    text
+      .split('\n')
+      .filter((line) => line !== '')
+      .map((line) => `${title}:\t${printable(line)}`);
   return alignColumns([
     `Target:\t${printable(Cluster.Repository)}`,
     ...(Cluster.RepositoryID === undefined
@@ -38,7 +49,8 @@ function settingsText({ Cluster, PausedTasks = [] }: BackupStatus, now: number):
     `Next:\t${Cluster.Paused ? "after 'skein backup resume'" : next}`,
     `Last complete:\t${ageOf(Cluster, now)}`,
     ...(PausedTasks.length === 0 ? [] : [`Paused now:\t${printable(PausedTasks.join(', '))}`]),
-    ...failures.map((line) => `Failed:\t${printable(line)}`),
+    ...rows('Failed', Cluster.Error),
+    ...rows('Old ones stay', Cluster.PruneError),
   ]);
 }
 
@@ -55,7 +67,10 @@ function keepText(cluster: NonNullable<BackupStatus['Cluster']>): string {
 }
 
 function leftOutList(status: BackupStatus): string {
-  const lines = leftOutLines(status).map((line) => `Left out ${printable(line)}\n`);
+  const lines = [
+    ...leftOutLines(status).map((line) => `Left out ${line}`),
+    ...gapsOf(status).map(({ reason, names }) => `To save ${names}, ${GAP_CURES[reason]}`),
+  ].map((line) => `${printable(line)}\n`);
   return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
 

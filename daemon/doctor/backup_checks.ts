@@ -5,15 +5,17 @@ import {
   type BackupStatus,
   backupState,
   type DataBackup,
+  GAP_CURES,
   GAP_REASONS,
   type GapReason,
+  gapsOf,
 } from '../../shared/api/backups.ts';
 import { EXCLUDE_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { type Finding, spanText } from './finding.ts';
 
 /** People take these for data that a backup has. The others are notes. */
-const SURPRISES: readonly GapReason[] = ['replicas', 'global', 'file', 'template'];
+const SURPRISES: readonly GapReason[] = ['replicas', 'global', 'file', 'dump', 'template'];
 
 export function* checkBackups(status: BackupStatus, now: number): Generator<Finding> {
   const { Cluster, Data, PausedTasks = [] } = status;
@@ -76,15 +78,11 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
   }
 }
 
-/** A person who has set the label knows. */
-function* checkLeftOut({ LeftOut = [] }: BackupStatus): Generator<Finding> {
-  for (const reason of new Set(LeftOut.map(({ Reason }) => Reason).filter((one) => one !== 'label'))) {
-    const names = LeftOut.filter(({ Reason }) => Reason === reason).map(
-      ({ Name, Service }) => `${Name} of ${Service}`,
-    );
+function* checkLeftOut(status: BackupStatus): Generator<Finding> {
+  for (const { reason, names } of gapsOf(status)) {
     yield finding(
       SURPRISES.includes(reason) ? 'warning' : 'note',
-      `Backups leave out ${namesText(names)}, because ${GAP_REASONS[reason]}. If that is right, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`,
+      `Backups leave out ${names}, because ${GAP_REASONS[reason]}. To have it saved, ${GAP_CURES[reason]}. If it needs no backup, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`,
       'status',
     );
   }

@@ -1,4 +1,5 @@
-// Finds what services write that no backup saves, because it has no home. It reads only the store. Pure.
+// Finds what services write that no backup saves, because it has no home, or because a dump may lack it. It reads only
+// the store. Pure.
 import type { GapReason, LeftOutData } from '../../shared/api/backups.ts';
 import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
 import type { Mount } from '../../shared/model/container.ts';
@@ -13,7 +14,7 @@ import { dataUses, nameFor, sourceOf } from '../../shared/task_data.ts';
 import { beginningOf } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { wishOf } from './backup_labels.ts';
+import { sharesDump, wishOf } from './backup_labels.ts';
 import { claimsOf, isSingle } from './claims.ts';
 import { copiesOf, copyOn, hasStarted } from './records.ts';
 import { siteOf } from './whereabouts.ts';
@@ -32,7 +33,8 @@ interface Gap {
   readonly nodeId: string;
 }
 
-export function leftOutData(view: ReadView): readonly LeftOutData[] {
+/** @param dumped the names of the homes whose files are not saved, because a dump is */
+export function leftOutData(view: ReadView, dumped: ReadonlySet<string>): readonly LeftOutData[] {
   const all: LeftOutData[] = [];
   const imageVolumes = clusterOf(view)?.backups?.imageVolumes ?? [];
   for (const service of view.all('service')) {
@@ -40,7 +42,7 @@ export function leftOutData(view: ReadView): readonly LeftOutData[] {
       .filter(({ serviceId, target }) => serviceId === service.id && !hasMount(service, target))
       .map(({ target }): Mount => ({ type: 'volume', source: '', target, readOnly: false }));
     for (const mount of [...service.spec.task.container.mounts.filter(isWritten), ...ofImage]) {
-      all.push(...leftOutOf(view, service, mount).slice(0, MAX_GAPS - all.length));
+      all.push(...leftOutOf(view, service, mount, dumped).slice(0, MAX_GAPS - all.length));
     }
   }
   return all;
@@ -72,11 +74,17 @@ function isWritten(mount: Mount): boolean {
   );
 }
 
-function leftOutOf(view: ReadView, service: Service, mount: Mount): readonly LeftOutData[] {
+function leftOutOf(
+  view: ReadView,
+  service: Service,
+  mount: Mount,
+  dumped: ReadonlySet<string>,
+): readonly LeftOutData[] {
   const tasks = lastStarted(view, service);
-  const gaps = (tasks.length === 0 ? [undefined] : tasks).flatMap(
-    (task) => gapOf(view, service, mount, task) ?? [],
-  );
+  const gaps = (tasks.length === 0 ? [undefined] : tasks)
+    .flatMap((task) => gapOf(view, service, mount, task) ?? [])
+    .filter(({ name, reason }) => reason !== 'dump' || dumped.has(name));
+  const path = mount.volume?.labels[PROJECT_PATH_LABEL];
   const isUnwanted = wishOf(service, mount).kind === 'excluded';
   const byName = new Map<string, { readonly reason: GapReason; readonly nodeIds: Set<string> }>();
   for (const { name, reason, nodeId } of gaps) {
@@ -86,6 +94,7 @@ function leftOutOf(view: ReadView, service: Service, mount: Mount): readonly Lef
   }
   return Array.from(byName, ([name, { reason, nodeIds }]) => ({
     Name: name,
+    ...(path !== undefined && { Path: path }),
     Service: service.spec.name,
     Nodes: [...nodeIds]
       .filter((id) => id !== '')
@@ -106,7 +115,8 @@ function lastStarted(view: ReadView, { id }: Service): readonly Task[] {
 }
 
 /** @param task undefined if none has started. The data may be from tasks that are forgotten. */
-function gapOf(view: ReadView, { spec }: Service, mount: Mount, task: Task | undefined): Gap | undefined {
+function gapOf(view: ReadView, service: Service, mount: Mount, task: Task | undefined): Gap | undefined {
+  const { spec } = service;
   const nodeId = task?.nodeId ?? '';
   const source = sourceOf(mount);
   if (source === undefined) {
@@ -115,7 +125,7 @@ function gapOf(view: ReadView, { spec }: Service, mount: Mount, task: Task | und
   const name = (task && nameFor(task, source.name)) ?? source.name;
   const copies = task === undefined ? copiesOf(view, name) : [copyOn(view, name, nodeId) ?? []].flat();
   if (copies.some(({ state, storage }) => state === 'home' && storage === 'local')) {
-    return undefined;
+    return sharesDump(service, mount) ? { name, nodeId, reason: 'dump' } : undefined;
   }
   const claim = task && claimsOf(view, task).find((one) => one.name === name);
   const hasLastingName = task === undefined || dataUses(task).some((use) => use.name === name);

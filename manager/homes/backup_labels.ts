@@ -4,7 +4,7 @@ import type { Mount } from '../../shared/model/container.ts';
 import type { Id, Labels } from '../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { BACKUP_LABEL, DUMP_LABEL, EXCLUDE_LABEL } from '../../shared/model/volumes/backup.ts';
-import { labelFlag } from '../../shared/task_data.ts';
+import { labelFlag, sourceOf } from '../../shared/task_data.ts';
 
 /** In one label. Each is an argument of restic and a tag. */
 const MAX_EXCLUDED = 50;
@@ -33,6 +33,21 @@ export function wishOf({ id, spec }: Service, mount: Mount | undefined): Method 
     }
   }
   return files;
+}
+
+/** True if the service's label makes one dump stand for this mount and for another. It may have only one of them. */
+export function sharesDump(service: Service, mount: Mount): boolean {
+  const commandOf = (one: Mount) => {
+    const wish = wishOf(service, one);
+    return wish.kind === 'dump' && !one.readOnly && sourceOf(one) !== undefined ? wish.command : undefined;
+  };
+  const command = mount.volume?.labels[DUMP_LABEL] ? undefined : commandOf(mount);
+  return (
+    command !== undefined &&
+    service.spec.task.container.mounts.some(
+      (other) => commandOf(other) === command && sourceOf(other)?.name !== sourceOf(mount)?.name,
+    )
+  );
 }
 
 /** Names the entries that leave nothing out. */

@@ -54,6 +54,8 @@ export function mountOf(view: ReadView, service: Service, slot: number, name: st
 
 export function backupStatus(view: ReadView): BackupStatus {
   const backups = clusterOf(view)?.backups;
+  const data = localHomes(view).map((home) => dataBackup(view, home));
+  const dumped = new Set(data.filter(({ Method }) => Method === 'dump').map(({ Name }) => Name));
   return {
     ...(backups && {
       Cluster: {
@@ -72,8 +74,8 @@ export function backupStatus(view: ReadView): BackupStatus {
         ...factsOf(backups.outcome),
       },
     }),
-    Data: localHomes(view).map((home) => dataBackup(view, home)),
-    LeftOut: leftOutData(view),
+    Data: data,
+    LeftOut: leftOutData(view, dumped),
     PausedTasks: backups === undefined ? [] : pausedTasks(view),
   };
 }

@@ -28,6 +28,7 @@ export const GAP_REASONS = {
   replicas: 'several replicas write it',
   global: 'a global service writes it',
   file: 'it is a single file',
+  dump: 'one dump stands for several volumes or folders, whose files are not saved',
   template: 'its name differs for each node or task',
   homeless: 'it has no home yet',
   cache: 'it is a cache',
@@ -39,9 +40,25 @@ export const GAP_REASONS = {
 
 export type GapReason = keyof typeof GAP_REASONS;
 
+/** How to have it saved. A person who has set a label knows. */
+export const GAP_CURES: Readonly<Record<Exclude<GapReason, 'label'>, string>> = {
+  replicas: 'run one replica, or give each its own volume, such as data-{{.Task.Slot}}',
+  global: 'make a replicated service for each node',
+  file: 'bind its folder',
+  dump: 'move the label skein.backup.dump to the volume of the database, or give the others skein.backup=true',
+  template: 'use no placeholder but {{.Task.Slot}} in its name',
+  homeless: 'start its service',
+  cache: 'remove the label skein.wait-for-data=false',
+  shared: 'back it up at its server',
+  unnamed: 'mount a named volume there',
+  system: 'keep the files elsewhere',
+};
+
 export interface LeftOutData {
   /** Of a volume without a name: its path in the container. */
   readonly Name: string;
+  /** In the project, if the volume stands for a path of it. */
+  readonly Path?: string;
   readonly Service: string;
   readonly Nodes: readonly string[];
   readonly Reason: GapReason;
@@ -106,9 +123,23 @@ export function backupState(facts: BackupFacts, now: number): BackupState {
   return now > facts.OldAt ? 'old' : 'good';
 }
 
+function leftOutName({ Name, Path, Service }: LeftOutData): string {
+  return `${Path === undefined ? Name : `${Path} (volume ${Name})`} of ${Service}`;
+}
+
+/** What is left out against the user's wish, by reason. */
+export function gapsOf({ LeftOut = [] }: BackupStatus) {
+  const reasons = new Set(LeftOut.map(({ Reason }) => Reason).filter((reason) => reason !== 'label'));
+  return Array.from(reasons, (reason) => ({
+    reason,
+    names: namesText(LeftOut.filter(({ Reason }) => Reason === reason).map(leftOutName)),
+  }));
+}
+
 /** `uploads of web on h1, h2: several replicas write it` */
-export function leftOutText({ Name, Service, Nodes, Reason }: LeftOutData): string {
-  return `${Name} of ${Service}${Nodes.length > 0 ? ` on ${namesText(Nodes)}` : ''}: ${GAP_REASONS[Reason]}`;
+function leftOutText(data: LeftOutData): string {
+  const { Nodes, Reason } = data;
+  return `${leftOutName(data)}${Nodes.length > 0 ? ` on ${namesText(Nodes)}` : ''}: ${GAP_REASONS[Reason]}`;
 }
 
 /** One line for each thing that services write and no backup has. */

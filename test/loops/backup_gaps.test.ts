@@ -52,8 +52,8 @@ function volume(source: string, more: Partial<NonNullable<Mount['volume']>> = {}
 const bind = (source: string): Mount => ({ type: 'bind', source, target: '/data', readOnly: false });
 const mounted = (options: Record<string, string>) => volume('a', { driver: { name: 'local', options } });
 
-function create(name: string, mount: Mount, over: Partial<ServiceSpec> = {}) {
-  const task = taskSpec({ container: { ...taskSpec().container, mounts: [mount] } });
+function create(name: string, mount: Mount | Mount[], over: Partial<ServiceSpec> = {}) {
+  const task = taskSpec({ container: { ...taskSpec().container, mounts: [mount].flat() } });
   return loops.create(name, { mode: { kind: 'replicated', replicas: 1 }, task, ...over });
 }
 
@@ -102,6 +102,34 @@ it.each<[string, Mount, Partial<ServiceSpec>]>([
 ])('%s is not left out', async (_what, mount, over) => {
   await create('app', mount, over);
   expect(gaps()).toEqual([]);
+});
+
+const DUMP = { 'skein.backup.dump': 'dump' };
+
+it.each<[string, Mount, Mount, Record<string, string>, string[]]>([
+  ['two volumes', volume('a'), volume('b'), DUMP, ['a dump', 'b dump']],
+  ['a volume and a folder', volume('a'), bind('/srv/b'), DUMP, ['a dump', '/srv/b dump']],
+  ['a volume without the label', volume('a', { labels: DUMP }), volume('b'), DUMP, ['b dump']],
+  [
+    'no volume whose files are saved',
+    volume('a'),
+    volume('b', { labels: { 'skein.backup': 'true' } }),
+    DUMP,
+    [],
+  ],
+  ['nothing if only its volume has the label', volume('a', { labels: DUMP }), bind('/srv/b'), {}, []],
+  ['no volume that is mounted twice', volume('a'), volume('a'), DUMP, []],
+  ['no volume that is only read', volume('a'), { ...volume('b'), readOnly: true }, DUMP, []],
+])('of a service with a dump, the status names %s', async (_what, first, second, labels, named) => {
+  await create('app', [first, { ...second, target: '/uploads' }], { labels });
+  expect([gaps(), alarms()]).toEqual([named, named.length === 0 ? [] : ['warning']]);
+});
+
+it('the doctor names the path of the project, and first says how to have it saved', async () => {
+  await create('app', volume('a', { subpath: 'f', labels: { ...CACHE, [PROJECT_PATH_LABEL]: './f' } }));
+  expect([...checkBackups(status(), loops.store.now())].map(({ problem }) => problem)).toContainEqual(
+    expect.stringMatching(/\.\/f \(volume a\) of app, .*bind its folder.*skein\.backup\.exclude/),
+  );
 });
 
 it('a bound file is named once its node has said what it is', async () => {
