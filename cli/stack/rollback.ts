@@ -21,7 +21,7 @@ import {
   withVolumeLabels,
 } from './model.ts';
 import { imageText } from './plan/difference.ts';
-import { mergedArchive } from './plan/files.ts';
+import { laterDataWarnings, mergedArchive } from './plan/files.ts';
 import { accepting } from './read_cluster.ts';
 import { isGood, type Release, releasesAmong, specsOf } from './releases.ts';
 import { ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
@@ -61,6 +61,7 @@ export const command = defineCommand({
       }
       const warnings = [
         DATA_STAYS,
+        ...laterDataWarnings(specs.services, services),
         ...jobs.map(({ Name }) => `job ${Name} stays as it is: --run-jobs runs the earlier one`),
       ];
       return {

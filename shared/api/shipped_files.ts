@@ -35,8 +35,28 @@ export interface ShippedState {
   readonly Files: FileList;
 }
 
-export function removesMany(removed: number, total: number): boolean {
-  return removed >= MANY_FILES || (removed > 1 && removed > total / 2);
+/**
+ * The removed files that may be users' files which a checkout lacks. Empty for a small removal.
+ * @param total the number of files in the old version
+ * @param staying the paths of the files in the new version
+ */
+export function largeRemoval(
+  removed: readonly string[],
+  total: number,
+  staying: readonly string[],
+): readonly string[] {
+  if (removed.length >= MANY_FILES || (removed.length > 1 && removed.length > total / 2)) {
+    return removed;
+  }
+  // A checkout often has a hidden file in such a folder, for example .gitkeep.
+  const isEmptied = (folder: string) =>
+    removed.filter((path) => isAmong(path, [folder])).length > 1 &&
+    !staying.some((path) => isAmong(path, [folder]) && !/\/\.[^/]*$/.test(path));
+  return removed.filter((path) => foldersOf(path).some(isEmptied));
+}
+
+function foldersOf(path: string): readonly string[] {
+  return Array.from(path.matchAll(/\//g), ({ index }) => path.slice(0, index));
 }
 
 export function fileContent(digest: string): string {

@@ -1,12 +1,14 @@
 // Counts what a new archive removes and replaces in a writable folder, and refuses a large removal. Pure.
 import { posix } from 'node:path';
 import {
+  dataPathsIn,
   FILES_LABEL,
   FILES_ONCE_LABEL,
   FILES_REMOVE_LABEL,
   type FileList,
   isAmong,
-  removesMany,
+  largeRemoval,
+  PROJECT_PATH_LABEL,
   type ShippedState,
 } from '../../../shared/api/shipped_files.ts';
 import { readable } from '../../../shared/file_tree/names.ts';
@@ -22,9 +24,12 @@ const EXAMPLES = 3;
 export interface FileChange {
   /** In the project. */
   readonly path: string;
+  readonly volume: string;
   readonly hostname: string;
   /** Paths in the volume. */
   readonly removed: readonly string[];
+  /** Those of them that make the removal a large one. */
+  readonly guarded: readonly string[];
   readonly replaced: number;
   readonly total: number;
 }
@@ -40,7 +45,7 @@ export function compareFiles(
   before: Omit<ShippedState, 'Archive'>,
   after: FileList,
   dataPaths: readonly string[],
-): Pick<FileChange, 'removed' | 'replaced' | 'total'> {
+): Pick<FileChange, 'removed' | 'guarded' | 'replaced' | 'total'> {
   const next = new Map(after);
   const changed = before.Files.filter(
     ([path, content]) => next.get(path) !== content && !isAmong(readable(path), dataPaths),
@@ -49,7 +54,13 @@ export function compareFiles(
     .filter(([path]) => !next.has(path))
     .map(([path]) => readable(path))
     .sort();
-  return { removed, replaced: changed.length - removed.length, total: before.Total };
+  const staying = after.map(([path]) => readable(path));
+  return {
+    removed,
+    guarded: largeRemoval(removed, before.Total, staying),
+    replaced: changed.length - removed.length,
+    total: before.Total,
+  };
 }
 
 export function changeText({ path, hostname, removed, replaced }: FileChange): string {
@@ -64,18 +75,48 @@ export function changeText({ path, hostname, removed, replaced }: FileChange): s
   return `${path} on ${hostname}: ${parts.join(', ')}`;
 }
 
+/** Says where removed files can be found. */
+export function asideTexts(changes: readonly FileChange[]): readonly string[] {
+  return changes
+    .filter(({ removed }) => removed.length > 0)
+    .map(
+      ({ path, volume }) =>
+        `the node keeps what leaves ${path} in volumes/${volume}/replaced of its data folder. Paths under ${DATA_KEY} lose no file`,
+    );
+}
+
 export function removalProblems(changes: readonly FileChange[]): readonly string[] {
   return changes
-    .filter(({ removed, total }) => removesMany(removed.length, total))
+    .filter(({ guarded }) => guarded.length > 0)
     .map(
-      ({ path, hostname, removed, total }) =>
-        `${path} on ${hostname} would lose ${removed.length} of its ${total} shipped files. ${removalAdvice(`${path}/${commonFolder(removed)}`)}`,
+      ({ path, hostname, removed, guarded, total }) =>
+        `${path} on ${hostname} would lose ${removed.length} of its ${total} shipped files. ${removalAdvice(`${path}/${commonFolder(guarded)}`)}`,
     );
 }
 
 export function removalAdvice(folder: string): string {
   const key = `${DATA_KEY}: [${JSON.stringify(printable(folder.replace(/\/\.$/, '')))}]`;
   return `To keep them, deploy with \`${key}\` at the top of the compose file. To remove them, add --remove-files`;
+}
+
+/** Names the paths into which an earlier release shipped files, and which have become data since. */
+export function laterDataWarnings(
+  earlier: readonly ServiceSpec[],
+  sent: readonly ServiceSpec[],
+): readonly string[] {
+  const dataOf = (specs: readonly ServiceSpec[]) =>
+    specs.flatMap(mountsOf).flatMap((mount) => {
+      const labels = volumeLabels(mount);
+      const path = labels[PROJECT_PATH_LABEL] ?? '';
+      return labels[FILES_ONCE_LABEL] === 'true' ? path : dataPathsIn(labels).map((one) => `${path}/${one}`);
+    });
+  const known = new Set(dataOf(earlier));
+  return [...new Set(dataOf(sent))]
+    .filter((path) => !known.has(path))
+    .map(
+      (path) =>
+        `${path} is data now, so its earlier files do not return. Copy those that you need with \`skein cp\``,
+    );
 }
 
 /** Without this label, a node removes no large number of files. */

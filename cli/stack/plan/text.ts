@@ -7,7 +7,7 @@ import { addressesOfDomains } from '../../service/spec/domains.ts';
 import { groupBy, isJob, type Remarks } from '../model.ts';
 import type { DataPlace } from './data.ts';
 import { imageText, portText } from './difference.ts';
-import { changeText } from './files.ts';
+import { asideTexts, changeText } from './files.ts';
 import { changesNothing, type Plan } from './plan.ts';
 
 const SIGNS = { create: '+', update: '~', replace: '~', retry: '~', resume: '~', remove: '-', keep: '=' };
@@ -94,7 +94,7 @@ export function planLines(plan: Plan, width: number): readonly string[] {
     ...lines,
     ...(kept.length === 0 ? [] : wrapped(`unchanged: ${kept.join(', ')}`, width, `  ${SIGNS.keep} `)),
     ...dataLines(plan.stack, plan.data, width),
-    ...section('Writable folders:', plan.files.map(changeText), '*', width),
+    ...section('Writable folders:', [...plan.files.map(changeText), ...asideTexts(plan.files)], '*', width),
   ];
 }
 

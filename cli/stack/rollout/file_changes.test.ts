@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Client } from '../../client/client.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import { type ClusterState, mountsOf, volumeLabels, type WantedStack } from '../model.ts';
+import { laterDataWarnings } from '../plan/files.ts';
 import { makePlan } from '../plan/plan.ts';
 import { planJson, planLines } from '../plan/text.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
@@ -29,6 +30,7 @@ it('counts what a deploy removes and replaces', async () => {
     { ...numbered('site', 3), 'site/0': '2' },
   );
   expect(planLines(plan, 100)).toContain('  * ./site on h2: removes 1 file (ä), replaces 1 file');
+  expect(planLines(plan, 200).at(-1)).toMatch(/volumes\/s_site-\w+\/replaced .*x-skein-data/);
   expect(planJson(plan)).toMatchObject({
     Files: [{ Path: './site', Removed: 1, Replaced: 1 }],
     Problems: [],
@@ -42,12 +44,26 @@ it.each([
   [50, 9, false],
   [50, 10, true],
 ])('beside %i files that stay, the removal of %i is refused: %s', async (staying, going, isRefused) => {
-  const code = numbered('site', staying);
-  const all = { ...code, ...numbered('site/up/2026', going) };
+  const code = numbered('site/up/2026', staying);
+  const all = { ...code, ...numbered('site/up/2026', staying + going) };
   expect((await planOf(all, code)).problems).toEqual(
     isRefused ? [expect.stringMatching(/x-skein-data: \["\.\/site\/up"\].*--remove-files/)] : [],
   );
   expect((await planOf(all, code, { mayRemove: true })).problems).toEqual([]);
+});
+
+it.each([
+  [['media/1', 'media/2'], [], true],
+  [['media/a/1', 'media/b/2', 'old.php'], ['media/.gitkeep'], true],
+  [['media/a/1', 'media/a/2'], ['media/logo'], true],
+  [['media/1', 'media/2'], ['media/3'], false],
+  [['media/1', 'other/2'], [], false],
+])('the removal of %j beside %j is refused for a whole subfolder: %s', async (going, staying, isRefused) => {
+  const files = (paths: string[]) => Object.fromEntries(paths.map((path) => [`site/${path}`, '1']));
+  const code = { ...numbered('site', 9), ...files(staying) };
+  expect((await planOf({ ...code, ...files(going) }, code)).problems).toEqual(
+    isRefused ? [expect.stringContaining('x-skein-data: ["./site/media"]')] : [],
+  );
 });
 
 it.each(['./site', 'site/', '.'])(
@@ -60,6 +76,14 @@ it.each(['./site', 'site/', '.'])(
     ]);
   },
 );
+
+it.each(['./site', './site/up'])('a rollback says that %s has become data', async (path) => {
+  const files = numbered('site/up', 1);
+  const earlier = (await wantedOf({ web }, { files })).services;
+  const sent = (await wantedOf({ web }, { files, top: { 'x-skein-data': [path] } })).services;
+  expect(laterDataWarnings(earlier, sent)).toEqual([expect.stringContaining(`${path} is data now`)]);
+  expect(laterDataWarnings(sent, sent)).toEqual([]);
+});
 
 it('names a data path inside a bound folder to the node', async () => {
   const top = { 'x-skein-data': ['./site/up', './typo'] };

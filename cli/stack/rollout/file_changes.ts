@@ -49,7 +49,7 @@ export async function withFileChanges(sources: Sources, mayRemove: boolean): Pro
       const change = await changeOf(sources, mount, copy, isGuarded);
       const unknown = `the plan cannot count the files that ${path} on ${copy.Hostname} would lose`;
       if (change !== undefined) {
-        files.push({ ...change, path, hostname: copy.Hostname });
+        files.push({ ...change, path, volume: copy.Name, hostname: copy.Hostname });
       } else if (isGuarded || mayRemove) {
         warnings.push(mayRemove ? unknown : `${unknown}. If they are many, the node keeps them`);
       } else {
@@ -81,7 +81,7 @@ async function changeOf(sources: Sources, mount: Mount, copy: DataCopy, isGuarde
       ? await sources.api.get<ShippedState>('/skein/volumes/shipped', { query }).catch(unanswered)
       : undefined;
   if ((told?.Archive ?? stored) === archive) {
-    return { removed: [], replaced: 0, total: 0 };
+    return { removed: [], guarded: [], replaced: 0, total: 0 };
   }
   const Files = told?.Files ?? (stored === undefined ? undefined : await filesOf(sources, stored));
   const after = Files && (await filesOf(sources, archive));

@@ -7,8 +7,8 @@ import {
   type FileList,
   isAmong,
   isDatabaseFile,
+  largeRemoval,
   marksDatabase,
-  removesMany,
 } from '../../../shared/api/shipped_files.ts';
 import { eachOf } from '../../../shared/async/each_of.ts';
 import { bytesOf, readable } from '../../../shared/file_tree/names.ts';
@@ -72,9 +72,14 @@ export async function mergeFiles(merge: Merge): Promise<ReadonlySet<string>> {
   ];
   const shipped = listOfFiles(before);
   const lacking = shipped.filter(([path]) => (!after.has(path) || isFolder(path)) && !isData(path));
+  const pathsOf = (list: FileList) => list.map(([path]) => path);
   const isRefused =
     !merge.mayRemoveMany &&
-    removesMany((await untouched(merge.root, lacking, signal)).length, shipped.length);
+    largeRemoval(
+      pathsOf(await untouched(merge.root, lacking, signal)),
+      shipped.length,
+      pathsOf(listOfFiles(after)),
+    ).length > 0;
   await eachOf(gone.sort().reverse(), 1, signal, step(isRefused ? async () => false : remove));
   await eachOf(folders, 1, signal, step(put));
   await eachOf(files, FILES_AT_ONCE, signal, step(put));

@@ -92,6 +92,13 @@ it('removes many files only with leave, and still updates the others', async () 
   expect(read()).toEqual({ code: '3' });
 });
 
+it('keeps a whole subfolder that a version lacks, however many files stay', async () => {
+  const code = { a: '1', b: '1', c: '1', d: '1', 'up/.gitkeep': '' };
+  await ship({ ...UPLOADS, ...code });
+  await ship(code);
+  expect(read()).toEqual({ ...UPLOADS, ...code });
+});
+
 it('fills a data path only the first time', async () => {
   const more = { dataPaths: ['up'], mayRemoveMany: true };
   await ship({ ...UPLOADS, upper: '1' }, 'merge', more);
