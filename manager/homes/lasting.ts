@@ -2,7 +2,12 @@
 // lacks them, this writes what the tasks already have into the spec and into the tasks. So no task restarts, and all rules
 // about homes hold for that data.
 import { COMPOSE_LABEL, followsCompose } from '../../shared/api/stack_labels.ts';
-import { hostnameLabels, IMAGE_PATHS_LABEL, lastingHostname } from '../../shared/api/stack_names.ts';
+import {
+  hostnameLabels,
+  IMAGE_PATHS_LABEL,
+  isLastingHostname,
+  lastingHostname,
+} from '../../shared/api/stack_names.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import { isImageVolume, unlistedVolumes, withImageVolumes } from '../../shared/image_volumes.ts';
 import type { Mount } from '../../shared/model/container.ts';
@@ -40,7 +45,8 @@ export function keepingLasting(spec: ServiceSpec, stored: ServiceSpec): ServiceS
     volumes: IMAGE_PATHS_LABEL in spec.labels ? [] : mounts.filter(isImageVolume),
   });
   const writes = kept.task.container.mounts.some((mount) => !mount.readOnly && sourceOf(mount));
-  return writes && followsCompose(spec) && !spec.task.container.hostname && !isJob(spec.mode)
+  const stays = writes || isLastingHostname(spec.name, hostname);
+  return stays && followsCompose(spec) && !spec.task.container.hostname && !isJob(spec.mode)
     ? addToSpec(kept, { hostname, labels: hostnameLabels(stored.labels) })
     : kept;
 }

@@ -68,6 +68,13 @@ export function lastingHostname(
   };
 }
 
+/** Such a hostname stays also while the service writes no data, because a later release may mount that data again. */
+export function isLastingHostname(service: string, hostname: string | undefined): boolean {
+  return [new Map(), new Map([['1', '']])].some(
+    (known) => lastingHostname(service, known).hostname === hostname,
+  );
+}
+
 export function hostnameLabels(labels: Labels = {}): Labels {
   return Object.fromEntries(Object.entries(labels).filter(([key]) => key.startsWith(HOSTNAME_LABEL_PREFIX)));
 }

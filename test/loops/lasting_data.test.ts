@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { keepingLasting } from '../../manager/homes/lasting.ts';
 import { copiesOf } from '../../manager/homes/records.ts';
-import { IMAGE_PATHS_LABEL } from '../../shared/api/stack_names.ts';
+import { hostnameLabels, IMAGE_PATHS_LABEL } from '../../shared/api/stack_names.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import { unlistedVolumes } from '../../shared/image_volumes.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
@@ -70,7 +70,10 @@ it('an update that does not know them keeps them', async () => {
   expect(specOf()).not.toEqual(earlier);
   expect(keepingLasting(earlier, specOf())).toEqual(specOf());
   const knowing = { ...earlier, labels: { ...earlier.labels, [IMAGE_PATHS_LABEL]: 'web:2' } };
-  expect(keepingLasting(knowing, specOf())).toEqual(knowing);
+  expect(keepingLasting(knowing, specOf())).toMatchObject({
+    labels: hostnameLabels(specOf().labels),
+    task: { container: { mounts: [], hostname: specOf().task.container.hostname } },
+  });
 });
 
 it('a node cannot give a service a volume of another name', async () => {

@@ -86,6 +86,16 @@ describe('the hostname', () => {
     expect((await planOf(service, [])).hostname).toBe(hostname);
   });
 
+  it.each([
+    [db, [], 's-db-{{.Task.Slot}}'],
+    [{}, DB, 's-db-{{.Task.Slot}}'],
+    [{ ...db, hostname: 'own' }, [], undefined],
+  ])('of %j with %j is %s in a release without data', async (service, volumes, hostname) => {
+    const { spec } = await planOf(service, volumes);
+    const services = [{ ID: 'db', Version: { Index: 1 }, Spec: spec }];
+    expect((await planOf({}, [], { ...EMPTY, services })).hostname).toBe(hostname);
+  });
+
   it('of a stored replica stays', async () => {
     const cluster = await ofEarlierRelease(db, []);
     expect(changesNothing(await planOf(db, [], cluster))).toBe(true);
@@ -94,5 +104,7 @@ describe('the hostname', () => {
     const services = [{ ID: 'db', Version: { Index: 2 }, Spec: spec }];
     const later = await planOf({ ...db, scale: 2 }, [], { ...cluster, services });
     expect([later.hostname, later.spec.Labels]).toEqual([hostname, spec.Labels]);
+    const bare = await planOf({}, [], { ...cluster, services });
+    expect([bare.hostname, bare.spec.Labels]).toEqual([hostname, spec.Labels]);
   });
 });

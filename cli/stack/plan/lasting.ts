@@ -1,7 +1,12 @@
 // What lasts under Compose lasts in a stack: an image's volumes, and the hostname of a stateful replica. This completes a
 // wanted spec with those of the stored service, and says what they mean. manager/homes/lasting.ts completes stored specs. Pure.
 import { COMPOSE_LABEL } from '../../../shared/api/stack_labels.ts';
-import { hostnameLabels, IMAGE_PATHS_LABEL, lastingHostname } from '../../../shared/api/stack_names.ts';
+import {
+  hostnameLabels,
+  IMAGE_PATHS_LABEL,
+  isLastingHostname,
+  lastingHostname,
+} from '../../../shared/api/stack_names.ts';
 import type { Mount, Service, ServiceSpec, Task } from '../../client/types.ts';
 import {
   type ClusterState,
@@ -114,7 +119,8 @@ function withStoredVolumes(spec: ServiceSpec, stored: ServiceSpec): ServiceSpec 
 
 function withStoredHostname(spec: ServiceSpec, stored: ServiceSpec): ServiceSpec {
   const { Hostname } = stored.TaskTemplate.ContainerSpec;
-  return Hostname && !spec.TaskTemplate.ContainerSpec.Hostname && writtenMounts(spec).length > 0
+  const stays = writtenMounts(spec).length > 0 || isLastingHostname(spec.Name, Hostname);
+  return Hostname && !spec.TaskTemplate.ContainerSpec.Hostname && stays
     ? withHostname(spec, { hostname: Hostname, labels: hostnameLabels(stored.Labels) })
     : spec;
 }
