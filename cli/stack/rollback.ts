@@ -67,6 +67,7 @@ export const command = defineCommand({
       return {
         wanted: { services, networks: specs.networks, payloads: [], archives: [], warnings, problems: [] },
         cause: `rollback to ${release.Release}`,
+        rollbackTo: release.Release,
         prune: true,
         spared,
       };

@@ -13,6 +13,7 @@ import { changesNothing, makePlan, namedServices, type Plan, type PlanOptions } 
 import { dataLines, planJson, planLines, planSummary, remarkLines } from '../plan/text.ts';
 import { readCluster, withForeignData } from '../read_cluster.ts';
 import { isGood, type Release, releaseConfig, releasesAmong, specsOf } from '../releases.ts';
+import { adviceAfter, type Setback } from './advice.ts';
 import { createObjects, finish, type Rollout, sendServices } from './apply.ts';
 import { withFileChanges } from './file_changes.ts';
 import { awaitTurn, checkInterrupt, Lease } from './lease.ts';
@@ -40,6 +41,8 @@ export interface Goal extends Pick<PlanOptions, 'prune' | 'spared'> {
   readonly wanted: WantedStack;
   /** For the history. */
   readonly cause: string;
+  /** The number of the release that a rollback aims at. */
+  readonly rollbackTo?: number;
   /** Makes the missing images. It is called only for a plan that can work. */
   readonly build?: (() => Promise<WantedStack>) | undefined;
 }
@@ -77,7 +80,10 @@ export async function rollOut(
       return 0;
     }
     if (changesNothing(plan) && last !== undefined && isGood(last)) {
-      await awaitServices(progress, withoutLoneJobs(plan), flags);
+      await awaitServices(progress, withoutLoneJobs(plan), flags, {
+        rollbackTo: goal.rollbackTo,
+        canGoBack: false,
+      });
       await reportAddresses(progress, plan, flags);
       return 0;
     }
@@ -93,6 +99,7 @@ export async function rollOut(
         { context: progress, plan, cluster, lease, withRegistryAuth: flags['with-registry-auth'] },
         own,
         flags,
+        goal,
       );
       await report(
         progress,
@@ -155,7 +162,12 @@ async function present(context: Context, plan: Plan, flags: Flags): Promise<void
 }
 
 /** @param own the cluster without objects of other stacks */
-async function carryOut(rollout: Rollout, own: ClusterState, flags: Flags): Promise<void> {
+async function carryOut(
+  rollout: Rollout,
+  own: ClusterState,
+  flags: Flags,
+  { rollbackTo }: Goal,
+): Promise<void> {
   const { context, plan, lease } = rollout;
   const releases = releasesAmong(own.data.config);
   const isTakeover = releases.length === 0 && own.services.length > 0;
@@ -174,9 +186,8 @@ async function carryOut(rollout: Rollout, own: ClusterState, flags: Flags): Prom
     }
     await sendServices(rollout, ids);
     await tidy(context.api, own, plan.release.services);
-    const back =
-      isTakeover || releases.some(isGood) ? `, or go back with \`skein stack rollback ${plan.stack}\`` : '';
-    await awaitServices(context, plan, flags, { lease, back });
+    const canGoBack = isTakeover || releases.some(isGood);
+    await awaitServices(context, plan, flags, { lease, rollbackTo, canGoBack });
     await finish(rollout);
   } catch (error) {
     const state = error instanceof CliError && error.exitCode === EXIT_INTERRUPTED ? 'interrupted' : 'failed';
@@ -191,12 +202,19 @@ async function awaitServices(
   context: Context,
   { stack, steps }: Plan,
   flags: Flags,
-  change?: { readonly lease: Lease; readonly back: string },
+  { lease, ...ways }: Pick<Setback, 'rollbackTo' | 'canGoBack'> & { readonly lease?: Lease },
 ): Promise<void> {
-  const options = { stack, steps, lease: change?.lease, timeoutMs: timeoutOf(flags) };
-  const faults = flags.detach ? [] : await new Watch(context, options).run();
-  if (faults.length > 0) {
-    throw new CliError([...faults, `Mend it and deploy again${change?.back ?? ''}.`].join('\n'));
+  if (flags.detach) {
+    return;
+  }
+  const { lines, isLate } = await new Watch(context, {
+    stack,
+    steps,
+    lease,
+    timeoutMs: timeoutOf(flags),
+  }).run();
+  if (lines.length > 0) {
+    throw new CliError([...lines, ...adviceAfter({ stack, isLate, ...ways })].join('\n'));
   }
 }
 

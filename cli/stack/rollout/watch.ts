@@ -28,6 +28,13 @@ export interface WatchOptions {
   readonly timeoutMs: number;
 }
 
+export interface Faults {
+  /** Empty if all is ready. */
+  readonly lines: readonly string[];
+  /** The time limit came while a service was still on its way. */
+  readonly isLate: boolean;
+}
+
 export class Watch {
   private readonly context: Context;
   private readonly options: WatchOptions;
@@ -44,8 +51,7 @@ export class Watch {
     this.begunAt = context.now();
   }
 
-  /** @returns what went wrong; empty if all is ready */
-  async run(): Promise<readonly string[]> {
+  async run(): Promise<Faults> {
     const { context } = this;
     const [board, pace] = [new Board(context.stdout, context.env['TERM']), new PollPace(PACE)];
     for (let answeredAt = context.now(); ; await rest(context, pace.restMs)) {
@@ -59,11 +65,9 @@ export class Watch {
         answeredAt = context.now();
         pace.note(answeredAt - askedAt);
         board.show(standings);
-        if (
-          answeredAt - this.begunAt >= this.options.timeoutMs ||
-          [...standings.values()].every(({ state }) => state !== 'busy')
-        ) {
-          return explain(context, standings);
+        const isBusy = [...standings.values()].some(({ state }) => state === 'busy');
+        if (!isBusy || answeredAt - this.begunAt >= this.options.timeoutMs) {
+          return { lines: await explain(context, standings), isLate: isBusy };
         }
       }
     }

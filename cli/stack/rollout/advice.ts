@@ -1,0 +1,27 @@
+// Says what to do after a deploy or a rollback that has not become ready. Pure.
+
+export interface Setback {
+  readonly stack: string;
+  /** The time limit came while a service was still on its way. */
+  readonly isLate: boolean;
+  /** The release that a rollback aims at. Without its number, the next rollback would undo this one. */
+  readonly rollbackTo: number | undefined;
+  readonly canGoBack: boolean;
+}
+
+/** Waiting comes first, because a change cuts a first import short. */
+export function adviceAfter({ stack, isLate, rollbackTo, canGoBack }: Setback): readonly string[] {
+  const back = canGoBack ? `, or go back with \`skein stack rollback ${stack}\`` : '';
+  if (!isLate) {
+    return [`Mend it and deploy again${back}.`];
+  }
+  const again =
+    rollbackTo === undefined
+      ? 'deploy the same files again'
+      : `run \`skein stack rollback --to ${rollbackTo} ${stack}\``;
+  return [
+    `The time limit has stopped no task. To wait longer, ${again}.`,
+    'A change or a rollback stops the tasks, also in the middle of an import.',
+    `If something is broken, mend it and deploy again${back}.`,
+  ];
+}
