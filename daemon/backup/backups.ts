@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { BackupStatus, ListedBackup } from '../../shared/api/backups.ts';
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
+import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { shortId } from '../../shared/formats/units.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -16,13 +17,12 @@ import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import { NodeBackups, type NodeBackupsDependencies } from '../../worker/backup/node_backups.ts';
 import { lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
-import { isSamePlace } from '../../worker/backup/target.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
 import { idOf, type Moment } from './choose.ts';
 import { forgetNamed } from './forget.ts';
 import { makeBackup } from './make_backup.ts';
 import { type Dump, readDump } from './read_dump.ts';
-import { contentsOf, openKnown, openOrCreate } from './repository.ts';
+import { contentsOf, isSamePlace, openKnown, openOrCreate } from './repository.ts';
 import { type ClusterRestore, restoreCluster } from './restore_cluster.ts';
 import { restoreHomes } from './restore_homes.ts';
 import type { BackupNode, Run } from './run.ts';
@@ -94,8 +94,11 @@ export class Backups implements Startable {
       const restic = this.here.open(settings.target);
       const { id, isNew } =
         backups !== undefined &&
-        isSamePlace(backups.settings.target, settings.target) &&
-        !request.isNewRepository
+        !request.isNewRepository &&
+        (await untilAborted(
+          isSamePlace(backups.settings.target.repository, settings.target.repository),
+          limited,
+        ))
           ? { id: await openKnown(restic, backups, limited), isNew: false }
           : await openOrCreate(restic, limited);
       const snapshots = isNew ? [] : await restic.snapshots(limited);

@@ -1,4 +1,6 @@
 // Makes sure that the target is the repository that the cluster knows, and reads what the store should know of it.
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { errorMessage } from '../../shared/errors.ts';
 import { shortId } from '../../shared/formats/units.ts';
 import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
@@ -7,8 +9,25 @@ import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
 import { lastOfGenerations } from '../../worker/backup/retention.ts';
+import { placeOf } from '../../worker/backup/target.ts';
 
-const ADVICE = 'Bring the repository back, or begin anew there with `skein backup set --new-repository`';
+const IF_MISSING = 'Bring the repository back, or begin anew there with `skein backup set --new-repository`';
+const IF_OTHER =
+  'Bring that repository back, or go on with the one that is there: `skein backup set --new-repository` takes it as it is';
+
+/** Whatever their spelling, and also through a link to a folder. */
+export async function isSamePlace(one: string, other: string): Promise<boolean> {
+  const place = async (repository: string) =>
+    placeOf(repository.startsWith('/') ? await withoutLinks(repository) : repository);
+  return (await place(one)) === (await place(other));
+}
+
+/** The end of the path is missing while its disk is away. */
+function withoutLinks(path: string): Promise<string> {
+  return realpath(path).catch(async () =>
+    path === dirname(path) ? path : join(await withoutLinks(dirname(path)), basename(path)),
+  );
+}
 
 /** @returns its id. @throws SkeinError `backup-failed` if it is missing, or another one is in its place */
 export async function openKnown(
@@ -17,11 +36,11 @@ export async function openKnown(
   signal: AbortSignal,
 ): Promise<string> {
   const id = await restic.repositoryId(signal).catch((error: unknown) => {
-    throw hasCode(error, 'repository-closed') ? backupFailed(`${errorMessage(error)}. ${ADVICE}`) : error;
+    throw hasCode(error, 'repository-closed') ? backupFailed(`${errorMessage(error)}. ${IF_MISSING}`) : error;
   });
   if (repositoryId !== undefined && id !== repositoryId) {
     throw backupFailed(
-      `${settings.target.repository} has the repository ${shortId(id)}, but the backups are in ${shortId(repositoryId)}. ${ADVICE}`,
+      `${settings.target.repository} has the repository ${shortId(id)}, but the backups are in ${shortId(repositoryId)}. ${IF_OTHER}`,
     );
   }
   return id;

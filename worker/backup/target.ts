@@ -1,4 +1,5 @@
 // Checks a backup target, and turns it into restic's arguments, variables and files. Secrets never become arguments. Pure.
+import { posix } from 'node:path';
 import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
 import { backupInvalid } from './errors.ts';
 
@@ -67,10 +68,16 @@ export function checkTarget(target: BackupTarget): void {
   }
 }
 
-/** Whatever their keys. */
-export function isSamePlace(one: BackupTarget, other: BackupTarget): boolean {
-  const place = ({ repository }: BackupTarget) => `${repository}/`.replace(/\/+/g, '/');
-  return place(one) === place(other);
+/** One spelling for all that name the same place. It follows no link. */
+export function placeOf(repository: string): string {
+  const sftp = sftpOf(repository);
+  const [, server = '', path = ''] =
+    /^(sftp:\/\/[^/]*\/|sftp:[^:]*:|(?:rest|s3):(?:https?:\/\/)?[^/]*|)(.*)$/.exec(repository) ?? [];
+  const host =
+    sftp === undefined
+      ? server.replace(/https?:\/\/|:(?:80|443)$/g, '')
+      : `sftp:${sftp['user']}@${sftp['host']}:${sftp['port'] ?? 22}:`;
+  return host.toLowerCase() + posix.normalize(`${path}/`);
 }
 
 export function invocationOf(target: BackupTarget): Invocation {
