@@ -6,7 +6,7 @@ import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
-import { expired, heldOnlyBy } from '../../worker/backup/retention.ts';
+import { expired, heldOnlyBy, lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, timeOf } from './choose.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
@@ -17,14 +17,17 @@ export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): P
   if (settings.isAppendOnly) {
     return;
   }
-  const { snapshotIds, spared } = expired(snapshots, { ...settings, series });
+  const { clusterId } = run.node.status();
+  const spared = lastOfEarlierGenerations(
+    readBackups(snapshots).filter((one) => one.clusterId === clusterId),
+  );
   for (const backup of new Set(spared.map((one) => one.backup))) {
     const names = spared.filter((one) => one.backup === backup).map(({ name }) => dataText(name));
     run.tell({
       Note: `Kept backup ${idOf(backup)} of ${timeOf(backup)}, the last one with earlier data of ${namesText(names)}. \`skein backup forget ${idOf(backup)}\` gives it up`,
     });
   }
-  await remove(run, snapshotIds);
+  await remove(run, expired(snapshots, { ...settings, series }));
 }
 
 /** @param ids their beginnings */

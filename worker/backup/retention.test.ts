@@ -44,7 +44,7 @@ function left(history: readonly Made[], retention: Omit<Retention, 'series'>) {
   let snapshots: readonly Snapshot[] = [];
   for (const [index, made] of history.entries()) {
     snapshots = [...snapshots, ...backup(index + 1, made)];
-    const gone = expired(snapshots, { ...retention, series: 's' }).snapshotIds;
+    const gone = expired(snapshots, { ...retention, series: 's' });
     snapshots = snapshots.filter(({ id }) => !gone.includes(id));
   }
   return readBackups(snapshots).toSorted((a, b) => a.number - b.number);
@@ -58,7 +58,7 @@ it('only a complete backup pushes out another, and only of its own series', () =
       const good: string[] = [];
       for (const [index, isComplete] of outcomes.entries()) {
         snapshots = [...snapshots, ...backup(index + 1, { isComplete })];
-        const gone = expired(snapshots, { series: 's', keep }).snapshotIds;
+        const gone = expired(snapshots, { series: 's', keep });
         expect(gone.length > 0).toBe(isComplete);
         snapshots = snapshots.filter(({ id }) => !gone.includes(id));
         good.push(...(isComplete ? [`s${index + 1}`] : []));
@@ -74,7 +74,7 @@ it('only a complete backup pushes out another, and only of its own series', () =
 it('a backup whose part is not in the repository is incomplete', () => {
   const snapshots = [...backup(1), ...backup(2)].filter(({ id }) => id !== 'part s2');
   expect(readBackups(snapshots).map(({ isComplete }) => isComplete)).toEqual([true, false]);
-  expect(expired(snapshots, { series: 's', keep: 1 }).snapshotIds).toEqual([]);
+  expect(expired(snapshots, { series: 's', keep: 1 })).toEqual([]);
 });
 
 it('the last backup of each generation stays with its part, and no other old one', () => {

@@ -27,18 +27,15 @@ export interface LastSaved {
   readonly part: Part;
 }
 
-export interface Expiry {
-  readonly snapshotIds: readonly string[];
-  /** Their backups stay for no other reason. */
-  readonly spared: readonly LastSaved[];
-}
-
 /** The snapshots of the series that no kept backup needs. None unless the last backup is complete. */
-export function expired(snapshots: readonly Snapshot[], { series, keep, periods }: Retention): Expiry {
+export function expired(
+  snapshots: readonly Snapshot[],
+  { series, keep, periods }: Retention,
+): readonly string[] {
   const own = snapshots.filter((snapshot) => seriesOf(snapshot) === series);
   const backups = readBackups(own).toSorted((a, b) => b.number - a.number);
   if (backups[0]?.isComplete !== true) {
-    return { snapshotIds: [], spared: [] };
+    return [];
   }
   const complete = backups.filter(({ isComplete }) => isComplete);
   const oldest = complete[keep - 1]?.number ?? 0;
@@ -46,9 +43,8 @@ export function expired(snapshots: readonly Snapshot[], { series, keep, periods 
     ...backups.filter(({ number }) => number >= oldest),
     ...(periods === undefined ? [] : lastOfPeriods(complete, periods)),
   ]);
-  const spared = lastOfGenerations(backups).filter(({ backup }) => !kept.has(backup));
-  const needed = snapshotsOf([...kept, ...spared.map(({ backup }) => backup)]);
-  return { snapshotIds: own.map(({ id }) => id).filter((id) => !needed.has(id)), spared };
+  const needed = snapshotsOf([...kept, ...lastOfGenerations(backups).map(({ backup }) => backup)]);
+  return own.map(({ id }) => id).filter((id) => !needed.has(id));
 }
 
 /** Data without a mark, such as that of release 1.1.0, counts as one generation on each node. */
