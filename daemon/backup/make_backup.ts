@@ -7,6 +7,7 @@ import { shortId } from '../../shared/formats/units.ts';
 import { same } from '../../shared/model/same.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
+import { shellWord } from '../../shared/text.ts';
 import { type Backup, backupTags, FILENAMES, type Part, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Work } from '../../worker/backup/restic.ts';
@@ -49,9 +50,10 @@ export async function makeBackup(run: Run): Promise<Backup> {
       throw backupFailed(`the backup has failed: ${error}`);
     },
   );
-  const error = outcomes
-    .flatMap((one) => (one.error === '' ? [] : `${titleOf(one.job)}: ${one.error}`))
-    .join('\n');
+  const error = await failureText(
+    run,
+    outcomes.filter((one) => one.error !== ''),
+  );
   const report = { startedAt, error, pruneError: '', data: dataOf(outcomes) };
   // This write also proves that this manager still leads, before anything is forgotten.
   await manager.record(report, run);
@@ -67,6 +69,24 @@ export async function makeBackup(run: Run): Promise<Backup> {
     return manager.record({ ...report, pruneError, data: [] }, run);
   });
   return backup;
+}
+
+/** Data that no service uses would fail every backup, and nothing else tells of it. */
+async function failureText(run: Run, failed: readonly Outcome[]): Promise<string> {
+  if (failed.length === 0) {
+    return '';
+  }
+  const unused = (await run.node.backup().getStatus(run)).Data.filter(
+    ({ Name, Node, Unused }) =>
+      Unused && failed.some(({ job }) => job.hostname === Node && job.names.includes(Name)),
+  );
+  return [
+    ...failed.map(({ job, error }) => `${titleOf(job)}: ${error}`),
+    ...unused.map(
+      ({ Name, Node }) =>
+        `No service uses ${dataText(Name)}. If nobody needs it, end its backups with \`skein volume release --node ${shellWord(Node)} ${shellWord(Name)}\``,
+    ),
+  ].join('\n');
 }
 
 async function saveAll(run: Run, time: number) {

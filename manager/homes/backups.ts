@@ -106,7 +106,16 @@ export function dataBackup(view: ReadView, home: CopyRecord): DataBackup {
     ...factsOf(copy.backup),
     ...(method.kind === 'files' && method.without.length > 0 && { Without: method.without }),
     ...(earlier && { EarlierAt: earlier.time }),
+    ...(isUnused(view, home) && { Unused: true }),
   };
+}
+
+/** A name with a placeholder may be this one again after a scale. */
+function isUnused(view: ReadView, { spec, copy }: CopyRecord): boolean {
+  const mounts = copy.writers
+    .flatMap(({ service }) => view.byName('service', service))
+    .flatMap((service) => service.spec.task.container.mounts);
+  return view.servicesByData(spec.name).length === 0 && !mounts.some(({ source }) => source.includes('{{'));
 }
 
 /** Of the data that the service writes. */

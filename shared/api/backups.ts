@@ -21,6 +21,8 @@ export interface DataBackup extends BackupFacts {
   readonly Without?: readonly string[];
   /** This data has no backup, but earlier data of its name has one from this time. */
   readonly EarlierAt?: number;
+  /** No service mounts it any more. */
+  readonly Unused?: true;
 }
 
 /** Why no backup has something that a service writes. */

@@ -17,6 +17,7 @@ import { BackupMaker, type BackupMakerDependencies } from '../../manager/backup/
 import { backupStatus } from '../../manager/homes/backups.ts';
 import { moveRecords } from '../../manager/homes/move_records.ts';
 import { beginMove } from '../../manager/homes/move_steps.ts';
+import { copiesOf, putCopy } from '../../manager/homes/records.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import type { RepositoryContents } from '../../shared/protocol/backup.ts';
@@ -272,4 +273,33 @@ it('a backup waits for a move, and then saves the volume', async () => {
   await loops.store.update((tx) => tx.remove('volume', moveRecords(tx)[0]?.id ?? ''));
   await loops.clock.advance(1_000);
   expect(await backup).toMatchObject({ isComplete: true, parts: { length: 2 } });
+});
+
+it('a failure names the release of data that no service uses, and that ends it', async () => {
+  await loops.remove('a');
+  await loops.store.update((tx) =>
+    putCopy(tx, 'a', { ...(copiesOf(tx, 'a')[0] ?? expect.fail('no home')), trouble: 'missing' }),
+  );
+  const advice = /No service uses volume a\. .*`skein volume release --node (\S+) a`/;
+  await expect(backUp()).rejects.toThrow(advice);
+  const problems = [...checkBackups(status(), loops.store.now())].map(({ problem }) => problem);
+  const [, node = ''] = advice.exec(problems.join('\n')) ?? expect.fail('the doctor does not name it');
+  await loops.api.releaseData({ names: ['a'], node, dryRun: false }, CONTEXT);
+  expect(await backUp()).toMatchObject({ isComplete: true });
+});
+
+it('a failure does not advise to release data that a service uses', async () => {
+  await loops.setNode('n1', { state: 'down' });
+  await expect(backUp()).rejects.toThrow(/is down$/);
+});
+
+it('a backup names the last one of earlier data, also while --keep still holds it', async () => {
+  await set({ Keep: 5 });
+  await backUp();
+  await loops.remove('a');
+  await loops.api.releaseData({ names: ['a'], node: '', dryRun: false }, CONTEXT);
+  await loops.clock.advance(60_000);
+  const run = runOn(leaderId);
+  await makeBackup(run);
+  expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(/^Kept backup .* of volume a\./) });
 });

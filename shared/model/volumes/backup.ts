@@ -109,5 +109,5 @@ export function unsavedText(trouble: DataTrouble): string {
     older: 'the node has only an older copy',
     other: 'the node has other data of that name',
   }[trouble];
-  return `${fact}, so its earlier backups stay the last ones`;
+  return `${fact}, so it is not saved`;
 }
