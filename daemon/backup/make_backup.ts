@@ -107,7 +107,7 @@ async function saveAll(run: Run, time: number) {
       yield data;
     }
   }
-  const work = workOf(run, "the cluster's state");
+  const work = workOf(run, "saving the cluster's state");
   const id = await restic.whenUnlocked(work, () =>
     restic.backup({ filename: FILENAMES.cluster, input }, tags, work),
   );

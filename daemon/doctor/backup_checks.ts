@@ -17,6 +17,11 @@ import { type Finding, spanText } from './finding.ts';
 /** People take these for data that a backup has. The others are notes. */
 const SURPRISES: readonly GapReason[] = ['replicas', 'global', 'file', 'dump', 'template'];
 
+const WAYS_BACK = {
+  files: '`skein volume restore` brings the earlier data back.',
+  dump: '`skein volume restore --stdout` gives you the earlier dump, which you must load yourself.',
+};
+
 export function* checkBackups(status: BackupStatus, now: number): Generator<Finding> {
   const { Cluster, Data, PausedTasks = [] } = status;
   const wanted = Data.filter(({ Method }) => Method !== 'excluded');
@@ -49,10 +54,17 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     }
     return;
   }
-  const anew = textOf(wanted.filter(({ EarlierAt }) => EarlierAt !== undefined));
-  if (anew !== '') {
-    const problem = `The backups of ${anew} have earlier data, and not yet the present one. \`skein volume restore\` brings the earlier data back.`;
-    yield finding('note', problem, 'ls');
+  for (const [method, way] of Object.entries(WAYS_BACK)) {
+    const anew = textOf(
+      wanted.filter(({ EarlierAt, Method }) => EarlierAt !== undefined && Method === method),
+    );
+    if (anew !== '') {
+      yield finding(
+        'note',
+        `The backups of ${anew} have earlier data, and not yet the present one. ${way}`,
+        'ls',
+      );
+    }
   }
   if (PausedTasks.length > 0) {
     yield finding('note', `A backup has paused ${namesText(PausedTasks)}.`, 'status');

@@ -7,6 +7,7 @@ import { isPerNode } from '../../shared/model/job.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ImageVolume } from '../../shared/model/volumes/backup.ts';
+import type { Copy } from '../../shared/model/volumes/volume.ts';
 import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
 import { cleanTarget } from '../../shared/mount_target.ts';
 import type { UnnamedVolume } from '../../shared/protocol/backup.ts';
@@ -124,7 +125,7 @@ function gapOf(view: ReadView, service: Service, mount: Mount, task: Task | unde
   }
   const name = (task && nameFor(task, source.name)) ?? source.name;
   const copies = task === undefined ? copiesOf(view, name) : [copyOn(view, name, nodeId) ?? []].flat();
-  if (copies.some(({ state, storage }) => state === 'home' && storage === 'local')) {
+  if (copies.some(isHome)) {
     return sharesDump(service, mount) ? { name, nodeId, reason: 'dump' } : undefined;
   }
   const claim = task && claimsOf(view, task).find((one) => one.name === name);
@@ -139,7 +140,15 @@ function gapOf(view: ReadView, service: Service, mount: Mount, task: Task | unde
     [claim?.role === 'cache', 'cache'],
     [!isSingle(spec) && claim?.role !== 'writer', 'replicas'],
   ];
-  return { name, nodeId, reason: reasons.find(([applies]) => applies)?.[1] ?? 'homeless' };
+  // After a move or a restore, the home is elsewhere before a task has started there.
+  const [, reason] = reasons.find(([applies]) => applies) ?? [];
+  return reason === undefined && copiesOf(view, name).some(isHome)
+    ? undefined
+    : { name, nodeId, reason: reason ?? 'homeless' };
+}
+
+function isHome({ state, storage }: Copy): boolean {
+  return state === 'home' && storage === 'local';
 }
 
 function gapOutsideData({ type, source, target, volume }: Mount, nodeId: string): Gap | undefined {

@@ -132,6 +132,21 @@ it('the doctor names the path of the project, and first says how to have it save
   );
 });
 
+it('data whose home is on another node than its last task is not left out', async () => {
+  await create('app', volume('a'));
+  await changeCopy('a', { nodeId: 'other', hostname: 'other' });
+  await changeCopy('a', { state: 'left', nodeId: 'n1' });
+  expect(gaps()).toEqual([]);
+});
+
+it('the doctor names the way to an earlier dump', () => {
+  const facts = { GoodAt: 0, OldAt: 0, Error: '', EarlierAt: 1 };
+  const Data = [{ Name: 'a', Node: 'h', Method: 'dump', ...facts } as const];
+  expect([...checkBackups({ ...status(), Data }, 0)].map(({ problem }) => problem)).toContainEqual(
+    expect.stringContaining('restore --stdout'),
+  );
+});
+
 it('a bound file is named once its node has said what it is', async () => {
   await create('app', bind('/srv/app.db'));
   await changeCopy('/srv/app.db', { storage: 'none' });
