@@ -70,6 +70,22 @@ function isSpread({ mount, spec: { Mode } }: Use): boolean {
   );
 }
 
+/** A renamed service gets new volumes for its image's paths and for those without a name. */
+export function leftDataWarnings(
+  removed: readonly Service[],
+  staying: readonly ServiceSpec[],
+): readonly string[] {
+  const used = new Set(staying.flatMap(dataMounts).map(({ Source }) => Source));
+  return removed.flatMap(({ Spec }) =>
+    dataMounts(Spec)
+      .filter(({ Source, ReadOnly }) => !ReadOnly && !used.has(Source))
+      .map(
+        ({ Source, Target }) =>
+          `no service takes over ${Source}, which ${Spec.Name} has at ${Target}. Its data stays where it is`,
+      ),
+  );
+}
+
 export function dataWarnings(
   steps: readonly { readonly spec: ServiceSpec; readonly stored: Service | undefined }[],
 ): readonly string[] {

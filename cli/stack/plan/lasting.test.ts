@@ -49,6 +49,17 @@ describe("an image's volume", () => {
     expect((await planOf({ labels: ['skein.wait-for-data=false'] }, DB)).warnings).toEqual([]);
   });
 
+  it('is named when a rename leaves it behind, unlike a named volume', async () => {
+    const db = { volumes: ['data:/named'] };
+    const cluster = deployed(await wantedOf({ db }, { top, volumes: DB }));
+    const plan = makePlan(await wantedOf({ db2: db }, { top, volumes: DB, cluster }), cluster, {
+      prune: true,
+    });
+    expect(plan.warnings.filter((text) => text.includes('takes over'))).toEqual([
+      expect.stringContaining('which s_db has at /db.'),
+    ]);
+  });
+
   it('is not made for a job', async () => {
     expect(mountsOf((await planOf({ deploy: { mode: 'replicated-job' } }, DB)).spec)).toEqual([]);
   });

@@ -19,7 +19,7 @@ import {
   volumeLabels,
   type WantedStack,
 } from '../model.ts';
-import { type DataPlace, dataPlaces, dataWarnings } from './data.ts';
+import { type DataPlace, dataPlaces, dataWarnings, leftDataWarnings } from './data.ts';
 import { differences, modeOf } from './difference.ts';
 import { domainProblems } from './domains.ts';
 import type { FileChange } from './files.ts';
@@ -108,6 +108,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
       ...wanted.warnings,
       ...left.map(({ Spec }) => `${Spec.Name} is not in the file and runs on: --prune removes it`),
       ...dataWarnings(steps),
+      ...leftDataWarnings(removed, [...wanted.services, ...steps.map(({ spec }) => spec)]),
       ...lasting.flatMap(({ warnings }) => warnings),
     ],
     problems: [
