@@ -1,4 +1,5 @@
 // Finds the volumes of a task whose data is only on its node, and the earlier tasks of the slot that used them. Pure.
+import { FILES_LABEL } from './api/shipped_files.ts';
 import { containerSpecOf } from './model/task_spec.ts';
 import type { Node } from './model/node.ts';
 import type { Task } from './model/task.ts';
@@ -9,6 +10,8 @@ import { nameFor } from './task_data.ts';
 export interface DataVolume {
   readonly name: string;
   readonly waits: boolean;
+  /** A deploy fills it with files of its project. */
+  readonly isShipped: boolean;
 }
 
 export function dataVolumes(task: Task): readonly DataVolume[] {
@@ -23,7 +26,10 @@ export function dataVolumes(task: Task): readonly DataVolume[] {
       source !== '' &&
       isPlainVolume(volume?.driver?.name ?? '', volume?.driver?.options ?? {});
     const name = isData ? nameFor(task, source) : undefined;
-    return name === undefined ? [] : [{ name, waits: volume?.labels[WAIT_LABEL] === 'true' }];
+    const labels = volume?.labels ?? {};
+    return name === undefined
+      ? []
+      : [{ name, waits: labels[WAIT_LABEL] === 'true', isShipped: FILES_LABEL in labels }];
   });
 }
 

@@ -4,9 +4,11 @@ import { harness } from '../../../test/support/control_harness.ts';
 import { containerSpec, node, service, task, taskSpec } from '../../../test/support/objects.ts';
 
 const HOUR = 3_600_000;
-const spec = taskSpec({
+const mount = { type: 'volume', source: 'data', target: '/data', readOnly: false } as const;
+const spec = taskSpec({ container: containerSpec({ mounts: [mount] }) });
+const shipping = taskSpec({
   container: containerSpec({
-    mounts: [{ type: 'volume', source: 'data', target: '/data', readOnly: false }],
+    mounts: [{ ...mount, volume: { noCopy: false, labels: { 'skein.files': 'archive' } } }],
   }),
 });
 
@@ -20,6 +22,7 @@ function ran(id: string, nodeId: string, desiredState: Task['desiredState']): Ta
 async function noteOf(scene: {
   readonly moved: boolean;
   readonly returned?: boolean;
+  readonly isShipped?: boolean;
   readonly n1: 'ready' | 'down';
   readonly volumes: Readonly<Record<string, number>>;
 }): Promise<string> {
@@ -37,7 +40,9 @@ async function noteOf(scene: {
   });
   await clock.advance(HOUR);
   const begun = store.now();
-  await store.update((tx) => tx.create('task', ran('new', 'n2', 'running')));
+  await store.update((tx) =>
+    tx.create('task', { ...ran('new', 'n2', 'running'), spec: scene.isShipped ? shipping : spec }),
+  );
   for (const [nodeId, ageMs] of Object.entries(scene.volumes)) {
     volumes.replace(nodeId, [{ name: 'data', createdAt: begun - ageMs, usedAt: begun }]);
   }
@@ -50,6 +55,11 @@ describe('where the data of a replica is', () => {
       'moved from a dead node',
       { moved: true, n1: 'down', volumes: { n2: 0 } },
       'data is on n1 (down): volume data began empty here',
+    ],
+    [
+      'a volume of shipped files',
+      { moved: true, isShipped: true, n1: 'down', volumes: { n2: 0 } },
+      'data is on n1 (down): volume data began with the shipped files here',
     ],
     [
       'the dead node is back',

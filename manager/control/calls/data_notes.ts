@@ -55,7 +55,9 @@ function withDataNote(
     return task;
   }
   const place = `${node.description?.hostname ?? node.id}${reason === undefined ? '' : ` (${reason})`}`;
-  const here = isEmpty ? 'began empty here' : 'is older here';
+  const here = isEmpty
+    ? `began ${first.isShipped ? 'with the shipped files' : 'empty'} here`
+    : 'is older here';
   return {
     ...task,
     status: { ...task.status, error: `data is on ${place}: volume ${first.name} ${here}` },
