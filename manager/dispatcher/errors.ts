@@ -73,7 +73,7 @@ export function nodeUnreachable(nodeId: Id, hostname: string): SkeinError {
   return new SkeinError(
     'unavailable',
     'node-unreachable',
-    `node ${hostname || nodeId} is not connected to the cluster: look at "node ls"`,
+    `node ${hostname || nodeId} is not connected to the cluster: see \`skein node ls\``,
   );
 }
 
