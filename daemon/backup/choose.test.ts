@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Backup } from '../../worker/backup/catalog.ts';
-import { backupsUpTo, lastPart } from './choose.ts';
+import { backupsUpTo, lastPart, ownPart } from './choose.ts';
 
 function backup(clusterId: string, time: number, ...nodes: readonly string[]): Backup {
   const paths = new Map([['data', '/data']]);
@@ -44,4 +44,15 @@ it('a time chooses the backup that is listed with it, and no later one', () => {
 it('a lost home does not get the data of another home of that name', () => {
   const found = lastPart(ALL.slice(1), { name: 'data', from: 'n2', otherHomes: ['n1'] });
   expect(found).toMatchObject({ backup: { time: 1500 }, part: { nodeId: 'n2' } });
+});
+
+it('a home that has gone back to earlier files gets their backup, and not a newer one of other data', () => {
+  const marked = (time: number, mark: string): Backup => {
+    const one = backup('c', time, 'n1');
+    return { ...one, parts: one.parts.map((part) => ({ ...part, marks: new Map([['data', mark]]) })) };
+  };
+  const all = [marked(2000, 'empty'), marked(1000, 'rows')];
+  const timeFor = (...marks: string[]) =>
+    ownPart(all, { name: 'data', from: 'n1', otherHomes: [], marks })?.backup.time;
+  expect([timeFor('now', 'rows'), timeFor('now')]).toEqual([1000, 2000]);
 });

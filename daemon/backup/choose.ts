@@ -59,6 +59,19 @@ export function backupsUpTo(
   return [last, ...before];
 }
 
+/**
+ * For a restore that names no backup and no time. A home may have gone back to earlier files, and then newer backups have
+ * other data. They count only if none has this data.
+ */
+export function ownPart(
+  backups: readonly Backup[],
+  data: Pick<RestoredData, 'name' | 'from' | 'otherHomes' | 'marks'>,
+): ReturnType<typeof lastPart> {
+  const isOwn = ({ marks }: Part) => data.marks?.includes(marks.get(data.name) ?? '');
+  const own = backups.filter(({ parts }) => parts.some(isOwn));
+  return lastPart(own, data) ?? lastPart(backups, data);
+}
+
 /** The newest good snapshot of the data. Data of the same name with another home is other data. */
 export function lastPart(
   backups: readonly Backup[],

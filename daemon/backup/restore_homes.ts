@@ -4,12 +4,12 @@ import { eachOf } from '../../shared/async/each_of.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { readableMessage } from '../../shared/errors.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import type { RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
+import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
-import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
+import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
-import { backupsUpTo, idOf, lastPart, type Moment, timeOf } from './choose.ts';
+import { backupsUpTo, idOf, lastPart, type Moment, ownPart, timeOf } from './choose.ts';
 import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
@@ -19,6 +19,8 @@ const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
 export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment): Promise<void> {
   const { node, restic, signal } = run;
   const backups = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, node.status().clusterId);
+  const isNamed = moment.backup !== '' || moment.at !== undefined;
+  const choose = (data: RestoredData) => (isNamed ? lastPart : ownPart)(backups, data);
   const problems: string[] = [];
   await eachOf(
     byNode(await node.backup().prepareRestore(wish, run)),
@@ -26,7 +28,7 @@ export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment):
     signal,
     async (groups) => {
       for (const group of groups) {
-        const left = await restoreGroup(run, wish, group, backups).catch((error: unknown) => [
+        const left = await restoreGroup(run, wish, group, choose).catch((error: unknown) => [
           `${group.data.map(({ name }) => dataText(name)).join(', ')} was not restored: ${readableMessage(error)}`,
         ]);
         signal.throwIfAborted();
@@ -44,12 +46,12 @@ async function restoreGroup(
   run: Run,
   wish: RestoreWish,
   group: RestoreGroup,
-  backups: readonly Backup[],
+  choose: (data: RestoredData) => ReturnType<typeof lastPart>,
 ): Promise<readonly string[]> {
   const isNew = wish.as !== '';
   const lacks = new Map<string, string>();
   const found = group.data.flatMap((data) => {
-    const last = lastPart(backups, data);
+    const last = choose(data);
     if (last !== undefined && (isNew || last.part.kind === 'files')) {
       return { ...last, data };
     }

@@ -1,6 +1,7 @@
 // Decides which data a restore brings to which node, and commits the new homes. It never touches a file.
 import { SkeinError } from '../../shared/errors.ts';
 import { isPerNode } from '../../shared/model/job.ts';
+import { markText } from '../../shared/model/volumes/backup.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { dataText, waitsForData } from '../../shared/model/volumes/volume.ts';
@@ -21,6 +22,7 @@ import {
   hasStarted,
   usersOn,
 } from '../homes/records.ts';
+import { lineageOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../homes/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
@@ -172,6 +174,7 @@ function describe(view: ReadView, name: string, home: Site | undefined): Restore
   const [volume] = usersOf(view, name, home).flatMap(
     ({ service, slot }) => mountOf(view, service, slot, name)?.volume ?? [],
   );
+  const copy = home && copyOn(view, name, home.nodeId);
   const otherHomes = bindingCopies(view, name)
     .map(({ nodeId }) => nodeId)
     .filter((id) => id !== home?.nodeId);
@@ -180,6 +183,8 @@ function describe(view: ReadView, name: string, home: Site | undefined): Restore
     from: home?.nodeId ?? '',
     wasLost: home !== undefined && isLost(view, name, home.nodeId),
     otherHomes,
+    // A restored record is older than the backups.
+    ...(copy && copy.restoredAt === undefined && { marks: lineageOf(copy).map(markText) }),
     labels: volume?.labels ?? {},
     options: volume?.driver?.options ?? {},
   };

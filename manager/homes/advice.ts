@@ -4,6 +4,7 @@ import { humanDuration } from '../../shared/formats/units.ts';
 import { domainsOf } from '../../shared/model/networks/domains.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
+import type { DataTrouble } from '../../shared/model/volumes/mark.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
@@ -30,7 +31,7 @@ import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn, writerOf }
 import { activeMoveOf } from './move_records.ts';
 import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
-import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
+import { allows, constraintsOf, isPinnedTo, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
 
 export interface AdviceSources extends SpareSources {
   /** Absent for a text that is stored, because an age would soon be wrong. */
@@ -65,14 +66,44 @@ export function troubleWays(sources: AdviceSources, home: Site, names: readonly 
   // The node's report may come later than the wait of its task.
   const troubled = names.filter((name) => copyOn(sources.view, name, home.nodeId)?.trouble !== undefined);
   const on = caseOf(sources, home, troubled.length > 0 ? troubled : names);
-  const isOlder = troubled.some((name) => copyOn(on.view, name, home.nodeId)?.trouble === 'older');
-  const disk = way(
-    'return',
-    isOlder
-      ? 'bring back the node or the disk with the newer copy'
-      : `bring its disk or its files back on ${home.hostname}`,
+  const trouble = copyOn(sources.view, troubled[0] ?? '', home.nodeId)?.trouble ?? 'missing';
+  const back = way('return', returnText(on, trouble));
+  const all = { ...on, names };
+  if (trouble === 'missing') {
+    return [back, ...rescueWays(on), giveUpWay(all)];
+  }
+  const pins = on.tasks
+    .filter((task) => !isPinnedTo(task, home))
+    .map((task) => pinCommand(on.view, task, home));
+  const present = `give up what was written last, and go on with the files that ${home.hostname} has now, with`;
+  const giveUp = giveUpWay(all);
+  const goOn = way('give-up', present, [...pins, ...giveUp.commands]);
+  return [back, ...rescueWays(on), goOn, ...(pins.length === 0 ? [] : [giveUp])];
+}
+
+function returnText({ view, home }: Case, trouble: DataTrouble): string {
+  switch (trouble) {
+    case 'missing':
+      return `bring its disk or its files back on ${home.hostname}`;
+    case 'other':
+      return `bring its files back on ${home.hostname} (a disk that is missing, or one that has returned, may hide them)`;
+    case 'older': {
+      const down = [...view.all('node')]
+        .filter(({ id }) => isNodeAway(view, id))
+        .map(({ id }) => siteOf(view, id).hostname);
+      return `bring back the node to which the data has moved${down.length === 0 ? '' : ` (down: ${listed(down)})`}`;
+    }
+  }
+}
+
+/** For constraints that no node meets, because an earlier one names another node. Else empty. */
+export function unpinWays(view: ReadView, task: Task): readonly Way[] {
+  const named = Array.from(view.all('node'), ({ id }) => siteOf(view, id)).filter((site) =>
+    isPinnedTo(task, site),
   );
-  return [disk, ...rescueWays(on), giveUpWay({ ...on, names })];
+  return (named.length < 2 ? [] : named).map((site) =>
+    way('choose', `choose ${site.hostname} with`, unpinCommands(view, [task], site)),
+  );
 }
 
 /** What a person who is about to release this data could do instead. A dump needs the release. */

@@ -19,6 +19,7 @@ import type { HomeSources } from './whereabouts.ts';
 const TROUBLE_OF_STATE: Partial<Record<NodeMark['state'], DataTrouble>> = {
   left: 'older',
   missing: 'missing',
+  other: 'other',
 };
 
 /** The data of which both the node and the store know something. */
@@ -49,10 +50,7 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
     forgetCopy(tx, name, nodeId);
     return;
   }
-  // The data began anew after the backup of the state.
-  const isAnew =
-    copy.restoredAt !== undefined && told?.state === 'current' && told.mark.id !== markOf(copy)?.id;
-  const marked = isAnew ? confirmed(copy, told.mark) : withMark(on, name, copy);
+  const marked = told && isAfterBackup(copy, told) ? confirmed(copy, told.mark) : withMark(on, name, copy);
   const home = told && isSameMark(told.mark, markOf(marked)) ? confirmed(marked, told.mark) : marked;
   const { trouble: _, ...sound } = home;
   const trouble = troubleOf(on, name, home, told);
@@ -86,6 +84,14 @@ function mustLeave({ view }: HomeSources, copy: Copy, { name, mark, state }: Nod
     (other) => other.state === 'home' && markOf(other)?.id === mark.id,
   );
   return !mayBegin && (copy.state === 'left' || hasOtherHome);
+}
+
+/** True if the data began anew on this node after the backup of the state, or came back to it and left again. */
+function isAfterBackup(home: Copy, { mark, state }: NodeMark): boolean {
+  if (home.restoredAt === undefined || state === 'removed') {
+    return false;
+  }
+  return mark.id === markOf(home)?.id ? isEarlierMark(markOf(home), mark) : state === 'current';
 }
 
 /** Only `volume rm` ends a home in this way. A volume that is merely absent may be on a disk that is not mounted. */

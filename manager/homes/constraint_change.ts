@@ -1,5 +1,6 @@
 // Judges new constraints of a service against the homes of its data. Only those that a person types into `service update` may
 // give up a home. Any other change that excludes one is refused. Pure.
+import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../store/api.ts';
@@ -10,7 +11,7 @@ import { managersKnowMarks } from './marks.ts';
 import { activeMoveOf } from './move_records.ts';
 import { bindingCopies, writerOf } from './records.ts';
 import { listed } from './waits.ts';
-import { nextTask, nextTasks } from './warnings.ts';
+import { nextTask, nextTasks } from './next_task.ts';
 import { allows, constraintsOf } from './whereabouts.ts';
 
 /** @returns the changed service, which remembers the typed constraints that may send it away from its data */
@@ -56,7 +57,13 @@ export function exclusionProblem(
       const limit = ways.some(({ kind }) => kind === 'move')
         ? ''
         : `, and \`skein volume move\` takes no ${names.some(isFolder) ? 'bound folder' : 'volume from there now'}`;
-      return `the constraints exclude ${home.hostname}, the home of ${listed(names.map(dataText))}${limit}. First ${waysText(ways)}`;
+      const isRollback = stored !== undefined && same(stored.previousSpec, changed.spec);
+      const updatesFirst = (ways[0]?.commands.length ?? 0) > 1;
+      const afterwards =
+        isRollback && updatesFirst
+          ? `. After an update, a plain rollback no longer leads to this spec: find its number with \`skein service history ${changed.spec.name}\`, and give it to --to`
+          : '';
+      return `the constraints exclude ${home.hostname}, the home of ${listed(names.map(dataText))}${limit}. First ${waysText(ways)}${afterwards}`;
     }
   }
   return undefined;

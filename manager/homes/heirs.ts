@@ -8,7 +8,7 @@ import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { type Claim, homeClaims } from './claims.ts';
 import { bindingCopies, putCopy, writerOf } from './records.ts';
 import { withWriter } from './settle.ts';
-import { nextTasks } from './warnings.ts';
+import { nextTasks } from './next_task.ts';
 
 /** Those that name the task's service, or else the one that it takes over. Other services may have homes of their own. */
 export function homesOf(view: ReadView, task: Task, { name, role }: Claim): readonly Copy[] {

@@ -24,6 +24,8 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
     // While the other node is up, this one is a clone of its disk.
     if (own?.state !== 'home' && (tx.get('node', former.nodeId)?.status.state ?? 'down') === 'down') {
       followHost(tx, nodeId, told, former, kin);
+      // The last report of the old entry would show each volume twice.
+      on.places.forget(former.nodeId);
     }
     return;
   }

@@ -9,7 +9,7 @@ import {
   isEarlierMark,
   isSameMark,
 } from '../../shared/model/volumes/mark.ts';
-import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
+import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -79,7 +79,20 @@ export function withNextMark({ tx, places }: MarkWriter, name: string, copy: Cop
     told?.state === 'current' ? told.mark : undefined,
     ...marksOfEarlierTasks({ tx, places }, name, task),
   ];
-  return { ...copy, nextMark: issueMark(tx, name, copy.nodeId, earlier) };
+  const nextMark = issueMark(tx, name, copy.nodeId, earlier);
+  const isThere = !isFolder(name) && places.get(copy.nodeId, name) !== undefined;
+  const hasFiles = isThere && (told?.state === 'current' || told?.state === 'left');
+  return hasFiles ? { ...continued(copy, told.mark, nextMark), nextMark } : { ...copy, nextMark };
+}
+
+/** The generation begins on files that have a mark. So the backups of that mark are those of this data, and no others. */
+function continued(copy: Copy, mark: DataMark, nextMark: DataMark): Copy {
+  const { backup: _, ...unsaved } = copy;
+  const before = isSameMark(copy.lineage?.[0], mark) ? (copy.lineage ?? []) : [mark];
+  return {
+    ...(isSameMark(copy.mark, mark) ? copy : unsaved),
+    lineage: [nextMark, ...before].slice(0, MAX_LINEAGE),
+  };
 }
 
 /** Newest first. A home that was released while its data was missing has no record any more. `volume rm` ends an id. */

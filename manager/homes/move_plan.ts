@@ -13,7 +13,7 @@ import type { ReadView } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
 import { bindingCopies, copyOn, usersOn, writerOf } from './records.ts';
 import { recordsOn } from './release.ts';
-import { nextTask } from './warnings.ts';
+import { nextTask } from './next_task.ts';
 import { allows, constraintsOf, homesAround, type Site } from './whereabouts.ts';
 
 /** The homes of a group change in one transaction, and its tasks stop in one. */

@@ -17,7 +17,7 @@ import { flagOf, isSingle } from './claims.ts';
 import { managersKnowMarks } from './marks.ts';
 import { hasOwnCommand, isDatabaseTarget, isSameCommand, isSameImage, isServerImage } from './programs.ts';
 import { copiesOf, isOnNode, writerOf } from './records.ts';
-import { nextTask } from './warnings.ts';
+import { nextTask } from './next_task.ts';
 import { allows, constraintsOf, type Seeker, type Site, siteOf } from './whereabouts.ts';
 
 /** Data that a task writes, and may not share. */

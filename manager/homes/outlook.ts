@@ -31,7 +31,7 @@ export function outlook(sources: HomeSources, task: Task, released: Site): strin
           placementAllows(taskSpecOf(task).placement, node),
       );
       if (hasNode) {
-        return `${name} starts without the data on another node.`;
+        return `${name} starts without the data${old.has(released.nodeId) ? ' on another node' : ''}.`;
       }
       return old.size === 0
         ? `${name} waits, because no other node suits it.`

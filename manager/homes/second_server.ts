@@ -19,7 +19,7 @@ import {
   writtenData,
 } from './one_server.ts';
 import { copiesOf, hasStarted, writerOf } from './records.ts';
-import { nextTask } from './warnings.ts';
+import { nextTask } from './next_task.ts';
 import type { HomeSources, Seeker } from './whereabouts.ts';
 
 /** A node looks at new files within a second, and tells the leader within another. */

@@ -1,15 +1,12 @@
 // Knows what else holds the data of a home, a backup or a copy on another node, and which copies hold nothing of their own.
 import { type DataMark, isSameMark } from '../../shared/model/volumes/mark.ts';
-import { type Copy, isFolder, markOf } from '../../shared/model/volumes/volume.ts';
+import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { isNodeAway } from './backups.ts';
 import { type CopyRecord, copiesOf, copyOn, isCopyRecord, putCopy } from './records.ts';
 import { type Site, siteOf } from './whereabouts.ts';
-
-/** A home remembers so many moves. */
-const MAX_LINEAGE = 16;
 
 export interface SpareSources {
   readonly view: ReadView;
@@ -88,7 +85,7 @@ export function isSuperseded(view: ReadView, { spec, copy }: CopyRecord): boolea
 }
 
 /** A later generation in the same record may have begun empty. */
-function lineageOf(copy: Copy): readonly DataMark[] {
+export function lineageOf(copy: Copy): readonly DataMark[] {
   const { lineage = [] } = copy;
   const mark = markOf(copy);
   if (mark === undefined) {

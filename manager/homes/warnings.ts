@@ -4,14 +4,13 @@ import type { Task } from '../../shared/model/task.ts';
 import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
-import type { ReadView } from '../store/api.ts';
+import { unpinWays, waysText } from './advice.ts';
 import { excludeWarnings } from './backup_labels.ts';
 import { homeClaims, tieOf } from './claims.ts';
+import { nextTasks } from './next_task.ts';
 import { hostsText } from './waits.ts';
 import { type HomeSources, whereabouts } from './whereabouts.ts';
 
-/** The answer speaks of so many replicas. */
-const MAX_SLOTS = 100;
 const MAX_WARNINGS = 10;
 
 /** @param service as it will be stored */
@@ -55,44 +54,14 @@ function moveWarnings(sources: HomeSources, service: Service, task: Task): reado
     .map((claim) => whereabouts({ ...sources, task, service: spec, changed: service }, claim))
     .filter(({ excluded }) => excluded.length > 0)
     .map(({ name, excluded, sites }) => {
+      const conflict = unpinWays(sources.view, task);
+      if (conflict.length > 0) {
+        return `no node meets all constraints, so ${spec.name} stops and waits: ${waysText(conflict)}`;
+      }
       const instead =
         sites.length === 1
           ? `uses the copy on ${hostsText(sites)}, without what was written at the home`
           : 'starts without it';
       return `the constraints exclude ${hostsText(excluded)}, the home of ${dataText(name)}. The data stays there, and ${spec.name} ${instead}`;
     });
-}
-
-/** A task of the new spec for each slot, on the node where the slot is now. */
-export function nextTasks(view: ReadView, service: Service): readonly Task[] {
-  const { mode } = service.spec;
-  const replicas = mode.kind === 'replicated' ? Math.max(1, mode.replicas) : 1;
-  return Array.from({ length: Math.min(replicas, MAX_SLOTS) }, (_, index) =>
-    nextTask(view, service, index + 1),
-  );
-}
-
-/** A task as the orchestrator would make it. It is for questions, and is never stored. */
-export function nextTask(
-  view: ReadView,
-  { id, meta, spec, specVersion, endpoint }: Service,
-  slot: number,
-): Task {
-  return {
-    work: 'container',
-    id,
-    meta,
-    name: spec.name,
-    labels: spec.labels,
-    serviceId: id,
-    serviceName: spec.name,
-    slot,
-    nodeId: view.tasksBySlot(id, slot).find((task) => task.desiredState === 'running')?.nodeId ?? '',
-    spec: spec.task,
-    specVersion,
-    desiredState: 'running',
-    status: { state: 'new', timestamp: 0, message: '', error: '', ports: [] },
-    networks: [],
-    ...(endpoint && { endpoint }),
-  };
 }

@@ -115,6 +115,11 @@ export function allows(view: ReadView, constraints: readonly string[], site: Sit
     : placementAllows({ constraints, preferences: [], maxReplicas: 0, platforms: [] }, node);
 }
 
+/** True if a constraint asks for this very node. A task then returns to a copy that was left there. */
+export function isPinnedTo(task: Task, site: Site): boolean {
+  return parseConstraints(constraintsOf(task)).some((one) => !one.negated && isAbout(one, site));
+}
+
 /** Undefined for a constraint that names no node. */
 function isAbout({ key, value }: Constraint, { nodeId, hostname }: Site): boolean | undefined {
   const actual = key === 'node.id' ? nodeId : key === 'node.hostname' ? hostname : undefined;
@@ -189,15 +194,12 @@ function withoutHome(
   if (left.length === 0) {
     return { sites: found.length > 1 && hasCopiesByDesign(view, name) ? [] : found, avoided: [] };
   }
-  const naming = parseConstraints(constraints).filter(({ negated }) => !negated);
   const isOnlyNode =
     isMoving && [...view.all('node')].filter(({ id }) => isAllowed(siteOf(view, id))).length === 1;
   const hasJoinedAgain = ({ hostname }: Site) =>
     left.some((copy) => copy.hostname === hostname && view.get('node', copy.nodeId) === undefined);
   const old = [...left.filter(isAllowed), ...found];
-  const asked = old.filter(
-    (site) => isOnlyNode || hasJoinedAgain(site) || naming.some((one) => isAbout(one, site)),
-  );
+  const asked = old.filter((site) => isOnlyNode || hasJoinedAgain(site) || isPinnedTo(task, site));
   return asked.length > 0 ? { sites: asked, avoided: [] } : { sites: [], avoided: old };
 }
 

@@ -94,6 +94,8 @@ export interface RestoredData {
   readonly wasLost: boolean;
   /** Services that run apart have other data under the same name. */
   readonly otherHomes: readonly Id[];
+  /** The generations that the home's files continue, as `markText` writes them. Absent: they are not known. */
+  readonly marks?: readonly string[];
   /** Of the volume, as its services define it. */
   readonly labels: Labels;
   readonly options: Readonly<Record<string, string>>;

@@ -284,3 +284,39 @@ it('the doctor names the copies that were set aside', async () => {
   tell('n1', 'data.before-abcd1234');
   expect(await note('set aside')).toContain('data.before-abcd1234');
 });
+
+describe.each(['older', 'other'] as const)('for data that is %s on its node', (trouble) => {
+  it('a way goes on with the files that are there, and no answer advises to delete them', async () => {
+    await scene.create('db', using(['data'], 'node.id==n2'));
+    await scene.change('db', using(['data']));
+    await scene.store.update((tx) =>
+      putCopy(tx, 'data', { ...(copyOn(tx, 'data', 'n2') ?? expect.fail('no home')), trouble }),
+    );
+    const { copies } = await scene.api.listData({ node: '' }, CONTEXT);
+    const [pin = '', release] = copies[0]?.ways?.find(({ text }) => text.includes('has now'))?.commands ?? [];
+    expect(release).toBe('skein volume release data');
+    await scene.type(pin);
+    const ask = (dryRun: boolean) => scene.api.releaseData({ names: ['data'], node: '', dryRun }, CONTEXT);
+    expect((await ask(true)).notes.join()).toContain('start with the files that it has');
+    expect((await ask(false)).notes.join()).not.toContain('volume rm');
+    await scene.pass();
+    expect([scene.where(), copyOn(scene.store.view, 'data', 'n2')?.trouble]).toEqual(['n2', undefined]);
+  });
+});
+
+it('a constraint for a second node names the command that removes the first', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  const { spec, meta } = scene.service('db');
+  const changed = { ...spec, ...using(['data'], 'node.id==n1', 'node.id==n2') };
+  const request = {
+    ref: 'db',
+    version: meta.version,
+    spec: changed,
+    rollback: 'none',
+    isTyped: true,
+  } as const;
+  const [warning = ''] = (await scene.api.updateService(request, CONTEXT)).warnings;
+  expect(warning).toContain('db stops and waits');
+  await scene.type(commandsIn(warning).at(-1) ?? '');
+  expect(scene.where()).toBe('n2');
+});

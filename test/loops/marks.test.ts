@@ -5,7 +5,7 @@ import { homeClaims } from '../../manager/homes/claims.ts';
 import { changeHome, stopUsers } from '../../manager/homes/move_steps.ts';
 import { copiesOf, copyOn, putCopy } from '../../manager/homes/records.ts';
 import { forgetRemoved } from '../../manager/homes/release.ts';
-import { nextTask } from '../../manager/homes/warnings.ts';
+import { nextTask } from '../../manager/homes/next_task.ts';
 import { siteOf, whereabouts } from '../../manager/homes/whereabouts.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { DataMark, MarkOrder, NodeMark } from '../../shared/model/volumes/mark.ts';
@@ -153,6 +153,21 @@ describe('a home with a mark', () => {
     expect(claim && whereabouts(seeker, claim).avoided.map(({ nodeId }) => nodeId)).toEqual([other]);
   });
 
+  it('continues the mark of the files to which it goes back', async () => {
+    await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+    await pass();
+    await register(home, first, 'left');
+    const { spec, meta } = loops.service('db');
+    const placement = { constraints: [`node.id==${home}`], preferences: [], maxReplicas: 0, platforms: [] };
+    const pinned = { ...spec, task: { ...spec.task, placement } };
+    await loops.api.updateService(
+      { ref: 'db', version: meta.version, spec: pinned, rollback: 'none', isTyped: true },
+      CONTEXT,
+    );
+    await pass();
+    expect([where(), record()?.lineage]).toEqual([home, [markAt(), first]]);
+  });
+
   it('gives no generation twice, although the newest was removed', async () => {
     await loops.store.update((tx) => {
       stopUsers(tx, ['data'], home);
@@ -217,6 +232,9 @@ describe('a home with a mark', () => {
     it('counts as older if its node knows that it was left', async () => {
       await register(home, first, 'left');
       expect(record()?.trouble).toBe('older');
+      await register(home, later(later(first), home), 'left');
+      await register(other, later(first));
+      expect([record()?.trouble, copies()[other]]).toEqual(['older', 'left']);
     });
 
     it('takes the mark of data that began anew on its node', async () => {

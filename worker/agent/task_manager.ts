@@ -19,6 +19,7 @@ import { type AssignmentDelta, type AssignmentSet, EMPTY_SET } from './assignmen
 import { earlierWriter } from './earlier_writers.ts';
 import { untilNoneRuns } from './running_tasks.ts';
 import { keepVolumes } from './stack_data.ts';
+import { refuseSecondServer } from './same_files.ts';
 import { StartLine } from './start_line.ts';
 import type { TaskDatabase } from './task_database.ts';
 import { expandSpec } from '../../shared/task_template.ts';
@@ -262,7 +263,10 @@ export class TaskManager implements Startable {
           config: (id) => this.assignments.configs.get(id),
           arrival: (spec, signal) => this.awaitPayloads(spec, signal),
         },
-        awaitData: (prepared, signal) => this.awaitData(prepared, signal),
+        awaitData: async (prepared, signal) => {
+          await this.awaitData(prepared, signal);
+          await refuseSecondServer(this.dependencies.volumes, prepared, this.list());
+        },
         onStatus: (changed) => this.noteStatus(changed),
         onForgotten: (id) => this.noteForgotten(id),
       },

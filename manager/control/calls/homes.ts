@@ -24,6 +24,7 @@ import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/r
 import { releaseHome } from '../../homes/release.ts';
 import { awaitedHomes, replicaName } from '../../homes/waiters.ts';
 import { hostsText, listed } from '../../homes/waits.ts';
+import { isPinnedTo } from '../../homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner } from '../call_runner.ts';
@@ -89,7 +90,7 @@ export class HomeCalls {
       const next = chosen.flatMap(({ tasks, copy }) =>
         tasks.slice(0, MAX_OUTLOOKS).map((task) => outlook({ view: tx, places: this.places }, task, copy)),
       );
-      return { notes: [...chosen.map((one) => resultText(tx, one)), ...new Set(next)] };
+      return { notes: [...chosen.map(resultText), ...new Set(next)] };
     });
   }
 }
@@ -155,12 +156,19 @@ function questionText(sources: AdviceSources, { name, copy, tasks }: Chosen): st
   const stopped = tasks.length === 0 ? '' : ` It stops ${listed(tasks.map(replicaName))}.`;
   const better = keepingWays(sources, copy, [name]);
   const instead = better.length === 0 ? '' : ` To keep the data, answer no and ${waysText(better)}.`;
-  return `This gives up ${data}.${stopped} New tasks start without the data. No file is deleted.${instead}`;
+  const next =
+    copy.trouble !== 'missing' && tasks.some((task) => isPinnedTo(task, copy))
+      ? `A constraint names ${copy.hostname}, so new tasks start with the files that it has.`
+      : 'New tasks start without the data.';
+  return `This gives up ${data}.${stopped} ${next} No file is deleted.${instead}`;
 }
 
-function resultText(view: ReadView, { name, copy }: Chosen): string {
+/** It advises no removal, because a task may return to the copy at any time. */
+function resultText({ name, copy }: Chosen): string {
   if (copy.state === 'left') {
     return `Forgot ${dataText(name)} on ${copy.hostname}.`;
   }
-  return `Released ${dataText(name)}. The copy stays on ${copy.hostname}. When nobody needs it any more, ${removalWay(view, name, copy).text}.`;
+  return copy.trouble === 'missing'
+    ? `Released ${dataText(name)}, which is missing on ${copy.hostname}.`
+    : `Released ${dataText(name)}. The copy stays on ${copy.hostname}.`;
 }

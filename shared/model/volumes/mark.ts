@@ -33,8 +33,11 @@ export type DataTrouble = 'missing' | 'older' | 'other';
 export interface NodeMark {
   readonly name: string;
   readonly mark: DataMark;
-  /** `left`: the node was told that this copy is no home any more. `removed`: a person has deleted the volume. */
-  readonly state: 'current' | 'left' | 'removed' | 'missing';
+  /**
+   * `left`: the node was told that this copy is no home any more. `removed`: a person has deleted the volume.
+   * `other`: the folder of an earlier generation hides it.
+   */
+  readonly state: 'current' | 'left' | 'removed' | 'missing' | 'other';
 }
 
 /** From the leader to a node. `stamp` marks the data that the node has. `leave` concerns only data with this very mark. */

@@ -13,6 +13,9 @@ export const SHARED_WRITES_LABEL = 'skein.shared-writes';
 /** `errorCode` of a task that waits for the node with its data, or for the choice of one. */
 export const WAITS_FOR_DATA = 'waits-for-data';
 
+/** A home remembers so many generations that it continues. */
+export const MAX_LINEAGE = 16;
+
 export interface Volume {
   readonly id: Id;
   readonly meta: Meta;
@@ -40,7 +43,7 @@ export interface Copy {
   readonly mark?: DataMark;
   /** The mark that the node may put on this copy, and has not reported yet. */
   readonly nextMark?: DataMark;
-  /** The mark that a move gave this copy, then those of the earlier copies whose data it has in full. */
+  /** The mark that this copy got by a move or a return to it, then those of the earlier generations whose data it has in full. */
   readonly lineage?: readonly DataMark[];
   /** Of a home whose node does not have the data that was last written. */
   readonly trouble?: DataTrouble;

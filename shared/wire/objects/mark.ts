@@ -31,6 +31,7 @@ const markState = enumCodec<MarkState__Output, NodeMark['state']>()({
   MARK_STATE_LEFT: 'left',
   MARK_STATE_REMOVED: 'removed',
   MARK_STATE_MISSING: 'missing',
+  MARK_STATE_OTHER: 'other',
 });
 
 const markAction = enumCodec<MarkAction__Output, MarkOrder['action']>()({

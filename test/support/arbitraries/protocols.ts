@@ -55,7 +55,7 @@ const nodeVolumes = list(
 
 const nodeMarks = list(
   fc.record(
-    { name: id, mark: dataMark, state: fc.constantFrom('current', 'left', 'removed', 'missing') },
+    { name: id, mark: dataMark, state: fc.constantFrom('current', 'left', 'removed', 'missing', 'other') },
     plain,
   ),
 );

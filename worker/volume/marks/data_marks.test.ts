@@ -170,14 +170,14 @@ describe('a bound folder', () => {
     expect(await marks.check(expected(folder))).toBeUndefined();
   });
 
-  it('is older if the disk of an earlier generation hides it, until a person chooses that', async () => {
+  it('is another if the disk of an earlier generation hides it, until a person chooses that', async () => {
     writeFileSync(join(folder, 'rows'), '1');
     const mount = unmount(folder);
     await start(expected(folder, 'any', mark(2)));
     mount();
     boot();
-    expect(await marks.check(expected(folder, 'marked', mark(2)))).toBe('older');
-    expect(await states()).toEqual([`${folder} missing`]);
+    expect(await marks.check(expected(folder, 'marked', mark(2)))).toBe('other');
+    expect(await states()).toEqual([`${folder} other`]);
     await start(expected(folder, 'any', mark(3)));
     expect(await marks.check(expected(folder, 'marked', mark(3)))).toBeUndefined();
   });

@@ -36,8 +36,8 @@ export class DataMarks implements Startable {
   private readonly turns = new Turns();
   /** The data of each task that may write. */
   private readonly users = new Map<Id, readonly string[]>();
-  /** Names whose note had no files behind it at the last look. */
-  private readonly missing = new Set<string>();
+  /** What was wrong with the files behind a note at the last look. */
+  private readonly troubles = new Map<string, DataTrouble>();
   private readonly listeners = new Set<() => void>();
   private timer: Timer | undefined;
   private isStopped = false;
@@ -185,7 +185,7 @@ export class DataMarks implements Startable {
     const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
     const trouble = troubleOf(expected, sight, isEmpty);
     if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
-      this.setMissing(name, trouble !== undefined);
+      this.noteTrouble(name, trouble);
     }
     return { sight, trouble };
   }
@@ -236,17 +236,18 @@ export class DataMarks implements Startable {
     if (isRemoved) {
       return 'removed';
     }
-    return this.missing.has(name) ? 'missing' : 'current';
+    const trouble = this.troubles.get(name);
+    return trouble === 'missing' || trouble === 'other' ? trouble : 'current';
   }
 
-  private setMissing(name: string, isMissing: boolean): void {
-    if (isMissing === this.missing.has(name)) {
+  private noteTrouble(name: string, trouble: DataTrouble | undefined): void {
+    if (trouble === this.troubles.get(name)) {
       return;
     }
-    if (isMissing) {
-      this.missing.add(name);
+    if (trouble === undefined) {
+      this.troubles.delete(name);
     } else {
-      this.missing.delete(name);
+      this.troubles.set(name, trouble);
     }
     this.changed();
   }

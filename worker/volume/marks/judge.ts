@@ -31,8 +31,11 @@ export function troubleOf(
   }
   const note = sight.note?.isRemoved ? undefined : sight.note;
   if (note !== undefined && isSameMark(note.mark, mark)) {
-    if (note.isLeft || note.formerPlaces?.includes(sight.place)) {
+    if (note.isLeft) {
       return 'older';
+    }
+    if (note.formerPlaces?.includes(sight.place)) {
+      return 'other';
     }
     return hasChangedPlace(sight) && isEmpty && !note.wasEmpty ? 'missing' : undefined;
   }

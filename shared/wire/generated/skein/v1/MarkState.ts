@@ -6,6 +6,7 @@ export const MarkState = {
   MARK_STATE_LEFT: 'MARK_STATE_LEFT',
   MARK_STATE_REMOVED: 'MARK_STATE_REMOVED',
   MARK_STATE_MISSING: 'MARK_STATE_MISSING',
+  MARK_STATE_OTHER: 'MARK_STATE_OTHER',
 } as const;
 
 export type MarkState =
@@ -19,5 +20,7 @@ export type MarkState =
   | 3
   | 'MARK_STATE_MISSING'
   | 4
+  | 'MARK_STATE_OTHER'
+  | 5
 
 export type MarkState__Output = typeof MarkState[keyof typeof MarkState]
