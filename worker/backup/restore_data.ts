@@ -135,7 +135,11 @@ async function checkPlaces({ volumes, runtime }: Dependencies, fetches: readonly
     if (isNew && (isFolder(name) ? await hasFiles(name) : volume !== undefined)) {
       throw backupFailed(`${dataText(name)} exists: choose another name`);
     }
-    if ([options, volume?.options ?? {}].some((one) => readVolumeOptions(one).fileSystem !== undefined)) {
+    // A folder has options if a volume binds it.
+    const hasDisk = [options, volume?.options ?? {}].some(
+      (one) => readVolumeOptions(one).fileSystem !== undefined,
+    );
+    if (hasDisk && !isFolder(name)) {
       throw backupFailed(
         `${dataText(name)} has a disk of its own: restore it with --as, and copy the files there`,
       );

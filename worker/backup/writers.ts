@@ -1,5 +1,6 @@
 // Finds the containers that write to some folders, and pauses them for a piece of work.
-import { realpath } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { allEnded } from '../../shared/async/all_ended.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { ContainerInfo } from '../runtime/api.ts';
@@ -23,15 +24,24 @@ export async function writersAmong(
   data: readonly DataPath[],
 ): Promise<readonly ContainerInfo[]> {
   const writers = new Set<ContainerInfo>();
+  const isInside = (inner: readonly string[], [outer = '']: readonly string[]) => inner.includes(outer);
+  const targets = await Promise.all(data.map(async (one) => ({ ...one, ids: await idsUpFrom(one.path) })));
   for (const container of containers) {
     for (const { source } of container.mounts.filter(({ readOnly }) => !readOnly)) {
-      const real = await realpath(source).catch(() => source);
-      if (data.some(({ path, isVolume }) => isWithin(real, path) || (!isVolume && isWithin(path, real)))) {
+      const own = await idsUpFrom(await realpath(source).catch(() => source));
+      if (targets.some(({ ids, isVolume }) => isInside(own, ids) || (!isVolume && isInside(ids, own)))) {
         writers.add(container);
       }
     }
   }
   return [...writers];
+}
+
+/** Identifies the folder and each one around it. Paths would not do, because a volume with `o=bind` shows a folder elsewhere. */
+async function idsUpFrom(path: string): Promise<readonly string[]> {
+  const found = await stat(path, { bigint: true }).catch(() => undefined);
+  const id = found === undefined ? path : `${found.dev}:${found.ino}`;
+  return dirname(path) === path ? [id] : [id, ...(await idsUpFrom(dirname(path)))];
 }
 
 export function runningOf(runtime: Pick<ContainerRuntime, 'list'>): readonly ContainerInfo[] {

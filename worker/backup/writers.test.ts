@@ -1,0 +1,25 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import type { ContainerInfo } from '../runtime/api.ts';
+import { writersAmong } from './writers.ts';
+
+it.skipIf(process.getuid?.() !== 0)('a container writes a folder that its volume binds', async () => {
+  const root = mkdtempSync(join(tmpdir(), `skt-${process.pid}-`));
+  const folder = join(root, 'srv', 'db');
+  const volume = join(root, 'volume');
+  for (const path of [folder, volume, join(root, 'other')]) {
+    mkdirSync(path, { recursive: true });
+  }
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  execFileSync('mount', ['--bind', folder, volume]);
+  onTestFinished(() => void execFileSync('umount', [volume]));
+  const containers = ['volume', 'srv', 'other'].map(
+    (id) => ({ id, mounts: [{ source: join(root, id), readOnly: false }] }) as unknown as ContainerInfo,
+  );
+  const writers = async (isVolume: boolean) =>
+    (await writersAmong(containers, [{ path: folder, isVolume }])).map(({ id }) => id);
+  expect([await writers(false), await writers(true)]).toEqual([['volume', 'srv'], ['volume']]);
+});
