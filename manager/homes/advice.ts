@@ -170,6 +170,15 @@ export function exclusionWays(
   const along = isNodeAway(view, home.nodeId) ? backupWays(on, target) : moveWays(on, target);
   const stay = way('return', `keep to constraints that allow ${home.hostname}`);
   const own = on.tasks.find(({ serviceName }) => serviceName === task.serviceName);
+  if (target === undefined && !isNodeAway(view, home.nodeId)) {
+    const unmet = listed(unmetOn(view, task, home));
+    return [
+      way(
+        'return',
+        `take ${unmet} out of the constraints or the stack file, because no node that takes tasks meets them`,
+      ),
+    ];
+  }
   if (own === undefined) {
     return [...along, stay, giveUpWay(on)];
   }
@@ -179,7 +188,7 @@ export function exclusionWays(
     constraintsOf(task).filter((one) => !constraintsOf(own).includes(one)),
   );
   const what = names.some(isFolder)
-    ? 'copy the files yourself, or give them up, and run'
+    ? 'change the node without the data (you may copy its files first) with'
     : 'give up the data with';
   return [...along, stay, way('give-up', what, [change])];
 }
