@@ -9,6 +9,7 @@ import {
   type TaskStatus,
   taskStateRank,
 } from '../../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import { beginningOf } from '../../../shared/text.ts';
 
@@ -53,6 +54,11 @@ export function acceptStatus(task: Task | undefined, nodeId: Id, report: TaskSta
     return undefined;
   }
   const stored = task.status;
+  // A node that has rebooted prepares a ready task again. Its wait for data must show, although states never go back.
+  const isOfWait = [stored, report].some(({ errorCode }) => errorCode === WAITS_FOR_DATA);
+  if (stored.state === 'ready' && report.state === 'preparing' && isOfWait) {
+    return { ...report, state: 'ready' };
+  }
   // A task ends once. Another end state later is an error of the agent.
   if (stored.state !== report.state && (isTerminal(stored.state) || rank < taskStateRank(stored.state))) {
     return undefined;
