@@ -1,5 +1,5 @@
 // skein volume restore: brings data back from a backup. It never overwrites a file.
-import { DUMP_SOURCE_HEADER } from '../../shared/api/backups.ts';
+import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER, earlierDataText } from '../../shared/api/backups.ts';
 import { MOMENT_FLAGS, readMoment } from '../backup/flags.ts';
 import { follow } from '../backup/follow.ts';
 import { defineCommand } from '../command.ts';
@@ -37,6 +37,10 @@ async function printDump({ api, stdout, stderr }: Context, body: object): Promis
   }
   const dump = await api.stream('POST', '/skein/backups/dump', { body, endless: true });
   stderr.write(`Reading the dump of backup ${printable(String(dump.headers[DUMP_SOURCE_HEADER]))}\n`);
+  const earlier = dump.headers[EARLIER_DUMP_HEADER];
+  if (earlier !== undefined) {
+    stderr.write(`${printable(earlierDataText(String(earlier)))}\n`);
+  }
   try {
     for await (const chunk of dump) {
       await writePaced(stdout, chunk);

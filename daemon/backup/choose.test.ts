@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Backup } from '../../worker/backup/catalog.ts';
-import { backupsUpTo, lastPart, ownPart } from './choose.ts';
+import { backupsUpTo, earlierBackup, lastPart, ownPart } from './choose.ts';
 
 function backup(clusterId: string, time: number, ...nodes: readonly string[]): Backup {
   const paths = new Map([['data', '/data']]);
@@ -55,4 +55,13 @@ it('a home that has gone back to earlier files gets their backup, and not a newe
   const timeFor = (...marks: string[]) =>
     ownPart(all, { name: 'data', from: 'n1', otherHomes: [], marks })?.backup.time;
   expect([timeFor('now', 'rows'), timeFor('now')]).toEqual([1000, 2000]);
+});
+
+it('a restore of the newest data names the last backup of the data before it', () => {
+  const all = [backup('c', 4, 'n2'), backup('c', 3, 'n2'), backup('c', 2, 'n1'), backup('c', 1, 'n1')];
+  const data = { name: 'data', otherHomes: [] };
+  expect(earlierBackup(all, NOW, data)?.time).toBe(2);
+  expect(earlierBackup(all.slice(0, 2), NOW, data)).toBeUndefined();
+  expect(earlierBackup(all, NOW, { ...data, otherHomes: ['n1'] })).toBeUndefined();
+  expect(earlierBackup(all, { ...NOW, backup: 'c4' }, data)).toBeUndefined();
 });

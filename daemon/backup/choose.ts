@@ -2,6 +2,7 @@
 import type { RestoredData } from '../../shared/protocol/backup.ts';
 import type { Backup, Part } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
+import { lastOfGenerations } from '../../worker/backup/retention.ts';
 
 export interface Moment {
   /** The beginning of a backup's id, or empty. */
@@ -51,7 +52,7 @@ export function backupsUpTo(
   }
   const other = before.find((one) => one.clusterId !== last.clusterId);
   if (other !== undefined) {
-    const newest = [last, other].map((one) => `${idOf(one)} of ${timeOf(one)}`).join(' or ');
+    const newest = [last, other].map(sourceText).join(' or ');
     throw backupFailed(
       `the repository has backups of several clusters: choose one with --backup, such as ${newest}`,
     );
@@ -92,4 +93,25 @@ export function lastPart(
     }
   }
   return undefined;
+}
+
+/**
+ * The last backup of the generation before the newest one. The newest may have begun empty.
+ * @returns undefined also if the user has chosen a backup
+ */
+export function earlierBackup(
+  backups: readonly Backup[],
+  { backup, at }: Moment,
+  { name, otherHomes }: Pick<RestoredData, 'name' | 'otherHomes'>,
+): Backup | undefined {
+  const [newest, ...others] = lastOfGenerations(backups).filter(
+    (last) => last.name === name && !otherHomes.includes(last.part.nodeId),
+  );
+  return backup === '' && at === undefined
+    ? others.find((last) => last.backup !== newest?.backup)?.backup
+    : undefined;
+}
+
+export function sourceText(backup: Backup): string {
+  return `${idOf(backup)} of ${timeOf(backup)}`;
 }

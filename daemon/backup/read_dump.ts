@@ -6,12 +6,14 @@ import type { RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
 import { FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, backupInvalid } from '../../worker/backup/errors.ts';
-import { backupsUpTo, idOf, lastPart, type Moment, timeOf } from './choose.ts';
+import { backupsUpTo, earlierBackup, lastPart, type Moment, sourceText } from './choose.ts';
 import type { Run } from './run.ts';
 
 export interface Dump {
   /** The id and the time of its backup. */
   readonly source: string;
+  /** The same of the last backup with earlier data. */
+  readonly earlier: string | undefined;
   /** Ends well only if restic does. */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
@@ -47,5 +49,6 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
       (error: Error) => output.destroy(error),
     );
   await hasBytes;
-  return { source: `${idOf(last.backup)} of ${timeOf(last.backup)}`, bytes: output };
+  const earlier = earlierBackup(backups, moment, { name, otherHomes: [] });
+  return { source: sourceText(last.backup), earlier: earlier && sourceText(earlier), bytes: output };
 }

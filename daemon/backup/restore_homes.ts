@@ -1,26 +1,38 @@
 // Restores volumes and folders in a running cluster. A home changes only after its new node has all files on its disk, so
 // tasks wait until then, and a restore that fails can be repeated.
+import { earlierDataText } from '../../shared/api/backups.ts';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { readableMessage } from '../../shared/errors.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
-import { readBackups } from '../../worker/backup/catalog.ts';
+import { type Backup, type Part, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
-import { backupsUpTo, idOf, lastPart, type Moment, ownPart, timeOf } from './choose.ts';
+import { backupsUpTo, earlierBackup, lastPart, type Moment, ownPart, sourceText } from './choose.ts';
 import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
 const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
+
+interface Chosen {
+  readonly backup: Backup;
+  readonly part: Part;
+  readonly earlier: Backup | undefined;
+}
 
 /** Restores as much as it can. @throws SkeinError `backup-failed` with all that is left */
 export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment): Promise<void> {
   const { node, restic, signal } = run;
   const backups = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, node.status().clusterId);
   const isNamed = moment.backup !== '' || moment.at !== undefined;
-  const choose = (data: RestoredData) => (isNamed ? lastPart : ownPart)(backups, data);
+  const choose = (data: RestoredData): Chosen | undefined => {
+    const last = (isNamed ? lastPart : ownPart)(backups, data);
+    return (
+      last && { ...last, earlier: earlierBackup(backups.slice(backups.indexOf(last.backup)), moment, data) }
+    );
+  };
   const problems: string[] = [];
   await eachOf(
     byNode(await node.backup().prepareRestore(wish, run)),
@@ -46,7 +58,7 @@ async function restoreGroup(
   run: Run,
   wish: RestoreWish,
   group: RestoreGroup,
-  choose: (data: RestoredData) => ReturnType<typeof lastPart>,
+  choose: (data: RestoredData) => Chosen | undefined,
 ): Promise<readonly string[]> {
   const isNew = wish.as !== '';
   const lacks = new Map<string, string>();
@@ -73,10 +85,13 @@ async function restoreGroup(
   if (!isNew) {
     await run.node.backup().commitRestore({ ...group, data: found.map(({ data }) => data) }, run);
   }
-  for (const { data, backup, part } of found) {
+  for (const { data, backup, part, earlier } of found) {
     run.tell({
-      Note: `Restored ${dataText(wish.as || data.name)} on ${group.hostname} from backup ${idOf(backup)} of ${timeOf(backup)}`,
+      Note: `Restored ${dataText(wish.as || data.name)} on ${group.hostname} from backup ${sourceText(backup)}`,
     });
+    if (earlier !== undefined) {
+      run.tell({ Note: earlierDataText(sourceText(earlier)) });
+    }
     for (const Note of differences(data, part, wish.as)) {
       run.tell({ Note });
     }

@@ -4,6 +4,8 @@ import { namesText } from '../formats/amount_text.ts';
 
 /** Of the answer that is a dump: the id and the time of its backup. */
 export const DUMP_SOURCE_HEADER = 'skein-backup';
+/** The same of the last backup with earlier data, if there is one. */
+export const EARLIER_DUMP_HEADER = 'skein-earlier-backup';
 
 export interface BackupFacts {
   /** 0: never. */
@@ -151,4 +153,9 @@ export function leftOutLines({ Data, LeftOut = [] }: BackupStatus): readonly str
     return names.map((name) => `${name} on ${Node}: ${GAP_REASONS.label}`);
   });
   return [...LeftOut.map(leftOutText), ...labelled];
+}
+
+/** For a restore of the newest data. @param source the id and the time of a backup */
+export function earlierDataText(source: string): string {
+  return `Backup ${source} has earlier data, from before a release, a restore or a move. To get that, name it with --backup`;
 }

@@ -1,7 +1,7 @@
 // /skein/backups: backups by restic. A manager forwards these calls to the leader's daemon, which asks the nodes at
 // /skein/backups/node. Passwords come in bodies, and no answer has them.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { DUMP_SOURCE_HEADER } from '../../../shared/api/backups.ts';
+import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER } from '../../../shared/api/backups.ts';
 import { readableMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Fields } from '../../../shared/json_fields.ts';
 import { backupFailed } from '../../../worker/backup/errors.ts';
@@ -97,9 +97,12 @@ export function resticRoutes(
   );
   app.post('/skein/backups/dump', async (request, reply) => {
     const fields = body(request, 'Backup');
-    const { source, bytes } = await backups()
+    const { source, earlier, bytes } = await backups()
       .dump(readWish(fields), readMoment(fields), callContext(reply).signal)
       .catch(nameFailure);
+    if (earlier !== undefined) {
+      reply.header(EARLIER_DUMP_HEADER, earlier);
+    }
     return sendStream(reply.header(DUMP_SOURCE_HEADER, source), 'application/octet-stream', bytes, log);
   });
   app.post(
