@@ -48,7 +48,7 @@ export type GapReason = keyof typeof GAP_REASONS;
 export const GAP_CURES: Readonly<Record<Exclude<GapReason, 'label'>, string>> = {
   replicas: 'run one replica, or give each its own volume, such as data-{{.Task.Slot}}',
   global: 'make a replicated service for each node',
-  file: 'bind its folder',
+  file: 'bind its folder, or list it under x-skein-data if it is a file of a compose project',
   dump: 'move the label skein.backup.dump to the volume of the database, or give the others skein.backup=true',
   template: 'use no placeholder but {{.Task.Slot}} in its name',
   homeless: 'start its service',

@@ -216,14 +216,17 @@ it('no prune deletes what a service has written, but for caches and volumes of o
     mount('once-{{.Task.ID}}'),
     mount('read', { readOnly: true }),
     mount('cache', { volume: { noCopy: false, labels: { 'skein.wait-for-data': 'false' } } }),
+    mount('bound-file', {
+      volume: { noCopy: true, labels: { 'skein.wait-for-data': 'false', 'skein.files.path': './db.json' } },
+    }),
   ];
   const writer = task({ id: 't1', spec: taskSpec({ container: { ...taskSpec().container, mounts } }) });
-  for (const name of ['uploads', 'of-n1', 'once-t1', 'read', 'cache']) {
+  for (const name of ['uploads', 'of-n1', 'once-t1', 'read', 'cache', 'bound-file']) {
     await create(name);
   }
   await marks.resume(dataUserOf(writer, { id: 'n1', hostname: 'h1', os: 'linux', architecture: 'x86_64' }));
   boot();
-  expect(await volumes.prune(() => true, NEVER)).toMatchObject({ kept: ['of-n1', 'uploads'] });
+  expect(await volumes.prune(() => true, NEVER)).toMatchObject({ kept: ['bound-file', 'of-n1', 'uploads'] });
 });
 
 it('reads a note that it wrote, and nothing else as one', () => {

@@ -1,4 +1,5 @@
 // Says which volumes no prune may delete: those that a service has written, unless it calls them a cache. Pure.
+import { PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { ContainerTask } from '../../../shared/model/task.ts';
@@ -46,6 +47,8 @@ export function isKept({
 
 function holdsData({ labels, spec }: ContainerTask, mount: Mount): boolean {
   const source = sourceOf(mount);
-  const isCache = labelFlag(WAIT_LABEL, mount.volume?.labels, labels, spec.container.labels) === false;
+  // A deploy gives a bound file that label only to keep its service free to move. No person has called it a cache.
+  const own = mount.volume?.labels[PROJECT_PATH_LABEL] === undefined ? mount.volume?.labels : undefined;
+  const isCache = labelFlag(WAIT_LABEL, own, labels, spec.container.labels) === false;
   return source !== undefined && !isFolder(source.name) && !source.isShared && !mount.readOnly && !isCache;
 }
