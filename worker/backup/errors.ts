@@ -22,7 +22,7 @@ export function repositoryLocked(reason: string): SkeinError {
   return new SkeinError('conflict', 'repository-locked', reason);
 }
 
-/** `repository-closed` (conflict): restic finds no repository. It may be missing, or out of reach. */
+/** `repository-closed` (conflict): restic finds no repository. It may be missing, or the login may be wrong. */
 export function repositoryClosed(reason: string): SkeinError {
   return new SkeinError('conflict', 'repository-closed', reason);
 }

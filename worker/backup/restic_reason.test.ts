@@ -27,6 +27,16 @@ it('an error in JSON is told in words', () => {
   });
 });
 
+it.each([
+  'dial tcp 192.0.2.1:8000: connect: connection refused',
+  'subprocess ssh: ssh: connect to host nas port 22: Connection refused',
+])('the repository is not called missing after "%s"', (line) => {
+  expect(resticFailure([line, 'Is there a repository at the following location?'])).toMatchObject({
+    code: 'backup-failed',
+    message: expect.stringContaining('does not answer'),
+  });
+});
+
 it('any output gives one line', () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.string(), fc.json())), (lines) => {

@@ -9,6 +9,8 @@ const MAX_RETRIES = 3;
 const RETRY = / returned error, retrying after [\d.a-zµ]+/;
 /** Work that a healthy target does at the first try, or never. */
 const HOPELESS = /^(?:\w+\(<config\/|Remove\(<snapshot\/)/;
+/** As Go and ssh say it. */
+const UNREACHABLE = /\bdial tcp\b|ssh: (?:connect to host|Could not resolve)/;
 const KEPT_SNAPSHOT = /^unable to remove snapshot/;
 
 export function isRetry(line: string): boolean {
@@ -36,6 +38,11 @@ export function resticFailure(lines: readonly string[]): SkeinError {
   }
   if (lines.some((line) => /^Remove\(<snapshot\/.*\b403\b/.test(line))) {
     return backupFailed(`${message}. If the server is append-only, run \`skein backup set --append-only\``);
+  }
+  if (lines.some((line) => UNREACHABLE.test(line))) {
+    return backupFailed(
+      `${message}. The server does not answer: check that it runs, and that this node reaches it`,
+    );
   }
   const isClosed = lines.some((line) => /Is there a repository|^Stat\(<config\//.test(line));
   return isClosed ? repositoryClosed(message) : backupFailed(message);
