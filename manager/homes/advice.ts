@@ -4,8 +4,8 @@ import { humanDuration } from '../../shared/formats/units.ts';
 import { domainsOf } from '../../shared/model/networks/domains.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { DataTrouble } from '../../shared/model/volumes/mark.ts';
-import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
+import { type DataTrouble, isSameMark } from '../../shared/model/volumes/mark.ts';
+import { dataText, isFolder, markOf } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
@@ -29,7 +29,7 @@ import { homeClaims } from './claims.ts';
 import { cargoOf } from './move_plan.ts';
 import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn, writerOf } from './records.ts';
 import { activeMoveOf } from './move_records.ts';
-import { backedUpAt, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
+import { backedUpAt, lineageOf, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
 import { allows, constraintsOf, isPinnedTo, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
 
@@ -148,7 +148,10 @@ export function choiceWays(view: ReadView, task: Task, data: readonly Whereabout
     );
   }
   const pin = `skein service update --constraint-add node.hostname==NODE ${task.serviceName}`;
-  return [...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];
+  const join = data.some(({ hasMovedOn }) => hasMovedOn)
+    ? [way('return', 'let the host with the newer copy join')]
+    : [];
+  return [...join, ...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];
 }
 
 /** For a task whose earlier writer of shared storage is silent. */
@@ -304,11 +307,13 @@ function rescueWays(on: Case): readonly Way[] {
   }
   const copy = copyWay(on, spare);
   const [own, left] = [recordOf(view, name, home), recordOf(view, name, spare)];
+  // The home continues that copy, and has had no backup since it was left.
   const isNewerThanBackup =
     own !== undefined &&
     left !== undefined &&
-    backedUpAt(view, own) < own.meta.createdAt &&
-    own.meta.createdAt <= left.meta.updatedAt;
+    backedUpAt(view, own) < left.meta.updatedAt &&
+    (markOf(own.copy) === undefined ||
+      lineageOf(own.copy).some((mark) => isSameMark(mark, markOf(left.copy))));
   return isNewerThanBackup ? [copy, ...backups] : [...backups, copy];
 }
 

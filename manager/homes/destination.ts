@@ -32,6 +32,9 @@ export function destinationOf({ view, places }: HomeSources, task: Task, changed
   const written = find('writer');
   // The data that a task writes counts before the data that it reads.
   const data = written.some(isSomewhere) ? written : [...written, ...find('follower')];
+  if (written.some(({ hasMovedOn }) => hasMovedOn)) {
+    return { kind: 'choice', data };
+  }
   const first = data.find(isSomewhere);
   if (first === undefined) {
     const names = written.length === 0 ? [] : data.map(({ name }) => name);

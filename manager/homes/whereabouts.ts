@@ -51,6 +51,8 @@ export interface Whereabouts {
   readonly excluded: readonly Site[];
   /** The data has no home yet, so a node that has not reported may have it. */
   readonly isGuess: boolean;
+  /** A newer copy is on a host that is not here, and the store has no record that a person gave it up. */
+  readonly hasMovedOn?: true;
 }
 
 export function whereabouts(seeker: Seeker, claim: Claim): Whereabouts {
@@ -185,7 +187,7 @@ function withoutHome(
   seeker: Seeker,
   name: string,
   isMoving: boolean,
-): Pick<Whereabouts, 'sites' | 'avoided'> {
+): Pick<Whereabouts, 'sites' | 'avoided' | 'hasMovedOn'> {
   const { view, task } = seeker;
   const constraints = constraintsOf(task);
   const isAllowed = (site: Site) =>
@@ -200,7 +202,18 @@ function withoutHome(
     left.some((copy) => copy.hostname === hostname && view.get('node', copy.nodeId) === undefined);
   const old = [...left.filter(isAllowed), ...found];
   const asked = old.filter((site) => isOnlyNode || hasJoinedAgain(site) || isPinnedTo(task, site));
-  return asked.length > 0 ? { sites: asked, avoided: [] } : { sites: [], avoided: old };
+  if (asked.length > 0) {
+    return { sites: asked, avoided: [] };
+  }
+  return { sites: [], avoided: old, ...(hasMovedOn(seeker, name, left) && { hasMovedOn: true }) };
+}
+
+/** True if only a node knows that its copy was left, and no node has told what became of the data. */
+function hasMovedOn({ view, places }: Seeker, name: string, left: readonly Site[]): boolean {
+  const reported = places.marks.nodesWith(name).map((nodeId) => places.marks.get(nodeId, name)?.mark);
+  const isLastKnown = ({ nodeId }: Site) =>
+    !reported.some((mark) => isEarlierMark(places.marks.get(nodeId, name)?.mark, mark));
+  return copiesOf(view, name).length === 0 && left.some(isLastKnown);
 }
 
 /** The marks that nodes have reported may outdate the records, and each other. */

@@ -320,3 +320,14 @@ it('a constraint for a second node names the command that removes the first', as
   await scene.type(commandsIn(warning).at(-1) ?? '');
   expect(scene.where()).toBe('n2');
 });
+
+it('a copy that is newer than the backup comes first, also after a move back', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.change('db', using(['data']));
+  await scene.type('skein volume move data n2');
+  await scene.backUp('data');
+  await scene.pass();
+  await scene.type('skein volume move data n1');
+  await scene.setNode('n1', { state: 'down' });
+  expect(kinds()).toEqual(['return', 'copy', 'restore', 'give-up']);
+});

@@ -251,3 +251,16 @@ it('a state that knows nothing of the data takes its newest copy', async () => {
   await createDatabase();
   expect([home, markAt().id]).toEqual(['n3', 'a']);
 });
+
+it('a state that knows only a left copy waits for the newer one, although an empty node suits', async () => {
+  const first = { id: 'a', generation: 1, origin: 'n1' };
+  await register('n1', first, 'left');
+  await createDatabase();
+  await pass();
+  expect(loops.tasks('db').map(({ status }) => status.error)).toEqual([
+    expect.stringContaining('let the host with the newer copy join'),
+  ]);
+  await register('n3', later(first, 'n3'));
+  await pass();
+  expect(where()).toBe('n3');
+});
