@@ -1,5 +1,5 @@
 // Names what services write and a backup lacks.
-import { leftOutLines } from '../../shared/api/backups.ts';
+import { GAP_REASONS, type GapReason, gapsOf, leftOutLines } from '../../shared/api/backups.ts';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { errorMessage } from '../../shared/errors.ts';
@@ -8,12 +8,22 @@ import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
 /** A node only reads its list of volumes. */
 const ANSWER_MS = 20_000;
+/** A restore speaks of dumps by itself, and the others have lost nothing. */
+const NOT_LOST: readonly GapReason[] = ['dump', 'homeless', 'shared'];
 
 export async function tellLeftOut(run: Run): Promise<void> {
   const manager = run.node.backup();
   await manager.change({ kind: 'unnamed', volumes: await askNodes(run) }, run);
   for (const line of leftOutLines(await manager.getStatus(run))) {
     run.tell({ Note: `Left out ${line}` });
+  }
+}
+
+/** After the restore of a cluster. No task waits for this data, so nothing else tells of it. */
+export async function tellUnrestored(run: Run): Promise<void> {
+  const gaps = gapsOf(await run.node.backup().getStatus(run));
+  for (const { reason, names } of gaps.filter((gap) => !NOT_LOST.includes(gap.reason))) {
+    run.tell({ Note: `Not restored: ${names}. Backups leave it out, because ${GAP_REASONS[reason]}` });
   }
 }
 

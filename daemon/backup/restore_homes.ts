@@ -11,6 +11,7 @@ import { type Backup, type Part, readBackups } from '../../worker/backup/catalog
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
 import { backupsUpTo, earlierBackup, lastPart, type Moment, ownPart, sourceText } from './choose.ts';
+import { tellUnrestored } from './left_out.ts';
 import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
@@ -48,6 +49,9 @@ export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment):
       }
     },
   );
+  if (wish.names.length === 0) {
+    await tellUnrestored(run);
+  }
   if (problems.length > 0) {
     throw backupFailed(problems.join('\n'));
   }

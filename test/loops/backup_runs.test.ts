@@ -303,3 +303,13 @@ it('a backup names the last one of earlier data, also while --keep still holds i
   await makeBackup(run);
   expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(/^Kept backup .* of volume a\./) });
 });
+
+it('the restore of a cluster names what its backups leave out', async () => {
+  const mounts = [{ type: 'volume', source: 'g', target: '/data', readOnly: false } as const];
+  const task = taskSpec({ container: { ...taskSpec().container, mounts } });
+  await loops.create('each', { mode: { kind: 'global' }, task });
+  await backUp();
+  const run = runOn(leaderId);
+  await restoreHomes(run, { names: [], node: '', as: '' }, { backup: '', at: undefined });
+  expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(/^Not restored: g of each\./) });
+});
