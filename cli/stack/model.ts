@@ -164,7 +164,11 @@ export function dataMounts(spec: ServiceSpec): readonly (Mount & { readonly Sour
 }
 
 export function ofFirstSlot(source: string): string {
-  return source.replace(/\{\{ ?\.Task\.Slot ?\}\}/, '1');
+  return ofSlot(source, 1);
+}
+
+export function ofSlot(source: string, slot: number): string {
+  return source.replace(/\{\{ ?\.Task\.Slot ?\}\}/, String(slot));
 }
 
 export function groupBy<T>(

@@ -2,7 +2,10 @@
 import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
-import { dataMounts, groupBy, ofFirstSlot, volumeLabels } from '../model.ts';
+import { dataMounts, groupBy, ofSlot, volumeLabels } from '../model.ts';
+
+/** The plan looks for the volumes of so many replicas. */
+const MAX_SLOTS = 1_000;
 
 export interface DataPlace {
   /** Of a volume, or a path on a node. */
@@ -30,11 +33,16 @@ export function dataPlaces(
   );
   return [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
-    const all = known.get(ofFirstSlot(name)) ?? [];
+    const slots = name.includes('{{') ? Math.max(1, writer?.spec.Mode?.Replicated?.Replicas ?? 1) : 1;
+    const all = Array.from(
+      { length: Math.min(slots, MAX_SLOTS) },
+      (_, index) => known.get(ofSlot(name, index + 1)) ?? [],
+    ).flat();
     const homes = all.filter(({ State }) => State === 'home');
-    const nodes = (homes.length > 0 ? homes : all).map(({ Hostname, NodeState }) =>
+    const places = (homes.length > 0 ? homes : all).map(({ Hostname, NodeState }) =>
       NodeState === 'active' ? Hostname : `${Hostname} (${NodeState})`,
     );
+    const nodes = [...new Set(places)];
     if (writer === undefined) {
       return [];
     }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { DataCopy } from '../../client/cluster_data.ts';
 import type { SwarmNode, Task } from '../../client/types.ts';
-import { type ClusterState, mountsOf } from '../model.ts';
+import { type ClusterState, mountsOf, ofSlot } from '../model.ts';
 import { deployed, EMPTY, wantedOf } from '../test/project_bed.ts';
 import { changesNothing, makePlan } from './plan.ts';
 
@@ -57,6 +58,17 @@ describe("an image's volume", () => {
     });
     expect(plan.warnings.filter((text) => text.includes('takes over'))).toEqual([
       expect.stringContaining('which s_db has at /db.'),
+    ]);
+  });
+
+  it('is shown on the nodes of all replicas', async () => {
+    const source = mountsOf((await planOf({ scale: 3 }, DB)).spec)[0]?.Source ?? '';
+    const copies = ['h1', 'h2', 'h1'].map(
+      (Hostname, index) =>
+        ({ Name: ofSlot(source, index + 1), Hostname, State: 'home', NodeState: 'active' }) as DataCopy,
+    );
+    expect((await planOf({ scale: 3 }, DB, { ...EMPTY, copies })).data).toMatchObject([
+      { where: 'on h1, h2' },
     ]);
   });
 
