@@ -38,7 +38,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'starts a task on whatever data its node has',
     rules: ['rows-served'],
-    seed: 1,
+    seed: 4,
     hasOperator: true,
     breakIt: () =>
       patch(DataMarks.prototype, 'judge', (original) => {
@@ -61,15 +61,15 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'does not know a host that joins again by its marks',
-    rules: ['no-needless-wait'],
-    seed: 1,
+    rules: ['no-needless-wait', 'safe-advice'],
+    seed: 5,
     hasOperator: true,
     breakIt: () => patch(DataMarks.prototype, 'list', () => async () => []),
   },
   {
     name: 'lets the constraints of a deploy give up data',
     rules: ['rows-served'],
-    seed: 1,
+    seed: 6,
     hasOperator: true,
     breakIt: () => changeRequests((request) => ({ ...request, isTyped: true })),
   },
@@ -83,14 +83,18 @@ export const HOME_MUTANTS: readonly Mutant[] = [
         return async function plan(this: BackupMaker, context: unknown) {
           const jobs: readonly BackupJob[] = await Reflect.apply(original, this, [context]);
           const mark = { id: 'all', generation: 1, origin: '' };
-          return jobs.map((job) => ({ ...job, data: job.data.map((data) => ({ ...data, mark })) }));
+          const expected = { mark, accepts: 'any' };
+          return jobs.map((job) => ({
+            ...job,
+            data: job.data.map((data) => ({ ...data, expected: { ...expected, name: data.name } })),
+          }));
         } as Method;
       }),
   },
   {
     name: 'starts a second server on a database',
     rules: ['one-server'],
-    seed: 1,
+    seed: 2,
     hasOperator: true,
     breakIt: () => changeRequests(withLabel(SHARED_WRITES_LABEL, 'true')),
   },
@@ -103,8 +107,8 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'stores no home',
-    rules: ['rows-served'],
-    seed: 4,
+    rules: ['rows-served', 'no-needless-wait'],
+    seed: 6,
     hasOperator: true,
     breakIt: () =>
       patch(Transaction.prototype, 'create', (original) => {
@@ -116,7 +120,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'updates the only writer of a volume start-first',
     rules: ['one-server'],
-    seed: 2,
+    seed: 5,
     hasOperator: true,
     breakIt: () =>
       patch(ServiceLoop.prototype, 'plan', (original) => {
@@ -131,7 +135,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'moves a volume without a pass after the stop',
     rules: ['moves-whole'],
-    seed: 2,
+    seed: 4,
     hasOperator: true,
     breakIt: () =>
       patch(Attempt.prototype, 'pass', (original) => {
