@@ -39,7 +39,8 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
     return;
   }
   const told = places.marks.get(nodeId, name);
-  if (told !== undefined) {
+  // The last report of a node that is down may be that of a host which has joined again since.
+  if (told !== undefined && tx.get('node', nodeId)?.status.state !== 'down') {
     learnMark(on, nodeId, told);
   }
   const copy = copyOn(tx, name, nodeId);

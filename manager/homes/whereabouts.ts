@@ -200,7 +200,12 @@ function withoutHome(
     isMoving && [...view.all('node')].filter(({ id }) => isAllowed(siteOf(view, id))).length === 1;
   const hasJoinedAgain = ({ hostname }: Site) =>
     left.some((copy) => copy.hostname === hostname && view.get('node', copy.nodeId) === undefined);
-  const old = [...left.filter(isAllowed), ...found];
+  const copies = [...left.filter(isAllowed), ...found];
+  // A host that has joined again has left its old entry behind, and no constraint on its name tells the two apart.
+  const isDown = ({ nodeId }: Site) => view.get('node', nodeId)?.status.state === 'down';
+  const old = copies.filter(
+    (site) => !(isDown(site) && copies.some((other) => other.hostname === site.hostname && !isDown(other))),
+  );
   const asked = old.filter((site) => isOnlyNode || hasJoinedAgain(site) || isPinnedTo(task, site));
   if (asked.length > 0) {
     return { sites: asked, avoided: [] };

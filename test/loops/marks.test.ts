@@ -168,6 +168,16 @@ describe('a home with a mark', () => {
     expect([where(), record()?.lineage]).toEqual([home, [markAt(), first]]);
   });
 
+  it('does not return to the old entry of its host after a release', async () => {
+    await loops.change('db', { mode: { kind: 'replicated', replicas: 0 } });
+    await loops.setNode(home, { state: 'down' });
+    await register(other, first);
+    await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+    await register(other, { ...first, generation: 0 });
+    await pass();
+    expect(copies()).toEqual({ [other]: 'left' });
+  });
+
   it('gives no generation twice, although the newest was removed', async () => {
     await loops.store.update((tx) => {
       stopUsers(tx, ['data'], home);
