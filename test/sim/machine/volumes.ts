@@ -8,9 +8,14 @@ import { dataUses } from '../../../shared/task_data.ts';
 import type { VolumeSource } from '../../../worker/agent/volume_teller.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
 import { isKept } from '../../../worker/volume/marks/kept.ts';
-import type { Files } from './data_disk.ts';
-import type { Machine } from './executor.ts';
+import type { DataDisk, Files } from './data_disk.ts';
 import { SimMarkStorage } from './mark_storage.ts';
+
+interface Machine {
+  readonly name: string;
+  readonly data: DataDisk;
+  readonly kept: ReadonlyMap<string, { readonly task: Task }>;
+}
 
 export class Volumes implements VolumeSource {
   readonly marks: DataMarks;

@@ -5,8 +5,24 @@ import type { ReadView } from '../../../manager/store/api.ts';
 import type { Way } from '../../../shared/protocol/data.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import { Violation } from '../world.ts';
-import type { Day } from './day.ts';
+import type { BackupCommands } from './backup_commands.ts';
+import type { HostCommands } from './host_commands.ts';
 import type { Account } from './ledger.ts';
+import type { ServiceCommands } from './service_commands.ts';
+import type { Terminal } from './terminal.ts';
+import type { VolumeCommands } from './volume_commands.ts';
+
+/** What the operator can do. */
+interface Day {
+  readonly terminal: Terminal;
+  readonly services: ServiceCommands;
+  readonly volumes: VolumeCommands;
+  readonly hosts: HostCommands;
+  readonly backups: BackupCommands;
+  adviceTaken: number;
+  bringAllBack(): Promise<void>;
+  removeNode(nodeId: string): Promise<void>;
+}
 
 const FLAGS = {
   node: { type: 'string', default: '' },
