@@ -64,7 +64,7 @@ export async function followAdvice(
       }
       return;
     }
-    if (isPatient && accounts.some((account) => canReturn(day, account))) {
+    if (isPatient && accounts.some((account) => !account.isStranger && canReturn(day, account))) {
       return day.bringAllBack();
     }
   }
