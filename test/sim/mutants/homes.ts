@@ -76,7 +76,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'lets new backups push out the last one of a generation',
     rules: ['backups-last'],
-    seed: 1,
+    seed: 36,
     hasOperator: true,
     breakIt: () =>
       patch(BackupMaker.prototype, 'plan', (original) => {
