@@ -50,7 +50,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes the folder of a returning disk for the one that it hides',
     rules: ['rows-served'],
-    seed: 101,
+    seed: 181,
     hasOperator: true,
     breakIt: () =>
       patch(DataMarks.prototype, 'write', (original) => {
