@@ -59,8 +59,9 @@ async function restore(day: Day): Promise<boolean> {
   await day.type(`skein service scale ${Spec.Name}=0`);
   const elsewhere = day.pick(['', `--node ${await otherNode(day, database)} `]);
   // `--node` overrules a constraint, and the task would then wait until the service is changed.
-  const { Placement } = Spec['TaskTemplate'] as { readonly Placement?: { readonly Constraints?: string[] } };
-  await day.type(`skein volume restore ${Placement?.Constraints?.length ? '' : elsewhere}${database.volume}`);
+  await day.type(
+    `skein volume restore ${(await isPinned(day, database)) ? '' : elsewhere}${database.volume}`,
+  );
   database.ledger.restore();
   database.place = 'anywhere';
   await day.type(`skein service scale -d ${Spec.Name}=1`);
@@ -73,6 +74,10 @@ async function restoreState(day: Day): Promise<boolean> {
   if (!isCalm || !day.databases.every(({ isServed }) => isServed)) {
     return false;
   }
+  // The restored state would bring back a constraint that the deploy below removes, and that may exclude the new home.
+  if ((await Promise.all(day.databases.map((database) => isPinned(day, database)))).includes(true)) {
+    return false;
+  }
   const file = `--passphrase-file ${join(day.directory, 'keys')} ${join(day.directory, 'swarm.skein')}`;
   await day.type(`skein swarm backup ${file}`);
   await deployAgain(day, day.pick(day.databases));
@@ -82,6 +87,12 @@ async function restoreState(day: Day): Promise<boolean> {
   await Promise.all(HOSTS.map((host) => day.hosts.untilReady(host)));
   await day.type('skein backup resume');
   return true;
+}
+
+async function isPinned(day: Day, database: Database): Promise<boolean> {
+  const { Spec } = await day.serviceOf(database);
+  const { Placement } = Spec['TaskTemplate'] as { readonly Placement?: { readonly Constraints?: string[] } };
+  return (Placement?.Constraints?.length ?? 0) > 0;
 }
 
 async function followOneAdvice(day: Day): Promise<boolean> {
