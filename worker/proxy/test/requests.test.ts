@@ -134,7 +134,16 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
   test.each(protocols)('an upload by %s gets the answer of a replica that refuses it', async (protocol) => {
     const rig = new Rig(program);
     await rig.apply([route('a.test', 'web', rig.replica('web'))]);
-    expect(await CLIENTS[protocol](rig)('/refuse', UPLOAD)).toBe(413);
+    const ends = new Set<unknown>();
+    for (let round = 1; round <= 5; round += 1) {
+      const upload = CLIENTS[protocol](rig)('/refuse', UPLOAD);
+      ends.add(await upload.catch((error: NodeJS.ErrnoException) => error.code));
+    }
+    expect(ends).toContain(413);
+    // By HTTP/1.1 the close of the connection may overtake the answer.
+    expect(protocol === 'h2' ? [413] : [413, 'ECONNRESET', 'EPIPE']).toEqual(
+      expect.arrayContaining([...ends]),
+    );
   });
 
   test.each(protocols)('an upload by %s that its replica cuts arrives once', async (protocol) => {

@@ -196,7 +196,9 @@ export class Rig {
 
   tls({ servername = 'a.test', protocols = ['http/1.1'], address = '127.0.0.1' } = {}): TLSSocket {
     const socket = this.tcp(443, address);
-    return connect({ socket, servername, ALPNProtocols: protocols, rejectUnauthorized: false });
+    const secure = connect({ socket, servername, ALPNProtocols: protocols, rejectUnauthorized: false });
+    // The rest of an upload may fail after its request has got an answer, and has stopped listening.
+    return secure.on('error', () => undefined);
   }
 
   http2(): ClientHttp2Session {
