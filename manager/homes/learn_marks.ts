@@ -1,12 +1,13 @@
 // Changes the records when a node reports a mark that they do not have for it. The marks outlive the cluster's state: a host
 // that joins again is known by them, and a restored state learns from them which copy is the newest.
 import type { Id } from '../../shared/model/meta.ts';
+import { isTerminal } from '../../shared/model/task.ts';
 import { isEarlierMark, isSameMark, type NodeMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { WriteTransaction } from '../store/api.ts';
 import { confirmed, leftBehind } from './marks.ts';
 import { stopUsers } from './move_steps.ts';
-import { copiesOf, copyOn, forgetCopy, putCopy } from './records.ts';
+import { copiesOf, copyOn, forgetCopy, hasStarted, isOnNode, putCopy } from './records.ts';
 import type { HomeWriter } from './settle.ts';
 import { siteOf } from './whereabouts.ts';
 
@@ -61,8 +62,21 @@ function followHost(
   kin: readonly Copy[],
 ): void {
   const isLast = kin.every((copy) => copy === former || generationOf(copy) < generationOf(former));
-  const returns = tx.get('node', former.nodeId) === undefined && state === 'current' && isLast;
+  // The task of a first plan has marked the data, so it may have written too.
+  const isFirstPlan = former.state === 'planned' && kin.length === 1;
+  const returns =
+    (tx.get('node', former.nodeId) === undefined || isFirstPlan) && state === 'current' && isLast;
   stopUsers(tx, [name], former.nodeId);
+  // The old entry never returns. A task that was sent there to begin new data would wait for it for ever.
+  for (const task of tx
+    .tasksByNode(former.nodeId)
+    .filter((one) => one.data && isOnNode(one) && !hasStarted(one))) {
+    tx.update('task', {
+      ...task,
+      desiredState: isTerminal(task.desiredState) ? task.desiredState : 'shutdown',
+      status: { ...task.status, state: 'orphaned', timestamp: tx.now, message: 'its host has joined again' },
+    });
+  }
   putCopy(tx, name, { ...former, ...siteOf(tx, nodeId), ...(returns && { state: 'home' }) });
   forgetCopy(tx, name, former.nodeId);
 }

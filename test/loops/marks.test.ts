@@ -211,6 +211,23 @@ describe('a home with a mark', () => {
     expect([where(), copies(), markAt('again')]).toEqual(['again', { again: 'home' }, first]);
   });
 
+  it('frees the tasks that were sent to the old entry of its host', async () => {
+    loops.behaviour = {
+      ...loops.behaviour,
+      start: ({ nodeId }) => (nodeId === home ? 'preparing' : 'running'),
+    };
+    const mounts = [{ ...MOUNTS[0], source: 'new' }];
+    const placement = { constraints: ['node.labels.a==b'], preferences: [], maxReplicas: 0, platforms: [] };
+    await loops.setNode(home, { labels: { a: 'b' } });
+    const task = taskSpec({ container: { ...taskSpec().container, mounts }, placement });
+    await loops.create('late', { mode: { kind: 'replicated', replicas: 1 }, task });
+    await loops.setNode(home, { state: 'down' });
+    await loops.setNode('again', { state: 'ready', labels: { a: 'b' } });
+    await register('again', first);
+    await pass();
+    expect(loops.running('late').map(({ nodeId }) => nodeId)).toEqual(['again']);
+  });
+
   describe('in a restored state', () => {
     beforeEach(async () => {
       loops.volumes.clear();
