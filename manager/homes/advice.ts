@@ -52,6 +52,10 @@ export function waysText(ways: readonly Way[]): string {
 /** For data whose home cannot run its tasks. */
 export function homeWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
   const on = caseOf(sources, home, names);
+  // A new leader learns within seconds whether the node is up. Until then, giving up would be the only other way.
+  if (on.view.get('node', home.nodeId)?.status.state === 'unknown') {
+    return [returnWay(on)];
+  }
   const isAway = isNodeAway(on.view, home.nodeId);
   if (!isAway && names.some((name) => copyOn(on.view, name, home.nodeId)?.trouble !== undefined)) {
     return troubleWays(sources, home, names);

@@ -331,3 +331,11 @@ it('a copy that is newer than the backup comes first, also after a move back', a
   await scene.setNode('n1', { state: 'down' });
   expect(kinds()).toEqual(['return', 'copy', 'restore', 'give-up']);
 });
+
+it('nothing is given up while a new leader has not heard of the home', async () => {
+  await database();
+  await scene.setNode('n2', { state: 'unknown' });
+  await scene.endAll('db', 'failed');
+  await scene.pass();
+  expect(kinds()).toEqual(['return']);
+});
