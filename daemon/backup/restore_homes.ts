@@ -16,6 +16,8 @@ import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
 const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
+/** Longer than the usual grace periods of databases. */
+const STOP_WAIT = { everyMs: 250, limitMs: 120_000 };
 
 interface Chosen {
   readonly backup: Backup;
@@ -35,26 +37,34 @@ export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment):
     );
   };
   const problems: string[] = [];
-  await eachOf(
-    byNode(await node.backup().prepareRestore(wish, run)),
-    NODES_AT_ONCE,
-    signal,
-    async (groups) => {
-      for (const group of groups) {
-        const left = await restoreGroup(run, wish, group, choose).catch((error: unknown) => [
-          `${group.data.map(({ name }) => dataText(name)).join(', ')} was not restored: ${readableMessage(error)}`,
-        ]);
-        signal.throwIfAborted();
-        problems.push(...left);
-      }
-    },
-  );
+  await eachOf(byNode(await prepare(run, wish)), NODES_AT_ONCE, signal, async (groups) => {
+    for (const group of groups) {
+      const left = await restoreGroup(run, wish, group, choose).catch((error: unknown) => [
+        `${group.data.map(({ name }) => dataText(name)).join(', ')} was not restored: ${readableMessage(error)}`,
+      ]);
+      signal.throwIfAborted();
+      problems.push(...left);
+    }
+  });
   if (wish.names.length === 0) {
     await tellUnrestored(run);
   }
   if (problems.length > 0) {
     throw backupFailed(problems.join('\n'));
   }
+}
+
+async function prepare(run: Run, wish: RestoreWish): Promise<readonly RestoreGroup[]> {
+  let groups: readonly RestoreGroup[] = [];
+  await poll({ ...STOP_WAIT, clock: run.clock, signal: run.signal }, async () => {
+    groups = await run.node.backup().prepareRestore(wish, run);
+    if (groups.some(({ isStopping }) => isStopping)) {
+      run.tell({ Progress: 'waiting until the tasks have ended' });
+      return undefined;
+    }
+    return true;
+  });
+  return groups;
 }
 
 /** @returns a sentence for each piece of the group that the backups cannot bring back */

@@ -52,7 +52,14 @@ export function planRestore(view: ReadView, wish: RestoreWish): readonly Restore
     }
     count(site);
     const obstacle = obstacleOn(view, site) || (isCopy ? '' : useObstacle(view, wanted.names, site));
-    return { data, nodeId: site.nodeId, hostname: site.hostname, obstacle };
+    const isStopping = obstacle !== '' && areStopping(view, wanted.names, site);
+    return {
+      data,
+      nodeId: site.nodeId,
+      hostname: site.hostname,
+      obstacle,
+      ...(isStopping && { isStopping }),
+    };
   });
 }
 
@@ -215,6 +222,16 @@ function chooseSite(
     best ??
     `no node is active${need}: add one, or choose one with \`skein volume restore --node\` and change the service afterwards`
   );
+}
+
+/** `service scale NAME=0` answers before its tasks have ended. */
+function areStopping(view: ReadView, names: readonly string[], { nodeId }: Site): boolean {
+  const isUnwanted = ({ serviceId }: Task) => {
+    const mode = view.get('service', serviceId)?.spec.mode;
+    return mode === undefined || (mode.kind === 'replicated' && mode.replicas === 0);
+  };
+  const tasks = isNodeAway(view, nodeId) ? [] : names.flatMap((name) => usersOn(view, name, nodeId));
+  return tasks.length > 0 && tasks.every(isUnwanted);
 }
 
 function useObstacle(view: ReadView, names: readonly string[], site: Site): string {

@@ -108,6 +108,8 @@ export interface RestoreGroup {
   readonly hostname: string;
   /** Why it cannot be restored. Empty if it can. */
   readonly obstacle: string;
+  /** The tasks that are in the way are being stopped. */
+  readonly isStopping?: true;
 }
 
 export interface BackupService {

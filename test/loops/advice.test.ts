@@ -1,6 +1,7 @@
 // Each way that skein advises is typed, and must do what it says: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
+import { planRestore } from '../../manager/backup/restore_plan.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
 import { beginMove, stopUsers } from '../../manager/homes/move_steps.ts';
 import { copyOn, putCopy } from '../../manager/homes/records.ts';
@@ -338,4 +339,15 @@ it('nothing is given up while a new leader has not heard of the home', async () 
   await scene.endAll('db', 'failed');
   await scene.pass();
   expect(kinds()).toEqual(['return']);
+});
+
+it('a restore right after a scale to 0 awaits the end of the task, and one beside a running task does not', async () => {
+  await database();
+  const plan = () => planRestore(scene.store.view, { names: ['data'], node: '', as: '' })[0];
+  expect([plan()?.obstacle, plan()?.isStopping]).toEqual([expect.stringContaining('in use'), undefined]);
+  scene.behaviour = { ...scene.behaviour, stopMs: 5_000 };
+  await scene.change('db', { mode: { kind: 'replicated', replicas: 0 } });
+  expect(plan()?.isStopping).toBe(true);
+  await scene.pass();
+  expect(plan()?.obstacle).toBe('');
 });
