@@ -34,7 +34,9 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
   const [newest] = (homes.length > 0 ? homes : kin.filter(({ state }) => state === 'left')).sort(
     (a, b) => generationOf(b) - generationOf(a),
   );
-  if (newest === undefined || told.state !== 'current') {
+  // On a home's own node, another mark is of a disk that has returned and hides it. Only a restored record is outdated.
+  const isHidden = own?.state === 'home' && own.restoredAt === undefined;
+  if (newest === undefined || told.state !== 'current' || isHidden) {
     return;
   }
   if (mark.generation >= generationOf(newest)) {

@@ -228,6 +228,11 @@ describe('a home with a mark', () => {
     expect(loops.running('late').map(({ nodeId }) => nodeId)).toEqual(['again']);
   });
 
+  it('does not become the data of a disk that returns with the same generation', async () => {
+    await register(home, { ...first, origin: 'before' });
+    expect([markAt(), record()?.trouble]).toEqual([first, 'other']);
+  });
+
   describe('in a restored state', () => {
     beforeEach(async () => {
       loops.volumes.clear();
