@@ -54,7 +54,9 @@ export class Day {
 
   /** Types a line that must succeed. */
   async type(line: string, typing?: Typing): Promise<CommandResult> {
-    const result = await this.attempt(line, typing);
+    const first = await this.attempt(line, typing);
+    // As with Swarm, an update is refused if the leader has changed the service meanwhile. People type it again.
+    const result = first.stderr.includes('update out of sequence') ? await this.attempt(line, typing) : first;
     if (result.code !== 0) {
       throw new Error(`\`${line}\` has failed:\n${result.stdout}${result.stderr}`);
     }
