@@ -60,16 +60,44 @@ export function backupsUpTo(
   return [last, ...before];
 }
 
+export interface Chosen {
+  readonly backup: Backup;
+  readonly part: Part;
+  /** The last backup of the generation before. */
+  readonly earlier: Backup | undefined;
+  /** The last backup of the name, if it was passed over because it has other data. */
+  readonly newer: Backup | undefined;
+}
+
+/** What a restore of files or of a dump reads. */
+export function choosePart(
+  backups: readonly Backup[],
+  moment: Moment,
+  data: RestoredData,
+): Chosen | undefined {
+  const isNamed = moment.backup !== '' || moment.at !== undefined;
+  const chosen = (isNamed ? lastPart : ownPart)(backups, data);
+  if (chosen === undefined) {
+    return undefined;
+  }
+  const index = backups.indexOf(chosen.backup);
+  return {
+    ...chosen,
+    earlier: earlierBackup(backups.slice(index), moment, data),
+    newer: backups.slice(0, index).find((backup) => partsOf(backup, data).length > 0),
+  };
+}
+
 /**
  * For a restore that names no backup and no time. A home may have gone back to earlier files, and then newer backups have
  * other data. They count only if none has this data.
  */
 export function ownPart(
   backups: readonly Backup[],
-  data: Pick<RestoredData, 'name' | 'from' | 'otherHomes' | 'marks'>,
+  data: Pick<RestoredData, 'name' | 'from' | 'otherHomes' | 'marks' | 'advisedAt'>,
 ): ReturnType<typeof lastPart> {
   const isOwn = ({ marks }: Part) => data.marks?.includes(marks.get(data.name) ?? '');
-  const own = backups.filter(({ parts }) => parts.some(isOwn));
+  const own = backups.filter(({ time, parts }) => time === data.advisedAt || parts.some(isOwn));
   return lastPart(own, data) ?? lastPart(backups, data);
 }
 
@@ -79,9 +107,7 @@ export function lastPart(
   { name, from, otherHomes }: Pick<RestoredData, 'name' | 'from' | 'otherHomes'>,
 ): { readonly backup: Backup; readonly part: Part } | undefined {
   for (const backup of backups) {
-    const parts = backup.parts.filter(
-      ({ kind, paths, nodeId }) => kind !== 'image' && paths.has(name) && !otherHomes.includes(nodeId),
-    );
+    const parts = partsOf(backup, { name, otherHomes });
     const part = parts.length > 1 ? parts.find(({ nodeId }) => nodeId === from) : parts[0];
     if (parts.length > 0) {
       if (part === undefined) {
@@ -93,6 +119,15 @@ export function lastPart(
     }
   }
   return undefined;
+}
+
+function partsOf(
+  { parts }: Backup,
+  { name, otherHomes }: Pick<RestoredData, 'name' | 'otherHomes'>,
+): readonly Part[] {
+  return parts.filter(
+    ({ kind, paths, nodeId }) => kind !== 'image' && paths.has(name) && !otherHomes.includes(nodeId),
+  );
 }
 
 /**

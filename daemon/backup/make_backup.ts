@@ -198,7 +198,7 @@ function workOf({ signal, tell }: Run, title: string): Work {
 
 function dataOf(outcomes: readonly Outcome[]) {
   return outcomes.flatMap(({ job: { kind, names, nodeId }, error }) =>
-    kind === 'image' ? [] : names.map((name) => ({ name, nodeId, error })),
+    kind === 'image' ? [] : names.map((name) => ({ name, nodeId, holds: kind, error })),
   );
 }
 

@@ -6,7 +6,7 @@ import type { RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
 import { FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, backupInvalid } from '../../worker/backup/errors.ts';
-import { backupsUpTo, earlierBackup, lastPart, type Moment, sourceText } from './choose.ts';
+import { backupsUpTo, choosePart, type Moment, sourceText } from './choose.ts';
 import type { Run } from './run.ts';
 
 export interface Dump {
@@ -31,7 +31,12 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
     ...backup,
     parts: backup.parts.filter(({ nodeId }) => from === '' || nodeId === from),
   }));
-  const last = lastPart(backups, { name, from, otherHomes: [] });
+  const home = await node.backup().describeData({ name, nodeId: from }, run);
+  const last = choosePart(
+    backups,
+    moment,
+    from === '' && home.from !== '' ? home : { ...home, from, otherHomes: [] },
+  );
   if (last === undefined) {
     throw backupFailed(`no backup has ${dataText(name)}: see \`skein backup ls\``);
   }
@@ -49,6 +54,9 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
       (error: Error) => output.destroy(error),
     );
   await hasBytes;
-  const earlier = earlierBackup(backups, moment, { name, otherHomes: [] });
-  return { source: sourceText(last.backup), earlier: earlier && sourceText(earlier), bytes: output };
+  return {
+    source: sourceText(last.backup),
+    earlier: last.earlier && sourceText(last.earlier),
+    bytes: output,
+  };
 }

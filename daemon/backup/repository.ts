@@ -71,11 +71,13 @@ export function contentsOf(
   return {
     id,
     completeAt: backups.find(({ isComplete }) => isComplete)?.time ?? 0,
+    times: backups.map(({ time }) => time),
     data: lastOfGenerations(backups).map(({ name, backup, part }) => ({
       name,
       nodeId: part.nodeId,
       mark: part.marks.get(name) ?? '',
       time: backup.time,
+      holds: part.kind === 'dump' ? 'dump' : 'files',
     })),
   };
 }

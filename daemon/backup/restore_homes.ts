@@ -1,16 +1,16 @@
 // Restores volumes and folders in a running cluster. A home changes only after its new node has all files on its disk, so
 // tasks wait until then, and a restore that fails can be repeated.
-import { earlierDataText } from '../../shared/api/backups.ts';
+import { BEFORE_LOADING, earlierDataText } from '../../shared/api/backups.ts';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { readableMessage } from '../../shared/errors.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
-import { type Backup, type Part, readBackups } from '../../worker/backup/catalog.ts';
+import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
-import { backupsUpTo, earlierBackup, lastPart, type Moment, ownPart, sourceText } from './choose.ts';
+import { backupsUpTo, type Chosen, choosePart, type Moment, sourceText } from './choose.ts';
 import { tellUnrestored } from './left_out.ts';
 import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
@@ -19,23 +19,11 @@ const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
 /** Longer than the usual grace periods of databases. */
 const STOP_WAIT = { everyMs: 250, limitMs: 120_000 };
 
-interface Chosen {
-  readonly backup: Backup;
-  readonly part: Part;
-  readonly earlier: Backup | undefined;
-}
-
 /** Restores as much as it can. @throws SkeinError `backup-failed` with all that is left */
 export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment): Promise<void> {
   const { node, restic, signal } = run;
   const backups = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, node.status().clusterId);
-  const isNamed = moment.backup !== '' || moment.at !== undefined;
-  const choose = (data: RestoredData): Chosen | undefined => {
-    const last = (isNamed ? lastPart : ownPart)(backups, data);
-    return (
-      last && { ...last, earlier: earlierBackup(backups.slice(backups.indexOf(last.backup)), moment, data) }
-    );
-  };
+  const choose = (data: RestoredData) => choosePart(backups, moment, data);
   const problems: string[] = [];
   await eachOf(byNode(await prepare(run, wish)), NODES_AT_ONCE, signal, async (groups) => {
     for (const group of groups) {
@@ -81,7 +69,7 @@ async function restoreGroup(
     if (last !== undefined && (isNew || last.part.kind === 'files')) {
       return { ...last, data };
     }
-    lacks.set(data.name, lackText(data.name, last !== undefined, !wish.names.includes(data.name)));
+    lacks.set(data.name, lackText(data, last));
     return [];
   });
   if (found.length === 0 || wish.names.some((name) => lacks.has(name))) {
@@ -90,6 +78,9 @@ async function restoreGroup(
   if (group.obstacle !== '') {
     throw backupFailed(group.obstacle);
   }
+  if (group.note !== undefined) {
+    run.tell({ Note: group.note });
+  }
   const fetches = found.map(({ data, part }) => fetchOf(data, part, wish.as));
   const answer = await orderFrom(run, group.nodeId, 'restore', `restoring on ${group.hostname}`, { fetches });
   for (const name of answer.strings('Aside')) {
@@ -97,14 +88,20 @@ async function restoreGroup(
   }
   await untilReported(run, group.nodeId, fetches);
   if (!isNew) {
-    await run.node.backup().commitRestore({ ...group, data: found.map(({ data }) => data) }, run);
+    const restored = found.map(({ data, backup }) => ({ ...data, restoredFrom: backup.time }));
+    await run.node.backup().commitRestore({ ...group, data: restored }, run);
   }
-  for (const { data, backup, part, earlier } of found) {
+  for (const { data, backup, part, earlier, newer } of found) {
     run.tell({
       Note: `Restored ${dataText(wish.as || data.name)} on ${group.hostname} from backup ${sourceText(backup)}`,
     });
     if (earlier !== undefined) {
       run.tell({ Note: earlierDataText(sourceText(earlier)) });
+    }
+    if (newer !== undefined) {
+      run.tell({
+        Note: `Backup ${sourceText(newer)} is newer, but has other data than the home had last. To get that, name it with --backup`,
+      });
     }
     for (const Note of differences(data, part, wish.as)) {
       run.tell({ Note });
@@ -123,10 +120,11 @@ async function untilReported(run: Run, nodeId: string, fetches: readonly Fetch[]
   });
 }
 
-function lackText(name: string, hasDump: boolean, isLost: boolean): string {
-  const word = shellWord(name);
-  if (hasDump) {
-    return `the backup of ${dataText(name)} is a dump, which only its program can load: get it with \`skein volume restore --stdout ${word}\``;
+/** The leader has worded the advice for a lost home. */
+function lackText({ name, advice }: RestoredData, dump: Chosen | undefined): string {
+  if (dump === undefined) {
+    return `no backup has ${dataText(name)}: ${advice ? `its tasks wait until you ${advice.giveUp}` : 'see `skein backup ls`'}`;
   }
-  return `no backup has ${dataText(name)}: ${isLost ? `its tasks wait until you run \`skein volume release ${word}\`` : 'see `skein backup ls`'}`;
+  const get = `get it with \`skein volume restore --stdout ${shellWord(name)}\`. ${BEFORE_LOADING}`;
+  return `the backup of ${dataText(name)} is a dump, which only its program can load: ${advice?.dump ?? get}`;
 }

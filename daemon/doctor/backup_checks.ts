@@ -4,6 +4,7 @@ import {
   type BackupState,
   type BackupStatus,
   backupState,
+  BEFORE_LOADING,
   type DataBackup,
   GAP_CURES,
   GAP_REASONS,
@@ -19,7 +20,7 @@ const SURPRISES: readonly GapReason[] = ['replicas', 'global', 'file', 'dump', '
 
 const WAYS_BACK = {
   files: '`skein volume restore` brings the earlier data back.',
-  dump: '`skein volume restore --stdout` gives you the earlier dump, which you must load yourself.',
+  dump: `\`skein volume restore --stdout\` gives you the earlier dump, which you must load yourself. ${BEFORE_LOADING}.`,
 };
 
 export function* checkBackups(status: BackupStatus, now: number): Generator<Finding> {
@@ -56,7 +57,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
   }
   for (const [method, way] of Object.entries(WAYS_BACK)) {
     const anew = textOf(
-      wanted.filter(({ EarlierAt, Method }) => EarlierAt !== undefined && Method === method),
+      wanted.filter(({ EarlierAt, Method, Holds = Method }) => EarlierAt !== undefined && Holds === method),
     );
     if (anew !== '') {
       yield finding(

@@ -88,11 +88,11 @@ function setAside(copies: readonly DataCopy[]): Finding {
 
 function onDrainedNode({ name, hostname, ways = [] }: DataCopy): readonly Finding[] {
   return ways
-    .filter(({ kind }) => kind === 'move')
+    .filter(({ kind }) => kind === 'move' || kind === 'restore')
     .map(({ text }) => ({
       ...SHOWN,
       severity: 'note',
-      problem: `The home of volume ${name} is ${hostname}, which is drained. Before you retire that node, ${text}.`,
+      problem: `The home of ${dataText(name)} is ${hostname}, which is drained. Before you retire that node, ${text}.`,
     }));
 }
 

@@ -11,6 +11,7 @@ import { isNodeAway, localHomes, methodOf } from '../homes/backups.ts';
 import { expectedAt } from '../homes/marks.ts';
 import { moveRecords } from '../homes/move_records.ts';
 import { type CopyRecord, usersOn } from '../homes/records.ts';
+import { hostText } from '../homes/waits.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
 import { groupHomes, type HomeGroup } from './groups.ts';
@@ -58,10 +59,11 @@ export function imageJobs(view: ReadView, copies: readonly ImageCopy[]): readonl
 }
 
 /** Why the node cannot run restic for the leader. Empty if it can. */
-export function obstacleOn(view: ReadView, { nodeId, hostname }: Site): string {
+export function obstacleOn(view: ReadView, site: Site): string {
+  const { nodeId, hostname } = site;
   const node = view.get('node', nodeId);
   if (node === undefined || isNodeAway(view, nodeId)) {
-    return `${hostname} is ${node === undefined ? 'not in the cluster' : 'down'}`;
+    return `${hostText(view, site)} is ${node === undefined ? 'not in the cluster' : 'down'}`;
   }
   return hasFeature(node, 'backups') ? '' : `${hostname} runs an earlier release: upgrade it`;
 }

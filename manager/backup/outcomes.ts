@@ -1,10 +1,15 @@
 // Decides what the store says of the backups of a home, from a try or from what the repository has. Pure.
-import { type BackupOutcome, NO_OUTCOME, type SavedName } from '../../shared/model/volumes/backup.ts';
+import {
+  type BackupOutcome,
+  NO_OUTCOME,
+  type SavedForm,
+  type SavedName,
+} from '../../shared/model/volumes/backup.ts';
 import type { RepositoryContents } from '../../shared/protocol/backup.ts';
 import { nextTime } from '../../shared/schedule/times.ts';
 
-/** Characters of all names. They are part of the cluster's object, which is written often. */
-const MAX_SAVED_NAMES_LENGTH = 32 * 1024;
+/** Characters of all names and marks. They are part of the cluster's object, which is written often. */
+const MAX_SAVED_NAMES_LENGTH = 64 * 1024;
 
 export function nextAfter(expression: string, time: number): number {
   return nextTime({ expression, timeZone: 'UTC' }, time, time);
@@ -16,42 +21,52 @@ export function oldAfter(schedule: string, time: number): number {
   return Math.round((dueAt + nextAfter(schedule, dueAt)) / 2);
 }
 
-/** @param goodAt of the last backup that the repository has, or 0 */
-export function withGoodAt(
+/** @param last the last backup that the repository has. Its time is 0 if there is none */
+export function withLastGood(
   before: BackupOutcome | undefined,
-  goodAt: number,
+  { time, holds }: { readonly time: number; readonly holds?: SavedForm },
   schedule: string,
 ): BackupOutcome {
-  const outcome = before ?? NO_OUTCOME;
-  return outcome.goodAt === goodAt
-    ? outcome
-    : { ...outcome, goodAt, oldAt: goodAt === 0 ? 0 : oldAfter(schedule, goodAt) };
+  const { goodAt, oldAt, error } = before ?? NO_OUTCOME;
+  const newOldAt = () => (time === 0 ? 0 : oldAfter(schedule, time));
+  return { goodAt: time, oldAt: goodAt === time ? oldAt : newOldAt(), error, ...(holds && { holds }) };
 }
 
 /**
- * When the data of a home was last saved, or 0. A moved or restored home has a new mark, and keeps the backup that it names.
- * @param saved the generations of this name
+ * The last backup of the data of a home. A restored home has a new mark, and keeps the backup that it names.
+ * @param home its marks are those of the generations that it continues
+ * @param contents its data are the generations of this name
  */
-export function lastSavedAt(
-  home: { readonly nodeId: string; readonly mark: string; readonly goodAt: number },
-  saved: RepositoryContents['data'],
-): number {
-  const own = saved.filter(
+export function lastSaved(
+  home: { readonly nodeId: string; readonly marks: readonly string[]; readonly backup: BackupOutcome },
+  { data, times }: Pick<RepositoryContents, 'data' | 'times'>,
+): { readonly time: number; readonly holds?: SavedForm } {
+  const { goodAt, holds } = home.backup;
+  const isUnmarked = home.marks.length === 0;
+  const own = data.filter(
     ({ nodeId, mark, time }) =>
-      time === home.goodAt || (mark === home.mark && (mark !== '' || nodeId === home.nodeId)),
+      time === goodAt || home.marks.includes(mark) || (isUnmarked && mark === '' && nodeId === home.nodeId),
   );
-  return own.reduce((last, { time }) => Math.max(last, time), 0);
+  const named = times.includes(goodAt) ? [{ time: goodAt, ...(holds && { holds }) }] : [];
+  return [...own, ...named].toSorted((a, b) => b.time - a.time)[0] ?? { time: 0 };
 }
 
-/** Newest first, as many as fit. */
+/** As many as fit: the newest generation of each name, and then the others. */
 export function savedNames(saved: RepositoryContents['data']): readonly SavedName[] {
-  const names = new Map<string, SavedName>();
+  const oldestFirst = saved.toSorted((a, b) => a.time - b.time);
+  const newest = new Map(oldestFirst.map((one) => [one.name, one]));
+  const ranked = new Set([
+    ...[...newest.values()].sort((a, b) => b.time - a.time),
+    ...oldestFirst.toReversed(),
+  ]);
+  const names: SavedName[] = [];
   let length = 0;
-  for (const { name, time } of saved.toSorted((a, b) => b.time - a.time)) {
-    if (!names.has(name) && length + name.length <= MAX_SAVED_NAMES_LENGTH) {
-      names.set(name, { name, time });
-      length += name.length;
+  for (const { name, time, mark, holds } of ranked) {
+    length += name.length + mark.length;
+    if (length > MAX_SAVED_NAMES_LENGTH) {
+      break;
     }
+    names.push({ name, time, ...(mark !== '' && { mark }), holds });
   }
-  return [...names.values()];
+  return names;
 }

@@ -9,21 +9,22 @@ import {
   markText,
   NO_OUTCOME,
 } from '../../shared/model/volumes/backup.ts';
-import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
+import type { Copy } from '../../shared/model/volumes/volume.ts';
 import type { BackupChange, BackupReport, RepositoryContents } from '../../shared/protocol/backup.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { notSupported, precondition } from '../control/errors.ts';
 import { imageVolumesAmong } from '../homes/backup_gaps.ts';
 import { localHomes } from '../homes/backups.ts';
+import { lineageOf } from '../homes/marks.ts';
 import { copyOn, putCopy } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { lastSavedAt, nextAfter, oldAfter, savedNames, withGoodAt } from './outcomes.ts';
+import { lastSaved, nextAfter, oldAfter, savedNames, withLastGood } from './outcomes.ts';
 
 const MAX_ERROR_LENGTH = 500;
 /** Records in one transaction. */
 const BATCH = 50;
-const NO_CONTENTS: RepositoryContents = { id: '', completeAt: 0, data: [] };
+const NO_CONTENTS: RepositoryContents = { id: '', completeAt: 0, times: [], data: [] };
 
 /** @param series is used if the cluster has none */
 export async function changeBackups(store: Store, change: BackupChange, series: Id): Promise<void> {
@@ -44,8 +45,9 @@ export async function changeBackups(store: Store, change: BackupChange, series: 
   const isSame = change.kind !== 'set' || isSameTarget(before, change.settings);
   const homes = localHomes(store.view).map(({ spec, copy }) => ({ name: spec.name, nodeId: copy.nodeId }));
   await putOutcomes(store, homes, ({ name, nodeId }, copy) => {
-    const home = { nodeId, mark: markText(markOf(copy)), goodAt: copy.backup?.goodAt ?? 0 };
-    return withGoodAt(isSame ? copy.backup : undefined, lastSavedAt(home, byName.get(name) ?? []), schedule);
+    const home = { nodeId, marks: lineageOf(copy).map(markText), backup: copy.backup ?? NO_OUTCOME };
+    const last = lastSaved(home, { times: contents.times, data: byName.get(name) ?? [] });
+    return withLastGood(isSame ? copy.backup : undefined, last, schedule);
   });
 }
 
@@ -61,7 +63,10 @@ export async function recordBackup(store: Store, report: BackupReport): Promise<
     error === ''
       ? { goodAt: report.startedAt, oldAt, error }
       : { ...before, error: beginningOf(error, MAX_ERROR_LENGTH) };
-  await putOutcomes(store, report.data, ({ error }, copy) => outcome(error, copy.backup));
+  await putOutcomes(store, report.data, ({ error, holds }, copy) => ({
+    ...outcome(error, copy.backup),
+    ...(error === '' && { holds }),
+  }));
   await store.update((tx) => {
     const backups = clusterOf(tx)?.backups;
     const pruneError = beginningOf(report.pruneError, MAX_ERROR_LENGTH);
@@ -70,6 +75,15 @@ export async function recordBackup(store: Store, report: BackupReport): Promise<
       backups && { ...backups, dueAt, outcome: outcome(report.error, backups.outcome), pruneError },
     );
   });
+}
+
+/** For a home that has just got the files of the backup of that time. Later backups have other data. */
+export function noteRestoredFiles(tx: WriteTransaction, name: string, nodeId: Id, time: number): void {
+  const copy = copyOn(tx, name, nodeId);
+  const schedule = clusterOf(tx)?.backups?.settings.schedule;
+  if (copy !== undefined && schedule !== undefined) {
+    putOutcome(tx, name, copy, withLastGood(copy.backup, { time, holds: 'files' }, schedule));
+  }
 }
 
 /** The first write of a restored cluster. */
@@ -139,7 +153,7 @@ function withContents(
   const isKnown = managersKnowRules(tx);
   return {
     ...backups,
-    outcome: withGoodAt(backups.outcome, contents.completeAt, backups.settings.schedule),
+    outcome: withLastGood(backups.outcome, { time: contents.completeAt }, backups.settings.schedule),
     ...(isKnown && contents.id !== '' && { repositoryId: contents.id }),
     ...(isKnown && contents.data.length > 0 && { saved: savedNames(contents.data) }),
   };
@@ -212,9 +226,14 @@ async function putOutcomes<T extends { readonly name: string; readonly nodeId: I
       for (const one of data.slice(at, at + BATCH)) {
         const copy = copyOn(tx, one.name, one.nodeId);
         if (copy !== undefined) {
-          putCopy(tx, one.name, { ...copy, backup: outcomeOf(one, copy) });
+          putOutcome(tx, one.name, copy, outcomeOf(one, copy));
         }
       }
     });
   }
+}
+
+function putOutcome(tx: WriteTransaction, name: string, copy: Copy, outcome: BackupOutcome): void {
+  const { holds: _, ...ofEveryRelease } = outcome;
+  putCopy(tx, name, { ...copy, backup: managersKnowRules(tx) ? outcome : ofEveryRelease });
 }

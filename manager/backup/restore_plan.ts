@@ -9,10 +9,16 @@ import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/proto
 import { absence } from '../../shared/task_volumes.ts';
 import { invalid, precondition } from '../control/errors.ts';
 import { resolve } from '../control/reference.ts';
+import { adviceWithoutFiles } from '../homes/advice_backups.ts';
+import { isActive } from '../homes/advice_case.ts';
 import { isNodeAway, localHomes, mountOf } from '../homes/backups.ts';
 import { isSingle } from '../homes/claims.ts';
+import { lastBackupOf } from '../homes/last_backup.ts';
+import { lineageOf } from '../homes/marks.ts';
+import { constraintProblem } from '../homes/move_plan.ts';
 import { activeMoveOf } from '../homes/move_records.ts';
 import { changeHome, stopUsers } from '../homes/move_steps.ts';
+import { nextTask } from '../homes/next_task.ts';
 import {
   bindingCopies,
   type CopyRecord,
@@ -22,12 +28,13 @@ import {
   hasStarted,
   usersOn,
 } from '../homes/records.ts';
-import { lineageOf } from '../homes/spares.ts';
+import { recordOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../homes/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { obstacleOn } from './backup_plan.ts';
 import { groupHomes } from './groups.ts';
+import { noteRestoredFiles } from './records.ts';
 
 interface Wanted {
   readonly names: readonly string[];
@@ -53,14 +60,25 @@ export function planRestore(view: ReadView, wish: RestoreWish): readonly Restore
     count(site);
     const obstacle = obstacleOn(view, site) || (isCopy ? '' : useObstacle(view, wanted.names, site));
     const isStopping = obstacle !== '' && areStopping(view, wanted.names, site);
+    const problem = isCopy ? undefined : constraintProblem(view, tasksOf(view, wanted), site);
     return {
       data,
       nodeId: site.nodeId,
       hostname: site.hostname,
       obstacle,
       ...(isStopping && { isStopping }),
+      ...(problem && { note: `Tasks will wait after this restore, because ${problem}` }),
     };
   });
+}
+
+/** @param nodeId empty: the only home, or the lost one of several */
+export function describeData(view: ReadView, name: string, nodeId: Id): RestoredData {
+  const homes = bindingCopies(view, name);
+  const [home, other] = homes.filter((copy) =>
+    nodeId === '' ? homes.length === 1 || isLost(view, name, copy.nodeId) : copy.nodeId === nodeId,
+  );
+  return describe(view, name, other === undefined ? home : undefined);
 }
 
 /**
@@ -76,6 +94,9 @@ export function commitRestore(tx: WriteTransaction, group: RestoreGroup): void {
     const from = [data.from, nodeId].find((id) => isHomeOn(tx, name, id)) ?? '';
     stopUsers(tx, [name], from || nodeId);
     changeHome(tx, name, from, { nodeId, hostname });
+    if (data.restoredFrom !== undefined) {
+      noteRestoredFiles(tx, name, nodeId, data.restoredFrom);
+    }
     if (from !== '' && tx.get('node', from) === undefined) {
       forgetCopy(tx, name, from);
     }
@@ -177,21 +198,33 @@ function constraintsOf(view: ReadView, { names, home }: Wanted): readonly string
   return [...new Set(users.flatMap(({ service }) => service.spec.task.placement?.constraints ?? []))];
 }
 
+function tasksOf(view: ReadView, { names, home }: Wanted): readonly Task[] {
+  return names
+    .flatMap((name) => usersOf(view, name, home))
+    .map(({ service, slot }) => nextTask(view, service, slot));
+}
+
 function describe(view: ReadView, name: string, home: Site | undefined): RestoredData {
   const [volume] = usersOf(view, name, home).flatMap(
     ({ service, slot }) => mountOf(view, service, slot, name)?.volume ?? [],
   );
-  const copy = home && copyOn(view, name, home.nodeId);
+  const record = home && recordOf(view, name, home);
+  const wasLost = home !== undefined && isLost(view, name, home.nodeId);
+  // A restored record is older than the backups.
+  const current = record?.copy.restoredAt === undefined ? record : undefined;
+  const advised =
+    current && (wasLost || !isActive(view, current.copy)) ? lastBackupOf(view, current) : undefined;
   const otherHomes = bindingCopies(view, name)
     .map(({ nodeId }) => nodeId)
     .filter((id) => id !== home?.nodeId);
   return {
     name,
     from: home?.nodeId ?? '',
-    wasLost: home !== undefined && isLost(view, name, home.nodeId),
+    wasLost,
     otherHomes,
-    // A restored record is older than the backups.
-    ...(copy && copy.restoredAt === undefined && { marks: lineageOf(copy).map(markText) }),
+    ...(current && { marks: lineageOf(current.copy).map(markText) }),
+    ...(advised?.isOwn && { advisedAt: advised.time }),
+    ...(record && wasLost && { advice: adviceWithoutFiles(view, record) }),
     labels: volume?.labels ?? {},
     options: volume?.driver?.options ?? {},
   };

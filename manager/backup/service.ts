@@ -13,6 +13,7 @@ import type {
   BackupReport,
   BackupRequest,
   BackupService,
+  RestoredData,
   RestoreGroup,
   RestoreWish,
 } from '../../shared/protocol/backup.ts';
@@ -25,7 +26,7 @@ import { type BackupSecret, sealBackup } from './format.ts';
 import { backupStatus } from '../homes/backups.ts';
 import { dataJobs, type ImageCopy, imageJobs } from './backup_plan.ts';
 import { changeBackups, inheritLabels, recordBackup } from './records.ts';
-import { commitRestore, planRestore } from './restore_plan.ts';
+import { commitRestore, describeData, planRestore } from './restore_plan.ts';
 
 /** After an election, nodes need a moment to call in and to list their images. */
 const REPORTS = { everyMs: 100, limitMs: 30_000 };
@@ -101,6 +102,16 @@ export class BackupMaker implements BackupService {
 
   record(report: BackupReport): Promise<void> {
     return recordBackup(this.dependencies.store, report);
+  }
+
+  async describeData({
+    name,
+    nodeId,
+  }: {
+    readonly name: string;
+    readonly nodeId: string;
+  }): Promise<RestoredData> {
+    return describeData(this.dependencies.store.view, name, nodeId);
   }
 
   async prepareRestore(wish: RestoreWish, { signal }: CallContext): Promise<readonly RestoreGroup[]> {

@@ -1,49 +1,40 @@
 // The one place that decides what a person can type when data is out of reach. Each list of ways begins with the one that
 // keeps most data, and ends with giving up. It states no facts about tasks: `waits.ts` does. Pure.
-import { humanDuration } from '../../shared/formats/units.ts';
-import { domainsOf } from '../../shared/model/networks/domains.ts';
-import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { type DataTrouble, isSameMark } from '../../shared/model/volumes/mark.ts';
-import { dataText, isFolder, markOf } from '../../shared/model/volumes/volume.ts';
+import { isFolder, markOf } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';
-import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
-import { clusterOf } from '../store/the_cluster.ts';
+import { backupWays, freshBackupWays } from './advice_backups.ts';
 import {
-  commandsText,
-  MAX_NAMED,
+  type AdviceSources,
+  type Case,
+  cancelCommands,
+  caseOf,
+  freeingCommands,
+  giveUpWay,
+  isActive,
+  otherNodes,
+} from './advice_case.ts';
+import {
+  activateCommand,
   pinCommand,
   referenceOf,
-  replicasOf,
-  scaleCommand,
   unmetOn,
   unpinCommands,
   updateCommand,
   way,
-  wordsOf,
 } from './advice_commands.ts';
-import { isLostNode, isNodeAway, methodOf } from './backups.ts';
+import { isLostNode, isNodeAway } from './backups.ts';
 import { homeClaims } from './claims.ts';
+import { lastBackupOf } from './last_backup.ts';
+import { lineageOf } from './marks.ts';
 import { cargoOf } from './move_plan.ts';
-import { bindingCopies, type CopyRecord, copyOn, hasStarted, usersOn, writerOf } from './records.ts';
-import { activeMoveOf } from './move_records.ts';
-import { backedUpAt, lineageOf, namesakeWith, recordOf, type SpareSources, sparesOf } from './spares.ts';
+import { bindingCopies, copyOn, writerOf } from './records.ts';
+import { namesakeWith, recordOf, sparesOf } from './spares.ts';
 import { listed } from './waits.ts';
 import { allows, constraintsOf, isPinnedTo, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
-
-export interface AdviceSources extends SpareSources {
-  /** Absent for a text that is stored, because an age would soon be wrong. */
-  readonly now?: number;
-}
-
-/** Data at its home, and the next task of each replica that depends on it. */
-interface Case extends AdviceSources {
-  readonly home: Site;
-  readonly names: readonly string[];
-  readonly tasks: readonly Task[];
-}
 
 export function waysText(ways: readonly Way[]): string {
   return ways.map(({ text }) => text).join(', or ');
@@ -60,9 +51,15 @@ export function homeWays(sources: AdviceSources, home: Site, names: readonly str
   if (!isAway && names.some((name) => copyOn(on.view, name, home.nodeId)?.trouble !== undefined)) {
     return troubleWays(sources, home, names);
   }
-  const rescue = isAway ? rescueWays(on) : [...moveWays(on), ...namedCopyWays(on)];
+  const rescue = isAway ? rescueWays(on) : [...moveWays(on), ...freshBackupWays(on), ...namedCopyWays(on)];
   const giveUp = giveUpWay(on);
-  return [returnWay(on), ...rescue, ...(giveUp.commands.length === 0 ? [] : [giveUp])];
+  // A new machine has taken the name of one that was lost with its disk.
+  const isReplaced = isLostNode(on.view, home.nodeId) && on.view.byName('node', home.hostname).length > 0;
+  return [
+    ...(isReplaced ? [] : [returnWay(on)]),
+    ...rescue,
+    ...(giveUp.commands.length === 0 ? [] : [giveUp]),
+  ];
 }
 
 /** For data that is missing, older or another on a node that is up. */
@@ -232,12 +229,6 @@ export function removalWay(view: ReadView, name: string, site: Site): Way {
     : way('remove', 'delete it with', [`skein volume rm ${which}`]);
 }
 
-function caseOf(sources: AdviceSources, home: Site, names: readonly string[]): Case {
-  const { tasks } = cargoOf(sources.view, names, home.nodeId);
-  const ofEachService = new Map(tasks.map((task) => [task.serviceName, task]));
-  return { ...sources, home, names, tasks: [...ofEachService.values()].slice(0, MAX_NAMED) };
-}
-
 function returnWay(on: Case): Way {
   const { view, home, names, tasks } = on;
   const node = view.get('node', home.nodeId);
@@ -254,7 +245,7 @@ function returnWay(on: Case): Way {
       : way('return', 'bring it back');
   }
   if (node.spec.availability !== 'active') {
-    return way('return', 'run', [`skein node update --availability active ${referenceOf(view, home)}`]);
+    return way('return', 'run', [activateCommand(view, home)]);
   }
   const allowing = unpinCommands(view, tasks, home);
   return allowing.length > 0
@@ -315,124 +306,8 @@ function rescueWays(on: Case): readonly Way[] {
   const isNewerThanBackup =
     own !== undefined &&
     left !== undefined &&
-    backedUpAt(view, own) < left.meta.updatedAt &&
+    (lastBackupOf(view, own)?.time ?? 0) < left.meta.updatedAt &&
     (markOf(own.copy) === undefined ||
       lineageOf(own.copy).some((mark) => isSameMark(mark, markOf(left.copy))));
   return isNewerThanBackup ? [copy, ...backups] : [...backups, copy];
-}
-
-/** @param target absent: the restore chooses */
-function backupWays(on: Case, target?: Site): readonly Way[] {
-  const { view, home, names, now } = on;
-  // The state in a backup is older than the record of that backup.
-  if (isLostNode(view, home.nodeId) && clusterOf(view)?.backups !== undefined) {
-    return [way('restore', 'bring back what the backup has with', ['skein backup restore'])];
-  }
-  const saved = names
-    .flatMap((name) => recordOf(view, name, home) ?? [])
-    .filter((one) => backedUpAt(view, one));
-  const files = saved.filter((record) => methodOf(view, record).kind !== 'dump');
-  const [record] = files.length > 0 ? files : saved;
-  if (record === undefined) {
-    return [];
-  }
-  const age = now === undefined ? '' : humanDuration(now - backedUpAt(view, record)).toLowerCase();
-  const whose = age && `, whose last backup is ${age} old`;
-  if (files.length === 0) {
-    return [dumpWay(on, record, whose)];
-  }
-  const restored = isNodeAway(view, home.nodeId) ? [record] : files;
-  const what =
-    files.length < names.length ? listed(files.map(({ spec }) => dataText(spec.name))) : 'the data';
-  const commands = restoreCommands(on, restored, target);
-  return [{ kind: 'restore', text: `restore ${what}${whose}: ${commandsText(commands)}`, commands }];
-}
-
-/** A restore takes the whole group of a node that is away. On a node that is up, no task may have the data meanwhile. */
-function restoreCommands(
-  on: Case,
-  records: readonly CopyRecord[],
-  target: Site | undefined,
-): readonly string[] {
-  const { view, home, tasks } = on;
-  const node = target === undefined ? '' : `--node ${referenceOf(view, target)} `;
-  const restore = `skein volume restore ${node}${wordsOf(records.map(({ spec }) => spec.name))}`;
-  if (isNodeAway(view, home.nodeId)) {
-    return [...cancelCommands(on), ...freeingCommands(on, target), restore];
-  }
-  const running = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []).filter(replicasOf);
-  // A restore replaces the tasks that only wait for their data.
-  const isIdle = records.every(
-    ({ spec, copy }) => copy.trouble !== undefined && !usersOn(view, spec.name, home.nodeId).some(hasStarted),
-  );
-  return running.length === 0 || (isIdle && target === undefined)
-    ? [restore]
-    : [scaleCommand(running, () => 0), restore, scaleCommand(running, replicasOf)];
-}
-
-/** Only its program can load a dump, so that starts empty first. A visitor could then run its application's installer. */
-function dumpWay(on: Case, { spec, copy }: CopyRecord, whose: string): Way {
-  const database = copy.writers[0]?.service ?? 'data';
-  const save = `skein volume restore --stdout ${shellWord(spec.name)} > ${database}.dump`;
-  const applications = applicationsOf(on);
-  const stop = applications.length === 0 ? [] : [scaleCommand(applications, () => 0)];
-  const empty = giveUpWay(on).commands;
-  const stopText = `stop its application${stop.length === 0 ? '' : ` with ${commandsText(stop)}`}`;
-  return {
-    kind: 'dump',
-    text: `load the data from a dump${whose} (save it with \`${save}\`; ${stopText}, so that no visitor finds an empty database; start ${database} empty with ${commandsText(empty)}; load the file, and start the application)`,
-    commands: [save, ...stop, ...empty],
-  };
-}
-
-/** The services that visitors reach, and that share a network with the data's services. */
-function applicationsOf({ view, tasks }: Case): readonly Service[] {
-  const own = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []);
-  const networksOf = ({ spec }: Service) => spec.task.networks.map(({ target }) => target);
-  const networks = new Set(own.flatMap(networksOf));
-  return [...view.all('service')]
-    .filter((service) => !own.includes(service) && replicasOf(service) > 0)
-    .filter(({ spec }) => domainsOf(spec).length > 0 || (spec.endpoint?.ports.length ?? 0) > 0)
-    .filter((service) => networksOf(service).some((id) => networks.has(id)))
-    .slice(0, MAX_NAMED);
-}
-
-/** A constraint that names an absent node would keep the tasks waiting, also for data that is released already. */
-function giveUpWay(on: Case): Way {
-  const { view, home, names } = on;
-  const bound = names.filter((name) => copyOn(view, name, home.nodeId)?.state !== 'left');
-  const hasOtherHome = (name: string) =>
-    bindingCopies(view, name).some(({ nodeId }) => nodeId !== home.nodeId);
-  const node = bound.some(hasOtherHome) ? `--node ${referenceOf(view, home)} ` : '';
-  return way('give-up', 'give up the data with', [
-    ...cancelCommands(on),
-    ...(isActive(view, home) ? [] : freeingCommands(on)),
-    ...(bound.length === 0 ? [] : [`skein volume release ${node}${wordsOf(bound)}`]),
-  ]);
-}
-
-/** A move waits minutes for a node that is away, and nothing else may take its data meanwhile. */
-function cancelCommands({ view, names }: Case): readonly string[] {
-  const moving = names.find((name) => activeMoveOf(view, name) !== undefined);
-  return moving === undefined ? [] : [`skein volume move --cancel ${shellWord(moving)}`];
-}
-
-/** Removes the constraints that keep the tasks from the target, or from every other node. */
-function freeingCommands(on: Case, target?: Site): readonly string[] {
-  const [fewest = []] = (target === undefined ? otherNodes(on) : [target])
-    .map((site) => unpinCommands(on.view, on.tasks, site))
-    .sort((a, b) => a.join().length - b.join().length);
-  return fewest;
-}
-
-/** The nodes besides the home that take tasks. */
-function otherNodes({ view, home }: Case): readonly Site[] {
-  return Array.from(view.all('node'), ({ id }) => siteOf(view, id)).filter(
-    (site) => site.nodeId !== home.nodeId && isActive(view, site),
-  );
-}
-
-function isActive(view: ReadView, { nodeId }: Site): boolean {
-  const node = view.get('node', nodeId);
-  return node !== undefined && absence(node) === undefined;
 }

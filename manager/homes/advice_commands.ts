@@ -1,4 +1,4 @@
-// Spells the commands that `advice.ts` names, and joins them into ways. It decides nothing about their order. Pure.
+// Spells the commands that the advice names, and joins them into ways. It decides nothing about their order. Pure.
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Way } from '../../shared/protocol/data.ts';
@@ -38,6 +38,10 @@ export function updateCommand(service: string, removed: readonly string[], added
     ...added.map((one) => `--constraint-add ${shellWord(one)}`),
   ];
   return `skein service update -d ${flags.join(' ')} ${service}`;
+}
+
+export function activateCommand(view: ReadView, site: Site): string {
+  return `skein node update --availability active ${referenceOf(view, site)}`;
 }
 
 export function scaleCommand(services: readonly Service[], count: (service: Service) => number): string {

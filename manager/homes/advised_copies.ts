@@ -1,7 +1,8 @@
 // Adds to the list of the cluster's data what a person can do about each copy. The doctor, `node rm` and `node drain` print it. Pure.
 import { mapped, type Sliced } from '../../shared/async/slices.ts';
 import type { DataCopy, DataList, Way } from '../../shared/protocol/data.ts';
-import { type AdviceSources, homeWays, removalWay } from './advice.ts';
+import { homeWays, removalWay } from './advice.ts';
+import type { AdviceSources } from './advice_case.ts';
 import { cargoOf, isHome } from './move_plan.ts';
 import type { CopyRecord } from './records.ts';
 import { isSuperseded, outlivesNode, recordOf } from './spares.ts';

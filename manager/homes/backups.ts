@@ -7,10 +7,12 @@ import { PAUSED_FOR_BACKUP } from '../../shared/model/task.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import { type BackupOutcome, NO_OUTCOME } from '../../shared/model/volumes/backup.ts';
 import { nameFor, sourceOf } from '../../shared/task_data.ts';
+import { withLastGood } from '../backup/outcomes.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { leftOutData } from './backup_gaps.ts';
 import { type Method, wishOf } from './backup_labels.ts';
+import { lastBackupOf } from './last_backup.ts';
 import { type CopyRecord, isCopyRecord, writerOf } from './records.ts';
 
 /** The web page shows the data of so many replicas of a service. */
@@ -96,16 +98,16 @@ function factsOf({ goodAt, oldAt, error }: BackupOutcome = NO_OUTCOME): BackupFa
 export function dataBackup(view: ReadView, home: CopyRecord): DataBackup {
   const { spec, copy } = home;
   const method = methodOf(view, home);
-  const earlier = copy.backup?.goodAt
-    ? undefined
-    : clusterOf(view)?.backups?.saved?.find(({ name }) => name === spec.name);
+  const last = lastBackupOf(view, home);
+  const schedule = clusterOf(view)?.backups?.settings.schedule ?? '';
   return {
     Name: spec.name,
     Node: copy.hostname,
     Method: method.kind,
-    ...factsOf(copy.backup),
+    ...factsOf(last?.isOwn ? withLastGood(copy.backup, { time: last.time }, schedule) : copy.backup),
     ...(method.kind === 'files' && method.without.length > 0 && { Without: method.without }),
-    ...(earlier && { EarlierAt: earlier.time }),
+    ...(last?.isOwn === false && { EarlierAt: last.time }),
+    ...(last?.holds && { Holds: last.holds }),
     ...(isUnused(view, home) && { Unused: true }),
   };
 }

@@ -95,6 +95,16 @@ function continued(copy: Copy, mark: DataMark, nextMark: DataMark): Copy {
   };
 }
 
+/** A later generation in the same record may have begun empty. */
+export function lineageOf(copy: Copy): readonly DataMark[] {
+  const { lineage = [] } = copy;
+  const mark = markOf(copy);
+  if (mark === undefined) {
+    return [];
+  }
+  return isSameMark(lineage[0], mark) ? lineage : [mark];
+}
+
 /** Newest first. A home that was released while its data was missing has no record any more. `volume rm` ends an id. */
 function marksOfEarlierTasks({ tx, places }: MarkWriter, name: string, task: Task): readonly DataMark[] {
   const removed = Array.from(places.marks.nodesWith(name), (nodeId) => places.marks.get(nodeId, name))
@@ -150,9 +160,9 @@ export function confirmed({ nextMark: _next, trouble: _trouble, ...copy }: Copy,
   return { ...copy, mark };
 }
 
-/** Only a home has trouble, or waits for news after a restore. */
-export function leftBehind({ trouble: _trouble, restoredAt: _at, ...copy }: Copy): Copy {
-  return { ...copy, state: 'left' };
+/** Only a home has trouble, or waits for news after a restore. With trouble, its backup is not one of the node's files. */
+export function leftBehind({ trouble, restoredAt: _at, backup, ...copy }: Copy): Copy {
+  return { ...copy, state: 'left', ...(backup && trouble === undefined && { backup }) };
 }
 
 /** A node could claim a home by its id, so workers must not be able to guess it. They do not know the token. */

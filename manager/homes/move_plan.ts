@@ -8,13 +8,14 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { DataMove } from '../../shared/model/volumes/data_move.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
+import { activateCommand, commandsText, MAX_NAMED, unmetOn, unpinCommands } from './advice_commands.ts';
 import { homeClaims } from './claims.ts';
 import { bindingCopies, copyOn, usersOn, writerOf } from './records.ts';
 import { recordsOn } from './release.ts';
 import { nextTask } from './next_task.ts';
-import { allows, constraintsOf, homesAround, type Site } from './whereabouts.ts';
+import { hostText, listed } from './waits.ts';
+import { allows, homesAround, type Site } from './whereabouts.ts';
 
 /** The homes of a group change in one transaction, and its tasks stop in one. */
 const MAX_VOLUMES = 50;
@@ -76,7 +77,7 @@ export function sourceProblem(view: ReadView, { names, tasks }: Cargo, from: Sit
 export function targetProblem(view: ReadView, { names, tasks }: Cargo, to: Site): string | undefined {
   const availability = view.get('node', to.nodeId)?.spec.availability ?? 'active';
   if (availability !== 'active') {
-    return `${to.hostname} takes no tasks: run \`skein node update --availability active ${shellWord(to.hostname)}\``;
+    return `${to.hostname} takes no tasks: run ${commandsText([activateCommand(view, to)])}`;
   }
   const taken = names.find(
     (name) => isHome(view, name, to.nodeId) || usersOn(view, name, to.nodeId).length > 0,
@@ -84,13 +85,17 @@ export function targetProblem(view: ReadView, { names, tasks }: Cargo, to: Site)
   if (taken !== undefined) {
     return `${to.hostname} has a volume ${taken} that is a home or in use: see \`skein volume ls --cluster\``;
   }
-  for (const task of tasks) {
-    const unmet = constraintsOf(task).find((one) => !allows(view, [one], to));
-    if (unmet !== undefined) {
-      return `a constraint keeps ${task.serviceName} from ${to.hostname}: run \`skein service update --constraint-rm ${shellWord(unmet)} ${task.serviceName}\``;
-    }
-  }
-  return nodeProblem(view, to);
+  return constraintProblem(view, tasks, to) ?? nodeProblem(view, to);
+}
+
+/** Names the constraints that keep these tasks from a new home, and how to remove them. */
+export function constraintProblem(view: ReadView, tasks: readonly Task[], to: Site): string | undefined {
+  const kept = tasks.filter((task) => unmetOn(view, task, to).length > 0);
+  const ofEachService = [...new Map(kept.map((task) => [task.serviceName, task])).values()];
+  const commands = unpinCommands(view, ofEachService.slice(0, MAX_NAMED), to);
+  return commands.length === 0
+    ? undefined
+    : `a constraint keeps ${listed(ofEachService.map(({ serviceName }) => serviceName))} from ${to.hostname}: run ${commandsText(commands)}`;
 }
 
 /** Why a move that has begun cannot go on. */
@@ -127,10 +132,10 @@ export function isHome(view: ReadView, name: string, nodeId: Id): boolean {
   return copy?.state === 'home' && copy.storage === 'local';
 }
 
-function nodeProblem(view: ReadView, { nodeId, hostname }: Site): string | undefined {
-  const node = view.get('node', nodeId);
+function nodeProblem(view: ReadView, site: Site): string | undefined {
+  const node = view.get('node', site.nodeId);
   return node === undefined
-    ? `${hostname} is not in the cluster`
+    ? `${hostText(view, site)} is not in the cluster`
     : upgradeProblem([node], 'data-moves', 'a move', 'node that takes part');
 }
 

@@ -1,10 +1,11 @@
 // Knows what else holds the data of a home, a backup or a copy on another node, and which copies hold nothing of their own.
-import { type DataMark, isSameMark } from '../../shared/model/volumes/mark.ts';
-import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
+import { isSameMark } from '../../shared/model/volumes/mark.ts';
+import { isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
-import { clusterOf } from '../store/the_cluster.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { isNodeAway } from './backups.ts';
+import { lastBackupOf } from './last_backup.ts';
+import { lineageOf } from './marks.ts';
 import { type CopyRecord, copiesOf, copyOn, isCopyRecord, putCopy } from './records.ts';
 import { type Site, siteOf } from './whereabouts.ts';
 
@@ -19,13 +20,6 @@ export function recordOf(view: ReadView, name: string, { nodeId }: Site): CopyRe
     .byName('volume', name)
     .filter(isCopyRecord)
     .find(({ copy }) => copy.nodeId === nodeId);
-}
-
-/** 0 if no backup can be restored. A home that has had no backup yet counts that of an earlier home. */
-export function backedUpAt(view: ReadView, { spec, copy }: CopyRecord): number {
-  const backups = clusterOf(view)?.backups;
-  const earlier = () => backups?.saved?.find(({ name }) => name === spec.name)?.time ?? 0;
-  return backups === undefined ? 0 : copy.backup?.goodAt || earlier();
 }
 
 /** The other nodes of the cluster with a copy that is nobody's home. The one that was left last comes first. */
@@ -61,7 +55,7 @@ export function outlivesNode(sources: SpareSources, record: CopyRecord): boolean
   return (
     copy.state === 'home' &&
     copy.storage === 'local' &&
-    (backedUpAt(sources.view, record) > 0 ||
+    (lastBackupOf(sources.view, record) !== undefined ||
       sparesOf(sources, spec.name, copy).length > 0 ||
       namesakeWith(sources, spec.name, copy) !== undefined)
   );
@@ -82,14 +76,4 @@ export function isSuperseded(view: ReadView, { spec, copy }: CopyRecord): boolea
   return copiesOf(view, spec.name)
     .filter(({ state, trouble, nodeId }) => state === 'home' && !trouble && !isNodeAway(view, nodeId))
     .some((home) => lineageOf(home).some((mark) => isSameMark(mark, markOf(copy))));
-}
-
-/** A later generation in the same record may have begun empty. */
-export function lineageOf(copy: Copy): readonly DataMark[] {
-  const { lineage = [] } = copy;
-  const mark = markOf(copy);
-  if (mark === undefined) {
-    return [];
-  }
-  return isSameMark(lineage[0], mark) ? lineage : [mark];
 }

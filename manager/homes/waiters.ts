@@ -5,15 +5,8 @@ import { waitsForData } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
-import {
-  type AdviceSources,
-  choiceWays,
-  foundWays,
-  homeWays,
-  silentWriterWays,
-  troubleWays,
-  waysText,
-} from './advice.ts';
+import { choiceWays, foundWays, homeWays, silentWriterWays, troubleWays, waysText } from './advice.ts';
+import type { AdviceSources } from './advice_case.ts';
 import { isNodeAway } from './backups.ts';
 import { claimsOf, homeClaims, isAtHome, tieOf } from './claims.ts';
 import { bindingCopies, isOnNode, writerOf } from './records.ts';

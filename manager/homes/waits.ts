@@ -31,7 +31,15 @@ export function silentWriterFact(view: ReadView, writer: Site): string {
 function nodeFact(view: ReadView, site: Site, obstacle: string): string {
   const node = view.get('node', site.nodeId);
   const state = node === undefined ? 'not in the cluster' : (absence(node) ?? obstacle);
-  return `waits for ${node?.description?.hostname ?? site.hostname} (${state})`;
+  return `waits for ${hostText(view, site)} (${state})`;
+}
+
+/** A new node may have the name of one that is gone. */
+export function hostText(view: ReadView, { nodeId, hostname }: Site): string {
+  const node = view.get('node', nodeId);
+  return node === undefined && view.byName('node', hostname).length > 0
+    ? `the former ${hostname}`
+    : (node?.description?.hostname ?? hostname);
 }
 
 export function hostsText(sites: readonly Site[]): string {

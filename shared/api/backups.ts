@@ -7,6 +7,10 @@ export const DUMP_SOURCE_HEADER = 'skein-backup';
 /** The same of the last backup with earlier data, if there is one. */
 export const EARLIER_DUMP_HEADER = 'skein-earlier-backup';
 
+/** For each text that names a dump, and not all its steps. */
+export const BEFORE_LOADING =
+  'Stop the application until the dump is loaded, so that no visitor finds an empty database';
+
 export interface BackupFacts {
   /** 0: never. */
   readonly GoodAt: number;
@@ -23,6 +27,8 @@ export interface DataBackup extends BackupFacts {
   readonly Without?: readonly string[];
   /** This data has no backup, but earlier data of its name has one from this time. */
   readonly EarlierAt?: number;
+  /** What the backup of `GoodAt` or `EarlierAt` has. Absent if that is not known. */
+  readonly Holds?: 'files' | 'dump';
   /** No service mounts it any more. */
   readonly Unused?: true;
 }

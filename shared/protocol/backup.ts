@@ -2,7 +2,7 @@
 // write work only on the leader, whose daemon drives backups and restores.
 import type { BackupStatus } from '../api/backups.ts';
 import type { Id, Labels } from '../model/meta.ts';
-import type { BackupSettings, ClusterBackups } from '../model/volumes/backup.ts';
+import type { BackupSettings, ClusterBackups, SavedForm } from '../model/volumes/backup.ts';
 import type { ExpectedData } from '../model/volumes/mark.ts';
 import type { CallContext } from './peer.ts';
 
@@ -22,12 +22,15 @@ export interface RepositoryContents {
   readonly id: string;
   /** Of the last complete backup, or 0. */
   readonly completeAt: number;
+  /** Of all its backups. */
+  readonly times: readonly number[];
   /** The last backup of each generation. `mark` is empty for data without one. */
   readonly data: readonly {
     readonly name: string;
     readonly nodeId: Id;
     readonly mark: string;
     readonly time: number;
+    readonly holds: SavedForm;
   }[];
 }
 
@@ -74,7 +77,12 @@ export interface BackupReport {
   /** Empty for a complete backup. */
   readonly error: string;
   readonly pruneError: string;
-  readonly data: readonly { readonly name: string; readonly nodeId: Id; readonly error: string }[];
+  readonly data: readonly {
+    readonly name: string;
+    readonly nodeId: Id;
+    readonly holds: SavedForm;
+    readonly error: string;
+  }[];
 }
 
 export interface RestoreWish {
@@ -96,6 +104,12 @@ export interface RestoredData {
   readonly otherHomes: readonly Id[];
   /** The generations that the home's files continue, as `markText` writes them. Absent: they are not known. */
   readonly marks?: readonly string[];
+  /** The time of the backup that the advice for this home names. Absent while the home can run its tasks. */
+  readonly advisedAt?: number;
+  /** For a lost home: what a person can type if the backups have only a dump, or nothing. */
+  readonly advice?: { readonly dump: string; readonly giveUp: string };
+  /** In a commit: the time of the backup from which the files came. */
+  readonly restoredFrom?: number;
   /** Of the volume, as its services define it. */
   readonly labels: Labels;
   readonly options: Readonly<Record<string, string>>;
@@ -110,6 +124,8 @@ export interface RestoreGroup {
   readonly obstacle: string;
   /** The tasks that are in the way are being stopped. */
   readonly isStopping?: true;
+  /** Why tasks will wait after the restore, and what ends that. */
+  readonly note?: string;
 }
 
 export interface BackupService {
@@ -121,6 +137,11 @@ export interface BackupService {
   change(change: BackupChange, context: CallContext): Promise<void>;
   plan(context: CallContext): Promise<readonly BackupJob[]>;
   record(report: BackupReport, context: CallContext): Promise<void>;
+  /** Any manager answers, also without a leader. @param data `nodeId` is empty for the only home */
+  describeData(
+    data: { readonly name: string; readonly nodeId: Id },
+    context: CallContext,
+  ): Promise<RestoredData>;
   /** First gives new machines the labels of lost nodes of their names, because constraints may ask for them. */
   prepareRestore(wish: RestoreWish, context: CallContext): Promise<readonly RestoreGroup[]>;
   commitRestore(group: RestoreGroup, context: CallContext): Promise<void>;

@@ -22,6 +22,7 @@ import {
 } from './backups/bed.ts';
 import { useBrowser } from './support/browser.ts';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
+import { LOCAL_SSH } from './support/command.ts';
 import { addressOf, clientAddress, type Host, lab, socketOf, stateOf } from './support/lab.ts';
 
 const SET = `backup set --keys-file ${KEYS_FILE}`;
@@ -189,6 +190,9 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     expect(await skein('h1', 'backup now')).toContain('Saved the dump of volume data on h2\n');
     expect(await attempt('h1', 'volume restore data')).toMatch(/^1 .*is a dump/);
     await byHand('h1', `skein volume restore --stdout data | cmp - ${fileOf('h2', 'data', 'sent')}`);
+    writeFileSync(`${FOLDER}/ssh`, LOCAL_SSH, { mode: 0o755 });
+    const bySsh = `PATH=${FOLDER}:$PATH skein -H ssh://h1${socketOf('h1')}`;
+    await byHand('h1', `${bySsh} volume restore --stdout data >got; cmp got ${fileOf('h2', 'data', 'sent')}`);
     await skein('h1', 'volume restore --as dumped data');
     expect(statSync(fileOf('h2', 'dumped', 'dump')).size).toBe(50_000_000);
     await byHand('h2', `cmp ${fileOf('h2', 'dumped', 'dump')} ${fileOf('h2', 'data', 'sent')}`);
@@ -198,6 +202,9 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     );
     rmSync(fileOf('h2', 'data', 'sent'));
     await skein('h1', 'service update -d db --label-rm skein.backup.dump');
+    expect(JSON.parse(await skein('h1', 'backup status --format json')).Data).toContainEqual(
+      expect.objectContaining({ Name: 'data', Method: 'files', Holds: 'dump' }),
+    );
     expect(await states()).toBe('complete\ncomplete\n');
   });
 

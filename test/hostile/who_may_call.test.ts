@@ -30,6 +30,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
     Change: NOBODY,
     Plan: NOBODY,
     Record: NOBODY,
+    DescribeData: NOBODY,
     PrepareRestore: NOBODY,
     CommitRestore: NOBODY,
   },

@@ -204,7 +204,11 @@ it('nothing new is stored or promised while a node runs release 1.1.0', async ()
   });
   await expect(set({ KeepDaily: 7 })).rejects.toThrow('needs this release on every manager');
   await expect(set({ AppendOnly: true })).rejects.toThrow('needs this release on every manager');
-  await changeBackups(loops.store, { kind: 'contents', contents: { id: 'x', completeAt: 0, data: [] } }, '');
+  await changeBackups(
+    loops.store,
+    { kind: 'contents', contents: { id: 'x', completeAt: 0, times: [], data: [] } },
+    '',
+  );
   expect(status().Cluster).not.toHaveProperty('RepositoryID');
   expect(leftOutLines(status())).toEqual([]);
 });

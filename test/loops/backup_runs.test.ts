@@ -3,11 +3,13 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { json } from 'node:stream/consumers';
+import { Readable } from 'node:stream';
+import { json, text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
 import { forgetNamed } from '../../daemon/backup/forget.ts';
 import { makeBackup } from '../../daemon/backup/make_backup.ts';
+import { readDump } from '../../daemon/backup/read_dump.ts';
 import { contentsOf } from '../../daemon/backup/repository.ts';
 import { restoreHomes } from '../../daemon/backup/restore_homes.ts';
 import type { Run } from '../../daemon/backup/run.ts';
@@ -59,6 +61,7 @@ const restic: Partial<Restic> = {
     during.state();
     return add(tags);
   },
+  read: (id, _file, _signal, use) => use(Readable.from([id])),
   forget: async (ids) => {
     during.forget();
     snapshots = snapshots.filter(({ id }) => !ids.includes(id));
@@ -312,4 +315,49 @@ it('the restore of a cluster names what its backups leave out', async () => {
   const run = runOn(leaderId);
   await restoreHomes(run, { names: [], node: '', as: '' }, { backup: '', at: undefined });
   expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(/^Not restored: g of each\./) });
+});
+
+const LAST = { backup: '', at: undefined };
+const ONLY_A = { names: ['a'], node: '', as: '' };
+
+it('a restore of an earlier backup makes that the backup of the home, also for the next restore', async () => {
+  await set({ Keep: 5 });
+  const [first, second] = [await backUp(), await backUp()];
+  await restoreHomes(runOn(leaderId), { ...ONLY_A, node: 'n2' }, { ...LAST, backup: first.snapshotId });
+  await loops.clock.advance(60_000);
+  expect(status().Data).toContainEqual(expect.objectContaining({ Name: 'a', GoodAt: first.time }));
+  await loops.setNode('n2', { state: 'down' });
+  const run = runOn(leaderId);
+  await restoreHomes(run, ONLY_A, LAST);
+  expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(`^Restored .* ${first.snapshotId}`) });
+  expect(run.tell).toHaveBeenCalledWith({
+    Note: expect.stringMatching(`^Backup ${second.snapshotId} .* is newer`),
+  });
+});
+
+it('a home that has gone back to earlier files gets their dump', async () => {
+  await set({ Keep: 5 });
+  await loops.change('a', { labels: { 'skein.backup.dump': 'dump' } });
+  const markAs = (generation: number, ...earlier: readonly number[]) => {
+    const markOf = (number: number) => ({ id: 'x', generation: number, origin: 'n1' });
+    const home = copiesOf(loops.store.view, 'a')[0] ?? expect.fail('no home');
+    const lineage = [generation, ...earlier].map(markOf);
+    return loops.store.update((tx) => putCopy(tx, 'a', { ...home, nextMark: markOf(generation), lineage }));
+  };
+  await markAs(1);
+  const { parts } = await backUp();
+  await markAs(2);
+  await backUp();
+  await markAs(3, 1);
+  const dump = await readDump(runOn(leaderId + 1), ONLY_A, LAST);
+  expect(await text(dump.bytes)).toBe(parts.find(({ kind }) => kind === 'dump')?.snapshotId);
+});
+
+it('a restore that finds a dump for a lost home names all steps, as the waiting task does', async () => {
+  await loops.change('a', { labels: { 'skein.backup.dump': 'dump' } });
+  await backUp();
+  await loops.setNode('n1', { state: 'down' });
+  await expect(restoreHomes(runOn(leaderId), ONLY_A, LAST)).rejects.toThrow(
+    /is a dump.*--stdout a > a\.dump.*stop its application.*`skein volume release a`/,
+  );
 });

@@ -52,7 +52,7 @@ const record = (error: string) =>
     startedAt: loops.store.now(),
     error,
     pruneError: '',
-    data: [{ name: 'a', nodeId: where('db'), error }],
+    data: [{ name: 'a', nodeId: where('db'), holds: 'files', error }],
   });
 
 it.each([

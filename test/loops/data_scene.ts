@@ -3,6 +3,7 @@
 import { EXIT_USAGE } from '../../cli/errors.ts';
 import { skein } from '../../cli/test/fake_daemon.ts';
 import { readSettings } from '../../daemon/api/backups/json.ts';
+import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
 import { Mover } from '../../manager/data_moves/mover.ts';
@@ -10,7 +11,9 @@ import { copiesOf } from '../../manager/homes/records.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
+import { markText } from '../../shared/model/volumes/backup.ts';
 import { isFolder, waitsForData } from '../../shared/model/volumes/volume.ts';
+import type { RepositoryContents } from '../../shared/protocol/backup.ts';
 import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
 import { taskSpec } from '../support/objects.ts';
 import { Loops } from './harness.ts';
@@ -53,6 +56,8 @@ export async function checkUsage(words: readonly string[]): Promise<void> {
 }
 
 export class DataScene extends OperatedLoops {
+  /** What the repository has, newest first. */
+  private saved: RepositoryContents['data'] = [];
   private readonly mover = new Mover({
     store: this.store,
     clock: this.clock,
@@ -106,8 +111,28 @@ export class DataScene extends OperatedLoops {
     };
     const settings = readSettings(new Fields(asked, 'Backup'), undefined);
     await changeBackups(this.store, { kind: 'set', settings }, 'series');
-    const data = names.map((name) => ({ name, nodeId: this.where(), error: '' }));
-    await recordBackup(this.store, { startedAt: this.store.now(), error: '', pruneError: '', data });
+    const time = this.store.now();
+    const parts = dataJobs(this.store.view)
+      .flatMap(({ kind, nodeId, data }) =>
+        data.map(({ name, expected }) => ({
+          name,
+          nodeId,
+          mark: markText(expected?.mark),
+          time,
+          holds: kind === 'dump' ? kind : ('files' as const),
+        })),
+      )
+      .filter(({ name }) => names.includes(name));
+    const data = parts.map((part) => ({ ...part, error: '' }));
+    await recordBackup(this.store, { startedAt: time, error: '', pruneError: '', data });
+    this.saved = [...parts, ...this.saved];
+    const contents = {
+      id: 'repository',
+      completeAt: time,
+      times: this.saved.map((one) => one.time),
+      data: this.saved,
+    };
+    await changeBackups(this.store, { kind: 'contents', contents }, 'series');
   }
 
   async type(...lines: readonly string[]): Promise<void> {
@@ -140,6 +165,8 @@ export class DataScene extends OperatedLoops {
         return this.api.moveData({ name: words[0] ?? '', from: '', to: last }, CONTEXT);
       case 'volume release':
         return this.api.releaseData({ names, node, dryRun: false }, CONTEXT);
+      case 'backup now':
+        return this.backUp(...dataJobs(this.store.view).flatMap((job) => job.names));
       case 'volume restore':
         return this.restore(names, node);
       default:
@@ -162,6 +189,9 @@ export class DataScene extends OperatedLoops {
     for (const group of planRestore(this.store.view, { names, node, as: '' })) {
       if (group.obstacle !== '') {
         throw new Error(group.obstacle);
+      }
+      if (group.data.some(({ name }) => this.saved.find((one) => one.name === name)?.holds === 'dump')) {
+        throw new Error('the backup is a dump');
       }
       await this.store.update((tx) => commitRestore(tx, group));
     }

@@ -150,9 +150,7 @@ export class NodeBackups {
       hasErrno(error, 'ENOENT') ? undefined : Promise.reject(error),
     );
     if (!found?.isDirectory()) {
-      throw backupFailed(
-        `there is no folder ${path}: restore it, or give it up with \`skein volume release\``,
-      );
+      throw backupFailed(`there is no folder ${path}, so it is not saved`);
     }
     return realpath(path);
   }

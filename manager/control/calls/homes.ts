@@ -15,7 +15,8 @@ import {
   type ReleaseDataRequest,
 } from '../../../shared/protocol/data.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { type AdviceSources, keepingWays, removalWay, waysText } from '../../homes/advice.ts';
+import { keepingWays, removalWay, waysText } from '../../homes/advice.ts';
+import type { AdviceSources } from '../../homes/advice_case.ts';
 import { withAdvice } from '../../homes/advised_copies.ts';
 import { absenceOf, inventory, replicasOf } from '../../homes/inventory.ts';
 import { activeMoveOf } from '../../homes/move_records.ts';

@@ -1,6 +1,6 @@
 // Refuses a change of a service that nobody typed, if its constraints exclude the home of its data.
 import type { Service } from '../../../shared/model/service.ts';
-import type { AdviceSources } from '../../homes/advice.ts';
+import type { AdviceSources } from '../../homes/advice_case.ts';
 import { exclusionProblem } from '../../homes/constraint_change.ts';
 import { precondition } from '../errors.ts';
 

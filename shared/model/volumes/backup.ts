@@ -45,6 +45,9 @@ export interface BackupSettings {
   readonly maxPauseMs: number;
 }
 
+/** What a backup has of a volume or folder. */
+export type SavedForm = 'files' | 'dump';
+
 export interface BackupOutcome {
   /** 0: never. */
   readonly goodAt: number;
@@ -52,12 +55,17 @@ export interface BackupOutcome {
   readonly oldAt: number;
   /** Why the last try failed. Empty if it did not. */
   readonly error: string;
+  /** Of the last good backup of a home. Absent if release 1.1.0 has recorded that. */
+  readonly holds?: SavedForm;
 }
 
 export interface SavedName {
   /** Of a volume, or the path of a folder. */
   readonly name: string;
   readonly time: number;
+  /** As `markText` writes it. Absent for data without a mark. */
+  readonly mark?: string;
+  readonly holds?: SavedForm;
 }
 
 /** A path that only the image of a service declares as a volume. */
@@ -78,7 +86,7 @@ export interface ClusterBackups {
   readonly pruneError: string;
   /** restic's id. Absent until a leader of 1.2.0 or later has opened the repository. */
   readonly repositoryId?: string;
-  /** The last backup of each name, whatever its generation. It outlives the homes. Absent if there is none. */
+  /** The last backup of each generation. A name's newest comes first. It outlives the homes. Absent if there is none. */
   readonly saved?: readonly SavedName[];
   /** As the nodes named them at the last backup. Absent if there was none. */
   readonly imageVolumes?: readonly ImageVolume[];

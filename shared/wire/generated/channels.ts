@@ -326,6 +326,7 @@ export interface ProtoGrpcType {
       RoutedService: MessageTypeDefinition<_skein_v1_RoutedService, _skein_v1_RoutedService__Output>
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
+      SavedForm: EnumTypeDefinition
       SavedName: MessageTypeDefinition<_skein_v1_SavedName, _skein_v1_SavedName__Output>
       ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>
       SeccompMode: EnumTypeDefinition

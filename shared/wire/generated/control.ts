@@ -342,6 +342,7 @@ export interface ProtoGrpcType {
       RootRotation: MessageTypeDefinition<_skein_v1_RootRotation, _skein_v1_RootRotation__Output>
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
+      SavedForm: EnumTypeDefinition
       SavedName: MessageTypeDefinition<_skein_v1_SavedName, _skein_v1_SavedName__Output>
       ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>
       SeccompMode: EnumTypeDefinition

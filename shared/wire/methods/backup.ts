@@ -18,6 +18,7 @@ export const backupMethods: MethodTable<BackupService> = {
   change: calls.unary('Change', backupJson(), emptyResponse),
   plan: calls.readWithoutRequest('Plan', backupJson()),
   record: calls.unary('Record', backupJson(), emptyResponse),
+  describeData: calls.unary('DescribeData', backupJson(), backupJson()),
   prepareRestore: calls.unary('PrepareRestore', backupJson(), backupJson()),
   commitRestore: calls.unary('CommitRestore', backupJson(), emptyResponse),
 };

@@ -1,13 +1,45 @@
 // Codec of the settings and outcomes of backups.
-import type { BackupOutcome, ClusterBackups, Periods } from '../../model/volumes/backup.ts';
-import { decodeDuration, decodeTime, encodeDuration, encodeTime, integer, required } from '../fields.ts';
+import type {
+  BackupOutcome,
+  ClusterBackups,
+  Periods,
+  SavedForm,
+  SavedName,
+} from '../../model/volumes/backup.ts';
+import {
+  decodeDuration,
+  decodeTime,
+  encodeDuration,
+  encodeTime,
+  enumCodec,
+  integer,
+  required,
+} from '../fields.ts';
 import type { BackupOutcome__Output } from '../generated/skein/v1/BackupOutcome.ts';
 import type { BackupPeriods__Output } from '../generated/skein/v1/BackupPeriods.ts';
 import type { ClusterBackups__Output } from '../generated/skein/v1/ClusterBackups.ts';
+import type { SavedForm__Output } from '../generated/skein/v1/SavedForm.ts';
+import type { SavedName__Output } from '../generated/skein/v1/SavedName.ts';
 import type { Encoded } from '../schema.ts';
 
-export function encodeOutcome({ goodAt, oldAt, error }: BackupOutcome): Encoded<BackupOutcome__Output> {
-  return { goodAtUs: encodeTime(goodAt), oldAtUs: encodeTime(oldAt), error };
+const savedForm = enumCodec<SavedForm__Output, SavedForm>()({
+  SAVED_FORM_UNSPECIFIED: undefined,
+  SAVED_FORM_FILES: 'files',
+  SAVED_FORM_DUMP: 'dump',
+});
+
+export function encodeOutcome({
+  goodAt,
+  oldAt,
+  error,
+  holds,
+}: BackupOutcome): Encoded<BackupOutcome__Output> {
+  return {
+    goodAtUs: encodeTime(goodAt),
+    oldAtUs: encodeTime(oldAt),
+    error,
+    holds: holds && savedForm.encode(holds),
+  };
 }
 
 export function decodeOutcome(wire: BackupOutcome__Output): BackupOutcome {
@@ -15,6 +47,7 @@ export function decodeOutcome(wire: BackupOutcome__Output): BackupOutcome {
     goodAt: decodeTime(wire.goodAtUs, 'BackupOutcome.good_at'),
     oldAt: decodeTime(wire.oldAtUs, 'BackupOutcome.old_at'),
     error: wire.error,
+    ...(wire.holds !== undefined && { holds: savedForm.decode(wire.holds, 'BackupOutcome.holds') }),
   };
 }
 
@@ -34,7 +67,7 @@ export function encodeBackups(backups: ClusterBackups): Encoded<ClusterBackups__
     outcome: encodeOutcome(backups.outcome),
     pruneError: backups.pruneError,
     repositoryId: backups.repositoryId ?? '',
-    saved: (backups.saved ?? []).map(({ name, time }) => ({ name, timeUs: encodeTime(time) })),
+    saved: (backups.saved ?? []).map(encodeSaved),
     imageVolumes: backups.imageVolumes ?? [],
   };
 }
@@ -63,9 +96,20 @@ export function decodeBackups(wire: ClusterBackups__Output): ClusterBackups {
     ...(wire.imageVolumes.length > 0 && {
       imageVolumes: wire.imageVolumes.map(({ serviceId, target }) => ({ serviceId, target })),
     }),
-    ...(wire.saved.length > 0 && {
-      saved: wire.saved.map(({ name, timeUs }) => ({ name, time: decodeTime(timeUs, 'SavedName.time') })),
-    }),
+    ...(wire.saved.length > 0 && { saved: wire.saved.map(decodeSaved) }),
+  };
+}
+
+function encodeSaved({ name, time, mark = '', holds }: SavedName): Encoded<SavedName__Output> {
+  return { name, timeUs: encodeTime(time), mark, holds: holds && savedForm.encode(holds) };
+}
+
+function decodeSaved({ name, timeUs, mark, holds }: SavedName__Output): SavedName {
+  return {
+    name,
+    time: decodeTime(timeUs, 'SavedName.time'),
+    ...(mark !== '' && { mark }),
+    ...(holds !== undefined && { holds: savedForm.decode(holds, 'SavedName.holds') }),
   };
 }
 

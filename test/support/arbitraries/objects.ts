@@ -308,7 +308,8 @@ export const nodeEncryption: Arbitrary<NodeEncryption> = record<NodeEncryption>(
   epoch: count,
 });
 
-const backupOutcome = record<BackupOutcome>({ goodAt: time, oldAt: time, error: text });
+const holds = fc.constantFrom('files', 'dump');
+const backupOutcome = record<BackupOutcome>({ goodAt: time, oldAt: time, error: text, holds }, ['holds']);
 
 const backups = record<ClusterBackups>(
   {
@@ -337,7 +338,9 @@ const backups = record<ClusterBackups>(
     pruneError: text,
     repositoryId: id,
     imageVolumes: fc.array(record<ImageVolume>({ serviceId: id, target: text }), { minLength: 1 }),
-    saved: fc.array(record<SavedName>({ name: text, time }), { minLength: 1 }),
+    saved: fc.array(record<SavedName>({ name: text, time, mark: id, holds }, ['mark', 'holds']), {
+      minLength: 1,
+    }),
   },
   ['repositoryId', 'saved', 'imageVolumes'],
 );

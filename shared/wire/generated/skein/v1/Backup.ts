@@ -31,6 +31,15 @@ export interface BackupClient extends grpc.Client {
   create(argument: _skein_v1_BackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_BackupPart__Output>;
   create(argument: _skein_v1_BackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_BackupPart__Output>;
   
+  DescribeData(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  DescribeData(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  DescribeData(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  DescribeData(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  describeData(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  describeData(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  describeData(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  describeData(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  
   GetSettings(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   GetSettings(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   GetSettings(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
@@ -85,6 +94,8 @@ export interface BackupHandlers extends grpc.UntypedServiceImplementation {
   
   Create: grpc.handleServerStreamingCall<_skein_v1_BackupRequest__Output, _skein_v1_BackupPart>;
   
+  DescribeData: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_BackupJson>;
+  
   GetSettings: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_BackupJson>;
   
   GetStatus: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_BackupJson>;
@@ -101,6 +112,7 @@ export interface BackupDefinition extends grpc.ServiceDefinition {
   Change: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
   CommitRestore: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
   Create: MethodDefinition<_skein_v1_BackupRequest, _skein_v1_BackupPart, _skein_v1_BackupRequest__Output, _skein_v1_BackupPart__Output>
+  DescribeData: MethodDefinition<_skein_v1_BackupJson, _skein_v1_BackupJson, _skein_v1_BackupJson__Output, _skein_v1_BackupJson__Output>
   GetSettings: MethodDefinition<_skein_v1_Empty, _skein_v1_BackupJson, _skein_v1_Empty__Output, _skein_v1_BackupJson__Output>
   GetStatus: MethodDefinition<_skein_v1_Empty, _skein_v1_BackupJson, _skein_v1_Empty__Output, _skein_v1_BackupJson__Output>
   Plan: MethodDefinition<_skein_v1_Empty, _skein_v1_BackupJson, _skein_v1_Empty__Output, _skein_v1_BackupJson__Output>

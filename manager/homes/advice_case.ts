@@ -1,0 +1,76 @@
+// The data that a piece of advice is about, and the commands that several ways share. Pure.
+import type { Task } from '../../shared/model/task.ts';
+import type { Way } from '../../shared/protocol/data.ts';
+import { absence } from '../../shared/task_volumes.ts';
+import { shellWord } from '../../shared/text.ts';
+import type { ReadView } from '../store/api.ts';
+import { MAX_NAMED, referenceOf, unpinCommands, way, wordsOf } from './advice_commands.ts';
+import { cargoOf } from './move_plan.ts';
+import { activeMoveOf } from './move_records.ts';
+import { bindingCopies, copyOn } from './records.ts';
+import type { SpareSources } from './spares.ts';
+import { type Site, siteOf } from './whereabouts.ts';
+
+export interface AdviceSources extends SpareSources {
+  /** Absent for a text that is stored, because an age would soon be wrong. */
+  readonly now?: number;
+}
+
+/** Data at its home, and the next task of each replica that depends on it. */
+export interface Case extends AdviceSources {
+  readonly home: Site;
+  readonly names: readonly string[];
+  readonly tasks: readonly Task[];
+}
+
+export function caseOf(sources: AdviceSources, home: Site, names: readonly string[]): Case {
+  const { tasks } = cargoOf(sources.view, names, home.nodeId);
+  const ofEachService = new Map(tasks.map((task) => [task.serviceName, task]));
+  return { ...sources, home, names, tasks: [...ofEachService.values()].slice(0, MAX_NAMED) };
+}
+
+/** A constraint that names an absent node would keep the tasks waiting, also for data that is released already. */
+export function giveUpWay(on: Case): Way {
+  const { view, home, names } = on;
+  const bound = names.filter((name) => copyOn(view, name, home.nodeId)?.state !== 'left');
+  const hasOtherHome = (name: string) =>
+    bindingCopies(view, name).some(({ nodeId }) => nodeId !== home.nodeId);
+  const node = bound.some(hasOtherHome) ? `--node ${referenceOf(view, home)} ` : '';
+  return way('give-up', 'give up the data with', [
+    ...cancelCommands(on),
+    ...(isActive(view, home) ? [] : freeingCommands(on)),
+    ...(bound.length === 0 ? [] : [`skein volume release ${node}${wordsOf(bound)}`]),
+  ]);
+}
+
+/** A move waits minutes for a node that is away, and nothing else may take its data meanwhile. */
+export function cancelCommands({ view, names }: Case): readonly string[] {
+  const moving = names.find((name) => activeMoveOf(view, name) !== undefined);
+  return moving === undefined ? [] : [`skein volume move --cancel ${shellWord(moving)}`];
+}
+
+/** Removes the constraints that keep the tasks from the target, or from every other node. */
+export function freeingCommands(on: Case, target?: Site): readonly string[] {
+  const site = target ?? easiestNode(on);
+  return site === undefined ? [] : unpinCommands(on.view, on.tasks, site);
+}
+
+/** The other node for which the fewest constraints must go. */
+export function easiestNode(on: Case): Site | undefined {
+  const [easiest] = otherNodes(on)
+    .map((site) => ({ site, length: unpinCommands(on.view, on.tasks, site).join().length }))
+    .sort((a, b) => a.length - b.length);
+  return easiest?.site;
+}
+
+/** The nodes besides the home that take tasks. */
+export function otherNodes({ view, home }: Case): readonly Site[] {
+  return Array.from(view.all('node'), ({ id }) => siteOf(view, id)).filter(
+    (site) => site.nodeId !== home.nodeId && isActive(view, site),
+  );
+}
+
+export function isActive(view: ReadView, { nodeId }: Site): boolean {
+  const node = view.get('node', nodeId);
+  return node !== undefined && absence(node) === undefined;
+}
