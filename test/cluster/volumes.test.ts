@@ -208,6 +208,9 @@ describe('a plain volume', () => {
       'rejected',
     );
     expect(await output(first, 'echo precious >/data/note; cat /data/note')).toBe('precious');
+    await eventually('the report of the volume', 20_000, async () =>
+      /^plain +h3 /m.test((await skein('volume ls --cluster')).stdout),
+    );
     await cluster.remove('plain');
 
     // Made anew without the constraint, as a stack that is deployed again.

@@ -7,7 +7,7 @@ import { VolumeTeller } from './volume_teller.ts';
 it('tells all volumes at the registration, and gathered changes during a session', async () => {
   const clock = new VirtualClock();
   const volumes = new Map<string, number>([['a', 1]]);
-  let changed = (): void => undefined;
+  let changed = (_isUrgent?: boolean): void => undefined;
   const source = {
     findPath: async (path: string) => ({ path, exists: false, dataId: '' }),
     dataVolumes: async (): Promise<readonly NodeVolume[]> =>
@@ -42,5 +42,14 @@ it('tells all volumes at the registration, and gathered changes during a session
   await clock.advance(1_000);
   await clock.advance(10_000);
   expect(said).toEqual(['+b -', '+a,c -b']);
+
+  // A new volume does not wait for the gathering that a use has begun, and further ones do not delay it.
+  changed();
+  for (const name of ['d', 'e']) {
+    volumes.set(name, 3);
+    changed(true);
+    await clock.advance(50);
+  }
+  expect(said.slice(2)).toEqual(['+d,e -']);
   teller.stop();
 });

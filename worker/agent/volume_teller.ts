@@ -16,13 +16,15 @@ import type { DataMarks } from '../volume/marks/data_marks.ts';
 
 /** Tasks that start or end together change many volumes. This gathers the changes into one message. */
 const GATHER_MS = 1_000;
+/** The next command may depend on a volume that has come or gone, so the leader must hear of that first. */
+const URGENT_MS = 100;
 
 export interface VolumeSource {
   /** Volumes whose data a service may need again. */
   dataVolumes(): Promise<readonly NodeVolume[]>;
   findPath(path: string): Promise<PathFinding>;
-  /** Calls the listener when a volume is new, removed or used. Returns a function that removes the listener. */
-  onChange(listener: () => void): () => void;
+  /** Calls the listener when a volume is new or removed, which is urgent, or used. Returns a function that removes it. */
+  onChange(listener: (isUrgent?: boolean) => void): () => void;
 }
 
 export type MarkSource = Pick<DataMarks, 'list' | 'obey' | 'onChange'>;
@@ -47,6 +49,7 @@ export class VolumeTeller {
   private readonly searches = new WorkQueue();
   private readonly sought = new Set<string>();
   private timer: Timer | undefined;
+  private isUrgent = false;
   private stopListening: readonly ((() => void) | undefined)[] = [];
 
   constructor(dependencies: {
@@ -62,7 +65,10 @@ export class VolumeTeller {
   }
 
   start(): void {
-    this.stopListening = [this.volumes, this.marks].map((source) => source?.onChange(() => this.schedule()));
+    this.stopListening = [
+      this.volumes.onChange((isUrgent) => this.schedule(isUrgent)),
+      this.marks?.onChange(() => this.schedule()),
+    ];
   }
 
   stop(): void {
@@ -129,13 +135,16 @@ export class VolumeTeller {
     return { volumes, ...(this.marks && { marks: await this.marks.list() }) };
   }
 
-  private schedule(): void {
-    if (this.send !== undefined) {
-      this.timer ??= this.clock.after(GATHER_MS, () => {
-        this.timer = undefined;
-        this.tell().catch((error: unknown) => this.warn(error));
-      });
+  private schedule(isUrgent = false): void {
+    if (this.send === undefined || (this.timer !== undefined && (this.isUrgent || !isUrgent))) {
+      return;
     }
+    this.timer?.cancel();
+    this.isUrgent = isUrgent;
+    this.timer = this.clock.after(isUrgent ? URGENT_MS : GATHER_MS, () => {
+      this.timer = undefined;
+      this.tell().catch((error: unknown) => this.warn(error));
+    });
   }
 
   private async tell(): Promise<void> {

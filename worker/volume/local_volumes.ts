@@ -65,7 +65,7 @@ export class LocalVolumes {
   private readonly copies = new Turns();
   /** Two volumes that chose a project at the same time would share one limit. */
   private readonly projects = new WorkQueue();
-  private readonly listeners = new Set<() => void>();
+  private readonly listeners = new Set<(hasComeOrGone: boolean) => void>();
   private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
 
   constructor(dependencies: LocalVolumesDependencies, options: { readonly root: string }) {
@@ -292,7 +292,7 @@ export class LocalVolumes {
   }
 
   /** Calls the listener when a volume is created, removed or used. Returns a function that removes the listener. */
-  onChange(listener: () => void): () => void {
+  onChange(listener: (hasComeOrGone: boolean) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
@@ -401,15 +401,15 @@ export class LocalVolumes {
       .get(name)
       .then((volume) => volume && this.records.touch(volume, this.clock.now()))
       .then(
-        () => this.changed(),
+        () => this.changed({ isOnlyUse: true }),
         (error: unknown) =>
           this.log.warn({ volume: name, error: errorMessage(error) }, 'cannot save when a volume was used'),
       );
   }
 
-  private changed(): void {
+  private changed({ isOnlyUse = false } = {}): void {
     for (const listener of this.listeners) {
-      listener();
+      listener(!isOnlyUse);
     }
   }
 

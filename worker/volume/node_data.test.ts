@@ -36,7 +36,7 @@ it('tells of each named volume and written path whether it is data of this node'
     volumes: { holdersOf: () => [], list: async () => volumes, onChange: never },
     tasks: { list: () => [writer], get: () => writer, onStatus: never },
   });
-  const examined = new Promise<void>((resolve) => data.onChange(resolve));
+  const examined = new Promise<void>((resolve) => data.onChange(() => resolve()));
   await data.dataVolumes();
   await examined;
   const told = (await data.dataVolumes()).map(({ name, storage = 'local' }) => [name, storage]);

@@ -71,11 +71,11 @@ export class NodeData {
     return { path, exists: storage !== undefined, dataId: hasData ? await folderId(path) : '' };
   }
 
-  onChange(listener: () => void): () => void {
+  onChange(listener: (isUrgent?: boolean) => void): () => void {
     const { volumes, tasks } = this.dependencies;
-    const changed = () => {
+    const changed = (isUrgent = false) => {
       this.isStale = true;
-      listener();
+      listener(isUrgent);
     };
     const stopVolumes = volumes.onChange(changed);
     const stopTasks = tasks.onStatus(({ taskId, status }) => {
