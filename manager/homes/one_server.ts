@@ -38,6 +38,8 @@ export interface Rival {
   readonly willWrite: boolean;
   /** The home names it as a writer, and not the task that asks. It keeps its place between two tasks. */
   readonly isOwner: boolean;
+  /** The home of its database, if the constraints of the task that asks exclude it. That task would begin empty. */
+  readonly excludedHome?: Copy;
 }
 
 /** The record keeps what the node has seen, because the rule must also hold while that node is down. */
@@ -140,6 +142,12 @@ function asRival({ view, task }: Seeker, service: Service, data: Written): Rival
   const willWrite = use !== undefined && wantsToRun(spec);
   const isOwner =
     willWrite && data.homes.some((home) => writerOf(home, spec.name) && !writerOf(home, task.serviceName));
+  const homes = data.homes.filter((home) => home.state === 'home' && writerOf(home, spec.name));
+  const isExcluded = !homes.some((home) => allows(view, constraintsOf(task), home));
+  const excludedHome = data.isDatabase && use !== undefined && isExcluded ? homes[0] : undefined;
+  if (excludedHome !== undefined) {
+    return { service, tasks, willWrite, isOwner: true, excludedHome };
+  }
   return willWrite || tasks.length > 0 ? { service, tasks, willWrite, isOwner } : undefined;
 }
 

@@ -144,7 +144,7 @@ function sharingsOf(sources: HomeSources, service: Service, stored?: Service): r
     if (text !== undefined) {
       sharings.push({ name, isDatabase, text });
     }
-    const rival = rivalsOf(seeker, data).find(({ willWrite }) => willWrite);
+    const rival = rivalsOf(seeker, data).find((one) => one.willWrite || one.excludedHome);
     if (rival !== undefined) {
       sharings.push({ name, isDatabase, other: rival.service, text: rivalText(spec.name, rival, data) });
     }
@@ -191,8 +191,15 @@ function growthText(serviceName: string, { name }: Written): string {
   return `${dataText(name)} is a database, and a further replica of ${serviceName} would be a second server on its files, or begin empty. Keep one replica: \`skein service scale ${serviceName}=1\`. If the replicas form a cluster, set ${LABEL}`;
 }
 
-function rivalText(serviceName: string, { service }: Rival, { name, isDatabase }: Written): string {
+function rivalText(
+  serviceName: string,
+  { service, excludedHome }: Rival,
+  { name, isDatabase }: Written,
+): string {
   const other = service.spec.name;
+  if (excludedHome !== undefined) {
+    return `${dataText(name)} is the database of ${other}, and ${serviceName} would be a second server that begins empty, because its constraints exclude ${excludedHome.hostname}. Let it run there, or give it other data. If that is meant, set ${LABEL}`;
+  }
   return isDatabase
     ? `${dataText(name)} is the database of ${other}, and ${serviceName} would be a second server for it. Stop the first with \`skein service scale ${other}=0\`, or give ${serviceName} other data. If it is no second server, mount the data read-only or set ${LABEL}`
     : `${other} and ${serviceName} run the same program, and both write ${dataText(name)}. Remove one of them, or give it other data. If that is meant, set ${LABEL}`;

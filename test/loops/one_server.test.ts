@@ -223,6 +223,20 @@ it('refuses a further replica of a database on a file server', async () => {
   await expect(create('new', { mount })).rejects.toMatchObject({ code: 'second-server' });
 });
 
+it('another service gets no empty twin of a database that is stopped', async () => {
+  const [there, elsewhere] = [['node.id==n1'], ['node.id==n2']];
+  await database({ constraints: there });
+  await store('new', { constraints: elsewhere });
+  await update('db', { constraints: there, replicas: 0 });
+  await pass();
+  expect(where('new')).toEqual([]);
+  expect(errors('new')).toContain('begins empty, because its constraints exclude');
+  await expect(create('third', { constraints: elsewhere })).rejects.toMatchObject({ code: 'second-server' });
+  await update('new', { constraints: there });
+  await pass();
+  expect(where('new')).toEqual(['n1']);
+});
+
 describe('a clustered database works', () => {
   it.each([
     ['as a global service', { mode: { kind: 'global' } }, {}, 3],
