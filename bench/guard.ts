@@ -1,7 +1,7 @@
 // What the guard of data adds to the start of a stateful task. Two services differ only in `skein.wait-for-data`, and a
 // cache has no marks. They start in turns, first on a new volume and then on the same one again.
 // Build, then as root: node dist/bench/guard.js [--rounds 40]
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -61,7 +61,7 @@ async function scale(name: string, replicas: number): Promise<void> {
   });
 }
 
-/** Waits for the task, and stops it. The daemons' own times count, so the pace of the polls does not. */
+/** Waits for the task, gives it data, and stops it. The daemons' own times count, so the pace of the polls does not. */
 async function timeStart(name: string): Promise<number> {
   let startMs = Number.NaN;
   await until(LIMIT_MS, `${name} runs`, async () => {
@@ -70,6 +70,8 @@ async function timeStart(name: string): Promise<number> {
     startMs = task ? Date.parse(task.Status.Timestamp) - Date.parse(task.CreatedAt) : Number.NaN;
     return task !== undefined;
   });
+  const { Mountpoint } = (await engine.call('GET', `/volumes/${name}`)) as { readonly Mountpoint: string };
+  await writeFile(join(Mountpoint, 'rows'), 'a row\n');
   await scale(name, 0);
   await until(LIMIT_MS, `${name} stops`, async () =>
     (await engine.tasks(name)).every(({ Status }) => Status.State !== 'running'),

@@ -59,7 +59,7 @@ export class VolumeRecords {
   async reread(name: string): Promise<boolean> {
     const records = await this.loaded();
     const known = records.get(name);
-    const stored = VOLUME_NAME.test(name) ? await this.read(name) : undefined;
+    const stored = VOLUME_NAME.test(name) ? await this.read(name, known?.usedAt) : undefined;
     if (same(known && { ...known, usedAt: 0 }, stored && { ...stored, usedAt: 0 })) {
       return false;
     }
@@ -225,10 +225,14 @@ export class VolumeRecords {
     return records;
   }
 
-  private async read(name: string): Promise<LocalVolume | undefined> {
+  /** @param usedAt if it is known, which saves a call */
+  private async read(name: string, usedAt?: number): Promise<LocalVolume | undefined> {
     const path = join(this.directory, name, META);
     const text = await readIfThere(path);
-    return text === undefined ? undefined : this.volumeOf(parseMeta(name, text), (await stat(path)).mtimeMs);
+    if (text === undefined) {
+      return undefined;
+    }
+    return this.volumeOf(parseMeta(name, text), usedAt ?? (await stat(path)).mtimeMs);
   }
 
   private async directoryId(): Promise<string> {

@@ -96,13 +96,14 @@ export class DataMarks implements Startable {
         throw new SkeinError('unavailable', 'data-changed', troubleText(expected.name, trouble));
       }
     }
-    await this.keep(user);
+    // A mark keeps its volume too.
+    await this.keep(user.kept.filter((name) => !user.data.some((marked) => marked.name === name)));
   }
 
   /** For a task that outlived the last skeind, which may have been an earlier release. */
   async resume(user: DataUser): Promise<void> {
     this.users.set(user.taskId, user.names);
-    await this.keep(user).catch((error: unknown) => this.warn(error));
+    await this.keep(user.kept).catch((error: unknown) => this.warn(error));
   }
 
   /** The task has ended. Data that it leaves empty cannot go missing. */
@@ -202,8 +203,8 @@ export class DataMarks implements Startable {
     });
   }
 
-  private async keep({ kept }: DataUser): Promise<void> {
-    for (const name of kept) {
+  private async keep(names: readonly string[]): Promise<void> {
+    for (const name of names) {
       await this.dependencies.storage.keep(name);
     }
   }
