@@ -8,15 +8,12 @@ import {
   type DataBackup,
   GAP_CURES,
   GAP_REASONS,
-  type GapReason,
   gapsOf,
+  SURPRISING_GAPS,
 } from '../../shared/api/backups.ts';
 import { EXCLUDE_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { type Finding, spanText } from './finding.ts';
-
-/** People take these for data that a backup has. The others are notes. */
-const SURPRISES: readonly GapReason[] = ['replicas', 'global', 'file', 'dump', 'template'];
 
 const WAYS_BACK = {
   files: '`skein volume restore` brings the earlier data back.',
@@ -94,7 +91,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
 function* checkLeftOut(status: BackupStatus): Generator<Finding> {
   for (const { reason, names } of gapsOf(status)) {
     yield finding(
-      SURPRISES.includes(reason) ? 'warning' : 'note',
+      SURPRISING_GAPS.includes(reason) ? 'warning' : 'note',
       `Backups leave out ${names}, because ${GAP_REASONS[reason]}. To have it saved, ${GAP_CURES[reason]}. If it needs no backup, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`,
       'status',
     );

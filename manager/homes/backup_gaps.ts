@@ -21,7 +21,7 @@ import { copiesOf, copyOn, hasStarted } from './records.ts';
 import { siteOf } from './whereabouts.ts';
 
 /** So that the status fits into one message. */
-const MAX_GAPS = 2_000;
+export const MAX_GAPS = 2_000;
 const MAX_NODES = 100;
 /** They are part of the cluster's object, which is written often. */
 const MAX_IMAGE_VOLUMES = { count: 200, length: 200 };
@@ -34,19 +34,18 @@ interface Gap {
   readonly nodeId: string;
 }
 
-/** @param dumped the names of the homes whose files are not saved, because a dump is */
-export function leftOutData(view: ReadView, dumped: ReadonlySet<string>): readonly LeftOutData[] {
-  const all: LeftOutData[] = [];
-  const imageVolumes = clusterOf(view)?.backups?.imageVolumes ?? [];
-  for (const service of view.all('service')) {
-    const ofImage = imageVolumes
-      .filter(({ serviceId, target }) => serviceId === service.id && !hasMount(service, target))
-      .map(({ target }): Mount => ({ type: 'volume', source: '', target, readOnly: false }));
-    for (const mount of [...service.spec.task.container.mounts.filter(isWritten), ...ofImage]) {
-      all.push(...leftOutOf(view, service, mount, dumped).slice(0, MAX_GAPS - all.length));
-    }
-  }
-  return all;
+/** @param isDumped says of a home that its files are not saved, because a dump is */
+export function gapsOfService(
+  view: ReadView,
+  service: Service,
+  isDumped: (name: string) => boolean,
+): readonly LeftOutData[] {
+  const ofImage = (clusterOf(view)?.backups?.imageVolumes ?? [])
+    .filter(({ serviceId, target }) => serviceId === service.id && !hasMount(service, target))
+    .map(({ target }): Mount => ({ type: 'volume', source: '', target, readOnly: false }));
+  return [...service.spec.task.container.mounts.filter(isWritten), ...ofImage]
+    .flatMap((mount) => leftOutOf(view, service, mount, isDumped))
+    .slice(0, MAX_GAPS);
 }
 
 /** Of the volumes that nodes have named, those that no spec shows. */
@@ -79,12 +78,12 @@ function leftOutOf(
   view: ReadView,
   service: Service,
   mount: Mount,
-  dumped: ReadonlySet<string>,
+  isDumped: (name: string) => boolean,
 ): readonly LeftOutData[] {
   const tasks = lastStarted(view, service);
   const gaps = (tasks.length === 0 ? [undefined] : tasks)
     .flatMap((task) => gapOf(view, service, mount, task) ?? [])
-    .filter(({ name, reason }) => reason !== 'dump' || dumped.has(name));
+    .filter(({ name, reason }) => reason !== 'dump' || isDumped(name));
   const path = mount.volume?.labels[PROJECT_PATH_LABEL];
   const isUnwanted = wishOf(service, mount).kind === 'excluded';
   const byName = new Map<string, { readonly reason: GapReason; readonly nodeIds: Set<string> }>();

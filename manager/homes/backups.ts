@@ -1,5 +1,5 @@
 // Says how each home is backed up, and how that last went. It reads only the store, so every manager can answer. Pure.
-import type { BackupFacts, BackupStatus, DataBackup } from '../../shared/api/backups.ts';
+import type { BackupFacts, BackupStatus, DataBackup, LeftOutData } from '../../shared/api/backups.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
@@ -10,7 +10,7 @@ import { nameFor, sourceOf } from '../../shared/task_data.ts';
 import { withLastGood } from '../backup/outcomes.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { leftOutData } from './backup_gaps.ts';
+import { gapsOfService, MAX_GAPS } from './backup_gaps.ts';
 import { type Method, wishOf } from './backup_labels.ts';
 import { lastBackupOf } from './last_backup.ts';
 import { type CopyRecord, isCopyRecord, writerOf } from './records.ts';
@@ -57,7 +57,6 @@ export function mountOf(view: ReadView, service: Service, slot: number, name: st
 export function backupStatus(view: ReadView): BackupStatus {
   const backups = clusterOf(view)?.backups;
   const data = localHomes(view).map((home) => dataBackup(view, home));
-  const dumped = new Set(data.filter(({ Method }) => Method === 'dump').map(({ Name }) => Name));
   return {
     ...(backups && {
       Cluster: {
@@ -77,9 +76,21 @@ export function backupStatus(view: ReadView): BackupStatus {
       },
     }),
     Data: data,
-    LeftOut: leftOutData(view, dumped),
+    LeftOut: [...view.all('service')]
+      .flatMap((service) => leftOutOfService(view, service))
+      .slice(0, MAX_GAPS),
     PausedTasks: backups === undefined ? [] : pausedTasks(view),
   };
+}
+
+/** What the service writes, and no backup saves. */
+export function leftOutOfService(view: ReadView, service: Service): readonly LeftOutData[] {
+  return gapsOfService(view, service, (name) =>
+    view
+      .byName('volume', name)
+      .filter(isCopyRecord)
+      .some((home) => isLocalHome(home) && methodOf(view, home).kind === 'dump'),
+  );
 }
 
 function pausedTasks(view: ReadView): readonly string[] {

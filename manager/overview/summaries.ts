@@ -18,13 +18,15 @@ import { countTasks } from '../control/calls/services.ts';
 import { isUpToDate } from '../control/calls/tasks.ts';
 import { dataWaitOf } from '../homes/waiters.ts';
 import type { ReadView } from '../store/api.ts';
-import { backupsOfService } from '../homes/backups.ts';
+import { backupsOfService, leftOutOfService } from '../homes/backups.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */
 export const MAX_TEXT_CHARACTERS = 500;
 /** A wait for data has commands, which must not be cut. */
 export const MAX_WAIT_CHARACTERS = 2_000;
+/** A name with a placeholder is left out once for each task. */
+const MAX_LEFT_OUT = 20;
 
 export function nodeName(node: Node): string {
   return node.description?.hostname || node.spec.name || node.id;
@@ -65,6 +67,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
   const counts = countTasks(view, service);
   const { policy } = readPolicy(spec);
   const backups = backupsOfService(view, service);
+  const leftOut = leftOutOfService(view, service).slice(0, MAX_LEFT_OUT);
   const addresses = new Map([
     ...spec.task.networks.map(({ target }) => [target, ''] as const),
     ...(endpoint?.virtualIps ?? [])
@@ -93,6 +96,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     Networks: [...addresses].map(([ID, cidr]) => ({ ID, VirtualIP: cidr.replace(/\/.*$/, '') })),
     Constraints: spec.task.placement?.constraints ?? [],
     ...(backups.length > 0 && { Backups: backups }),
+    ...(leftOut.length > 0 && { LeftOut: leftOut }),
   };
 }
 

@@ -50,6 +50,9 @@ export const GAP_REASONS = {
 
 export type GapReason = keyof typeof GAP_REASONS;
 
+/** People take these for data that a backup has. */
+export const SURPRISING_GAPS: readonly GapReason[] = ['replicas', 'global', 'file', 'dump', 'template'];
+
 /** How to have it saved. A person who has set a label knows. */
 export const GAP_CURES: Readonly<Record<Exclude<GapReason, 'label'>, string>> = {
   replicas: 'run one replica, or give each its own volume, such as data-{{.Task.Slot}}',

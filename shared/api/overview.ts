@@ -1,7 +1,7 @@
 // The JSON of `GET /skein/overview`: the cluster in short, and then its changes. The manager writes it and the web page reads it.
 // It leaves out environments, arguments, labels of services and credentials, because they may hold secrets.
 // Times are epoch milliseconds.
-import type { DataBackup } from './backups.ts';
+import type { DataBackup, LeftOutData } from './backups.ts';
 import type { DomainList } from './domain_list.ts';
 
 export interface Amounts {
@@ -57,6 +57,8 @@ export interface ServiceSummary {
   readonly Constraints: readonly string[];
   /** Of the homes that it writes. */
   readonly Backups?: readonly DataBackup[];
+  /** What it writes besides, and no backup saves. */
+  readonly LeftOut?: readonly LeftOutData[];
 }
 
 export interface TaskSummary {

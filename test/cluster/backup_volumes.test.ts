@@ -150,6 +150,21 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     await page.close();
   });
 
+  test('the web page names data that backups leave out', async () => {
+    await skein(
+      'h1',
+      `service create -d --name each --mode global --stop-grace-period 0s --mount src=own,dst=/own ${WEB_IMAGE}`,
+    );
+    onTestFinished(async () => void (await skein('h1', 'service rm each')));
+    const page = await browser.newPage();
+    await page.goto(await browser.serve(`unix://${socketOf('h1')}`));
+    await page.getByRole('link', { name: 'Services', exact: true }).click();
+    await page.getByText('data left out').waitFor();
+    await page.getByRole('link', { name: 'each', exact: true }).click();
+    await page.getByText('because a global service writes it').waitFor();
+    await page.close();
+  });
+
   test('a pause ends at its limit, and failed backups push out no good one', async () => {
     await skein('h1', 'backup set --max-pause 1s');
     closeGate('h2', 'files');

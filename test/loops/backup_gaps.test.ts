@@ -8,8 +8,12 @@ import { changeBackups } from '../../manager/backup/records.ts';
 import { excludeWarnings, wishOf } from '../../manager/homes/backup_labels.ts';
 import { backupStatus } from '../../manager/homes/backups.ts';
 import { copiesOf, putCopy } from '../../manager/homes/records.ts';
+import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
+import { summarizeService } from '../../manager/overview/summaries.ts';
 import { leftOutLines } from '../../shared/api/backups.ts';
 import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
+import { inSlices } from '../../shared/async/slices.ts';
+import { systemClock } from '../../shared/clock.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
@@ -211,4 +215,16 @@ it('nothing new is stored or promised while a node runs release 1.1.0', async ()
   );
   expect(status().Cluster).not.toHaveProperty('RepositoryID');
   expect(leftOutLines(status())).toEqual([]);
+});
+
+it('the web page and a metric name what is left out', async () => {
+  await create('app', [volume('a'), { ...volume('a'), target: '/again' }], TWO);
+  const { view } = loops.store;
+  expect(summarizeService(view, loops.service('app')).LeftOut).toContainEqual(
+    expect.objectContaining({ Name: 'a', Reason: 'replicas' }),
+  );
+  const metrics = await inSlices(systemClock, backupMetrics(view, 0));
+  expect(metrics.match(/^skein_data_left_out.*/gm)).toEqual([
+    'skein_data_left_out{name="a",service="app",reason="replicas"} 1',
+  ]);
 });

@@ -1,5 +1,5 @@
 // The backups of a service's data: a mark for lists, and a table for its page.
-import { backupState, type DataBackup } from '../../shared/api/backups.ts';
+import { backupState, type DataBackup, GAP_CURES, GAP_REASONS, type LeftOutData, SURPRISING_GAPS } from '../../shared/api/backups.ts';
 import type { ServiceSummary } from '../../shared/api/overview.ts';
 import { useFaultTime } from '../live/clock.ts';
 import type { Health } from '../model/health.ts';
@@ -12,6 +12,7 @@ const HEALTH = {
   none: { tone: 'idle', word: 'no backup' },
   good: { tone: 'good', word: 'backed up' },
   excluded: { tone: 'idle', word: 'left out' },
+  lacking: { tone: 'idle', word: 'data left out' },
 } as const satisfies Record<string, Health>;
 
 function healthOf(data: DataBackup, now: number): Health {
@@ -22,7 +23,10 @@ function healthOf(data: DataBackup, now: number): Health {
 export function BackupMark({ service }: { readonly service: ServiceSummary }) {
   const now = useFaultTime();
   const all = service.Backups?.map((data) => healthOf(data, now)) ?? [];
-  const worst = [HEALTH.failed, HEALTH.old, HEALTH.none].find((health) => all.includes(health));
+  if (service.LeftOut?.some(({ Reason }) => SURPRISING_GAPS.includes(Reason))) {
+    all.push(HEALTH.lacking);
+  }
+  const worst = [HEALTH.failed, HEALTH.old, HEALTH.lacking, HEALTH.none].find((health) => all.includes(health));
   return worst === undefined ? null : (
     <div>
       <Status health={worst} />
@@ -32,19 +36,42 @@ export function BackupMark({ service }: { readonly service: ServiceSummary }) {
 
 export function BackupTable({ service }: { readonly service: ServiceSummary }) {
   const now = useFaultTime();
-  return service.Backups === undefined ? null : (
+  const rows = [...(service.Backups ?? []).map((data) => homeRow(data, now)), ...(service.LeftOut ?? []).map(leftOutRow)];
+  return rows.length === 0 ? null : (
     <Section title="Data">
       <Table
-        rows={service.Backups.map((data) => ({ ...data, ID: `${data.Node} ${data.Name}` }))}
+        rows={rows}
         empty="No data."
         columns={[
-          ['Name', ({ Name }) => Name],
-          ['Home', ({ Node }) => Node, 'extra'],
-          ['Backup', (data) => <Status health={healthOf(data, now)} />],
-          ['Age', ({ GoodAt }) => (GoodAt === 0 ? '–' : <Age since={GoodAt} />)],
+          ['Name', ({ name }) => name],
+          ['Nodes', ({ nodes }) => nodes, 'extra'],
+          ['Backup', ({ health }) => <Status health={health} />],
+          ['Age', ({ goodAt }) => (goodAt === 0 ? '–' : <Age since={goodAt} />)],
         ]}
-        detail={(data) => data.Method !== 'excluded' && data.Error}
+        detail={({ detail }) => detail}
       />
     </Section>
   );
+}
+
+function homeRow(data: DataBackup, now: number) {
+  return {
+    ID: `${data.Node} ${data.Name}`,
+    name: data.Name,
+    nodes: data.Node,
+    health: healthOf(data, now),
+    goodAt: data.GoodAt,
+    detail: data.Method !== 'excluded' && data.Error,
+  };
+}
+
+function leftOutRow({ Name, Path, Nodes, Reason }: LeftOutData, index: number) {
+  return {
+    ID: `left out ${index}`,
+    name: Path ?? Name,
+    nodes: Nodes.join(', '),
+    health: HEALTH.excluded,
+    goodAt: 0,
+    detail: Reason !== 'label' && `No backup has it, because ${GAP_REASONS[Reason]}. To have it saved, ${GAP_CURES[Reason]}.`,
+  };
 }
