@@ -19,7 +19,7 @@ import { lineageOf } from '../homes/marks.ts';
 import { copyOn, putCopy } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { lastSaved, nextAfter, oldAfter, savedNames, withLastGood } from './outcomes.ts';
+import { lastSaved, nextAfter, oldAfter, savedNames, withLastGood } from '../homes/backup_outcomes.ts';
 
 const MAX_ERROR_LENGTH = 500;
 /** Records in one transaction. */

@@ -7,7 +7,7 @@ import { PAUSED_FOR_BACKUP } from '../../shared/model/task.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import { type BackupOutcome, NO_OUTCOME } from '../../shared/model/volumes/backup.ts';
 import { nameFor, sourceOf } from '../../shared/task_data.ts';
-import { withLastGood } from '../backup/outcomes.ts';
+import { withLastGood } from './backup_outcomes.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { gapsOfService, MAX_GAPS } from './backup_gaps.ts';
