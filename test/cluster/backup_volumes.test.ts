@@ -252,6 +252,8 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     await lab.kill('h1');
     rmSync(stateOf('h1'), { recursive: true });
     await lab.up(1);
+    // A scheduled backup that gave way may have left its lock.
+    await byHand('h1', 'restic unlock');
     await byHand(
       'h1',
       `restic snapshots --tag skein-cluster,complete
