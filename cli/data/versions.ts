@@ -1,4 +1,5 @@
 // What the commands `history` and `update` of secrets and configs have in common.
+import { untilInSequence } from '../client/out_of_sequence.ts';
 import type { DataObject, Service } from '../client/types.ts';
 import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
@@ -81,7 +82,7 @@ export async function updateData(
   stdout.write(`${Spec.Name} is at version ${newest?.Version}\n`);
   return await forEach(
     older.flatMap(({ Services }) => Services),
-    (name) => updateService(context, name, flags),
+    (name) => untilInSequence(() => updateService(context, name, flags)),
   );
 }
 

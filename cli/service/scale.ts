@@ -1,4 +1,5 @@
 // skein service scale: new numbers of replicas for services, then the wait for each.
+import { untilInSequence } from '../client/out_of_sequence.ts';
 import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -29,7 +30,7 @@ export const command = defineCommand({
     let failure: unknown;
     await forEach(args, async (arg) => {
       const { ref, replicas } = parseScale(arg);
-      scaled.push(await scale(context, ref, replicas));
+      scaled.push(await untilInSequence(() => scale(context, ref, replicas)));
     }).catch((error: unknown) => {
       failure = error;
     });
@@ -85,8 +86,11 @@ async function tryEach(context: Context, args: readonly string[]): Promise<numbe
   let code = 0;
   await forEach(args, async (arg) => {
     const { ref, replicas } = parseScale(arg);
-    const { service, call } = await scaleRequest(context.api, ref, replicas);
-    code = Math.max(code, await dryRun(context, service, call));
+    const result = await untilInSequence(async () => {
+      const { service, call } = await scaleRequest(context.api, ref, replicas);
+      return dryRun(context, service, call);
+    });
+    code = Math.max(code, result);
   });
   return code;
 }

@@ -1,5 +1,6 @@
 // skein service update: reads the service, changes its spec by the flags, writes it back, and waits.
 import { isDeepStrictEqual } from 'node:util';
+import { untilInSequence } from '../client/out_of_sequence.ts';
 import { registryAuthFor } from '../client/registry_auth.ts';
 import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -55,28 +56,21 @@ export const command = defineCommand({
             flags,
           );
     const newImage = built ?? flags.image;
-    // Read after the build, because the service may change meanwhile.
-    const service = await read();
-    const body = flags.rollback ? service.Spec : await newSpec();
-    const image = newImage ?? service.Spec.TaskTemplate.ContainerSpec.Image;
-    const auth = flags['with-registry-auth'] ? await registryAuthFor(image, { env, stderr }) : undefined;
-    const call = {
-      query: {
-        version: service.Version.Index,
-        resolveImage: newImage === undefined ? undefined : 'true',
-        rollback: flags.rollback ? 'previous' : undefined,
-        registryAuthFrom: auth === undefined ? (flags.rollback ? 'previous-spec' : 'spec') : undefined,
-      },
-      body,
-      ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }),
-    };
+    const inSequence = <T>(change: () => Promise<T>) => (flags.rollback ? change() : untilInSequence(change));
     if (flags['dry-run']) {
-      return dryRun(context, service, call);
+      return inSequence(async () => {
+        const { service, call } = await request();
+        return dryRun(context, service, call);
+      });
     }
-    const answer = await api.post<{ readonly Warnings?: readonly string[] | null } | undefined>(
-      `/services/${service.ID}/update`,
-      call,
-    );
+    const { service, body, answer } = await inSequence(async () => {
+      const { service, call } = await request();
+      const answer = await api.post<{ readonly Warnings?: readonly string[] | null } | undefined>(
+        `/services/${service.ID}/update`,
+        call,
+      );
+      return { service, body: call.body, answer };
+    });
     for (const warning of answer?.Warnings ?? []) {
       stderr.write(`${warning}\n`);
     }
@@ -93,7 +87,26 @@ export const command = defineCommand({
     }
     return code;
 
-    async function newSpec(): Promise<Json> {
+    /** Reads after the build, because the service may change meanwhile. */
+    async function request() {
+      const service = await read();
+      const body = flags.rollback ? service.Spec : await newSpec(service);
+      const image = newImage ?? service.Spec.TaskTemplate.ContainerSpec.Image;
+      const auth = flags['with-registry-auth'] ? await registryAuthFor(image, { env, stderr }) : undefined;
+      const call = {
+        query: {
+          version: service.Version.Index,
+          resolveImage: newImage === undefined ? undefined : 'true',
+          rollback: flags.rollback ? 'previous' : undefined,
+          registryAuthFrom: auth === undefined ? (flags.rollback ? 'previous-spec' : 'spec') : undefined,
+        },
+        body,
+        ...(auth !== undefined && { headers: { 'x-registry-auth': auth } }),
+      };
+      return { service, call };
+    }
+
+    async function newSpec(service: Service): Promise<Json> {
       const [networksAdded, networksRemoved, secretsAdded, configsAdded] = await Promise.all([
         resolveNetworks(api, flags['network-add']),
         resolveNetworks(

@@ -100,7 +100,3 @@ export function accepting(...statuses: readonly number[]): (error: unknown) => u
     throw error;
   };
 }
-
-export function isOutOfSequence(error: unknown): boolean {
-  return error instanceof ApiError && error.message.includes('out of sequence');
-}

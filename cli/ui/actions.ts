@@ -1,11 +1,9 @@
 // Makes the changes that the page's buttons ask for. Specs are read and written here, so that their secrets stay out of the browser.
-import { ApiError, type Client } from '../client/client.ts';
+import type { Client } from '../client/client.ts';
+import { untilInSequence } from '../client/out_of_sequence.ts';
 import type { Service, ServiceSpec, SwarmNode } from '../client/types.ts';
 import type { Action } from '../../shared/api/ui_messages.ts';
 import { checkedId, Refusal } from './refusal.ts';
-
-/** The leader changes a service too while it updates it. */
-const MAX_ATTEMPTS = 3;
 
 /** @throws Refusal */
 export function readAction({ kind, id, replicas }: Readonly<Record<string, unknown>>): Action {
@@ -26,19 +24,9 @@ export function readAction({ kind, id, replicas }: Readonly<Record<string, unkno
 }
 
 /** @returns the daemon's warnings */
-export async function perform(api: Client, action: Action): Promise<readonly string[]> {
+export function perform(api: Client, action: Action): Promise<readonly string[]> {
   const change = action.kind === 'drain' || action.kind === 'activate' ? changeNode : changeService;
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await change(api, action);
-    } catch (error) {
-      const isStale = error instanceof ApiError && error.message.includes('update out of sequence');
-      // A rollback is never retried, because the other change may have been a rollback too.
-      if (!isStale || action.kind === 'rollback' || attempt === MAX_ATTEMPTS) {
-        throw error;
-      }
-    }
-  }
+  return action.kind === 'rollback' ? change(api, action) : untilInSequence(() => change(api, action));
 }
 
 async function changeNode(api: Client, { kind, id }: Action): Promise<readonly string[]> {

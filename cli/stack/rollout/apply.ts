@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import { archiveTarget, carrierName, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { Client } from '../../client/client.ts';
 import { jsonLines } from '../../client/json_lines.ts';
+import { untilInSequence } from '../../client/out_of_sequence.ts';
 import { registryAuthFor } from '../../client/registry_auth.ts';
 import type { DataObject, Network, Service, ServiceSpec, Task } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
@@ -12,12 +13,10 @@ import { madeImageId } from '../images.ts';
 import { type ClusterState, type LargeArchive, mountsOf, type Payload, volumeLabels } from '../model.ts';
 import { handovers } from '../plan/domains.ts';
 import type { Plan, Step } from '../plan/plan.ts';
-import { accepting, callEach, isOutOfSequence, ofStack } from '../read_cluster.ts';
+import { accepting, callEach, ofStack } from '../read_cluster.ts';
 import { checkInterrupt, type Lease, rest } from './lease.ts';
 import { hasNewImage, type Ids, idsIn, requestOf } from './request.ts';
 
-/** The managers also write services, for example their status. */
-const VERSION_TRIES = 10;
 const POLL_MS = 100;
 /** For a task's end, beyond its grace period. */
 const END_SLACK_MS = 120_000;
@@ -166,22 +165,17 @@ export async function finish({ context, plan, cluster, lease }: Rollout): Promis
   await removeServices(context, plan.stack, plan.removedLast);
 }
 
-export async function atNewestVersion<T>(
+export function atNewestVersion<T>(
   api: Client,
   service: Service,
   call: (version: number) => Promise<T>,
 ): Promise<T> {
-  let { Version } = service;
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await call(Version.Index);
-    } catch (error) {
-      if (!isOutOfSequence(error) || tries === VERSION_TRIES) {
-        throw error;
-      }
-      ({ Version } = await api.get<Service>(`/services/${service.ID}`));
-    }
-  }
+  let isFirst = true;
+  return untilInSequence(async () => {
+    const { Version } = isFirst ? service : await api.get<Service>(`/services/${service.ID}`);
+    isFirst = false;
+    return call(Version.Index);
+  });
 }
 
 async function removeServices(context: Context, stack: string, services: readonly Service[]): Promise<void> {

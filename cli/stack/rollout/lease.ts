@@ -2,11 +2,12 @@
 // a config of that name. Its owner rewrites it every few seconds. Nobody compares the clocks of two machines.
 import { RELEASE_STATE_LABEL, type ReleaseState } from '../../../shared/api/stack_history.ts';
 import type { Client } from '../../client/client.ts';
+import { isOutOfSequence } from '../../client/out_of_sequence.ts';
 import type { DataObject } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { CliError, EXIT_INTERRUPTED } from '../../errors.ts';
 import type { StackSpecs } from '../model.ts';
-import { accepting, isOutOfSequence } from '../read_cluster.ts';
+import { accepting } from '../read_cluster.ts';
 import { type NewRelease, readReleases, releaseConfig } from '../releases.ts';
 
 const RENEW_MS = 3_000;

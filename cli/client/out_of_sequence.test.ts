@@ -1,0 +1,48 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { FakeDaemon, skein } from '../test/fake_daemon.ts';
+
+/** Each refusal stands for a write of the managers, which adds a label. */
+async function changedMeanwhile(times: number, message = 'update out of sequence') {
+  const daemon = await FakeDaemon.start();
+  onTestFinished(() => daemon.stop());
+  const updates = () => daemon.asked.filter(({ method }) => method === 'POST');
+  const service = (Index: number) => ({
+    ID: 's1',
+    Version: { Index },
+    Spec: {
+      Name: 'db',
+      Labels: { written: String(Index) },
+      TaskTemplate: { ContainerSpec: { Image: 'db:1' } },
+      Mode: { Replicated: { Replicas: 1 } },
+    },
+  });
+  daemon.answers = {
+    'GET /services/db': () => ({ json: service(updates().length) }),
+    'POST /services/s1/update': () =>
+      updates().length <= times ? { status: 500, json: { message } } : { json: {} },
+  };
+  return { updates, type: (line: string) => skein(line.split(' '), { host: daemon.host }) };
+}
+
+it.each(['service scale -d db=2', 'service update -d --replicas 2 db'])(
+  '%s applies its change to what the managers wrote meanwhile',
+  async (line) => {
+    const { updates, type } = await changedMeanwhile(2);
+    expect(await type(line)).toMatchObject({ code: 0, stderr: '' });
+    expect(updates().map(({ query }) => query.get('version'))).toEqual(['0', '1', '2']);
+    expect(updates().at(-1)?.body).toMatchObject({
+      Labels: { written: '2' },
+      Mode: { Replicated: { Replicas: 2 } },
+    });
+  },
+);
+
+it.each([
+  ['service scale -d db=2', 'update out of sequence', 10],
+  ['service scale -d db=2', 'no leader', 1],
+  ['service update -d --rollback db', 'update out of sequence', 1],
+])('%s fails with "%s" after %i tries', async (line, message, tries) => {
+  const { updates, type } = await changedMeanwhile(Infinity, message);
+  expect(await type(line)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+  expect(updates()).toHaveLength(tries);
+});
