@@ -362,6 +362,26 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     },
   );
 
+  test.runIf(docker29())(
+    "keeps an image's volume of the docker command's task, by the way that its refusal names",
+    async ({ folder, onTestFinished }) => {
+      const docker = new Docker(docker29() ?? expect.fail('no docker 29'), socketOf('h1'));
+      onTestFinished(() => docker.close());
+      const db = { ...BOX, image: 'keeper:1' };
+      folder.write({ ...compose({ db }), Dockerfile: 'FROM web:1\nVOLUME /rows\n' });
+      await folder.skein('build -t keeper:1 .');
+      await docker.ok(['stack', 'deploy', '-c', `${folder.path}/compose.yaml`, 'taken']);
+      await cluster.whole('taken_db', 1, WAIT_MS);
+      await folder.skein('exec taken_db.1 sh -c', 'echo R >/rows/row');
+      folder.write(compose({ db: { ...db, environment: { V: '2' } } }));
+      const { code, stderr } = await folder.attempt('stack deploy taken');
+      expect(code).toBe(1);
+      await folder.skein(/`skein ([^`]+)`/.exec(stderr.replace(/\s+/g, ' '))?.[1] ?? expect.fail(stderr));
+      await folder.skein('stack deploy taken');
+      expect(await folder.skein('exec taken_db.1 sh -c', 'echo $V; cat /rows/row')).toBe('2\nR\n');
+    },
+  );
+
   test.runIf(isLong)('asks on a terminal, and ships a database once by ssh', async ({ folder }) => {
     const ssh = `#!/bin/sh\nexec ${projectRoot}bin/skein -H unix://${socketOf('h1')} system dial-stdio\n`;
     const app = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { SwarmNode, Task } from '../../client/types.ts';
-import { type ClusterState, mountsOf, ofSlot } from '../model.ts';
+import { type ClusterState, mountsOf, ofSlot, STACK_LABEL } from '../model.ts';
 import { deployed, EMPTY, wantedOf } from '../test/project_bed.ts';
 import { changesNothing, makePlan } from './plan.ts';
 
@@ -93,6 +93,70 @@ describe("an image's volume", () => {
       (await planOf({ command: 'new' }, DB, await ofEarlierRelease({}, features))).problems;
     expect(await problems([])).toEqual([expect.stringMatching(/data in \/db .* upgrade h2 first/)]);
     expect(await problems(['stack-data'])).toEqual([]);
+  });
+});
+
+describe('a task of docker stack deploy', () => {
+  async function ofDocker(features = ['stack-data']): Promise<ClusterState> {
+    const cluster = await ofEarlierRelease({}, features);
+    const services = cluster.services.map((service) => ({
+      ...service,
+      Spec: { ...service.Spec, Labels: { [STACK_LABEL]: 's' } },
+    }));
+    return { ...cluster, services };
+  }
+
+  it.each([{ command: 'new' }, { deploy: { mode: 'global' } }])(
+    "is not replaced for %j while its image's volume would end with it",
+    async (db) => {
+      expect((await planOf(db, DB, await ofDocker())).problems).toEqual([
+        expect.stringMatching(/data in \/db .*`skein service update --label-add skein.compose=true s_db`/),
+      ]);
+    },
+  );
+
+  it('needs a node that can keep the volume', async () => {
+    expect((await planOf({ command: 'new' }, DB, await ofDocker([]))).problems).toEqual([
+      expect.stringContaining('upgrade h2 first'),
+      expect.stringContaining('--label-add'),
+    ]);
+  });
+
+  it('gets a warning if the image cannot be read', async () => {
+    expect(await planOf({ command: 'new' }, undefined, await ofDocker())).toMatchObject({
+      problems: [],
+      warnings: [expect.stringMatching(/cannot be read.*--label-add/)],
+    });
+  });
+
+  it.each([
+    ['it runs on', {}, DB],
+    ['its image has no volume', { command: 'new' }, []],
+    ['it is a cache', { command: 'new', labels: ['skein.wait-for-data=false'] }, DB],
+  ])('is taken over if %s', async (_, db, volumes) => {
+    expect((await planOf(db, volumes, await ofDocker())).problems).toEqual([]);
+  });
+});
+
+describe('a replica that has never been healthy', () => {
+  const db = { volumes: ['data:/db'] };
+
+  async function warnings(before: object, change: object, State = 'starting') {
+    const cluster = await ofEarlierRelease(before, ['stack-data']);
+    const tasks = cluster.tasks.map((task) => ({ ...task, Status: { ...task.Status, State } }));
+    return (await planOf({ ...before, ...change }, [], { ...cluster, tasks })).warnings;
+  }
+
+  it('is named before a deploy replaces it', async () => {
+    expect(await warnings(db, { command: 'new' })).toEqual([
+      expect.stringMatching(/s_db\.1 has not been healthy yet.*first import/),
+    ]);
+  });
+
+  it('is not named if it stays, has no data, or has become healthy', async () => {
+    expect(await warnings(db, { deploy: { labels: ['a=b'] } })).toEqual([]);
+    expect(await warnings({}, { command: 'new' })).toEqual([]);
+    expect(await warnings(db, { command: 'new' }, 'running')).toEqual([]);
   });
 });
 

@@ -17,10 +17,11 @@ import {
   isJob,
   mountsOf,
   type Remarks,
+  volumeLabels,
   withMounts,
   without,
 } from '../model.ts';
-import { isEquivalent } from './difference.ts';
+import { isEquivalent, modeOf } from './difference.ts';
 import { newestFirst } from './standing.ts';
 
 const WAIT_LABEL = 'skein.wait-for-data';
@@ -57,38 +58,63 @@ export function lastingRemarks(
   { spec, stored }: { readonly spec: ServiceSpec; readonly stored: Service | undefined },
   { nodes, tasks }: ClusterState,
 ): Remarks {
+  if (isCache(spec)) {
+    return { warnings: [], problems: [] };
+  }
   const paths = newImageVolumes(wanted, stored?.Spec)
     .map(({ Target }) => Target)
     .join(', ');
-  const isCache = [spec.Labels, spec.TaskTemplate.ContainerSpec.Labels].some(
-    (labels) => labels?.[WAIT_LABEL] === 'false',
-  );
-  if (paths === '' || isCache) {
-    return { warnings: [], problems: [] };
+  const replaced = stored === undefined ? [] : replacedTasks(spec, stored, tasks);
+  const isTakeover = replaced.length > 0 && stored?.Spec.Labels?.[COMPOSE_LABEL] === undefined;
+  const keep = `first run \`skein service update --label-add ${COMPOSE_LABEL}=true ${spec.Name}\`, which keeps it and restarts no task`;
+  const starting = stored === undefined ? [] : startWarnings(stored.Spec, replaced);
+  if (paths === '') {
+    const isBlind = isTakeover && !isJob(spec) && wanted.Labels?.[IMAGE_PATHS_LABEL] === undefined;
+    const blind = `the image of ${spec.Name} cannot be read. If it has a VOLUME, that data ends with the present task: ${keep}`;
+    return { warnings: [...(isBlind ? [blind] : []), ...starting], problems: [] };
   }
   const forCache = `For a cache, give the service the label ${WAIT_LABEL}=false`;
-  const replaced =
-    stored === undefined || hasSameTasks(stored.Spec, spec)
-      ? []
-      : tasks.filter(({ ServiceID, Status }) => ServiceID === stored.ID && Status.State === 'running');
-  const isTakeover = replaced.length > 0 && stored?.Spec.Labels?.[COMPOSE_LABEL] === undefined;
   const earlier = nodes.filter(
     (node) => !hasFeature(node, 'stack-data') && replaced.some(({ NodeID }) => NodeID === node.ID),
   );
   const home = `${spec.Name} gets a home, because its image keeps data in ${paths}. Each replica stays on its node, and waits while that is away. ${forCache}`;
   const loss = `${spec.Name} has data in ${paths} that ends with its present task`;
   return {
-    warnings: [
-      ...(spec.Mode?.Global === undefined ? [home] : []),
-      ...(isTakeover
-        ? [`${loss}, because docker stack deploy made it. To keep the data, save it first with \`skein cp\``]
-        : []),
+    warnings: [...(spec.Mode?.Global === undefined ? [home] : []), ...starting],
+    problems: [
+      ...earlier.map(
+        ({ ID, Description }) =>
+          `${loss}: upgrade ${Description?.Hostname ?? ID} first${isTakeover ? '' : ', which keeps it'}. ${forCache}`,
+      ),
+      ...(isTakeover ? [`${loss}, because docker stack deploy made it: ${keep}. ${forCache}`] : []),
     ],
-    problems: (isTakeover ? [] : earlier).map(
-      ({ ID, Description }) =>
-        `${loss}: upgrade ${Description?.Hostname ?? ID} first, which keeps it. ${forCache}`,
-    ),
   };
+}
+
+function isCache({ Labels, TaskTemplate }: ServiceSpec): boolean {
+  return [Labels, TaskTemplate.ContainerSpec.Labels].some((labels) => labels?.[WAIT_LABEL] === 'false');
+}
+
+/** Those whose program runs. */
+function replacedTasks(spec: ServiceSpec, { ID, Spec }: Service, tasks: readonly Task[]): readonly Task[] {
+  return hasSameTasks(Spec, spec) && modeOf(Spec) === modeOf(spec)
+    ? []
+    : tasks.filter(
+        ({ ServiceID, Status }) => ServiceID === ID && ['starting', 'running'].includes(Status.State),
+      );
+}
+
+/** A task is `starting` until its health check has passed once. */
+function startWarnings(stored: ServiceSpec, replaced: readonly Task[]): readonly string[] {
+  const keepsData = writtenMounts(stored).some((mount) => volumeLabels(mount)[WAIT_LABEL] !== 'false');
+  const [task] = replaced.filter(
+    ({ Status, DesiredState }) => Status.State === 'starting' && DesiredState === 'running',
+  );
+  return keepsData && task !== undefined
+    ? [
+        `${stored.Name}.${task.Slot || task.NodeID} has not been healthy yet, and this deploy stops it. If a first import or a recovery still runs, its data stays half done: see \`skein service logs ${stored.Name}\` first`,
+      ]
+    : [];
 }
 
 function hasSameTasks(stored: ServiceSpec, spec: ServiceSpec): boolean {
