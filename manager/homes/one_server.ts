@@ -9,14 +9,21 @@ import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
 import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
-import { type Copy, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
+import { type Copy, SHARED_WRITES_LABEL, type Writer } from '../../shared/model/volumes/volume.ts';
 import { type DataUse, dataUses, nameFor, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
 import { flagOf, isSingle } from './claims.ts';
 import { managersKnowMarks } from './marks.ts';
-import { hasOwnCommand, isDatabaseTarget, isSameCommand, isSameImage, isServerImage } from './programs.ts';
-import { copiesOf, isOnNode, writerOf } from './records.ts';
+import {
+  hasOwnCommand,
+  isDatabaseTarget,
+  isSameCommand,
+  isKnownServer,
+  isSameImage,
+  mayBeServer,
+} from './programs.ts';
+import { copiesOf, copyOn, hasStarted, isOnNode, writerOf } from './records.ts';
 import { nextTask } from './next_task.ts';
 import { allows, constraintsOf, type Seeker, type Site, siteOf } from './whereabouts.ts';
 
@@ -70,10 +77,40 @@ export function writtenData({ view, places, task, service }: Seeker): readonly W
     });
 }
 
-/** The home of a service that had one replica and has several now. Those that began with several have no home. */
-export function outgrownHome({ task, service }: Seeker, data: Written): Copy | undefined {
-  const hasSeveral = service.mode.kind === 'replicated' && !isSingle(service);
-  return hasSeveral && !data.isPerSlot ? ownHomes(task, data)[0] : undefined;
+/**
+ * The home that the data got from a single replica, if the service has several or is global. Whether a cluster began with
+ * several is a fact of its data, so it does not depend on the service's name.
+ */
+export function outgrownHome(seeker: Seeker, data: Written): Copy | undefined {
+  const { view, task, service } = seeker;
+  if (isJob(service.mode) || isSingle(service) || data.isPerSlot) {
+    return undefined;
+  }
+  const isGlobal = service.mode.kind === 'global';
+  const [own] = ownHomes(task, data).filter(({ state }) => state === 'home' || !isGlobal);
+  const home = own ?? data.homes.find((one) => one.state === 'home' && wasOfOneServer(seeker, data, one));
+  const staysAtHome = () => allowedSites(view, service).every(({ nodeId }) => nodeId === home?.nodeId);
+  return home === undefined || (isGlobal && staysAtHome()) ? undefined : home;
+}
+
+/** For a home that other services have written. A sidecar or a job also gives one to the copy of a cluster's member. */
+function wasOfOneServer(seeker: Seeker, data: Written, home: Copy): boolean {
+  const { view, places, task } = seeker;
+  const hasOtherMember = [...places.nodesWith(data.name)].some(
+    (nodeId) => places.get(nodeId, data.name)?.isDatabase && copyOn(view, data.name, nodeId) === undefined,
+  );
+  const wasServer = ({ service: name }: Writer) => {
+    const [service] = view.byName('service', name);
+    // Nobody knows the program of a service that is gone.
+    if (service === undefined) {
+      return !hasOtherMember;
+    }
+    const rival = isSameProgram(seeker, service.spec, data) ? asRival(seeker, service, data) : undefined;
+    return rival !== undefined && !runsApart(seeker, rival, data);
+  };
+  const ranElsewhere = (other: Task) =>
+    other.nodeId !== home.nodeId && hasStarted(other) && writing(other, data.name) !== undefined;
+  return home.writers.some(wasServer) && !view.tasksByService(task.serviceId).some(ranElsewhere);
 }
 
 /**
@@ -105,6 +142,26 @@ export function predecessor({ view, task }: Seeker, { name, homes }: Written): T
 }
 
 export function rivalsOf(seeker: Seeker, data: Written): readonly Rival[] {
+  return otherWriters(seeker, data, (other) => isSameProgram(seeker, other, data));
+}
+
+/** Services of another image that write a database. Their specs do not tell whether they are servers or sidecars. */
+export function suspectsOf(seeker: Seeker, data: Written): readonly Rival[] {
+  const looksLikeServer = ({ mode, task: { container } }: ServiceSpec) => {
+    const mounts = container.mounts.filter((mount) => isMountOf(seeker.task, mount, data.name));
+    const targets = mounts.map(({ target }) => target);
+    return !isJob(mode) && mayBeServer(container, targets);
+  };
+  return data.isDatabase && looksLikeServer(seeker.service)
+    ? otherWriters(seeker, data, (other) => looksLikeServer(other) && !isSameProgram(seeker, other, data))
+    : [];
+}
+
+function otherWriters(
+  seeker: Seeker,
+  data: Written,
+  counts: (other: ServiceSpec) => boolean,
+): readonly Rival[] {
   const { view, task } = seeker;
   if (!data.isDatabase && data.homes.length === 0) {
     return [];
@@ -116,9 +173,10 @@ export function rivalsOf(seeker: Seeker, data: Written): readonly Rival[] {
   ];
   const rivals: Rival[] = [];
   for (const service of new Map(services.map((one) => [one.id, one])).values()) {
-    const isCandidate = service.id !== task.serviceId && isSameProgram(seeker, service.spec, data);
+    const isCandidate = service.id !== task.serviceId && counts(service.spec);
     const rival = isCandidate ? asRival(seeker, service, data) : undefined;
-    if (rival !== undefined && !runsApart(seeker, rival, data)) {
+    const matters = rival !== undefined && (rival.willWrite || rival.isOwner || rival.tasks.length > 0);
+    if (matters && !runsApart(seeker, rival, data)) {
       rivals.push(rival);
     }
   }
@@ -130,7 +188,7 @@ export function wantsToRun({ mode }: ServiceSpec): boolean {
   return mode.kind === 'global' || (mode.kind === 'replicated' && mode.replicas > 0);
 }
 
-/** Undefined if the service neither writes the data nor will, or if its label lets others write too. */
+/** Undefined if the label of the service lets others write too. */
 function asRival({ view, task }: Seeker, service: Service, data: Written): Rival | undefined {
   const { spec } = service;
   const use = writing(nextTask(view, service, task.slot), data.name);
@@ -148,7 +206,7 @@ function asRival({ view, task }: Seeker, service: Service, data: Written): Rival
   if (excludedHome !== undefined) {
     return { service, tasks, willWrite, isOwner: true, excludedHome };
   }
-  return willWrite || tasks.length > 0 ? { service, tasks, willWrite, isOwner } : undefined;
+  return { service, tasks, willWrite, isOwner };
 }
 
 /**
@@ -164,7 +222,7 @@ function isSameProgram({ task, service }: Seeker, other: ServiceSpec, { isDataba
   }
   // A built image is named after its stack, so the name in the file counts too.
   const isNamesake = stackOf(service) !== undefined && nameInFile(service) === nameInFile(other);
-  return isSameImage(mine, theirs) || isNamesake || (isServerImage(mine) && isServerImage(theirs));
+  return isSameImage(mine, theirs) || isNamesake || (isKnownServer(mine) && isKnownServer(theirs));
 }
 
 /**

@@ -5,6 +5,7 @@ import { memo } from '../../shared/memo.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import { same } from '../../shared/model/same.ts';
 import { cleanTarget } from '../../shared/mount_target.ts';
+import { runsDefault, serverKind } from '../../shared/server_command.ts';
 
 /** The last part of the names of images that are database servers. */
 const SERVER_IMAGES =
@@ -38,8 +39,18 @@ export function hasOwnCommand({ command, args }: ContainerSpec): boolean {
   return command.length + args.length > 0;
 }
 
-export function isServerImage(container: ContainerSpec): boolean {
-  return SERVER_IMAGES.test(shortName(container));
+/** True if its image or its command has the name of a database server. */
+export function isKnownServer(container: ContainerSpec): boolean {
+  const { command, args } = container;
+  return SERVER_IMAGES.test(shortName(container)) || serverKind([...command, ...args]) !== undefined;
+}
+
+/** An image of any name may be a server, if it has these files where a server would. So may a sidecar for backups. */
+export function mayBeServer(container: ContainerSpec, targets: readonly string[]): boolean {
+  return (
+    isKnownServer(container) ||
+    (runsDefault(container) && targets.some((target) => isDatabaseTarget(container, target)))
+  );
 }
 
 export function isDatabaseTarget(container: ContainerSpec, target: string): boolean {

@@ -14,6 +14,7 @@ import {
   rivalsOf,
   siblingAtHome,
   stackOf,
+  suspectsOf,
   type Written,
   wantsToRun,
   writtenData,
@@ -32,7 +33,8 @@ const LABEL = `the label ${SHARED_WRITES_LABEL}=true`;
 export interface Sharing {
   /** Of the data. */
   readonly name: string;
-  readonly isDatabase: boolean;
+  /** Else a warning is enough. */
+  readonly isSecondServer: boolean;
   /** Absent: the service's own replicas share it. */
   readonly other?: Service;
   readonly text: string;
@@ -66,9 +68,13 @@ export function serverHold(sources: HomeSources, task: Task, now: number): strin
 function holdFor(seeker: Seeker, data: Written, now: number): string | undefined {
   const { task, service } = seeker;
   const home = outgrownHome(seeker, data);
-  const isFurther = home !== undefined && writerOf(home, task.serviceName)?.slot !== task.slot;
+  const isFurther =
+    home !== undefined &&
+    (service.mode.kind === 'global'
+      ? task.nodeId !== home.nodeId
+      : writerOf(home, task.serviceName)?.slot !== task.slot);
   if (data.isDatabase && isFurther) {
-    return `waits, because ${growthText(service.name, data)}`;
+    return `waits, because ${growthText(seeker, data)}`;
   }
   const rivals = rivalsOf(seeker, data).filter(({ tasks, isOwner }) => isOwner || tasks.length > 0);
   const [rival] = rivals;
@@ -104,12 +110,14 @@ export function judgeServers(sources: HomeSources, service: Service): Verdict {
   const before = stored === undefined ? [] : sharingsOf(sources, stored);
   const grows = replicasOf(service) > replicasOf(stored);
   const added = sharingsOf(sources, service, stored).filter(
-    ({ name, other }) =>
+    ({ name, other, isSecondServer }) =>
       (other === undefined && grows) ||
-      !before.some((old) => old.name === name && old.other?.id === other?.id),
+      !before.some(
+        (old) => old.name === name && old.other?.id === other?.id && old.isSecondServer === isSecondServer,
+      ),
   );
-  const warnings = added.filter(({ isDatabase }) => !isDatabase).map(({ text }) => text);
-  const refused = added.filter(({ isDatabase }) => isDatabase);
+  const warnings = added.filter(({ isSecondServer }) => !isSecondServer).map(({ text }) => text);
+  const refused = added.filter(({ isSecondServer }) => isSecondServer);
   const stack = stackOf(service.spec);
   const isOfStack = ({ other }: Sharing) =>
     stack !== undefined && other !== undefined && stackOf(other.spec) === stack;
@@ -139,14 +147,23 @@ function sharingsOf(sources: HomeSources, service: Service, stored?: Service): r
   const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
   const sharings: Sharing[] = [];
   for (const data of writtenData(seeker)) {
-    const { name, isDatabase } = data;
+    const { name, isDatabase: isSecondServer } = data;
     const text = replicasText(seeker, data, stored);
     if (text !== undefined) {
-      sharings.push({ name, isDatabase, text });
+      sharings.push({ name, isSecondServer, text });
     }
     const rival = rivalsOf(seeker, data).find((one) => one.willWrite || one.excludedHome);
     if (rival !== undefined) {
-      sharings.push({ name, isDatabase, other: rival.service, text: rivalText(spec.name, rival, data) });
+      sharings.push({ name, isSecondServer, other: rival.service, text: rivalText(spec.name, rival, data) });
+    }
+    const suspect = suspectsOf(seeker, data).find(({ willWrite }) => willWrite);
+    if (suspect !== undefined) {
+      sharings.push({
+        name,
+        isSecondServer: false,
+        other: suspect.service,
+        text: suspectText(spec.name, suspect, data),
+      });
     }
   }
   return sharings;
@@ -171,12 +188,10 @@ function replicasText(seeker: Seeker, data: Written, stored: Service | undefined
         (copy) => copy.state === 'left' && writerOf(copy, service.name) !== undefined,
       );
     const grows = (wasOnlyWriter || wasReleased) && !isSingle(service) && !data.isPerSlot;
+    const hadOne = stored === undefined ? !isStored(seeker) : replicasOf(stored) <= 1;
     const getsTwin =
-      stored !== undefined &&
-      replicasOf(stored) <= 1 &&
-      !isSingle(service) &&
-      isLoneImageVolume(seeker, data);
-    return home !== undefined || grows || getsTwin ? growthText(service.name, data) : undefined;
+      hadOne && service.mode.kind === 'replicated' && !isSingle(service) && isLoneImageVolume(seeker, data);
+    return home !== undefined || grows || getsTwin ? growthText(seeker, data) : undefined;
   }
   if (
     home?.storage !== 'local' ||
@@ -187,8 +202,23 @@ function replicasText(seeker: Seeker, data: Written, stored: Service | undefined
   return `${dataText(data.name)} is on ${home.hostname}, so the replicas of ${service.name} on other nodes write a separate copy that begins empty. Keep one replica, constrain them to ${home.hostname}, or use shared storage. If that is meant, set ${LABEL}`;
 }
 
-function growthText(serviceName: string, { name }: Written): string {
-  return `${dataText(name)} is a database, and a further replica of ${serviceName} would be a second server on its files, or begin empty. Keep one replica: \`skein service scale ${serviceName}=1\`. If the replicas form a cluster, set ${LABEL}`;
+function growthText(seeker: Seeker, { name }: Written): string {
+  const { mode, name: serviceName } = seeker.service;
+  const harm = 'would be a second server on its files, or begin empty';
+  const way =
+    mode.kind === 'replicated' && isStored(seeker)
+      ? `, and a further replica of ${serviceName} ${harm}. Keep one replica: \`skein service scale ${serviceName}=1\``
+      : ` that has had one server. A further task ${harm}. Use the mode replicated, with one replica`;
+  return `${dataText(name)} is a database${way}. If the replicas form a cluster, set ${LABEL}`;
+}
+
+function suspectText(serviceName: string, { service }: Rival, { name }: Written): string {
+  const other = service.spec.name;
+  return `${dataText(name)} is a database, and both ${other} and ${serviceName} mount it as a server would. Two servers lose rows, so remove one of them. If one is no server, mount the data read-only there, or set ${LABEL}`;
+}
+
+function isStored({ view, task }: Seeker): boolean {
+  return view.get('service', task.serviceId) !== undefined;
 }
 
 function rivalText(

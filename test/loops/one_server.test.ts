@@ -315,6 +315,12 @@ describe("a database in an image's volume", () => {
     expect(where('db')).toHaveLength(2);
   });
 
+  it('gets no empty twin when its service is created again', async () => {
+    await create('db', { mount });
+    await loops.remove('db');
+    await expect(create('db', { mount, replicas: 2 })).rejects.toThrow('one replica');
+  });
+
   it('scales freely if it began with several replicas', async () => {
     await create('db', { mount, replicas: 2 });
     await update('db', { mount, replicas: 1 });
@@ -328,4 +334,122 @@ it('a database that was released at 0 replicas does not come back with two', asy
   await update('db', { mount: POSTGRES, replicas: 0 });
   await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
   await expect(update('db', { mount: POSTGRES, replicas: 2 })).rejects.toThrow('a further replica of db');
+});
+
+describe("a single server's data", () => {
+  const GLOBAL = { mode: { kind: 'global' } } as const;
+  const SEVERAL = [
+    ['a global service', GLOBAL],
+    ['several replicas', { replicas: 3 }],
+  ] as const;
+
+  describe.each(SEVERAL)('and %s', (_, wish) => {
+    it.each(['db', 'new'])('under the name %s are refused, and one replica finds it', async (name) => {
+      const home = await database();
+      await loops.remove('db');
+      await pass();
+      await expect(create(name, wish)).rejects.toThrow(/is a database.*one replica/);
+      await create(name);
+      expect(where(name)).toEqual([home]);
+    });
+
+    it('are refused while that server is stopped', async () => {
+      await database();
+      await update('db', { replicas: 0 });
+      await expect(create('new', wish)).rejects.toMatchObject({ code: 'second-server' });
+    });
+
+    it('are refused in a dry run, before that server is removed', async () => {
+      const labels = { [STACK_LABEL]: 's' };
+      await database({ labels }, 's_db');
+      const spec = serviceSpec({ name: 's_new', ...specOf({ ...wish, labels }) });
+      await expect(loops.api.tryCreateService({ spec }, CONTEXT)).rejects.toThrow('one replica');
+    });
+
+    it('wait if no command was there to refuse them', async () => {
+      const home = await database();
+      await loops.remove('db');
+      await store('new', wish);
+      await pass();
+      await loops.endAll('new', 'failed');
+      await pass();
+      expect(where('new')).toEqual(wish === GLOBAL ? [home] : []);
+      expect([errors('new'), ...(await doctor())]).toEqual(
+        Array(2).fill(expect.stringContaining('is a database')),
+      );
+    });
+
+    it('run with the label', async () => {
+      await database();
+      await loops.remove('db');
+      await create('new', { ...wish, labels: SHARED });
+      expect(where('new')).toHaveLength(3);
+    });
+
+    it('get a warning if it is no database', async () => {
+      await create('web');
+      await loops.remove('web');
+      expect(await create('new', wish)).toContain('write a separate copy');
+      expect(where('new')).toHaveLength(3);
+    });
+
+    it("differ from a cluster's data, to which a sidecar has given a home", async () => {
+      await create('side', { mount: POSTGRES, image: 'backup:1', args: ['save'] });
+      await create('db', { ...wish, mount: POSTGRES });
+      await loops.remove('side');
+      await loops.endAll('db', 'failed');
+      await pass();
+      expect([where('db').length, await doctor()]).toEqual([3, []]);
+      for (const nodeId of where('db')) {
+        await seeDatabase(nodeId);
+      }
+      await loops.remove('db');
+      await create('renamed', { ...wish, mount: POSTGRES });
+      expect([where('renamed').length, await doctor()]).toEqual([3, []]);
+    });
+  });
+
+  it('may go to a global service that runs only at its home', async () => {
+    const home = await database();
+    await loops.remove('db');
+    await create('db', { ...GLOBAL, constraints: [`node.id==${home}`] });
+    expect([where('db'), await doctor()]).toEqual([[home], []]);
+    await expect(update('db', GLOBAL)).rejects.toMatchObject({ code: 'second-server' });
+  });
+
+  it('may be the seed of members that its stack keeps on other nodes', async () => {
+    const labels = { [STACK_LABEL]: 's' };
+    await database({ labels, constraints: ['node.id==n1'] }, 's_seed');
+    await create('s_member', { labels, replicas: 2, constraints: ['node.id!=n1'] });
+    expect([where('s_member').length, await doctor()]).toEqual([2, []]);
+  });
+});
+
+describe("another image on a database's files", () => {
+  it.each([
+    [{ image: 'postgres:16' }, { image: 'acme/db:1', args: ['postgres', '-c', 'fsync=on'] }],
+    [{ image: 'acme/db:1', args: ['/usr/sbin/mysqld'] }, { image: 'mariadb:11' }],
+  ])('is refused if image or command name a server: %j and %j', async (first, second) => {
+    await database(first);
+    await expect(create('new', second)).rejects.toThrow('is the database of db');
+  });
+
+  it('gets a warning if it mounts them where a server would', async () => {
+    const home = await database({ mount: POSTGRES, image: 'acme/db:1' });
+    const other = { mount: POSTGRES, image: 'acme/other:1' };
+    expect(await create('new', other)).toMatch(/both db and new mount it as a server would/);
+    expect([where('new'), await doctor()]).toEqual([[home], [expect.stringContaining('as a server would')]]);
+    await loops.endAll('db', 'failed');
+    await pass();
+    expect(where('db')).toEqual([home]);
+    await expect(update('new', { mount: POSTGRES, image: 'acme/db:2' })).rejects.toThrow('second server');
+  });
+
+  it.each([
+    ['a command of its own', { mount: POSTGRES, args: ['wal-g', 'postgres'] }],
+    ['another path', {}],
+  ])('gets none with %s', async (_, wish) => {
+    await database({ mount: POSTGRES, image: 'postgres:16' });
+    expect([await create('side', { image: 'backup:1', ...wish }), await doctor()]).toEqual(['', []]);
+  });
 });
