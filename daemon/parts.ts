@@ -36,6 +36,7 @@ import { HaproxyDriver } from '../worker/proxy/driver.ts';
 import { checkContainer } from '../worker/runtime/container_check.ts';
 import { DockerPaths } from '../worker/runtime/host/docker_paths.ts';
 import { describeHost } from '../worker/runtime/host/host_facts.ts';
+import type { MountGuard } from '../worker/runtime/api.ts';
 import { ContainerRuntime } from '../worker/runtime/runtime.ts';
 import type { VolumeUser } from '../worker/volume/api.ts';
 import { AllNetworks } from '../worker/user_network/container_addresses.ts';
@@ -57,6 +58,7 @@ import { type AgentParts, type AgentView, createAgent, endRemains } from './work
 import { containerEvents } from './workload/container_events.ts';
 import { createSampler } from './workload/figures.ts';
 import { NodeNetwork } from './workload/node_network.ts';
+import { guardServers } from './workload/server_guard.ts';
 import { TaskContainers } from './workload/task_containers.ts';
 
 /** Docker Hub's API and search. Only these lines name them. Everything else, tests too, is told where Docker Hub is. */
@@ -170,6 +172,17 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     },
     { execRoot, balancer, dns: options.dns, mtu: options.mtu },
   );
+  const guardMounts: MountGuard = (id, mounts) =>
+    guardServers(
+      {
+        containers: () => runtime.list(),
+        image: (holder) => images.heldBy(holder),
+        task: (taskId) => task(taskId),
+        plain: (containerId) => containers.find(containerId)?.record,
+      },
+      id,
+      mounts,
+    );
   const containers: Containers = new Containers(
     {
       clock,
@@ -177,6 +190,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       runtime,
       images,
       volumes,
+      guardMounts,
       addresses: new AllNetworks({ networks: userNetworks, cluster: claims }),
       log: log.child({ part: 'container' }),
       network: () => network.started(),
@@ -205,6 +219,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     images: clusterImages,
     volumes,
     marks,
+    guardMounts,
     runtime,
     sampler,
     claims,

@@ -26,6 +26,7 @@ import type { ClusterImages } from '../../worker/image/cluster/cluster_images.ts
 import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 import type { DomainProxy } from '../../worker/proxy/api.ts';
+import type { MountGuard } from '../../worker/runtime/api.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
@@ -47,6 +48,7 @@ export interface AgentParts {
   readonly images: ClusterImages;
   readonly volumes: LocalVolumes;
   readonly marks: DataMarks;
+  readonly guardMounts: MountGuard;
   readonly runtime: ContainerRuntime;
   readonly sampler: Sampler;
   readonly claims: AddressClaims;
@@ -209,7 +211,18 @@ function shareImages({ leader }: ClusterImages, agent: Agent, connections: Manag
 
 /** What works without a cluster: the tasks of this node, their networks, and the proxy. */
 function localParts(
-  { clock, log, images, volumes, marks, runtime, proxy, userNetworks, network: { plane } }: AgentParts,
+  {
+    clock,
+    log,
+    images,
+    volumes,
+    marks,
+    guardMounts,
+    runtime,
+    proxy,
+    userNetworks,
+    network: { plane },
+  }: AgentParts,
   { root }: NodePlace,
   { nodeId, description }: { readonly nodeId: string; readonly description: NodeDescription },
 ): { readonly network: LinuxNetworkPlane; readonly tasks: TaskManager; readonly entry: EntryNode } {
@@ -221,6 +234,7 @@ function localParts(
     network: new TaskNetworks({ plane, networks: userNetworks }),
     volumes,
     marks,
+    guardMounts,
     database: new TaskDatabase({ log }, { root }),
     genericResources: description.resources.generic,
     node: () => ({

@@ -101,6 +101,30 @@ describe('a database on a worker', () => {
     });
   });
 
+  test('gets no second server by a plain container, but its clients run', async () => {
+    const run = (...command: readonly string[]) =>
+      lab.exec('h2', ['skein', 'run', '--rm', '-v', 'rows:/data', WEB_IMAGE, ...command], { mayFail: true });
+    expect(await run()).toMatchObject({
+      code: 125,
+      stderr: expect.stringMatching(/\/data is the database of rows.*`skein service scale rows=0`/),
+    });
+    expect(await run('cat', '/data/PG_VERSION')).toMatchObject({ code: 0, stdout: '17\n' });
+  });
+
+  test('waits for a plain container that has become its server', async () => {
+    const onHome = (line: string) => lab.exec('h2', ['skein', ...line.split(' ')], { mayFail: true });
+    await skein('service scale -d rows=0');
+    await onHome(`create --name mine --stop-signal KILL -v rows:/data ${WEB_IMAGE}`);
+    await eventually('its start', 30_000, async () => (await onHome('start mine')).code === 0);
+    await skein('service scale -d rows=1');
+    await eventually('the refusal', 30_000, async () =>
+      (await skein('service ps --no-trunc rows')).stdout.includes('`skein stop mine`'),
+    );
+    await onHome('stop mine');
+    await cluster.whole('rows', 1);
+    await onHome('rm mine');
+  });
+
   test('gets no empty twin by a plain container, unless a person has made that', async () => {
     const create = (host: Host) =>
       lab.exec(host, ['skein', 'create', '--name', 'twin', '-v', 'rows:/data', WEB_IMAGE], { mayFail: true });

@@ -12,6 +12,7 @@ import type { AgentImages } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
 import type { Sandbox, TaskPlane } from '../network/api.ts';
+import type { MountGuard } from '../runtime/api.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
@@ -29,6 +30,7 @@ export interface PrepareDependencies {
   readonly images: AgentImages;
   readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
+  readonly guardMounts?: MountGuard;
   readonly payloads: PayloadSource;
   readonly line: StartLine;
   readonly node: () => TemplateNode;
@@ -85,6 +87,7 @@ export async function prepareTask(
     ]);
     const lasting = withLastingVolumes(task, spec, image.config.volumes);
     const mounts = await resolveMounts(volumes, task.id, lasting, image.config.volumes, signal);
+    await dependencies.guardMounts?.(task.id, mounts);
     await noteVolumes(volumes, task, image.config.volumes);
     signal.throwIfAborted();
     const { defaultLogDriver } = runtime;

@@ -14,7 +14,7 @@ import { imageNotFound } from '../image/errors.ts';
 import type { ImageConfig, ImageStore, LocalImage } from '../image/api.ts';
 import { treeSize } from '../kernel/files/tree_size.ts';
 import type { AttachRequest } from '../network/api.ts';
-import type { DesiredContainer } from '../runtime/api.ts';
+import type { DesiredContainer, MountGuard } from '../runtime/api.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { foreseeMounts, holdVolumes } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
@@ -48,6 +48,7 @@ export interface ContainersDependencies {
   readonly runtime: ContainerRuntime;
   readonly images: ImageStore;
   readonly volumes: LocalVolumes;
+  readonly guardMounts?: MountGuard;
   /** Started at its first use. */
   readonly network: () => Promise<ContainerPlane>;
   readonly addresses: ContainerAddresses;
@@ -385,6 +386,7 @@ export class Containers implements Startable {
       volumes,
       network,
       addresses,
+      guardMounts: this.dependencies.guardMounts,
       neighbour: (reference) => this.neighbour(reference),
       save: (changed) => this.records.save(changed),
       dropping: (id, work) => this.records.dropping(id, work),

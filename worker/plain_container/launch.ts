@@ -9,6 +9,7 @@ import { cleanTarget } from '../../shared/mount_target.ts';
 import type { ContainerAddresses, ContainerNetwork } from '../address_claim/api.ts';
 import type { ImageConfig, ImageStore } from '../image/api.ts';
 import type { AttachRequest, HostPortConfig, NetworkPlane, SandboxAttachment } from '../network/api.ts';
+import type { MountGuard } from '../runtime/api.ts';
 import { netSysctls } from '../runtime/desired_container.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { removeAnonymousVolumes, resolveMounts } from '../runtime/spec_mounts.ts';
@@ -34,6 +35,7 @@ export interface LaunchDependencies {
   readonly runtime: ContainerRuntime;
   readonly images: Pick<ImageStore, 'find' | 'hold' | 'release'>;
   readonly volumes: LocalVolumes;
+  readonly guardMounts?: MountGuard | undefined;
   /** Started. */
   readonly network: () => Promise<ContainerPlane>;
   readonly addresses: Pick<ContainerAddresses, 'attach' | 'release'>;
@@ -67,6 +69,7 @@ export async function prepareRun(
     (await (await on.network()).attach(attachRequest(record, attachments, image.config), options.signal));
   const volumes = imageVolumes(config, image.config);
   const mounts = await resolveMounts(on.volumes, id, spec, volumes, options.signal);
+  await on.guardMounts?.(id, mounts);
   options.signal.throwIfAborted();
   const parts = { image: image.config, lowerDirs, sandbox, mounts, joined, writable: options.writable };
   const linked = { ...record, config: { ...config, spec: withLinks(on, record) } };

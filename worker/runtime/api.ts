@@ -158,3 +158,6 @@ export interface ExecResult {
   /** skeind killed it, because its time was over or the caller aborted. */
   readonly timedOut: boolean;
 }
+
+/** Asked before a container is made. @throws SkeinError if it must not write these mounts now */
+export type MountGuard = (id: Id, mounts: readonly HostMount[]) => Promise<void>;
