@@ -66,6 +66,7 @@ export interface PartsDependencies {
 
 export interface ManagerParts {
   readonly store: ReplicatedStore;
+  readonly volumes: VolumePlaces;
   readonly ca: CaServer;
   readonly control: ControlApi;
   readonly dispatcher: Dispatcher;
@@ -131,5 +132,5 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
     ...(moveSteps === undefined ? [] : [new Mover({ ...loop('data-moves'), volumes, steps: moveSteps })]),
   ];
-  return { store, ca, control, dispatcher, logs, figures, membership, createLoops };
+  return { store, volumes, ca, control, dispatcher, logs, figures, membership, createLoops };
 }

@@ -122,7 +122,7 @@ export class RunningManager {
     );
     this.peers = new PeerConnections({ clock, identity: this.identity });
     const raft = raftProxy(() => this.raft);
-    const { store, ca, control, dispatcher, logs, figures, membership, createLoops } = managerParts({
+    const { store, volumes, ca, control, dispatcher, logs, figures, membership, createLoops } = managerParts({
       clock,
       random,
       log,
@@ -213,7 +213,10 @@ export class RunningManager {
       imageRelayMethods,
       new ImageRelay({ catalog, sources, spools: new Spools({ clock }, config) }),
     );
-    this.local.serve(backupMethods, new BackupMaker({ store, raft, clock, random, images: this.images }));
+    this.local.serve(
+      backupMethods,
+      new BackupMaker({ store, raft, clock, random, images: this.images, volumes }),
+    );
     this.local.serve(
       overviewMethods,
       new Overview({

@@ -1,4 +1,5 @@
 // Decides which data a restore brings to which node, and commits the new homes. It never touches a file.
+import type { HomeWriter } from '../homes/settle.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { isPerNode } from '../../shared/model/job.ts';
 import { markText } from '../../shared/model/volumes/backup.ts';
@@ -31,7 +32,7 @@ import {
 import { recordOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../homes/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
-import type { ReadView, WriteTransaction } from '../store/api.ts';
+import type { ReadView } from '../store/api.ts';
 import { obstacleOn } from './backup_plan.ts';
 import { groupHomes } from './groups.ts';
 import { noteRestoredFiles } from './records.ts';
@@ -85,7 +86,7 @@ export function describeData(view: ReadView, name: string, nodeId: Id): Restored
  * The node has the data by now. It begins a new generation there, the old home becomes a left copy, and the tasks of the
  * old home are replaced. That includes those that waited for their data, because they expect the old generation.
  */
-export function commitRestore(tx: WriteTransaction, group: RestoreGroup): void {
+export function commitRestore({ tx, places }: HomeWriter, group: RestoreGroup): void {
   const { nodeId, hostname } = group;
   for (const data of group.data) {
     checkUnchanged(tx, data, group);
@@ -93,7 +94,7 @@ export function commitRestore(tx: WriteTransaction, group: RestoreGroup): void {
     // A volume that was just removed may have had its record when the restore began.
     const from = [data.from, nodeId].find((id) => isHomeOn(tx, name, id)) ?? '';
     stopUsers(tx, [name], from || nodeId);
-    changeHome(tx, name, from, { nodeId, hostname });
+    changeHome({ tx, places }, name, from, { nodeId, hostname });
     if (data.restoredFrom !== undefined) {
       noteRestoredFiles(tx, name, nodeId, data.restoredFrom);
     }

@@ -26,6 +26,7 @@ import { type BackupSecret, sealBackup } from './format.ts';
 import { backupStatus } from '../homes/backups.ts';
 import { dataJobs, type ImageCopy, imageJobs } from './backup_plan.ts';
 import { changeBackups, inheritLabels, recordBackup } from './records.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
 import { commitRestore, describeData, planRestore } from './restore_plan.ts';
 
 /** After an election, nodes need a moment to call in and to list their images. */
@@ -36,6 +37,7 @@ export interface BackupMakerDependencies {
   readonly store: Store & { readonly version: number; snapshot(): Iterable<Uint8Array> };
   readonly raft: Pick<RaftNode, 'readBarrier' | 'status'>;
   readonly images: { readonly isComplete: boolean; copies(): readonly ImageCopy[] };
+  readonly volumes: VolumePlaces;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -122,7 +124,9 @@ export class BackupMaker implements BackupService {
   }
 
   commitRestore(group: RestoreGroup): Promise<void> {
-    return this.dependencies.store.update((tx) => commitRestore(tx, group));
+    return this.dependencies.store.update((tx) =>
+      commitRestore({ tx, places: this.dependencies.volumes }, group),
+    );
   }
 }
 

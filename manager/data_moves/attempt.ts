@@ -52,7 +52,7 @@ export class Attempt {
     await this.steps().confirm(this.move.since);
     await this.write({ phase: 'done', setAside }, (tx) => {
       for (const name of this.move.names) {
-        changeHome(tx, name, this.move.from.nodeId, this.move.to);
+        changeHome({ tx, places: this.dependencies.volumes }, name, this.move.from.nodeId, this.move.to);
         noteLineage(tx, name, this.move.from, this.move.to);
       }
     });

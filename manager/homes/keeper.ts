@@ -34,7 +34,7 @@ import { recordsOn, shutDown } from './release.ts';
 import { adoptRunning, type HomeWriter, isAstray, weightWithHomes } from './settle.ts';
 import { isLostNode } from './backups.ts';
 import { compareMark, namesToCompare, ordersFor } from './compare_marks.ts';
-import { expectsOtherData } from './marks.ts';
+import { expectsOtherData, leftBehind } from './marks.ts';
 import type { HomeSources } from './whereabouts.ts';
 
 /** After this time, a node has reported the empty volume that a rejected task may have made. */
@@ -165,6 +165,11 @@ function keepRecord(
       putCopy(tx, name, { ...copy, nodeId });
       forgetCopy(tx, name, copy.nodeId);
     }
+    return;
+  }
+  if (copy.state === 'planned' && copy.mark !== undefined && usersOn(tx, name, nodeId).length === 0) {
+    // No task has started on the old copy after all.
+    putCopy(tx, name, leftBehind(copy));
     return;
   }
   const isVoid =

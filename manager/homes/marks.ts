@@ -20,7 +20,7 @@ const ID_LENGTH = 24;
 /** Workers find a restored manager within seconds. One that needs longer counts as lost. */
 const RESTORE_WAIT_MS = 30_000;
 
-interface MarkWriter {
+export interface MarkWriter {
   readonly tx: WriteTransaction;
   readonly places: VolumePlaces;
 }
@@ -36,13 +36,18 @@ export function managersKnowMarks(view: ReadView): boolean {
  * @param earlier marks of the same data, the best first. Without any, the data gets a new id
  */
 export function issueMark(
-  tx: WriteTransaction,
+  { tx, places }: MarkWriter,
   name: string,
   nodeId: Id,
   earlier: readonly (DataMark | undefined)[],
 ): DataMark {
   const id = earlier.find((mark) => mark !== undefined)?.id ?? newDataId(tx, name, nodeId);
-  const known = [...earlier, ...copiesOf(tx, name).flatMap(({ mark, nextMark }) => [mark, nextMark])];
+  const known = [
+    ...earlier,
+    ...copiesOf(tx, name).flatMap(({ mark, nextMark }) => [mark, nextMark]),
+    // The node remembers the mark of a removed copy, whose record is gone.
+    places.marks.get(nodeId, name)?.mark,
+  ];
   const generations = known.map((mark) => (mark?.id === id ? mark.generation : 0));
   return { id, generation: Math.max(0, ...generations) + 1, origin: nodeId };
 }
@@ -54,7 +59,7 @@ export function withMark({ tx, places }: MarkWriter, name: string, home: Copy): 
   }
   const told = places.marks.get(home.nodeId, name);
   return told === undefined || told.state === 'removed'
-    ? { ...home, nextMark: issueMark(tx, name, home.nodeId, []) }
+    ? { ...home, nextMark: issueMark({ tx, places }, name, home.nodeId, []) }
     : confirmed(home, told.mark);
 }
 
@@ -79,7 +84,7 @@ export function withNextMark({ tx, places }: MarkWriter, name: string, copy: Cop
     told?.state === 'current' ? told.mark : undefined,
     ...marksOfEarlierTasks({ tx, places }, name, task),
   ];
-  const nextMark = issueMark(tx, name, copy.nodeId, earlier);
+  const nextMark = issueMark({ tx, places }, name, copy.nodeId, earlier);
   const isThere = !isFolder(name) && places.get(copy.nodeId, name) !== undefined;
   const hasFiles = isThere && (told?.state === 'current' || told?.state === 'left');
   return hasFiles ? { ...continued(copy, told.mark, nextMark), nextMark } : { ...copy, nextMark };

@@ -5,7 +5,7 @@ import type { DataMove } from '../../shared/model/volumes/data_move.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
 import type { WriteTransaction } from '../store/api.ts';
-import { issueMark, leftBehind, managersKnowMarks } from './marks.ts';
+import { issueMark, leftBehind, type MarkWriter, managersKnowMarks } from './marks.ts';
 import { MOVE_RECORD, type MoveRecord } from './move_records.ts';
 import { copyOn, putCopy, usersOn } from './records.ts';
 import { shutDown } from './release.ts';
@@ -50,7 +50,7 @@ export function stopUsers(tx: WriteTransaction, names: readonly string[], nodeId
  * @param fromNodeId the home until now: the same node after a restore in place, and empty if there was none
  */
 export function changeHome(
-  tx: WriteTransaction,
+  { tx, places }: MarkWriter,
   name: string,
   fromNodeId: Id,
   { nodeId, hostname }: Site,
@@ -70,6 +70,6 @@ export function changeHome(
     apart,
     ...(backup && { backup }),
     ...(isDatabase && { isDatabase }),
-    ...(managersKnowMarks(tx) && { nextMark: issueMark(tx, name, nodeId, earlier) }),
+    ...(managersKnowMarks(tx) && { nextMark: issueMark({ tx, places }, name, nodeId, earlier) }),
   });
 }

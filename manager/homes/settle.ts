@@ -75,7 +75,10 @@ export function planHomes(on: HomeWriter, task: Task): Task {
     if (before.state === 'home') {
       continue;
     }
-    const planned = before.state === 'planned' ? withWriter(tx, before, task) : before;
+    // Data that was given up may begin again on its old copy. The task may write there before the leader hears of it.
+    const returns = before.mark !== undefined && bindingCopies(tx, name).length === 0;
+    const isPlan = before.state === 'planned' || returns;
+    const planned = isPlan ? withWriter(tx, { ...before, state: 'planned' }, task) : before;
     const copy = planned.storage === 'local' ? withNextMark(on, name, planned, task) : planned;
     putCopy(tx, name, copy);
     if (copy.nextMark !== undefined) {
@@ -191,7 +194,7 @@ function settle(on: HomeWriter, task: Task, name: string, cause: 'found' | 'star
   const born = (): Copy => ({
     ...(before.storage === 'local' ? marked() : before),
     state: 'home',
-    writers: before.state === 'left' ? [] : before.writers,
+    writers: before.state === 'left' || before.mark !== undefined ? [] : before.writers,
     apart: readersElsewhere(tx, name, task.nodeId, cause === 'found' ? 0 : SAME_DEPLOY_MS),
   });
   const { restoredAt: _, ...written } = before;

@@ -88,6 +88,7 @@ function runOn(raftId: number): Run {
   const manager = new BackupMaker({
     clock,
     random: systemRandom,
+    volumes: loops.volumes,
     store: { view: store.view, now: () => store.now(), update },
     raft: { readBarrier: async () => undefined, status: () => ({ raftId, leaderId }) },
     images: {

@@ -108,16 +108,19 @@ it('a lost group is restored together, and only once', async () => {
   const group =
     planRestore(loops.store.view, { names: ['a'], node: '', as: '' })[0] ?? expect.fail('no plan');
   expect(group.data.map(({ name }) => name).sort()).toEqual(['a', 'b']);
-  await loops.store.update((tx) => commitRestore(tx, group));
+  await loops.store.update((tx) => commitRestore({ tx, places: loops.volumes }, group));
   await loops.clock.advance(60_000);
   expect(where('db')).toBe(group.nodeId);
   expect(backupStatus(loops.store.view).Data.some(({ GoodAt }) => GoodAt > 0)).toBe(true);
-  await expect(loops.store.update((tx) => commitRestore(tx, group))).rejects.toThrow('has changed');
+  await expect(
+    loops.store.update((tx) => commitRestore({ tx, places: loops.volumes }, group)),
+  ).rejects.toThrow('has changed');
 });
 
 const planOf = (name: string) =>
   planRestore(loops.store.view, { names: [name], node: '', as: '' })[0] ?? expect.fail('no plan');
-const commit = (group: RestoreGroup) => loops.store.update((tx) => commitRestore(tx, group));
+const commit = (group: RestoreGroup) =>
+  loops.store.update((tx) => commitRestore({ tx, places: loops.volumes }, group));
 const homeOf = (name: string) => bindingCopies(loops.store.view, name)[0] ?? expect.fail('no home');
 
 it('a restore does not replace a home that has come back meanwhile', async () => {

@@ -193,7 +193,7 @@ export class DataScene extends OperatedLoops {
       if (group.data.some(({ name }) => this.saved.find((one) => one.name === name)?.holds === 'dump')) {
         throw new Error('the backup is a dump');
       }
-      await this.store.update((tx) => commitRestore(tx, group));
+      await this.store.update((tx) => commitRestore({ tx, places: this.volumes }, group));
     }
   }
 }

@@ -168,6 +168,34 @@ describe('a home with a mark', () => {
     expect([where(), record()?.lineage]).toEqual([home, [markAt(), first]]);
   });
 
+  describe('that was released, and to which a pinned task returns', () => {
+    const pinTo = (...constraints: string[]) => {
+      const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] };
+      return loops.change('db', { task: { ...loops.service('db').spec.task, placement } });
+    };
+    beforeEach(async () => {
+      await pinTo(`node.id==${home}`);
+      await pass();
+      loops.behaviour = { ...loops.behaviour, startMs: 60_000 };
+      await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+      await pass();
+    });
+
+    it('holds the next task before that start is reported', async () => {
+      expect(copies()).toEqual({ [home]: 'planned' });
+      loops.behaviour = { ...loops.behaviour, startMs: 0 };
+      await pinTo();
+      await pass(120_000);
+      expect([where(), copies()]).toEqual([home, { [home]: 'home' }]);
+    });
+
+    it('is left again if the task never starts', async () => {
+      await loops.change('db', { mode: { kind: 'replicated', replicas: 0 } });
+      await pass(120_000);
+      expect(copies()).toEqual({ [home]: 'left' });
+    });
+  });
+
   it('does not return to the old entry of its host after a release', async () => {
     await loops.change('db', { mode: { kind: 'replicated', replicas: 0 } });
     await loops.setNode(home, { state: 'down' });
@@ -181,7 +209,7 @@ describe('a home with a mark', () => {
   it('gives no generation twice, although the newest was removed', async () => {
     await loops.store.update((tx) => {
       stopUsers(tx, ['data'], home);
-      changeHome(tx, 'data', home, siteOf(tx, other));
+      changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other));
     });
     await pass();
     const second = markAt(other);
@@ -189,6 +217,15 @@ describe('a home with a mark', () => {
     await register(other, second, 'removed');
     await crash();
     expect([second, markAt(where()).id === first.id]).toEqual([later(first), false]);
+  });
+
+  it('does not give a node the mark of a copy that was removed there', async () => {
+    const removed = later(first);
+    await register(other, removed, 'removed');
+    await loops.store.update((tx) =>
+      changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other)),
+    );
+    expect(markAt(other)).toEqual(later(removed));
   });
 
   it('takes no late report of an earlier plan for a newer copy', async () => {

@@ -100,6 +100,7 @@ export class BackupCommands {
   private managerOf(leader: ManagerProcess): BackupMaker {
     return new BackupMaker({
       store: leader.parts.store,
+      volumes: leader.parts.volumes,
       raft: raftProxy(() => leader.raft),
       images: { isComplete: true, copies: () => [] },
       clock: leader.clock,
