@@ -200,7 +200,10 @@ function asRival({ view, task }: Seeker, service: Service, data: Written): Rival
   const willWrite = use !== undefined && wantsToRun(spec);
   const isOwner =
     willWrite && data.homes.some((home) => writerOf(home, spec.name) && !writerOf(home, task.serviceName));
-  const homes = data.homes.filter((home) => home.state === 'home' && writerOf(home, spec.name));
+  // A typed constraint that sends the service away has given up its home.
+  const homes = data.homes
+    .filter((home) => home.state === 'home' && writerOf(home, spec.name))
+    .filter((home) => !service.typedConstraints?.some((one) => !allows(view, [one], home)));
   const isExcluded = !homes.some((home) => allows(view, constraintsOf(task), home));
   const excludedHome = data.isDatabase && use !== undefined && isExcluded ? homes[0] : undefined;
   if (excludedHome !== undefined) {

@@ -237,6 +237,22 @@ it('another service gets no empty twin of a database that is stopped', async () 
   expect(where('new')).toEqual(['n1']);
 });
 
+it('another service follows a stopped database that a person has sent away', async () => {
+  const home = await database();
+  await update('db', { replicas: 0 });
+  const { spec, meta } = loops.service('db');
+  const constraints = [`node.id!=${home}`];
+  const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] };
+  const sent = { ...spec, task: { ...spec.task, placement } };
+  await loops.api.updateService(
+    { ref: 'db', version: meta.version, spec: sent, rollback: 'none', isTyped: true },
+    CONTEXT,
+  );
+  await create('new', { constraints });
+  await pass();
+  expect(where('new')).toHaveLength(1);
+});
+
 describe('a clustered database works', () => {
   it.each([
     ['as a global service', { mode: { kind: 'global' } }, {}, 3],
