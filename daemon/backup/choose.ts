@@ -15,6 +15,11 @@ export function idOf({ snapshotId }: Backup): string {
   return snapshotId.slice(0, 8);
 }
 
+/** For a command that is advised in place of one with this moment. Empty if the user chose none. */
+export function momentFlag({ backup, at }: Moment, chosen: Backup): string {
+  return backup === '' && at === undefined ? '' : `--backup ${idOf(chosen)} `;
+}
+
 export function timeOf({ time }: Backup): string {
   return new Date(time).toISOString().replace(/\.\d+/, '');
 }

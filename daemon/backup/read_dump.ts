@@ -6,7 +6,7 @@ import type { RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
 import { FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, backupInvalid } from '../../worker/backup/errors.ts';
-import { backupsUpTo, choosePart, type Moment, sourceText } from './choose.ts';
+import { backupsUpTo, choosePart, type Moment, momentFlag, sourceText } from './choose.ts';
 import type { Run } from './run.ts';
 
 export interface Dump {
@@ -42,7 +42,7 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
   }
   if (last.part.kind !== 'dump') {
     throw backupFailed(
-      `the backup of ${dataText(name)} has files, and no dump: restore it with \`skein volume restore ${shellWord(name)}\``,
+      `the backup of ${dataText(name)} has files, and no dump: restore it with \`skein volume restore ${momentFlag(moment, last.backup)}${shellWord(name)}\``,
     );
   }
   const output = new PassThrough({ signal });

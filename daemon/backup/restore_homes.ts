@@ -10,7 +10,7 @@ import { shellWord } from '../../shared/text.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
-import { backupsUpTo, type Chosen, choosePart, type Moment, sourceText } from './choose.ts';
+import { backupsUpTo, type Chosen, choosePart, type Moment, momentFlag, sourceText } from './choose.ts';
 import { tellUnrestored } from './left_out.ts';
 import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
@@ -27,7 +27,7 @@ export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment):
   const problems: string[] = [];
   await eachOf(byNode(await prepare(run, wish)), NODES_AT_ONCE, signal, async (groups) => {
     for (const group of groups) {
-      const left = await restoreGroup(run, wish, group, choose).catch((error: unknown) => [
+      const left = await restoreGroup(run, wish, moment, group, choose).catch((error: unknown) => [
         `${group.data.map(({ name }) => dataText(name)).join(', ')} was not restored: ${readableMessage(error)}`,
       ]);
       signal.throwIfAborted();
@@ -59,6 +59,7 @@ async function prepare(run: Run, wish: RestoreWish): Promise<readonly RestoreGro
 async function restoreGroup(
   run: Run,
   wish: RestoreWish,
+  moment: Moment,
   group: RestoreGroup,
   choose: (data: RestoredData) => Chosen | undefined,
 ): Promise<readonly string[]> {
@@ -69,7 +70,7 @@ async function restoreGroup(
     if (last !== undefined && (isNew || last.part.kind === 'files')) {
       return { ...last, data };
     }
-    lacks.set(data.name, lackText(data, last));
+    lacks.set(data.name, lackText(data, last, moment));
     return [];
   });
   if (found.length === 0 || wish.names.some((name) => lacks.has(name))) {
@@ -120,11 +121,12 @@ async function untilReported(run: Run, nodeId: string, fetches: readonly Fetch[]
   });
 }
 
-/** The leader has worded the advice for a lost home. */
-function lackText({ name, advice }: RestoredData, dump: Chosen | undefined): string {
+/** The leader has worded the advice for a lost home, which leads to its last backup. */
+function lackText({ name, advice }: RestoredData, dump: Chosen | undefined, moment: Moment): string {
   if (dump === undefined) {
     return `no backup has ${dataText(name)}: ${advice ? `its tasks wait until you ${advice.giveUp}` : 'see `skein backup ls`'}`;
   }
-  const get = `get it with \`skein volume restore --stdout ${shellWord(name)}\`. ${BEFORE_LOADING}`;
-  return `the backup of ${dataText(name)} is a dump, which only its program can load: ${advice?.dump ?? get}`;
+  const flag = momentFlag(moment, dump.backup);
+  const get = `get it with \`skein volume restore --stdout ${flag}${shellWord(name)}\`. ${BEFORE_LOADING}`;
+  return `the backup of ${dataText(name)} is a dump, which only its program can load: ${(flag === '' && advice?.dump) || get}`;
 }

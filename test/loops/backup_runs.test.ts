@@ -361,4 +361,7 @@ it('a restore that finds a dump for a lost home names all steps, as the waiting 
   await expect(restoreHomes(runOn(leaderId), ONLY_A, LAST)).rejects.toThrow(
     /is a dump.*--stdout a > a\.dump.*stop its application.*`skein volume release a`/,
   );
+  await expect(restoreHomes(runOn(leaderId), ONLY_A, { backup: '', at: Infinity })).rejects.toThrow(
+    /`skein volume restore --stdout --backup \w+ a`/,
+  );
 });
