@@ -1,7 +1,6 @@
 // Follows the advice that skein prints for a task that waits: the first way that can be taken, by typing its commands.
 import { parseArgs } from 'node:util';
 import { type DataWait, dataWaitOf } from '../../../manager/homes/waiters.ts';
-import type { ReadView } from '../../../manager/store/api.ts';
 import type { Way } from '../../../shared/protocol/data.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import { Violation } from '../world.ts';
@@ -25,6 +24,7 @@ interface Day {
 }
 
 const FLAGS = {
+  from: { type: 'string' },
   node: { type: 'string', default: '' },
   cancel: { type: 'boolean' },
   force: { type: 'boolean' },
@@ -36,8 +36,11 @@ const FLAGS = {
 /** `service scale` waits for its tasks. */
 const SCALE_MS = 4_000;
 
-export function waitsIn(view: ReadView): readonly DataWait[] {
-  return [...view.all('task')].flatMap((task) => dataWaitOf({ view }, task) ?? []);
+/** As the leader answers `service ps`. */
+export async function waitsIn(terminal: Day['terminal']): Promise<readonly DataWait[]> {
+  const { store, volumes: places } = (await terminal.leader()).parts;
+  const { view } = store;
+  return [...view.all('task')].flatMap((task) => dataWaitOf({ view, places }, task) ?? []);
 }
 
 /** @param isPatient whether the operator waits for a host that is away, and brings back a disk */
@@ -91,7 +94,7 @@ async function typeCommand(day: Day, command: string, { kind }: Way): Promise<vo
     case 'node rm':
       return keepsAll ? day.hosts.remove(first, []) : day.removeNode(first);
     case 'volume move':
-      return values.cancel ? day.volumes.cancelMove(first) : day.volumes.move(first, second);
+      return values.cancel ? day.volumes.cancelMove(first) : day.volumes.move(first, second, values.from);
     case 'volume restore':
       return day.backups.restore(names, values.node);
     case 'volume release':

@@ -150,7 +150,7 @@ export class Day {
     'disk-missing': ({ host, holder, dice }) => this.hosts.reboot(dice < 0.8 ? holder : host, 'without'),
     'disk-returns': () => this.returnDisks(),
     advice: async ({ where, dice }) => {
-      const wait = pick(waitsIn(await this.terminal.view()), where);
+      const wait = pick(await waitsIn(this.terminal), where);
       return wait && followAdvice(this, wait, dice < 0.4);
     },
   };

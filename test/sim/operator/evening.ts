@@ -2,11 +2,13 @@
 // in place, its task must then run without a person.
 import type { ReadView } from '../../../manager/store/api.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
+import { copyOn } from '../../../manager/homes/records.ts';
 import { allows, siteOf } from '../../../manager/homes/whereabouts.ts';
 import { Violation } from '../world.ts';
 import { followAdvice, waitsIn } from './advice.ts';
 import { type Application, constraintsOf, servicesOf } from './applications.ts';
 import type { Day } from './day.ts';
+import type { Account } from './ledger.ts';
 import { pick } from './steps.ts';
 
 /** Longer than the faults of the last step. */
@@ -47,7 +49,7 @@ async function followAllAdvice(day: Day): Promise<void> {
   const { terminal } = day;
   for (let round = 0; ; round += 1) {
     await terminal.sleep(ADVICE_MS);
-    const wait = pick(waitsIn(await terminal.view()), round);
+    const wait = pick(await waitsIn(terminal), round);
     if (wait === undefined) {
       return;
     }
@@ -56,6 +58,13 @@ async function followAllAdvice(day: Day): Promise<void> {
     }
     await followAdvice(day, wait, true);
   }
+}
+
+/** A moved or restored volume whose host has got a new node id before the volume got its mark. */
+function isUnmarkedStray(view: ReadView, { name, files }: Account, nodeId: string): boolean {
+  return (
+    files?.arrivedBy !== undefined && files.note === undefined && copyOn(view, name, nodeId) === undefined
+  );
 }
 
 function needlessWaits(
@@ -75,6 +84,7 @@ function needlessWaits(
         account.isForked ||
         account.hasRival ||
         account.isStranger ||
+        isUnmarkedStray(view, account, holder.nodeId) ||
         ledger.serversOf(account).length > 0 ||
         !allows(view, constraintsOf(service), siteOf(view, holder.nodeId))
       ) {

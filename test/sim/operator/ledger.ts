@@ -212,7 +212,10 @@ export class Ledger {
   }
 
   private isHolderReady(account: Account): boolean {
-    return this.view?.get('node', this.holderOf(account)?.nodeId ?? '')?.status.state === 'ready';
+    const holder = this.holderOf(account);
+    // The marks are on the disk, so a host without it cannot report them.
+    const canReport = holder !== undefined && !holder.containers.data.isMissing;
+    return canReport && this.view?.get('node', holder.nodeId)?.status.state === 'ready';
   }
 
   private isWanted({ id }: Task): boolean {

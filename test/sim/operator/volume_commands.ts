@@ -20,9 +20,9 @@ export class VolumeCommands {
     return copies;
   }
 
-  async move(name: string, to: string): Promise<void> {
+  async move(name: string, to: string, from = ''): Promise<void> {
     await this.terminal.type(`volume move ${name} ${to}`, ({ control }) =>
-      control.moveData({ name, from: '', to }, localContext()),
+      control.moveData({ name, from, to }, localContext()),
     );
   }
 
