@@ -31,6 +31,10 @@ export function dataPlaces(
     copies.filter(({ State }) => State === 'home' || State === 'copy'),
     ({ Name }) => Name,
   );
+  const left = groupBy(
+    copies.filter(({ State }) => State === 'left'),
+    ({ Name }) => Name,
+  );
   return [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
     const slots = name.includes('{{') ? Math.max(1, writer?.spec.Mode?.Replicated?.Replicas ?? 1) : 1;
@@ -43,6 +47,8 @@ export function dataPlaces(
       NodeState === 'active' ? Hostname : `${Hostname} (${NodeState})`,
     );
     const nodes = [...new Set(places)];
+    const old = (left.get(name) ?? []).map(({ Hostname }) => Hostname).join(', ');
+    const caveat = old && `, but on ${old} a task would find an old copy`;
     if (writer === undefined) {
       return [];
     }
@@ -51,7 +57,7 @@ export function dataPlaces(
       path: volumeLabels(writer.mount)[PROJECT_PATH_LABEL],
       users: [...new Set(users.map(({ spec }) => spec.Name))],
       nodes,
-      where: nodes.length > 0 ? `on ${nodes.join(', ')}` : outlook(writer),
+      where: nodes.length > 0 ? `on ${nodes.join(', ')}` : `${outlook(writer)}${caveat}`,
     };
   });
 }
@@ -108,6 +114,7 @@ export function dataWarnings(
       ...(stored === undefined ? [] : dataMounts(stored.Spec))
         .filter(({ Source, ReadOnly }) => !ReadOnly && !sources.has(Source))
         .map(({ Source }) => `${spec.Name} no longer uses ${Source}. Its data stays where it is`),
+      ...(stored === undefined ? [] : pathWarnings(spec.Name, dataMounts(stored.Spec), mounts)),
       ...mounts
         .filter((mount) => isFree && !mount.ReadOnly && isSpread({ mount, spec }) && !isOnServer(mount))
         .map(
@@ -115,5 +122,15 @@ export function dataWarnings(
             `the replicas of ${spec.Name} write a separate ${title(mount)} on each node: ${cure(mount)}, or constrain them to one node`,
         ),
     ];
+  });
+}
+
+/** A program that still looks at the old path begins empty there. */
+function pathWarnings(service: string, before: readonly Mount[], now: readonly Mount[]): readonly string[] {
+  return before.flatMap(({ Source, Target, ReadOnly }) => {
+    const targets = now.filter((mount) => mount.Source === Source).map((mount) => mount.Target);
+    return ReadOnly || targets.length === 0 || targets.includes(Target)
+      ? []
+      : `${service} gets ${Source} at ${targets.join(', ')}, and no longer at ${Target}. Check that its program looks for the data there`;
   });
 }

@@ -84,6 +84,13 @@ describe("an image's volume", () => {
     expect((await planOf({}, [], cluster)).warnings).toEqual([expect.stringContaining('no longer uses')]);
   });
 
+  it('is no place to which a volume moves in silence', async () => {
+    const cluster = deployed(await wantedOf({ db: { volumes: ['data:/old'] } }, { top, volumes: [] }));
+    expect((await planOf({ volumes: ['data:/new'] }, [], cluster)).warnings).toEqual([
+      expect.stringContaining('at /new, and no longer at /old'),
+    ]);
+  });
+
   it('restarts no stored task by itself', async () => {
     expect(changesNothing(await planOf({}, DB, await ofEarlierRelease({}, [])))).toBe(true);
   });

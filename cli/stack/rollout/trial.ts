@@ -94,7 +94,7 @@ function rivalProblems(rival: string, { spec }: Step, plan: Plan, refusal: strin
  */
 async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<void> {
   const { Placement } = step.spec.TaskTemplate;
-  if (!Placement?.Constraints?.length || step.spec.Mode?.Global !== undefined) {
+  if (!Placement?.Constraints?.length) {
     return;
   }
   const replaced = step.action === 'replace' && step.stored !== undefined ? [step.stored] : [];
@@ -103,7 +103,8 @@ async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<v
     const { TaskTemplate: task } = old.Spec;
     const Mounts = dataMounts(old.Spec).filter(({ Source }) => sources.has(Source));
     const TaskTemplate = { ...task, Placement, ContainerSpec: { ...task.ContainerSpec, Mounts } };
-    if (Mounts.length > 0) {
+    // The leader looks past a global service by itself.
+    if (Mounts.length > 0 && old.Spec.Mode?.Global === undefined) {
       await forecast(api, { ...old.Spec, TaskTemplate }, old);
     }
   }
