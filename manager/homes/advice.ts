@@ -259,7 +259,9 @@ function moveWays(on: Case, target?: Site): readonly Way[] {
   if (name === undefined || cargoOf(on.view, on.names, on.home.nodeId).names.some(isFolder)) {
     return [];
   }
-  const move = `skein volume move ${shellWord(name)} ${target ? referenceOf(on.view, target) : 'NODE'}`;
+  const hasOtherHome = bindingCopies(on.view, name).some(({ nodeId }) => nodeId !== on.home.nodeId);
+  const from = hasOtherHome ? `--from ${referenceOf(on.view, on.home)} ` : '';
+  const move = `skein volume move ${from}${shellWord(name)} ${target ? referenceOf(on.view, target) : 'NODE'}`;
   return [way('move', 'move the data with', [...freeingCommands(on, target), move])];
 }
 

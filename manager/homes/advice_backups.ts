@@ -141,7 +141,8 @@ function restoreCommands(
  */
 function dumpWay(on: Case, dumps: readonly CopyRecord[], files: readonly CopyRecord[], target?: Site): Way {
   const servers = dumps.flatMap(({ copy }) => copy.writers.map(({ service }) => service));
-  const [database = 'data'] = servers;
+  const existing = servers.find((name) => on.view.byName('service', name).length > 0);
+  const database = existing ?? on.asker?.serviceName ?? servers[0] ?? 'data';
   const saves = dumps.slice(0, MAX_NAMED).map(({ spec }, index) => {
     const file = `${database}${dumps.length === 1 ? '' : `-${index + 1}`}.dump`;
     return `skein volume restore --stdout ${shellWord(spec.name)} > ${file}`;

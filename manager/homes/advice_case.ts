@@ -14,6 +14,8 @@ import { type Site, siteOf } from './whereabouts.ts';
 export interface AdviceSources extends SpareSources {
   /** Absent for a text that is stored, because an age would soon be wrong. */
   readonly now?: number;
+  /** The task that waits. In a dry run, its service is not stored. */
+  readonly asker?: Task;
 }
 
 /** Data at its home, and the next task of each replica that depends on it. */
@@ -24,7 +26,8 @@ export interface Case extends AdviceSources {
 }
 
 export function caseOf(sources: AdviceSources, home: Site, names: readonly string[]): Case {
-  const { tasks } = cargoOf(sources.view, names, home.nodeId);
+  const stored = cargoOf(sources.view, names, home.nodeId).tasks;
+  const tasks = stored.length === 0 && sources.asker !== undefined ? [sources.asker] : stored;
   const ofEachService = new Map(tasks.map((task) => [task.serviceName, task]));
   return { ...sources, home, names, tasks: [...ofEachService.values()].slice(0, MAX_NAMED) };
 }

@@ -17,7 +17,7 @@ import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { sharesDump, wishOf } from './backup_labels.ts';
 import { claimsOf, isSingle } from './claims.ts';
-import { copiesOf, copyOn, hasStarted } from './records.ts';
+import { copiesOf, copyOn, hasStarted, isOnNode } from './records.ts';
 import { siteOf } from './whereabouts.ts';
 
 /** So that the status fits into one message. */
@@ -98,7 +98,7 @@ function leftOutOf(
     Service: service.spec.name,
     Nodes: [...nodeIds]
       .filter((id) => id !== '')
-      .map((id) => siteOf(view, id).hostname)
+      .map((id) => copyOn(view, name, id)?.hostname ?? siteOf(view, id).hostname)
       .sort()
       .slice(0, MAX_NODES),
     Reason: isUnwanted ? 'label' : reason,
@@ -126,6 +126,10 @@ function gapOf(view: ReadView, service: Service, mount: Mount, task: Task | unde
   const copies = task === undefined ? copiesOf(view, name) : [copyOn(view, name, nodeId) ?? []].flat();
   if (copies.some(isHome)) {
     return sharesDump(service, mount) ? { name, nodeId, reason: 'dump' } : undefined;
+  }
+  // The last task of a global service on a node that its data has left.
+  if (copies.some(({ state }) => state === 'left') && isPerNode(spec.mode) && task && !isOnNode(task)) {
+    return undefined;
   }
   const claim = task && claimsOf(view, task).find((one) => one.name === name);
   const hasLastingName = task === undefined || dataUses(task).some((use) => use.name === name);

@@ -31,23 +31,26 @@ export function withTypedConstraints(
 }
 
 /**
- * Why a change that nobody typed is refused, and what to do. Undefined if it excludes no home that was allowed before.
+ * Why a change is refused, and what to do. Undefined if it excludes no home that was allowed before.
  * @param stored absent for a new service
+ * @param isTyped a person has typed it, so its new constraints may give up a home. Its new mounts may not
  */
 export function exclusionProblem(
   sources: AdviceSources,
   stored: Service | undefined,
   changed: Service,
+  isTyped: boolean,
 ): string | undefined {
   const { view } = sources;
+  const isMeant = (one: string) => isTyped && !stored?.spec.task.placement?.constraints.includes(one);
   const isConstrained = (changed.spec.task.placement?.constraints.length ?? 0) > 0;
   for (const task of isConstrained ? nextTasks(view, changed) : []) {
     const excluded = homeClaims(view, task, changed.spec).flatMap((claim) => {
       const known = constraintsFor(view, stored, task.slot, claim.name);
-      const added = constraintsOf(task).filter((one) => !known.includes(one));
+      const added = constraintsOf(task).filter((one) => !known.includes(one) && !isMeant(one));
       const target = activeMoveOf(view, claim.name)?.move.to;
       const movesAlong = target !== undefined && allows(view, added, target);
-      return homesOf(view, task, claim)
+      return homesOf(view, task, claim, changed.spec)
         .filter((home) => !movesAlong && !allows(view, added, home))
         .map((home) => ({ name: claim.name, home }));
     });

@@ -1,23 +1,25 @@
-// A service of a stack takes over the only home of its data when all its writers are gone. So a renamed service has the
-// same guards as before, also while it waits for its first start.
+// A service takes over the only home of its data when all its writers are gone, if it is of a stack or the data is a database.
+// So a renamed service has the same guards as before, also while it waits for its first start.
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
-import type { Service } from '../../shared/model/service.ts';
+import { isJob } from '../../shared/model/job.ts';
+import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { Copy } from '../../shared/model/volumes/volume.ts';
+import { type Copy, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
-import { type Claim, homeClaims } from './claims.ts';
+import { type Claim, flagOf, homeClaims } from './claims.ts';
 import { bindingCopies, putCopy, writerOf } from './records.ts';
 import { withWriter } from './settle.ts';
 import { nextTasks } from './next_task.ts';
 
 /** Those that name the task's service, or else the one that it takes over. Other services may have homes of their own. */
-export function homesOf(view: ReadView, task: Task, { name, role }: Claim): readonly Copy[] {
+export function homesOf(view: ReadView, task: Task, claim: Claim, spec: ServiceSpec): readonly Copy[] {
+  const { name, role } = claim;
   const homes = bindingCopies(view, name).filter(({ state }) => state === 'home');
   const own = homes.filter((copy) => writerOf(copy, task.serviceName) !== undefined);
-  const isOrphan = ({ writers }: Copy) =>
-    writers.every(({ service }) => view.byName('service', service).length === 0);
-  const inherits = role === 'writer' && STACK_LABEL in task.labels && homes.length === 1;
-  return own.length === 0 && inherits ? homes.filter(isOrphan) : own;
+  const isServer = !isJob(spec.mode) && flagOf(SHARED_WRITES_LABEL, claim, spec) !== true;
+  const isHeir = STACK_LABEL in task.labels || (isServer && homes.some(({ isDatabase }) => isDatabase));
+  const inherits = own.length === 0 && role === 'writer' && isHeir && homes.length === 1;
+  return inherits ? homes.filter((home) => isOrphan(view, home, spec)) : own;
 }
 
 /** For a service that was just created. */
@@ -25,9 +27,19 @@ export function inheritHomes(tx: WriteTransaction, service: Service): void {
   const hasMounts = service.spec.task.container.mounts.length > 0;
   for (const task of hasMounts ? nextTasks(tx, service) : []) {
     for (const claim of homeClaims(tx, task)) {
-      for (const home of homesOf(tx, task, claim).filter((one) => !writerOf(one, task.serviceName))) {
+      for (const home of homesOf(tx, task, claim, service.spec).filter(
+        (one) => !writerOf(one, task.serviceName),
+      )) {
         putCopy(tx, claim.name, withWriter(tx, { ...home, writers: [] }, task));
       }
     }
   }
+}
+
+/** A global service makes no claims. The plan tries its replacement while it still exists, as a service that is not stored. */
+function isOrphan(view: ReadView, { writers }: Copy, heir: ServiceSpec): boolean {
+  const isTrial = view.byName('service', heir.name).length === 0;
+  return writers
+    .flatMap(({ service }) => view.byName('service', service))
+    .every(({ spec }) => isTrial && spec.mode.kind === 'global');
 }

@@ -202,13 +202,16 @@ function replicasText(seeker: Seeker, data: Written, stored: Service | undefined
   return `${dataText(data.name)} is on ${home.hostname}, so the replicas of ${service.name} on other nodes write a separate copy that begins empty. Keep one replica, constrain them to ${home.hostname}, or use shared storage. If that is meant, set ${LABEL}`;
 }
 
-function growthText(seeker: Seeker, { name }: Written): string {
+function growthText(seeker: Seeker, data: Written): string {
+  const { name } = data;
+  const home = seeker.service.mode.kind === 'global' ? outgrownHome(seeker, data) : undefined;
+  const pin = home === undefined ? '' : `, or let it run only on ${home.hostname}, which has the data`;
   const { mode, name: serviceName } = seeker.service;
   const harm = 'would be a second server on its files, or begin empty';
   const way =
     mode.kind === 'replicated' && isStored(seeker)
       ? `, and a further replica of ${serviceName} ${harm}. Keep one replica: \`skein service scale ${serviceName}=1\``
-      : ` that has had one server. A further task ${harm}. Use the mode replicated, with one replica`;
+      : ` that has had one server. A further task ${harm}. Use the mode replicated, with one replica${pin}`;
   return `${dataText(name)} is a database${way}. If the replicas form a cluster, set ${LABEL}`;
 }
 
@@ -230,8 +233,12 @@ function rivalText(
   if (excludedHome !== undefined) {
     return `${dataText(name)} is the database of ${other}, and ${serviceName} would be a second server that begins empty, because its constraints exclude ${excludedHome.hostname}. Let it run there, or give it other data. If that is meant, set ${LABEL}`;
   }
+  const stop =
+    service.spec.mode.kind === 'replicated'
+      ? `Stop the first with \`skein service scale ${other}=0\``
+      : `Remove the first with \`skein service rm ${other}\``;
   return isDatabase
-    ? `${dataText(name)} is the database of ${other}, and ${serviceName} would be a second server for it. Stop the first with \`skein service scale ${other}=0\`, or give ${serviceName} other data. If it is no second server, mount the data read-only or set ${LABEL}`
+    ? `${dataText(name)} is the database of ${other}, and ${serviceName} would be a second server for it. ${stop}, or give ${serviceName} other data. If it is no second server, mount the data read-only or set ${LABEL}`
     : `${other} and ${serviceName} run the same program, and both write ${dataText(name)}. Remove one of them, or give it other data. If that is meant, set ${LABEL}`;
 }
 

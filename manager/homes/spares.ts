@@ -1,6 +1,6 @@
 // Knows what else holds the data of a home, a backup or a copy on another node, and which copies hold nothing of their own.
 import { isSameMark } from '../../shared/model/volumes/mark.ts';
-import { isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
+import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { isNodeAway } from './backups.ts';
@@ -24,10 +24,16 @@ export function recordOf(view: ReadView, name: string, { nodeId }: Site): CopyRe
 
 /** The other nodes of the cluster with a copy that is nobody's home. The one that was left last comes first. */
 export function sparesOf({ view, places }: SpareSources, name: string, home: Site): readonly Site[] {
+  // Another service may have data of its own under this name.
+  const idOf = (copy: Copy | undefined) => copy && markOf(copy)?.id;
+  const foreign = copiesOf(view, name)
+    .filter(({ state }) => state === 'home')
+    .map(idOf)
+    .filter((id) => id !== undefined && id !== idOf(copyOn(view, name, home.nodeId)));
   const left = view
     .byName('volume', name)
     .filter(isCopyRecord)
-    .filter(({ copy }) => copy.state === 'left')
+    .filter(({ copy }) => copy.state === 'left' && !foreign.includes(idOf(copy)))
     .sort((a, b) => b.meta.updatedAt - a.meta.updatedAt)
     .map(({ copy }) => copy.nodeId);
   const reported = isFolder(name) ? [] : [...(places?.nodesWith(name) ?? [])];

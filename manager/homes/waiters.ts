@@ -28,8 +28,14 @@ export function replicaName({ serviceName, slot }: Task): string {
 }
 
 /** These three are what the scheduler stores in a task that it cannot place. */
-export function homeWaitText(view: ReadView, site: Site, names: readonly string[], obstacle = ''): string {
-  return advised(homeFact(view, site, names, obstacle), homeWays({ view }, site, names));
+export function homeWaitText(
+  view: ReadView,
+  asker: Task,
+  site: Site,
+  names: readonly string[],
+  obstacle = '',
+): string {
+  return advised(homeFact(view, site, names, obstacle), homeWays({ view, asker }, site, names));
 }
 
 export function foundWaitText(

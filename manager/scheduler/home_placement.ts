@@ -115,7 +115,7 @@ export class HomePlacement {
     }
     const entry = resources.get(site.nodeId);
     if (entry === undefined) {
-      return waitsForData(homeWaitText(view, site, names));
+      return waitsForData(homeWaitText(view, task, site, names));
     }
     if (this.refusal(entry) === undefined) {
       return { kind: 'home', entry };
@@ -123,7 +123,7 @@ export class HomePlacement {
     const replaced = view.tasksBySlot(task.serviceId, task.slot).filter(({ id }) => id !== task.id);
     const lasting = without(entry, replaced, () => this.refusal(entry));
     if (lasting !== undefined) {
-      return waitsForData(homeWaitText(view, site, names, lasting.explain(1, this.demand)));
+      return waitsForData(homeWaitText(view, task, site, names, lasting.explain(1, this.demand)));
     }
     // A `ready` task starts when the others have ended, so memory and processors are free by then. Ports are taken earlier.
     return task.desiredState === 'ready' && !entry.holdsAny(this.demand.hostPorts)

@@ -214,6 +214,22 @@ it('data with two homes is moved together', async () => {
   expect([scene.where(), scene.copies('log')]).toEqual(['n1', { n1: 'home', n2: 'left' }]);
 });
 
+it('of two homes of one name, the advice moves the right one, and offers no copy of the other', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.create('other', using(['data'], 'node.id==n2'));
+  await scene.change('db', using(['data']));
+  await scene.change('other', using(['data'], 'node.id!=n1'));
+  await scene.setNode('n2', { availability: 'drain' });
+  await scene.pass();
+  const [move = ''] = commandsIn(await scene.waits('other'), 'move the data');
+  await scene.type(move.replace('NODE', 'n3'));
+  await scene.setNode('n2', { availability: 'active' });
+  expect(scene.copies('data')).toEqual({ n1: 'home', n2: 'left', n3: 'home' });
+  await scene.setNode('n1', { state: 'down' });
+  await scene.pass();
+  expect(await scene.waits()).toMatch(/^(?!.*from the copy).*waits for/);
+});
+
 describe('the removal of a node', () => {
   beforeEach(async () => {
     await scene.create('db', using(['data'], 'node.id==n1'));

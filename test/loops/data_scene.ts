@@ -161,8 +161,10 @@ export class DataScene extends OperatedLoops {
         return this.setNode(last, { availability: 'active' });
       case 'node rm':
         return this.api.removeNode({ ref: last, force: words.includes('--force') }, CONTEXT);
-      case 'volume move':
-        return this.api.moveData({ name: words[0] ?? '', from: '', to: last }, CONTEXT);
+      case 'volume move': {
+        const [from = ''] = values('--from');
+        return this.api.moveData({ name: words.at(-2) ?? '', from, to: last }, CONTEXT);
+      }
       case 'volume release':
         return this.api.releaseData({ names, node, dryRun: false }, CONTEXT);
       case 'backup now':

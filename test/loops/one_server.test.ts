@@ -253,6 +253,40 @@ it('another service follows a stopped database that a person has sent away', asy
   expect(where('new')).toHaveLength(1);
 });
 
+describe('a database whose service is gone', () => {
+  const [there, elsewhere] = [['node.id==n1'], ['node.id==n2']];
+  beforeEach(async () => {
+    await database({ constraints: there });
+    await loops.remove('db');
+    await pass();
+  });
+
+  it('gets no empty twin under a new name, unless a label asks for it', async () => {
+    await expect(create('new', { constraints: elsewhere })).rejects.toThrow('the constraints exclude');
+    await create('new', { constraints: elsewhere, labels: SHARED });
+    expect(where('new')).toEqual(['n2']);
+  });
+
+  it('gets none by a mount that a person adds', async () => {
+    await create('new', { constraints: elsewhere, mount: { ...DATA, source: 'other' } });
+    const { spec, meta } = loops.service('new');
+    const mounted = { ...spec, ...specOf({ constraints: elsewhere }) };
+    const request = { ref: 'new', version: meta.version, spec: mounted, isTyped: true } as const;
+    await expect(loops.api.updateService({ ...request, rollback: 'none' }, CONTEXT)).rejects.toThrow(
+      'the constraints exclude',
+    );
+  });
+
+  it('keeps its home for the replacement of a global service, and advises what works for that', async () => {
+    await create('db', { constraints: there, mode: { kind: 'global' } });
+    await expect(create('trial', { constraints: elsewhere })).rejects.toThrow('the constraints exclude');
+    await expect(create('new')).rejects.toThrow('`skein service rm db`');
+    await loops.remove('db');
+    await create('new');
+    expect(where('new')).toEqual(['n1']);
+  });
+});
+
 describe('a clustered database works', () => {
   it.each([
     ['as a global service', { mode: { kind: 'global' } }, {}, 3],

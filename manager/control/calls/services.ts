@@ -214,9 +214,7 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
     ...versionNotes(view, service.spec, changed.spec),
   ];
   const isTyped = request.isTyped === true && request.rollback === 'none';
-  if (!isTyped) {
-    checkHomes({ view, now }, service, changed);
-  }
+  checkHomes({ view, now }, service, changed, isTyped);
   const held = withHold(view, service, withHistory(service, changed, view, now), now);
   return {
     service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
