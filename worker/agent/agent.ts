@@ -95,8 +95,10 @@ export interface AgentOptions {
   readonly vtepAddress: string;
 }
 
+const REMOVED_CODES: readonly string[] = ['certificate-revoked', 'node-removed'];
+
 export type AgentConnection =
-  | { readonly state: 'disconnected'; readonly error: string }
+  | { readonly state: 'disconnected'; readonly error: string; readonly isRemoved?: boolean }
   | { readonly state: 'connected'; readonly managerAddress: string; readonly sessionId: string };
 
 export class Agent implements Startable {
@@ -254,7 +256,8 @@ export class Agent implements Startable {
         }
         const pauseMs = pause.next();
         const { failures } = pause;
-        this.state = { state: 'disconnected', error: errorMessage(error) };
+        const isRemoved = error instanceof SkeinError && REMOVED_CODES.includes(error.code);
+        this.state = { state: 'disconnected', error: errorMessage(error), ...(isRemoved && { isRemoved }) };
         this.dependencies.log.info({ manager: address, error: errorMessage(error), failures }, 'no session');
         this.book.failed(address, error, this.dependencies.clock.monotonic());
         await this.dependencies.clock.sleep(pauseMs, signal).catch(() => undefined);
