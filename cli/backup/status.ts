@@ -3,6 +3,7 @@ import {
   type BackupFacts,
   type BackupStatus,
   backupState,
+  type DataBackup,
   GAP_CURES,
   gapsOf,
   leftOutLines,
@@ -79,7 +80,7 @@ function dataTable({ Data }: BackupStatus, now: number): string {
     [
       data.Name,
       data.Node,
-      data.Method,
+      methodText(data),
       data.Method === 'excluded' ? '-' : backupState(data, now),
       data.EarlierAt === undefined
         ? ageOf(data, now)
@@ -93,4 +94,10 @@ function dataTable({ Data }: BackupStatus, now: number): string {
 
 function ageOf({ GoodAt }: BackupFacts, now: number): string {
   return GoodAt === 0 ? 'never' : `${humanDuration(now - GoodAt)} ago`;
+}
+
+function methodText({ Method, Holds }: DataBackup): string {
+  return Method === 'excluded' || Holds === undefined || Holds === Method
+    ? Method
+    : `${Method} (last: ${Holds})`;
 }

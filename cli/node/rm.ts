@@ -52,7 +52,7 @@ async function report({ api, stderr }: Context, ref: string, homes: readonly Dat
       stderr.write(`Kept ${copyText(home)}. Its tasks wait: ${waysText(kept)}.\n`);
     } else if (!home.OutlivesNode) {
       stderr.write(
-        `Gave up ${copyText(home)}. Its files stay on ${ref}, and new tasks start without them.\n`,
+        `Gave up ${copyText(home)}. Its files stay on ${home.Hostname || ref}, and new tasks start without them.\n`,
       );
     }
   }

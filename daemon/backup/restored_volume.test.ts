@@ -59,6 +59,7 @@ it.each([
   [partWith(SAVED), 'copy', 'limited to 2m'],
   [partWith({ ...SAVED, fileSystem: 'ext4' }), '', 'its own file system (ext4)'],
   [partWith(SAVED, ['cache']), '', 'lacks it: cache'],
+  [{ ...partWith(), kind: 'dump' as const }, 'copy', 'has only the file dump'],
 ])('a restore says what differs (%#)', (part, as, words) => {
   expect(differences(DATA, part, as)).toEqual([expect.stringContaining(words)]);
 });

@@ -1,7 +1,7 @@
 // Decides the labels and options of a restored volume, and says in what the restored data differs from the saved. Pure.
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData } from '../../shared/protocol/backup.ts';
-import type { Part } from '../../worker/backup/catalog.ts';
+import { FILENAMES, type Part } from '../../worker/backup/catalog.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
 
 /** These tie a volume to a stack, whose removal would take a copy with it. */
@@ -31,6 +31,9 @@ export function differences(data: RestoredData, part: Part, as: string): readonl
   const restored = dataText(as || data.name);
   const isUndefined = as === '' && !isFolder(data.name) && Object.keys(data.labels).length === 0;
   const texts: string[] = [];
+  if (part.kind === 'dump') {
+    texts.push(`That backup is a dump, so ${restored} has only the file ${FILENAMES.dump}`);
+  }
   if (saved === undefined && isUndefined) {
     texts.push(`The backup does not have the labels and options of ${restored}`);
   }
