@@ -1,5 +1,12 @@
 // The backups of a service's data: a mark for lists, and a table for its page.
-import { backupState, type DataBackup, GAP_CURES, GAP_REASONS, type LeftOutData, SURPRISING_GAPS } from '../../shared/api/backups.ts';
+import {
+  backupState,
+  type DataBackup,
+  GAP_CURES,
+  GAP_REASONS,
+  type LeftOutData,
+  SURPRISING_GAPS,
+} from '../../shared/api/backups.ts';
 import type { ServiceSummary } from '../../shared/api/overview.ts';
 import { useFaultTime } from '../live/clock.ts';
 import type { Health } from '../model/health.ts';
@@ -26,7 +33,9 @@ export function BackupMark({ service }: { readonly service: ServiceSummary }) {
   if (service.LeftOut?.some(({ Reason }) => SURPRISING_GAPS.includes(Reason))) {
     all.push(HEALTH.lacking);
   }
-  const worst = [HEALTH.failed, HEALTH.old, HEALTH.lacking, HEALTH.none].find((health) => all.includes(health));
+  const worst = [HEALTH.failed, HEALTH.old, HEALTH.lacking, HEALTH.none].find((health) =>
+    all.includes(health),
+  );
   return worst === undefined ? null : (
     <div>
       <Status health={worst} />
@@ -36,7 +45,10 @@ export function BackupMark({ service }: { readonly service: ServiceSummary }) {
 
 export function BackupTable({ service }: { readonly service: ServiceSummary }) {
   const now = useFaultTime();
-  const rows = [...(service.Backups ?? []).map((data) => homeRow(data, now)), ...(service.LeftOut ?? []).map(leftOutRow)];
+  const rows = [
+    ...(service.Backups ?? []).map((data) => homeRow(data, now)),
+    ...(service.LeftOut ?? []).map(leftOutRow),
+  ];
   return rows.length === 0 ? null : (
     <Section title="Data">
       <Table
@@ -72,6 +84,8 @@ function leftOutRow({ Name, Path, Nodes, Reason }: LeftOutData, index: number) {
     nodes: Nodes.join(', '),
     health: HEALTH.excluded,
     goodAt: 0,
-    detail: Reason !== 'label' && `No backup has it, because ${GAP_REASONS[Reason]}. To have it saved, ${GAP_CURES[Reason]}.`,
+    detail:
+      Reason !== 'label' &&
+      `No backup has it, because ${GAP_REASONS[Reason]}. To have it saved, ${GAP_CURES[Reason]}.`,
   };
 }
