@@ -96,7 +96,8 @@ async function goalOf(
     lastBuilds.set(key, { reference: reference ?? builtName(project, key), volumes });
   }
   const wanted = withImages(lastBuilds);
-  const goal = { wanted, cause: 'deploy', prune: flags.prune };
+  const spared = new Set(loaded.inactive.map((key) => serviceName(project.name, key)));
+  const goal = { wanted, cause: 'deploy', prune: flags.prune, spared };
   if (builds.size === 0) {
     return goal;
   }

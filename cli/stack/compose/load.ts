@@ -25,6 +25,8 @@ export interface LoadOptions extends Wishes {
 export interface LoadedProject {
   /** The services of the active profiles, and what they use. An optional dependency may name an inactive service. */
   readonly project: Project;
+  /** The keys of the file's other services, whose profiles are not active. */
+  readonly inactive: readonly string[];
   readonly directory: string;
   /** Each begins with its file and line. */
   readonly warnings: readonly string[];
@@ -45,6 +47,9 @@ export async function loadProject(options: LoadOptions): Promise<LoadedProject> 
   const declared = completeProject(tree, files, name, profiles);
   return {
     project: withoutUnused(declared),
+    inactive: entriesOf(find(tree, 'services'))
+      .map(([key]) => key)
+      .filter((key) => !Object.hasOwn(declared.services, key)),
     directory: scope.directory,
     warnings: scope.tally.warnings,
     locate(path) {

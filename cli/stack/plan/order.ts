@@ -89,10 +89,11 @@ export function predecessorsOf(steps: readonly Change[], orphans: readonly Servi
   return new Set(orphans.filter(({ Spec }) => written(Spec).some((name) => taken.has(name))));
 }
 
-/** The services outside the file that cannot run beside it, each with the reason. */
+/** The services outside the deploy that cannot run beside it, each with the reason. */
 export function rivalsOf(
   steps: readonly Change[],
-  orphans: readonly Service[],
+  others: readonly Service[],
+  isSpared: (service: Service) => boolean,
 ): ReadonlyMap<Service, string> {
   const claims = (spec: ServiceSpec | undefined) => [
     ...fixedPorts(spec).map(portKey),
@@ -113,15 +114,19 @@ export function rivalsOf(
   if (entryUser !== undefined) {
     takers.set(ENTRY_CLAIM, entryUser.Name);
   }
+  const advice = (other: Service, claim: string) =>
+    isSpared(other)
+      ? `remove that with \`skein service rm ${other.Spec.Name}\``
+      : `remove that with --prune, or keep it in the file${claim === ENTRY_CLAIM ? ' without them' : ''}`;
   return new Map(
-    orphans.flatMap((orphan) =>
-      [...claims(orphan.Spec), ...(blocksEntry(orphan.Spec) ? [ENTRY_CLAIM] : [])]
+    others.flatMap((other) =>
+      [...claims(other.Spec), ...(blocksEntry(other.Spec) ? [ENTRY_CLAIM] : [])]
         .filter((claim) => takers.has(claim))
         .map(
           (claim) =>
             [
-              orphan,
-              `${takers.get(claim)} needs ${claim}, which ${orphan.Spec.Name} still uses: remove that with --prune, or keep it in the file${claim === ENTRY_CLAIM ? ' without them' : ''}`,
+              other,
+              `${takers.get(claim)} needs ${claim}, which ${other.Spec.Name} still uses: ${advice(other, claim)}`,
             ] as const,
         ),
     ),

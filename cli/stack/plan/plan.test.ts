@@ -56,6 +56,18 @@ it.each(['/data', '/new'])('removes a renamed service before its successor write
   });
 });
 
+it('leaves the service of a profile that is not named, and keeps it in the release', async () => {
+  const cluster = deployed(await wantedOf({ a: {}, tool: { ports: ['81:80'] } }));
+  const planFor = async (a: object) =>
+    makePlan(await wantedOf({ a }, { cluster }), cluster, { prune: true, spared: new Set(['s_tool']) });
+  const plan = await planFor({});
+  expect([changesNothing(plan), plan.warnings]).toEqual([true, []]);
+  expect(plan.release.services.map(({ Name }) => Name)).toEqual(['s_a', 's_tool']);
+  expect((await planFor({ ports: ['81:80'] })).problems).toEqual([
+    expect.stringContaining('`skein service rm s_tool`'),
+  ]);
+});
+
 it('frees a port before another service takes it, and refuses a swap', async () => {
   const [one, two] = [{ ports: ['81:80'] }, { ports: ['82:80'] }];
   expect((await planOf({ b: one }, { a: one, b: {} })).steps.map(({ spec }) => spec.Name)).toEqual([

@@ -60,7 +60,7 @@ export interface PlanOptions {
   readonly prune: boolean;
   /** Of the release before. */
   readonly lastSpecs?: readonly ServiceSpec[] | undefined;
-  /** Names of services that are neither touched nor waited for. */
+  /** Names of services that are neither touched nor waited for. They are no orphans, also if no spec is wanted for them. */
   readonly spared?: ReadonlySet<string> | undefined;
 }
 
@@ -81,9 +81,12 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
       }),
   );
   const lasting = steps.map((step) => lastingRemarks(names.get(step.spec.Name) ?? step.spec, step, cluster));
-  const orphans = present.filter(({ Spec }) => !names.has(Spec.Name));
-  const [removed, left] = options.prune ? [orphans, []] : [[], orphans];
-  const rivals = rivalsOf(steps, orphans);
+  const isSpared = ({ Spec }: Service) => options.spared?.has(Spec.Name) === true;
+  const others = present.filter(({ Spec }) => !names.has(Spec.Name));
+  const orphans = others.filter((service) => !isSpared(service));
+  const removed = options.prune ? orphans : [];
+  const left = others.filter((service) => !removed.includes(service));
+  const rivals = rivalsOf(steps, others, isSpared);
   const predecessors = predecessorsOf(steps, orphans);
   const goesFirst = (service: Service) => rivals.has(service) || predecessors.has(service);
   const networks = new Map(cluster.networks.map((network) => [network.Name, network]));
@@ -106,9 +109,15 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     release: { services: [...wanted.services, ...left.map(({ Spec }) => Spec)], networks: wanted.networks },
     warnings: [
       ...wanted.warnings,
-      ...left.map(({ Spec }) => `${Spec.Name} is not in the file and runs on: --prune removes it`),
+      ...left
+        .filter((service) => !isSpared(service))
+        .map(({ Spec }) => `${Spec.Name} is not in the file and runs on: --prune removes it`),
       ...dataWarnings(steps),
-      ...leftDataWarnings(removed, [...wanted.services, ...steps.map(({ spec }) => spec)]),
+      ...leftDataWarnings(removed, [
+        ...wanted.services,
+        ...left.map(({ Spec }) => Spec),
+        ...steps.map(({ spec }) => spec),
+      ]),
       ...lasting.flatMap(({ warnings }) => warnings),
     ],
     problems: [
