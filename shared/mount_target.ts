@@ -17,9 +17,15 @@ export function cleanTarget(target: string): string {
   return posix.normalize(target).replace(/(.)\/$/, '$1');
 }
 
-/** Says why no node can mount anything at the path; undefined when it is valid. */
-export function mountTargetProblem(target: string): string | undefined {
+/**
+ * Says why no node can make a mount at the path; undefined when it is valid.
+ * @param source of the mount. The host's /proc may take the place of the container's.
+ */
+export function mountTargetProblem(target: string, source = ''): string | undefined {
   const path = cleanTarget(target);
+  if (path === '/proc' && cleanTarget(source) === path) {
+    return undefined;
+  }
   if (path.includes('\0')) {
     return 'the path has a zero byte';
   }

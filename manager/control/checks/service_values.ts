@@ -99,9 +99,9 @@ const CHECKS: readonly ServiceCheck[] = [
     return mistake === undefined ? undefined : `invalid template in ${place}: ${mistake}`;
   }),
   inContainer(
-    ({ mounts }) => mounts.map(({ type, target }) => ({ type, target })),
-    ({ type, target }) => {
-      const problem = mountTargetProblem(target);
+    ({ mounts }) => mounts.map(({ type, source, target }) => ({ type, source, target })),
+    ({ type, source, target }) => {
+      const problem = mountTargetProblem(target, source);
       return problem === undefined ? undefined : `invalid mount config for type "${type}": ${problem}`;
     },
   ),

@@ -123,7 +123,7 @@ function refuseBadValues(spec: ContainerSpec, ownNetwork: boolean): void {
 function problemOfMount(mount: Mount): string | undefined {
   const { type, target, volume } = mount;
   const problem =
-    mountTargetProblem(target) ??
+    mountTargetProblem(target, mount.source) ??
     subpathProblem(volume?.subpath) ??
     (volume?.driver && volumeProblem(volume.driver.name, volume.driver.options));
   return mountProblem(mount) ?? (problem && `invalid mount config for type "${type}": ${problem}`);
