@@ -2,7 +2,7 @@
 // know the id of the runtime.
 import { taskContainerId } from '../../shared/ids.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
-import { taskLabels } from '../../worker/agent/task_container.ts';
+import { containerLabels } from '../../worker/agent/task_container.ts';
 import type { EmitContainerEvent, EmitEvent, EventAttributes } from '../../worker/events/api.ts';
 import type { ImageStore } from '../../worker/image/api.ts';
 import type { Containers } from '../../worker/plain_container/containers.ts';
@@ -56,11 +56,11 @@ function taskSubject(dependencies: ContainerEventsDependencies, taskId: string):
   if (task === undefined) {
     return undefined;
   }
-  const { image, labels } = task.spec.container;
+  const { image } = task.spec.container;
   return {
     id: taskContainerId(taskId),
     name: task.name,
     image,
-    labels: { ...dependencies.images.heldBy(taskId)?.config.labels, ...labels, ...taskLabels(task) },
+    labels: { ...dependencies.images.heldBy(taskId)?.config.labels, ...containerLabels(task) },
   };
 }

@@ -9,7 +9,7 @@ import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
 import { type ContainerTask, isReplicaName } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
-import { hostOptionsOf, swapOf, taskLabels } from '../../worker/agent/task_container.ts';
+import { hostOptionsOf, swapOf, containerLabels } from '../../worker/agent/task_container.ts';
 import { type ContainerView, isUp, type WaitCondition } from '../../worker/plain_container/api.ts';
 import { Consoles } from '../../worker/plain_container/consoles.ts';
 import { readContainerLog } from '../../worker/plain_container/container_log.ts';
@@ -232,7 +232,7 @@ function viewOf(
       createdAt: task.meta.createdAt,
       imageId,
       config: {
-        spec: { ...container, labels: { ...container.labels, ...taskLabels(task) } },
+        spec: { ...container, labels: containerLabels(task) },
         resources,
         host: hostOptionsOf(task),
         ...swapOf(task),

@@ -3,6 +3,8 @@
 export const COMPOSE_LABEL = 'skein.compose';
 /** One more name of the service's container, for `exec`, `logs` and the like. */
 export const CONTAINER_NAME_LABEL = 'skein.container-name';
+/** The service's key in the file, if the service's name does not end with it. */
+export const SERVICE_KEY_LABEL = 'skein.service-key';
 /** Addresses with commas. Each becomes the virtual IP on the network whose subnet has it. */
 export const VIRTUAL_IPS_LABEL = 'skein.virtual-ips';
 /** Names of the services that share data with this one, with commas. */

@@ -1,5 +1,12 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
-import { listInLabel, TMPFS_LABEL_PREFIX, TMPFS_OPTION } from '../../shared/api/stack_labels.ts';
+import {
+  followsCompose,
+  listInLabel,
+  SERVICE_KEY_LABEL,
+  TMPFS_LABEL_PREFIX,
+  TMPFS_OPTION,
+} from '../../shared/api/stack_labels.ts';
+import { shortName } from '../../shared/api/stack_names.ts';
 import { hostAccessOf } from '../../shared/container/host_access.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
@@ -8,7 +15,8 @@ import { taskContainerId } from '../../shared/ids.ts';
 import { withNodeDefault } from '../../shared/logging/log_driver.ts';
 import type { LogDriver } from '../../shared/model/cluster.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
-import type { Id } from '../../shared/model/meta.ts';
+import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import type { Id, Labels } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import { resourceVariables } from '../../shared/model/placement/named_resources.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
@@ -31,15 +39,31 @@ export function hostnameOf(task: ContainerTask, spec: ContainerSpec): string {
   return (spec.hostname ?? '') || shortId(taskContainerId(task.id));
 }
 
-/** The labels that Swarm gives to a task's container, besides those of the spec. */
-export function taskLabels(task: ContainerTask): Readonly<Record<string, string>> {
+/** The labels of a task's container: those of the spec, and those that Compose and Swarm would add. */
+export function containerLabels(task: ContainerTask): Labels {
   return {
+    ...composeLabels(task),
+    ...task.spec.container.labels,
     'com.docker.swarm.node.id': task.nodeId,
     'com.docker.swarm.service.id': task.serviceId,
     'com.docker.swarm.service.name': task.serviceName,
     'com.docker.swarm.task': '',
     'com.docker.swarm.task.id': task.id,
     'com.docker.swarm.task.name': task.name,
+  };
+}
+
+/** They are in no spec, so they restart no task. Compose itself leaves a container without its `config-hash` alone. */
+function composeLabels(task: ContainerTask): Labels {
+  const stack = task.labels[STACK_LABEL];
+  if (stack === undefined || !followsCompose(task)) {
+    return {};
+  }
+  return {
+    'com.docker.compose.project': stack,
+    'com.docker.compose.service': task.labels[SERVICE_KEY_LABEL] ?? shortName(stack, task.serviceName),
+    'com.docker.compose.container-number': String(task.slot || 1),
+    'com.docker.compose.oneoff': 'False',
   };
 }
 
@@ -111,7 +135,7 @@ export function taskContainer(parts: {
     shown: {
       id: taskContainerId(task.id),
       name: task.name,
-      labels: { ...spec.labels, ...taskLabels(task) },
+      labels: containerLabels(task),
       imageId: image.id,
       createdAt: task.meta.createdAt,
     },

@@ -1,7 +1,12 @@
 // Translates a project into the specs of a stack. Pure: files and images were looked at before.
 import { posix } from 'node:path';
 import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
-import { COMPOSE_LABEL, CONTAINER_NAME_LABEL, VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
+import {
+  COMPOSE_LABEL,
+  CONTAINER_NAME_LABEL,
+  SERVICE_KEY_LABEL,
+  VIRTUAL_IPS_LABEL,
+} from '../../../shared/api/stack_labels.ts';
 import {
   IMAGE_PATHS_LABEL,
   IMAGE_VOLUME_LABEL,
@@ -99,6 +104,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
         [IMAGE_ID_LABEL]: image?.id,
         [DEPENDS_ON_LABEL]: relations.orderLabel(key),
         [DOMAIN_LABEL]: domainLabel(subject),
+        [SERVICE_KEY_LABEL]: shortName(stack, Name) === key ? undefined : key,
         [CONTAINER_NAME_LABEL]: service.container_name,
         [VIRTUAL_IPS_LABEL]:
           fixedAddresses(service)
