@@ -14,9 +14,20 @@ export interface TemplateNode {
   readonly architecture: string;
 }
 
-/** The spec with every placeholder replaced. @throws SkeinError `bad-template` */
+/**
+ * The spec with every placeholder replaced. On the host's network, the hostname is the host's by default.
+ * @throws SkeinError `bad-template`
+ */
 export function expandSpec(task: ContainerTask, node: TemplateNode): ContainerSpec {
-  return expandTemplates(task.spec.container, (text, place) => expandText(text, task, node, place));
+  const spec = expandTemplates(task.spec.container, (text, place) => expandText(text, task, node, place));
+  return !spec.hostname && isOnHostNetwork(task) ? { ...spec, hostname: node.hostname } : spec;
+}
+
+export function isOnHostNetwork({ networks, spec }: Task): boolean {
+  return (
+    networks.some(({ networkId }) => networkId === 'host') ||
+    spec.networks.some(({ target }) => target === 'host')
+  );
 }
 
 /** @param place where the text stands, for the error */

@@ -19,6 +19,7 @@ import type { Service, ServiceSpec, TaskSpec } from '../../shared/model/service.
 import { type ContainerTask, isContainerTask, isTerminal } from '../../shared/model/task.ts';
 import { mountTargetProblem } from '../../shared/mount_target.ts';
 import { nameFor, sourceOf } from '../../shared/task_data.ts';
+import { isOnHostNetwork } from '../../shared/task_template.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import { firstBatch, taskWeight } from '../store/commit/weight.ts';
 import { claimsOf } from './claims.ts';
@@ -140,8 +141,10 @@ function missingVolumes(
 }
 
 function missingHostname({ view }: HomeSources, { id, spec }: Service, nodeId: Id): Addition | undefined {
-  const isStateful = (task: ContainerTask) => claimsOf(view, task).some(({ role }) => role !== 'follower');
-  if (spec.task.container.hostname || !tasksOn(view, id, nodeId).some(isStateful)) {
+  // The host's name lasts by itself.
+  const needsName = (task: ContainerTask) =>
+    !isOnHostNetwork(task) && claimsOf(view, task).some(({ role }) => role !== 'follower');
+  if (spec.task.container.hostname || !tasksOn(view, id, nodeId).some(needsName)) {
     return undefined;
   }
   // The newest container of each slot counts.

@@ -47,7 +47,8 @@ export function withLasting(
   if (stored !== undefined && hasSameTasks(stored, bare)) {
     return added.length === 0 ? spec : { ...bare, Labels: without(spec.Labels, IMAGE_PATHS_LABEL) };
   }
-  return spec.TaskTemplate.ContainerSpec.Hostname || !isStateful(spec)
+  const hasHostsName = spec.TaskTemplate.Networks?.some(({ Target }) => Target === 'host');
+  return spec.TaskTemplate.ContainerSpec.Hostname || hasHostsName || !isStateful(spec)
     ? spec
     : withHostname(spec, lastingHostname(spec.Name, hostnamesOf(tasks)));
 }
