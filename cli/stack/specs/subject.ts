@@ -1,4 +1,5 @@
 // What the parts of the translation from a project to specs work with.
+import { counted } from '../../../shared/formats/amount_text.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { parseDuration } from '../../flags/duration.ts';
 import { atPlace } from '../compose/errors.ts';
@@ -8,7 +9,10 @@ import type { KeyPath } from '../compose/tree.ts';
 import type { DeclaredData } from '../files/payloads.ts';
 import type { Binds } from '../files/read_binds.ts';
 import type { ChosenImage } from '../images.ts';
-import type { Remarks } from '../model.ts';
+import { groupBy, type Remarks } from '../model.ts';
+
+/** Services that one warning names. */
+const MAX_NAMED = 8;
 
 /** Everything that was read from the disk and the daemon. */
 export interface Sources {
@@ -39,21 +43,42 @@ export interface Subject {
 
 /** Collects remarks, each with its file and line. */
 export class Notes implements Remarks {
-  readonly warnings: string[] = [];
   readonly problems: string[] = [];
+  private readonly warned: { readonly path: KeyPath; readonly text: string }[] = [];
   private readonly loaded: LoadedProject;
 
   constructor(loaded: LoadedProject) {
     this.loaded = loaded;
   }
 
+  /** The same warning about the same key stands once, at its first place. */
+  get warnings(): readonly string[] {
+    const alike = groupBy(
+      this.warned,
+      ({ path, text }) => `${path.findLast((key) => typeof key === 'string')} ${text}`,
+    );
+    return [...alike.values()].flatMap((all) => {
+      const others = [...new Map(all.map(({ path }) => [path.join(' '), path])).values()].slice(1);
+      return all
+        .slice(0, 1)
+        .map(({ path, text }) => atPlace(this.loaded.locate(path), text + elsewhere(others)));
+    });
+  }
+
   warn(path: KeyPath, text: string): void {
-    this.warnings.push(atPlace(this.loaded.locate(path), text));
+    this.warned.push({ path, text });
   }
 
   refuse(path: KeyPath, text: string): void {
     this.problems.push(atPlace(this.loaded.locate(path), text));
   }
+}
+
+/** @param paths each begins with a section and a name in it */
+function elsewhere(paths: readonly KeyPath[]): string {
+  const owners = [...new Set(paths.map(([, name]) => name))];
+  const named = owners.slice(0, MAX_NAMED).join(', ') + (owners.length > MAX_NAMED ? ', …' : '');
+  return paths.length === 0 ? '' : ` (and ${counted(paths.length, 'more place')}, in ${named})`;
 }
 
 /** @param words the first is the default */

@@ -105,3 +105,11 @@ it.each([[[]], [['tls']]])(
     ]);
   },
 );
+
+it('gives a warning once, and names the other services that it concerns', async () => {
+  const service = { volumes: ['/a:/a:z', '/b:/b:z'], mac_address: '02:00:00:00:00:01' };
+  expect((await wantedOf({ a: service, b: service })).warnings.toSorted()).toEqual([
+    'compose.yaml:1: services.a.mac_address: ignored: services have no such setting (and 1 more place, in b)',
+    'compose.yaml:1: services.a.volumes[0].bind.selinux: ignored: skein sets no SELinux labels (and 3 more places, in a, b)',
+  ]);
+});
