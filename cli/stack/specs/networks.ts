@@ -100,7 +100,7 @@ function isInSubnet(address: string, subnet = ''): boolean {
 
 /** @param linked the names that other services give it by `links` */
 export function attachmentsOf(
-  { key, service, sources, refuse }: Subject,
+  { key, service, sources, refuse, warn }: Subject,
   linked: readonly string[],
 ): readonly ServiceNetwork[] {
   const { network_mode: mode, networks = {}, container_name, hostname } = service;
@@ -120,6 +120,10 @@ export function attachmentsOf(
     if (!external && !ipam?.config?.some(({ subnet }) => isInSubnet(address, subnet))) {
       refuse(['networks', network], `${address} is in no subnet that the network names under ipam`);
     }
+    warn(
+      ['networks', network, isIP(address) === 6 ? 'ipv6_address' : 'ipv4_address'],
+      'others reach the service at this address, but its own connections come from another one. To allow it by address, allow the subnet',
+    );
   }
   const names = [key, container_name ?? [], hostname?.includes('{{') ? [] : (hostname ?? []), linked].flat();
   return Object.entries(networks)

@@ -113,3 +113,9 @@ it('gives a warning once, and names the other services that it concerns', async 
     'compose.yaml:1: services.a.volumes[0].bind.selinux: ignored: skein sets no SELinux labels (and 3 more places, in a, b)',
   ]);
 });
+
+it('warns that a fixed address is not the source of connections', async () => {
+  const top = { networks: { inner: { ipam: { config: [{ subnet: '10.5.0.0/24' }] } } } };
+  const { warnings } = await wantedOf({ a: { networks: { inner: { ipv4_address: '10.5.0.7' } } } }, { top });
+  expect(warnings).toEqual([expect.stringMatching(/inner.ipv4_address: .* come from another one/)]);
+});

@@ -32,6 +32,9 @@ const NO_HOOKS = refused(
 const NO_MODELS = refused('skein runs no models. Run their server as a service');
 const NO_GPU = refused('name the device under `devices`, for example nvidia.com/gpu=all');
 const PRIVILEGE = honoured('the cluster must allow this privilege');
+const FIXED_ADDRESS = honoured(
+  "becomes the service's virtual IP. Its own connections come from another address, and the plan warns of that",
+);
 const RESOURCE = { name: YES, external: YES, labels: YES };
 
 const BUILD = withKeys<Compose.Build>({
@@ -89,8 +92,8 @@ const ATTACHMENT = mapOf<Compose.ServiceNetwork>({
   driver_opts: YES,
   gw_priority: NO_SETTING,
   interface_name: NO_SETTING,
-  ipv4_address: honoured("becomes the service's virtual IP"),
-  ipv6_address: honoured("becomes the service's virtual IP"),
+  ipv4_address: FIXED_ADDRESS,
+  ipv6_address: FIXED_ADDRESS,
   link_local_ips: NO_SETTING,
   mac_address: NO_SETTING,
   priority: YES,
