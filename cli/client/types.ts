@@ -159,7 +159,12 @@ export interface Placement {
 
 export interface TaskSpec {
   readonly ContainerSpec: ContainerSpec;
-  readonly Resources?: { readonly Limits?: Resources; readonly Reservations?: Resources };
+  readonly Resources?: {
+    readonly Limits?: Resources;
+    readonly Reservations?: Resources;
+    readonly SwapBytes?: number;
+    readonly MemorySwappiness?: number;
+  };
   readonly RestartPolicy?: {
     readonly Condition?: string;
     readonly Delay?: number;

@@ -28,7 +28,7 @@ const FILLED_IN = new Set([
 const FILLED_IN_LABELS = new Set([FILES_IMAGE_LABEL, FILES_REMOVE_LABEL]);
 /** Their keys and values are the user's, so an empty one counts. */
 const MAPS = new Set(['Labels', 'Sysctls', 'Options', 'DriverOpts']);
-const ZERO_COUNTS = new Set(['StopGracePeriod', 'Init', 'Replicas']);
+const ZERO_COUNTS = new Set(['StopGracePeriod', 'Init', 'Replicas', 'SwapBytes', 'MemorySwappiness']);
 const UNORDERED = new Set([
   'Env',
   'Mounts',

@@ -3,6 +3,7 @@ import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec, FileReference, Ulimit } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
 import { type DataKind, type Labels, STACK_LABEL, without } from '../model.ts';
+import { devicesOf } from './devices.ts';
 import type { Storage } from './mounts.ts';
 import { asTemplate, defined, nanoseconds, type Subject } from './subject.ts';
 
@@ -22,7 +23,7 @@ export function containerOf(subject: Subject, storage: Storage): ContainerSpec {
       Env: variables
         .flatMap(([name, value]) => (value === null ? [] : `${name}=${asTemplate(value)}`))
         .sort(),
-      Hostname: service.hostname,
+      Hostname: service.hostname ?? (service.uts === 'host' ? '{{.Node.Hostname}}' : undefined),
       Dir: service.working_dir,
       User: service.user,
       Groups: service.group_add,
@@ -38,7 +39,9 @@ export function containerOf(subject: Subject, storage: Storage): ContainerSpec {
       Mounts: storage.mounts,
       Secrets: referencesOf(subject, 'secret'),
       Configs: [...referencesOf(subject, 'config'), ...storage.configs],
-      Sysctls: service.sysctls,
+      Sysctls: service.domainname
+        ? { 'kernel.domainname': service.domainname, ...service.sysctls }
+        : service.sysctls,
       CapabilityAdd: service.cap_add?.map(capability),
       CapabilityDrop: service.cap_drop?.map(capability),
       Ulimits: ulimitsOf(service.ulimits),
@@ -101,22 +104,21 @@ export function ulimitsOf(limits: Compose.Named<Compose.Ulimit> = {}): readonly 
   );
 }
 
-function privilegeLabels({ service, refuse }: Subject): Labels {
+function privilegeLabels(subject: Subject): Labels {
+  const { service, refuse } = subject;
   const namespace = (key: 'pid' | 'ipc') => {
     if (!/^(?:|host|private|shareable)$/.test(service[key] ?? '')) {
       refuse([key], 'a service has a namespace of its own, or that of its host');
     }
     return service[key] === 'host' ? 'host' : undefined;
   };
-  if (!['runc', 'crun'].includes(service.runtime ?? 'runc')) {
+  if (!['runc', 'crun', 'nvidia'].includes(service.runtime ?? 'runc')) {
     refuse(['runtime'], 'services use the OCI runtime of their node');
   }
-  const devices = service.devices?.map(({ source, target, permissions }) =>
-    source.startsWith('/') ? [source, target, permissions].filter(Boolean).join(':') : source,
-  );
+  const devices = devicesOf(subject);
   return defined({
     'skein.privileged': service.privileged ? 'true' : undefined,
-    'skein.devices': devices?.join(','),
+    'skein.devices': (service.devices ?? devices[0]) === undefined ? undefined : devices.join(','),
     'skein.pid': namespace('pid'),
     'skein.ipc': namespace('ipc'),
     'skein.shm-size': service.shm_size,

@@ -1,6 +1,5 @@
 // Translates how a service is run: its mode, restarts, resources, placement and updates. Pure.
 import type { Placement, ServiceMode, TaskSpec, UpdateConfig } from '../../client/types.ts';
-import type * as Compose from '../compose/project.ts';
 import { defined, nanoseconds, oneOf, type Subject } from './subject.ts';
 
 /** Docker's default for a restart's delay and an update's monitor time. */
@@ -58,14 +57,17 @@ export function restartOf(
   });
 }
 
-export function resourcesOf(service: Compose.Service): NonNullable<TaskSpec['Resources']> {
+export function resourcesOf(subject: Subject): NonNullable<TaskSpec['Resources']> {
+  const { service } = subject;
   const { limits, reservations } = service.deploy?.resources ?? {};
   const amount = (value: number | string = 0, factor = 1) => Math.max(0, Math.round(Number(value) * factor));
   const quota = (service.cpu_quota ?? 0) / (service.cpu_period || CPU_PERIOD_MICROSECONDS);
+  const memoryBytes = amount(limits?.memory ?? service.mem_limit);
   return {
+    ...swapOf(subject, memoryBytes),
     Limits: {
       NanoCPUs: amount(limits?.cpus ?? service.cpus ?? quota, 1e9),
-      MemoryBytes: amount(limits?.memory ?? service.mem_limit),
+      MemoryBytes: memoryBytes,
       Pids: amount(limits?.pids ?? service.pids_limit),
     },
     Reservations: {
@@ -76,6 +78,19 @@ export function resourcesOf(service: Compose.Service): NonNullable<TaskSpec['Res
       })),
     },
   };
+}
+
+/** Compose counts memory and swap together, and a service counts the swap alone. */
+function swapOf({ service, refuse }: Subject, memoryBytes: number) {
+  const total = Number(service.memswap_limit ?? 0);
+  const swappiness = Number(service.mem_swappiness ?? -1);
+  if (total > 0 && (memoryBytes === 0 || total < memoryBytes)) {
+    refuse(['memswap_limit'], 'it counts memory and swap together: add a `mem_limit` that is not larger');
+  }
+  return defined({
+    SwapBytes: total === 0 || memoryBytes === 0 ? undefined : Math.max(-1, total - memoryBytes),
+    MemorySwappiness: swappiness < 0 ? undefined : swappiness,
+  });
 }
 
 /** @param nodeIds of the nodes whose folders it uses in place */

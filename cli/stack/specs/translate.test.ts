@@ -4,6 +4,8 @@ import { deployed, wantedOf } from '../test/project_bed.ts';
 
 const task = (TaskTemplate: object) => ({ TaskTemplate });
 const container = (ContainerSpec: object) => task({ ContainerSpec });
+const devices = (list: string) => container({ Labels: { 'skein.devices': list } });
+const reserving = (device: object) => ({ deploy: { resources: { reservations: { devices: [device] } } } });
 
 it.each<readonly [object, object]>([
   [{}, task({ RestartPolicy: { Condition: 'on-failure' } })],
@@ -15,6 +17,30 @@ it.each<readonly [object, object]>([
   ],
   [{ container_name: 'my.app' }, task({ Networks: [{ Target: 's_default', Aliases: ['a', 'my.app'] }] })],
   [{ shm_size: '1k' }, container({ Labels: { 'skein.shm-size': '1024' } })],
+  [{ gpus: 'all' }, devices('nvidia.com/gpu=all')],
+  [
+    { gpus: [{ count: 2 }], devices: ['/dev/dri'] },
+    devices('/dev/dri:/dev/dri:rwm,nvidia.com/gpu=0,nvidia.com/gpu=1'),
+  ],
+  [reserving({ capabilities: ['gpu'] }), devices('nvidia.com/gpu=all')],
+  [
+    reserving({ driver: 'nvidia', capabilities: ['compute'], device_ids: ['3'] }),
+    devices('nvidia.com/gpu=3'),
+  ],
+  [
+    reserving({ driver: 'cdi', capabilities: ['gpu'], device_ids: ['amd.com/gpu=0'] }),
+    devices('amd.com/gpu=0'),
+  ],
+  [{ runtime: 'nvidia', environment: ['NVIDIA_VISIBLE_DEVICES=1'] }, devices('nvidia.com/gpu=1')],
+  [
+    { mem_limit: '1m', memswap_limit: '3m', mem_swappiness: 0 },
+    task({ Resources: { SwapBytes: 2 ** 21, MemorySwappiness: 0 } }),
+  ],
+  [{ mem_limit: '1m', memswap_limit: -1 }, task({ Resources: { SwapBytes: -1 } })],
+  [
+    { uts: 'host', domainname: 'lan' },
+    container({ Hostname: '{{.Node.Hostname}}', Sysctls: { 'kernel.domainname': 'lan' } }),
+  ],
   [{ entrypoint: '', command: 'ls -l' }, container({ Command: ['ls', '-l'] })],
   [
     { environment: ['A={{x}}', 'B={{.Task.Slot}}', 'C'] },
@@ -37,6 +63,9 @@ it.each([
   ['problems', 'network_mode', 'container:x'],
   ['problems', 'deploy', { endpoint_mode: 'dns' }],
   ['problems', 'deploy', { update_config: { failure_action: 'stop' } }],
+  ['problems', 'deploy', reserving({ capabilities: ['tpu'] }).deploy],
+  ['problems', 'gpus', [{ count: 1e9 }]],
+  ['problems', 'memswap_limit', '1g'],
   ['problems', 'restart', 'sometimes'],
   ['problems', 'volumes', ['./nginx.conf:/etc/nginx.conf']],
 ] as const)('has %s that name the place of %s', async (kind, key, value) => {

@@ -115,7 +115,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
     },
     TaskTemplate: {
       ContainerSpec: containerOf(subject, storage),
-      Resources: resourcesOf(service),
+      Resources: resourcesOf(subject),
       Placement: placementOf(
         subject,
         onNodes.flatMap(({ nodeId }) => nodeId ?? []),

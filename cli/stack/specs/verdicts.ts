@@ -30,7 +30,9 @@ const NO_HOOKS = refused(
   'services have no hooks. Use the entrypoint, or a service that others await as completed',
 );
 const NO_MODELS = refused('skein runs no models. Run their server as a service');
-const NO_GPU = refused('name the device under `devices`, for example nvidia.com/gpu=all');
+const GPU = honoured(
+  'the drivers `nvidia` and `cdi` become `devices` such as nvidia.com/gpu=all. Others are refused',
+);
 const PRIVILEGE = honoured('the cluster must allow this privilege');
 const FIXED_ADDRESS = honoured(
   "becomes the service's virtual IP. Its own connections come from another address, and the plan warns of that",
@@ -77,7 +79,7 @@ const DEPLOY = withKeys<Compose.Deploy>({
     limits: YES,
     reservations: withKeys<Compose.Reservations>({
       cpus: YES,
-      devices: NO_GPU,
+      devices: GPU,
       generic_resources: YES,
       memory: YES,
     }),
@@ -150,13 +152,13 @@ const SERVICE = mapOf<Compose.Service>({
   dns: YES,
   dns_opt: YES,
   dns_search: YES,
-  domainname: ignored('write the whole name under `hostname`'),
+  domainname: YES,
   entrypoint: YES,
   environment: YES,
   expose: honoured('services of one network reach all ports of each other'),
   external_links: ignored('join the network of the other service, and use its name'),
   extra_hosts: YES,
-  gpus: NO_GPU,
+  gpus: GPU,
   group_add: YES,
   healthcheck: YES,
   hostname: YES,
@@ -171,8 +173,8 @@ const SERVICE = mapOf<Compose.Service>({
   mac_address: NO_SETTING,
   mem_limit: YES,
   mem_reservation: honoured('the scheduler reserves it'),
-  mem_swappiness: NO_SETTING,
-  memswap_limit: NO_SETTING,
+  mem_swappiness: YES,
+  memswap_limit: YES,
   models: NO_MODELS,
   network_mode: honoured('`host`, `none` and `bridge`. That of another container is refused'),
   networks: ATTACHMENT,
@@ -200,7 +202,9 @@ const SERVICE = mapOf<Compose.Service>({
   pull_refresh_after: ignored('each deploy looks for a newer image'),
   read_only: YES,
   restart: YES,
-  runtime: honoured("`runc` and `crun` mean the node's runtime. Others are refused"),
+  runtime: honoured(
+    "`runc` and `crun` mean the node's runtime, and `nvidia` means `gpus`. Others are refused",
+  ),
   scale: YES,
   secrets: YES,
   security_opt: honoured(
@@ -218,7 +222,7 @@ const SERVICE = mapOf<Compose.Service>({
   use_api_socket: refused('bind /var/run/docker.sock under `volumes`'),
   user: YES,
   userns_mode: NO_SETTING,
-  uts: ignored('write `hostname: "{{.Node.Hostname}}"`'),
+  uts: honoured("`host` gives the container its node's hostname"),
   volumes: MOUNT,
   volumes_from: honoured('of a service. Those of a container are refused'),
   working_dir: YES,
