@@ -72,6 +72,7 @@ export function attachRequest(task: ContainerTask, spec: ContainerSpec): AttachR
     taskId: task.id,
     taskName: task.name,
     hostname: hostnameOf(task, spec),
+    stack: task.labels[STACK_LABEL],
     networks: task.networks.map((one) => ({
       ...one,
       driverOptions: task.spec.networks.find(({ target }) => target === one.networkId)?.driverOptions ?? {},

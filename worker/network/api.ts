@@ -73,6 +73,8 @@ export interface AttachRequest {
   readonly hostPorts: readonly HostPortConfig[];
   /** The commands of the task's health and readiness checks. They may call the task's own service. */
   readonly checks?: readonly string[];
+  /** Names lead to the services of this stack first. */
+  readonly stack?: string | undefined;
   readonly links?: readonly ContainerLink[];
   readonly dns?: DnsConfig;
   readonly sysctls: Readonly<Record<string, string>>;

@@ -12,7 +12,7 @@ export type ZoneAnswer =
   | { readonly known: true; readonly addresses: readonly string[] }
   | { readonly known: false };
 
-export type Asker = Pick<AttachRequest, 'taskId' | 'checks'>;
+export type Asker = Pick<AttachRequest, 'taskId' | 'checks' | 'stack'>;
 
 const UNKNOWN: ZoneAnswer = { known: false };
 const TASKS_PREFIX = 'tasks.';
@@ -28,9 +28,21 @@ function normalName(name: string): string {
 
 /**
  * Asks the networks in the task's order. The first one that knows the name answers. The ingress network has no names.
+ * A service of the task's own stack comes before all others, on whichever network it is.
  */
 export function lookupName(views: readonly NetworkView[], name: string, asker?: Asker): ZoneAnswer {
   const wanted = normalName(name);
+  const ofStack = asker?.stack === undefined ? UNKNOWN : lookupAmong(views, wanted, asker, asker.stack);
+  return ofStack.known ? ofStack : lookupAmong(views, wanted, asker);
+}
+
+/** @param stack only its services count */
+function lookupAmong(
+  views: readonly NetworkView[],
+  wanted: string,
+  asker: Asker | undefined,
+  stack?: string,
+): ZoneAnswer {
   for (const view of views) {
     if (view.ingress) {
       continue;
@@ -38,7 +50,7 @@ export function lookupName(views: readonly NetworkView[], name: string, asker?: 
     const suffix = `.${view.name.toLowerCase()}`;
     const candidates = wanted.endsWith(suffix) ? [wanted, wanted.slice(0, -suffix.length)] : [wanted];
     for (const candidate of candidates) {
-      const answer = ownAnswer(view, candidate, asker) ?? lookupIn(view, candidate);
+      const answer = ownAnswer(view, candidate, asker, stack) ?? lookupIn(view, candidate, stack);
       if (answer.known) {
         return answer;
       }
@@ -51,8 +63,13 @@ export function lookupName(views: readonly NetworkView[], name: string, asker?: 
  * A service leads to a task only after its checks have passed. Until then the task finds itself under the service's names.
  * While others serve, that holds only for a name in a check, because a new member may look for its cluster by the name.
  */
-function ownAnswer(view: NetworkView, name: string, asker: Asker | undefined): ZoneAnswer | undefined {
-  const services = servicesByName(view).get(name);
+function ownAnswer(
+  view: NetworkView,
+  name: string,
+  asker: Asker | undefined,
+  stack?: string,
+): ZoneAnswer | undefined {
+  const services = servicesNamed(view, name, stack);
   if (services === undefined || !asker?.checks?.length) {
     return undefined;
   }
@@ -76,19 +93,34 @@ function ownAnswer(view: NetworkView, name: string, asker: Asker | undefined): Z
     : undefined;
 }
 
-function lookupIn(view: NetworkView, name: string): ZoneAnswer {
-  const services = servicesByName(view).get(name);
+function lookupIn(view: NetworkView, name: string, stack?: string): ZoneAnswer {
+  const services = servicesNamed(view, name, stack);
   if (services !== undefined) {
     return { known: true, addresses: services.flatMap(addressesOf) };
   }
   if (name.startsWith(TASKS_PREFIX)) {
-    const all = servicesByName(view).get(name.slice(TASKS_PREFIX.length));
+    const all = servicesNamed(view, name.slice(TASKS_PREFIX.length), stack);
     return all === undefined ? UNKNOWN : { known: true, addresses: all.flatMap(servingAddresses) };
+  }
+  if (stack !== undefined) {
+    return UNKNOWN;
   }
   const endpoints = endpointsByName(view).get(name) ?? endpointsByShortId(view, name);
   return endpoints === undefined
     ? UNKNOWN
     : { known: true, addresses: atBest(endpoints).flatMap((endpoint) => endpoint.addresses.map(bare)) };
+}
+
+/** Undefined if there is none. */
+function servicesNamed(view: NetworkView, name: string, stack?: string): readonly ViewService[] | undefined {
+  const all = servicesByName(view).get(name);
+  const services = stack === undefined ? all : all?.filter((service) => isOfStack(service, stack));
+  return services?.length ? services : undefined;
+}
+
+/** A stack's service is called STACK_KEY, and has the key as an alias. So `shop_test_db` is no service of `shop`. */
+function isOfStack({ name, aliases }: ViewService, stack: string): boolean {
+  return aliases.some((key) => name === `${stack}_${key.replaceAll('.', '-')}`);
 }
 
 const servicesByName = perView(({ services }) =>

@@ -351,7 +351,7 @@ export class SandboxKeeper {
   }
 
   private openResolver(
-    { taskId, dns, kept, links, checks = [] }: AttachRequest,
+    { taskId, dns, kept, links, stack, checks = [] }: AttachRequest,
     record: SandboxRecord,
   ): Resolver {
     const path = this.pathOf(taskId);
@@ -375,7 +375,7 @@ export class SandboxKeeper {
         namespace: path,
         address: RESOLVER_ADDRESS,
         servers,
-        asker: { taskId, checks },
+        asker: { taskId, checks, stack },
         kept,
         port: () => listeningPort(log, path, RESOLVER_ADDRESS),
       },
