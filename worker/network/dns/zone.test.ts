@@ -81,3 +81,27 @@ it.each([
 ])('task %s with the check "%s" finds %s at %s', (taskId, check, name, address) => {
   expect(lookupName(views, name, { taskId, checks: [check] })).toEqual({ known: true, addresses: [address] });
 });
+
+describe('with several stacks on one network', () => {
+  const of = (name: string, ip: string, ...aliases: string[]) => serviceOf(name, ip, [], { aliases });
+  const common = viewOf([], 'common', '10.7.0.0/24', [
+    of('shop_db', '10.7.0.2', 'db', 'sql'),
+    of('shop_test_db', '10.7.0.3', 'db', 'sql'),
+    of('blog_cache', '10.7.0.4', 'cache'),
+    of('blog_mail', '10.7.0.5', 'mail'),
+  ]);
+  const own = viewOf([], 'own', '10.8.0.0/24', [of('shop_cache', '10.8.0.2', 'cache')]);
+
+  it.each([
+    ['shop', 'db', ['10.7.0.2']],
+    ['shop', 'sql', ['10.7.0.2']],
+    ['shop_test', 'db', ['10.7.0.3']],
+    ['shop', 'cache', ['10.8.0.2']],
+    ['shop', 'cache.common', ['10.7.0.4']],
+    ['shop', 'mail', ['10.7.0.5']],
+    ['shop', 'shop_test_db', ['10.7.0.3']],
+    ['blog', 'db', ['10.7.0.2', '10.7.0.3']],
+  ])('in %s, %s leads to %j', (stack, name, addresses) => {
+    expect(lookupName([common, own], name, { taskId: 't', stack })).toEqual({ known: true, addresses });
+  });
+});
