@@ -149,7 +149,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
         host,
         remap,
         hostResolvConf: this.hostResolvConf,
-        upstream: new Upstream({ clock }, { hostNamespace: host.namespaceFd }),
+        upstream: new Upstream({ clock }, { namespace: host.namespaceFd }),
         network: (networkId) => this.networkOf(networkId),
         networkFor: (networkId, isDirect) =>
           isDirect ? this.useDirect(networkId) : this.networks.use(networkId),

@@ -33,7 +33,7 @@ describe('a name server that its container misuses', () => {
 
   function open(servers: readonly string[], port = 53): void {
     looks = 0;
-    const upstream = new Upstream({ clock: systemClock }, { hostNamespace: homeNamespace(), port });
+    const upstream = new Upstream({ clock: systemClock }, { namespace: homeNamespace(), port });
     const views = () => {
       looks += 1;
       return [view];

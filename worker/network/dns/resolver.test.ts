@@ -65,7 +65,7 @@ describe('the server', () => {
   });
 
   function open(servers: readonly string[], kept?: ResolverOptions['kept']): Resolver {
-    const options = { hostNamespace: homeNamespace(), port: UPSTREAM_PORT };
+    const options = { namespace: homeNamespace(), port: UPSTREAM_PORT };
     const opened = new Resolver(
       {
         clock: systemClock,

@@ -62,7 +62,7 @@ describe("a company's name server before a public one", () => {
     world = new NameServer(WORLD, ['.org']);
     const port = await company.start();
     await world.start(port);
-    upstream = new Upstream({ clock }, { hostNamespace: homeNamespace(), port });
+    upstream = new Upstream({ clock }, { namespace: homeNamespace(), port });
   });
 
   afterEach(async () => {

@@ -1,6 +1,6 @@
 // Forwards queries that the cluster cannot answer to outside servers, by udp or tcp as the container asked. If a server
 // is late or has no answer, the next one is asked too. A server that was silent lately is asked last, and waited for
-// briefly. So a lookup never takes a resolver's full five seconds. The sockets are in the host's namespace.
+// briefly. So a lookup never takes a resolver's full five seconds. The sockets are in the host's namespace, or in a task's.
 import { createSocket } from 'node:dgram';
 import { isIPv4, Socket } from 'node:net';
 import type { Clock, Timer } from '../../../shared/clock.ts';
@@ -38,12 +38,12 @@ export interface UpstreamDependencies {
 }
 
 export interface UpstreamOptions {
-  readonly hostNamespace: NamespaceRef;
+  readonly namespace: NamespaceRef;
   /** Tests set another port. */
   readonly port?: number;
 }
 
-/** One for the whole node. */
+/** One for the whole node, and one for each task that asks from its own namespace. */
 export class Upstream {
   private readonly clock: Clock;
   private readonly options: UpstreamOptions;
@@ -56,6 +56,11 @@ export class Upstream {
   constructor({ clock }: UpstreamDependencies, options: UpstreamOptions) {
     this.clock = clock;
     this.options = options;
+  }
+
+  /** Asks from another namespace, where other servers may be silent. */
+  within(namespace: NamespaceRef): Upstream {
+    return new Upstream({ clock: this.clock }, { ...this.options, namespace });
   }
 
   /**
@@ -139,7 +144,7 @@ export class Upstream {
   private askUdp(query: Buffer, server: string): Promise<Buffer> {
     const port = this.options.port ?? DNS_PORT;
     const family = isIPv4(server) ? 'udp4' : 'udp6';
-    const fd = openSocket(this.options.hostNamespace, 'udp', isIPv4(server) ? '0.0.0.0' : '::', 0);
+    const fd = openSocket(this.options.namespace, 'udp', isIPv4(server) ? '0.0.0.0' : '::', 0);
     const socket = createSocket(family);
     return new Promise<Buffer>((resolve, reject) => {
       const timer = this.waitFor(server, reject);
@@ -164,7 +169,7 @@ export class Upstream {
 
   private askTcp(query: Buffer, server: string): Promise<Buffer> {
     const port = this.options.port ?? DNS_PORT;
-    const socket = new Socket({ fd: connectSocket(this.options.hostNamespace, server, port) });
+    const socket = new Socket({ fd: connectSocket(this.options.namespace, server, port) });
     return new Promise<Buffer>((resolve, reject) => {
       const timer = this.waitFor(server, reject);
       let received = Buffer.alloc(0);

@@ -1,5 +1,7 @@
 // The container's /etc/resolv.conf, and what the host's one says of name servers. Pure.
 import type { DnsConfig } from '../../../shared/model/container.ts';
+import { cidrHasIp, parseCidr, parseIp } from '../../../shared/model/networks/cidr.ts';
+import type { NetworkView } from '../../../shared/model/networks/view.ts';
 
 /** The name server's address in every container, as in Docker. */
 export const RESOLVER_ADDRESS = '127.0.0.11';
@@ -32,4 +34,14 @@ export function upstreamServers(dns: DnsConfig | undefined, hostResolvConf: stri
     .split('\n')
     .flatMap((line) => /^nameserver\s+(\S+)/.exec(line)?.[1] ?? [])
     .filter((address) => !address.includes('%'));
+}
+
+/** True if the task names a server on one of its own networks, which the host cannot reach. */
+export function namesNeighbour(dns: DnsConfig | undefined, views: readonly NetworkView[]): boolean {
+  return (dns?.nameservers ?? []).some((server) => {
+    const ip = parseIp(server);
+    return views
+      .flatMap(({ subnets }) => subnets.flatMap(({ subnet }) => parseCidr(subnet) ?? []))
+      .some((subnet) => ip !== undefined && cidrHasIp(subnet, ip));
+  });
 }

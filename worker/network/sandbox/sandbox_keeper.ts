@@ -6,6 +6,7 @@ import type { Logger } from '../../../shared/log.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
+import { once } from '../../../shared/once.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, NamespaceMaker, Sandbox } from '../api.ts';
@@ -21,7 +22,7 @@ import type { HostResolvConf } from '../host/host_resolv_conf.ts';
 import type { HostSide } from '../host/host_side.ts';
 import { type SandboxInterface, cidrsOf, sandboxSysctls, withAdded, withDefaults } from './interfaces.ts';
 import { portsToPublish } from './published_ports.ts';
-import { RESOLVER_ADDRESS, resolvConf, upstreamServers } from './resolv_conf.ts';
+import { namesNeighbour, RESOLVER_ADDRESS, resolvConf, upstreamServers } from './resolv_conf.ts';
 import { type SandboxRecord, SandboxRecords } from './sandbox_records.ts';
 import { TaskInterfaces, type TaskInterfacesDependencies } from './task_interfaces.ts';
 import { allDelivered, undelivered } from './undelivered.ts';
@@ -360,14 +361,19 @@ export class SandboxKeeper {
     const present = (): SandboxRecord => this.held.get(taskId)?.record ?? record;
     // The node forwards queries from its own network. A task without a way out must not reach outside through them.
     const hasWayOut = (): boolean => present().interfaces.some(({ isDefault }) => isDefault);
-    const servers = async () => (hasWayOut() ? upstreamServers(dns, await hostResolvConf.recent()) : []);
+    const asksInside = (): boolean => namesNeighbour(dns, views());
+    const servers = async () => {
+      const all = upstreamServers(dns, await hostResolvConf.recent());
+      return asksInside() ? all.filter((server) => server !== RESOLVER_ADDRESS) : hasWayOut() ? all : [];
+    };
+    const inside = once(() => upstream.within(path));
     const linked = linkedViews(() => this.held.get(taskId)?.request.links ?? links);
     const views = (): NetworkView[] => this.viewsOf(networkIdsOf(present())).map(linked);
     const resolver = new Resolver(
       {
         clock,
         log,
-        upstream,
+        upstream: { ask: (...question) => (asksInside() ? inside() : upstream).ask(...question) },
         views,
         isComplete: () => views().length === present().interfaces.length,
       },
