@@ -54,6 +54,9 @@ export const CONTAINER_LOST = 'container-lost';
 /** The `errorCode` of a task whose container a backup has paused. It is no error, so only the message has a text. */
 export const PAUSED_FOR_BACKUP = 'paused-for-backup';
 
+/** The `errorCode` of a task that runs, but not quite as its spec asks. The message says how. */
+export const RUNS_WITH_WARNING = 'runs-with-warning';
+
 /** Docker's error of a task that failed its health check. */
 export const UNHEALTHY_ERROR = 'unhealthy container';
 

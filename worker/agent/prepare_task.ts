@@ -11,7 +11,7 @@ import { type TemplateNode, expandSpec, templateData } from '../../shared/task_t
 import type { AgentImages } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
-import type { Sandbox, TaskPlane } from '../network/api.ts';
+import type { TaskPlane } from '../network/api.ts';
 import type { MountGuard } from '../runtime/api.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
@@ -19,7 +19,7 @@ import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { EarlySandbox } from './early_sandbox.ts';
 import { shipFiles } from './ship_files.ts';
-import { noteVolumes, withLastingVolumes } from './stack_data.ts';
+import { missingPaths, noteVolumes, withLastingVolumes } from './stack_data.ts';
 import type { StartLine } from './start_line.ts';
 import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './task_container.ts';
 
@@ -43,6 +43,8 @@ export interface PreparedTask {
   readonly ports: readonly PortConfig[];
   /** Undefined without a health check. */
   readonly health: HealthSettings | undefined;
+  /** What the node could not give as the spec asks. */
+  readonly warnings: readonly string[];
 }
 
 /** After a failure, the end of the task frees everything that was prepared. */
@@ -80,7 +82,7 @@ export async function prepareTask(
   const made = early.finish();
   // Before the wait, so that the image stays, and so that tasks that come together share one write of the image index.
   const held = images.hold(image.id, task.id);
-  const create = async (): Promise<Sandbox> => {
+  const create = async (): Promise<Pick<PreparedTask, 'ports' | 'warnings'>> => {
     const [{ lowerDirs }, sandbox] = await allEnded([
       held,
       made.then((sandbox) => sandbox ?? network.attach(request, signal)),
@@ -92,11 +94,12 @@ export async function prepareTask(
     signal.throwIfAborted();
     const { defaultLogDriver } = runtime;
     const parts = { task, spec, image, lowerDirs, sandbox, mounts, defaultLogDriver, ...files };
-    for (const warning of [...platformWarnings(image), ...(await runtime.create(taskContainer(parts)))]) {
+    const warnings = [...(await missingPaths(task)), ...(await runtime.create(taskContainer(parts)))];
+    for (const warning of [...platformWarnings(image), ...warnings]) {
       dependencies.log.warn({ task: task.id }, warning);
     }
-    return sandbox;
+    return { ports: sandbox.ports, warnings };
   };
-  const [{ ports }] = await allEnded([line.run(signal, create), held, made]);
-  return { ports, health: healthSettings(spec.healthcheck, image.config) };
+  const [created] = await allEnded([line.run(signal, create), held, made]);
+  return { ...created, health: healthSettings(spec.healthcheck, image.config) };
 }

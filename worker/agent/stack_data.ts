@@ -1,6 +1,8 @@
 // What the node does for the data of a task that was deployed from a compose file.
+import { access } from 'node:fs/promises';
 import { followsCompose } from '../../shared/api/stack_labels.ts';
 import { EXTERNAL_LABEL } from '../../shared/api/stack_names.ts';
+import { boundPaths } from '../../shared/container/bound_paths.ts';
 import { unlistedVolumes, withImageVolumes } from '../../shared/image_volumes.ts';
 import type { ContainerSpec, Mount } from '../../shared/model/container.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
@@ -28,6 +30,19 @@ export function keepsData(task: ContainerTask): boolean {
         isWritten && labelFlag(WAIT_LABEL, labels, task.labels, task.spec.container.labels) !== false,
     )
   );
+}
+
+/** Warnings about the paths that the task only reads and that this node lacks. As under Compose, each becomes a folder. */
+export async function missingPaths(task: ContainerTask): Promise<readonly string[]> {
+  const warnings: string[] = [];
+  for (const { path, isWritten } of followsCompose(task) ? boundPaths(task.spec.container) : []) {
+    if (!isWritten) {
+      await access(path).catch(() =>
+        warnings.push(`its node had no ${path}, so that is an empty folder now`),
+      );
+    }
+  }
+  return warnings;
 }
 
 /** @param spec the task's, without placeholders */

@@ -8,6 +8,7 @@ import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import {
   type ContainerTask,
   PAUSED_FOR_BACKUP,
+  RUNS_WITH_WARNING,
   type TaskState,
   type TaskStatus,
 } from '../../shared/model/task.ts';
@@ -47,6 +48,7 @@ export class TaskRunner {
   private isUrgent = false;
   private ports: readonly PortConfig[];
   private health: HealthSettings | undefined;
+  private warnings: readonly string[] = [];
   private readonly preparing = new AbortController();
   private readonly probing = new AbortController();
   private readonly stopping = new AbortController();
@@ -215,7 +217,7 @@ export class TaskRunner {
     await marks.awaitData(this.current.data ?? [], this.preparing.signal, (reason) =>
       this.dispatch({ kind: 'awaits-data', reason }),
     );
-    const { ports, health } = await prepareTask(
+    const { ports, health, warnings } = await prepareTask(
       this.dependencies,
       this.current,
       this.preparing.signal,
@@ -223,6 +225,7 @@ export class TaskRunner {
     );
     this.ports = ports;
     this.health = health;
+    this.warnings = warnings;
     this.shown.created();
     await this.dependencies.awaitData(this.current, this.preparing.signal);
     await marks.claim(dataUserOf(this.current, node()));
@@ -308,6 +311,7 @@ export class TaskRunner {
     const timestamp = runsOn ? before.timestamp : this.dependencies.clock.now();
     const info = this.dependencies.runtime.get(this.current.id);
     const exposedPort = state === 'running' ? this.findExposedPort() : undefined;
+    const isWarned = state === 'running' && error === '' && this.warnings.length > 0;
     const status: TaskStatus = {
       state,
       message,
@@ -315,6 +319,7 @@ export class TaskRunner {
       ports: this.ports,
       timestamp,
       ...(errorCode !== undefined && { errorCode }),
+      ...(isWarned && { message: this.warnings.join('; '), errorCode: RUNS_WITH_WARNING }),
       ...(unhealthy && { unhealthy }),
       ...(unready && { unready }),
       ...(exposedPort !== undefined && { exposedPort }),

@@ -129,9 +129,10 @@ function ofReplicas(sight: Sight): Standing {
   }
   const isChecked = (ContainerSpec.Healthcheck?.Test?.[0] ?? 'NONE') !== 'NONE';
   const proofMs = failures.length > 0 ? PROOF_MS.afterFailure : isChecked ? 0 : PROOF_MS.first;
+  const warning = serving.find(({ Warning }) => Warning)?.Warning;
   return {
     state: serving.every((task) => ageMs(task) >= proofMs) ? 'done' : 'busy',
-    text: `${count} ${isChecked ? 'healthy' : 'running'}`,
+    text: `${count} ${isChecked ? 'healthy' : 'running'}${warning === undefined ? '' : `, but ${warning}`}`,
   };
 }
 

@@ -3,7 +3,7 @@ import { taskContainerId } from '../../../../shared/ids.ts';
 import type { Id } from '../../../../shared/model/meta.ts';
 import { assignedResources } from '../../../../shared/model/placement/named_resources.ts';
 import type { Network } from '../../../../shared/model/networks/network.ts';
-import { PAUSED_FOR_BACKUP, type Task } from '../../../../shared/model/task.ts';
+import { PAUSED_FOR_BACKUP, RUNS_WITH_WARNING, type Task } from '../../../../shared/model/task.ts';
 import { isPlain, oncePerSiblings } from '../../../../shared/model/task_parts.ts';
 import { taskSpecOf } from '../../../../shared/model/task_spec.ts';
 import { waitsForData } from '../../../../shared/model/volumes/volume.ts';
@@ -96,6 +96,8 @@ function textAfterSpec(task: Task, resources: string, networks: ReadonlyMap<Id, 
     member('BlockedBy', task.status.blockedBy) +
     // Not in Docker: the task does not serve, and `Status.Err` names the node that it waits for.
     member('WaitsForData', waitsForData(task) || undefined) +
+    // Not in Docker: what its node could not give as the spec asks.
+    member('Warning', task.status.errorCode === RUNS_WITH_WARNING ? task.status.message : undefined) +
     // Not in Docker: a backup has paused its container.
     member('Paused', task.status.errorCode === PAUSED_FOR_BACKUP || undefined) +
     `${attachmentsMember(task, networks)}}`
