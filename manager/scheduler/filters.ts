@@ -19,6 +19,7 @@ export interface Filter {
     | 'host-port'
     | 'port-address'
     | 'devices'
+    | 'paths'
     | 'max-replicas';
   /** False when the filter can refuse no node for this demand. */
   readonly applies: (demand: Demand) => boolean;

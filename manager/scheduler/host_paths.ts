@@ -9,6 +9,9 @@ import type { Demand } from './group.ts';
 /** No event tells of a new device, a removed folder or a node that does not answer. */
 export const LOOK_AGAIN_MS = 2_000;
 
+/** NVIDIA's driver makes this file, though perhaps only at its first use. So it counts only if some node has it. */
+const NVIDIA_CONTROL = '/dev/nvidiactl';
+
 type Sources = Omit<DataSources, 'resources'>;
 
 /** By path; undefined while answers are missing. A forecast asks nobody. */
@@ -33,18 +36,20 @@ export function awaitAnswers({ status }: Task): Wait {
 
 /** One filter for each device; undefined while answers are missing. */
 export function deviceFilters(sources: Sources, { spec }: Demand): readonly Filter[] | undefined {
-  const { devices = [] } = hostAccessOf(spec.container.labels);
-  const found = survey(
-    sources,
-    devices.map(({ source }) => source),
-  );
+  const { devices = [], cdiNames = [] } = hostAccessOf(spec.container.labels);
+  const cards = cdiNames.some((name) => name.startsWith('nvidia.com/gpu=')) ? [NVIDIA_CONTROL] : [];
+  const found = survey(sources, [...devices.map(({ source }) => source), ...cards]);
   return (
     found &&
-    Array.from(found, ([path, findings]) => ({
-      name: 'devices',
-      applies: () => true,
-      admits: (_demand, { node }) => findings.get(node.id)?.exists !== false,
-      explain: onNodes(`device ${path} is missing`),
-    }))
+    [...found]
+      .filter(
+        ([path, findings]) => !cards.includes(path) || [...findings.values()].some(({ exists }) => exists),
+      )
+      .map(([path, findings]) => ({
+        name: 'devices',
+        applies: () => true,
+        admits: (_demand, { node }) => findings.get(node.id)?.exists !== false,
+        explain: onNodes(`device ${path} is missing`),
+      }))
   );
 }

@@ -41,6 +41,7 @@ const WORDS: Readonly<Record<Filter['name'], (demand: Demand, entry: NodeEntry) 
       .map((port) => `has another task on host port ${port}`),
   'port-address': () => ['needs an upgrade for a port on one address'],
   devices: () => ['lacks a device'],
+  paths: () => [],
   'max-replicas': ({ spec, serviceId }, entry) => [
     `has ${counted(entry.serviceLoad(serviceId), 'replica')} already, and --replicas-max-per-node is ${spec.placement?.maxReplicas}`,
   ],

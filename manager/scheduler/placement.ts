@@ -4,6 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { type Destination, destinationOf, FREE } from '../homes/destination.ts';
+import { bindFilters } from './bind_filters.ts';
 import { DataPlacement, type DataSources, type Terms, type Wait } from './data_placement.ts';
 import { explain, type Filter, filtersFor, NO_NODE, refusal } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';
@@ -67,9 +68,16 @@ function placeWithData(
   terms: Terms,
   changed: Service | undefined,
 ): PlacementPlan {
-  const homes = new HomePlacement(sources, terms);
-  const copies = new DataPlacement(sources, terms);
   const destinations = new Map(tasks.map((task) => [task, destinationOf(sources, task, changed)]));
+  const homeless = [...destinations.values()].filter(({ kind }) => kind === 'free' || kind === 'first');
+  const paths = bindFilters(sources, terms, homeless);
+  if (paths === undefined) {
+    return { assignments: [], unplaced: tasks.map((task) => ({ task, ...awaitAnswers(task) })) };
+  }
+  const withPaths = { ...terms, filters: [...terms.filters, ...paths] };
+  const homes = new HomePlacement(sources, terms);
+  const firstHomes = new HomePlacement(sources, withPaths);
+  const copies = new DataPlacement(sources, withPaths);
   const assignments: Assignment[] = [];
   const unplaced: Unplaced[] = [];
   const rest: Task[] = [];
@@ -78,7 +86,8 @@ function placeWithData(
     (a, b) => Number(a[1].kind === 'free') - Number(b[1].kind === 'free'),
   );
   for (const [task, destination] of ordered) {
-    const found = destination.kind === 'free' ? copies.find(task) : homes.find(task, destination);
+    const byHome = destination.kind === 'first' ? firstHomes : homes;
+    const found = destination.kind === 'free' ? copies.find(task) : byHome.find(task, destination);
     if (found.kind === 'home') {
       found.entry.book(task, true);
       assignments.push({ task, nodeId: found.entry.node.id });
@@ -89,13 +98,15 @@ function placeWithData(
       rest.push(task);
     }
   }
-  const others = spreadOut(sources.resources, rest, terms);
+  const others = spreadOut(sources.resources, rest, withPaths);
   return {
     assignments: [...assignments, ...others.assignments].map((one) => ({
       ...one,
       destination: destinations.get(one.task) ?? FREE,
     })),
-    unplaced: [...unplaced, ...others.unplaced],
+    unplaced: [...unplaced, ...others.unplaced].map((one) =>
+      paths.length === 0 ? one : { retryInMs: LOOK_AGAIN_MS, ...one },
+    ),
   };
 }
 

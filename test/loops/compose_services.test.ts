@@ -11,8 +11,10 @@ import { OperatedLoops } from './operated.ts';
 const NODES = ['n1', 'n2', 'n3'];
 const COMPOSE = { 'skein.compose': 'true', 'com.docker.stack.namespace': 'shop' };
 
+const FILE = 'a file';
+
 let loops: OperatedLoops;
-/** The `dataId` of each `NODE:PATH` that exists. */
+/** The `dataId` of each `NODE:PATH` that exists, or `FILE`. */
 let disks: Record<string, string>;
 
 beforeEach(async () => {
@@ -20,13 +22,19 @@ beforeEach(async () => {
   loops = new OperatedLoops();
   await loops.start(3);
   loops.volumes.paths.connect((path) => {
-    for (const id of NODES) {
+    const asked = NODES.filter((id) => loops.store.view.get('node', id)?.status.state !== 'down');
+    for (const id of asked) {
       const dataId = disks[`${id}:${path}`];
       loops.clock.after(1, () =>
-        loops.volumes.paths.answer(id, { path, exists: dataId !== undefined, dataId: dataId ?? '' }),
+        loops.volumes.paths.answer(id, {
+          path,
+          exists: dataId !== undefined,
+          dataId: dataId === FILE ? '' : (dataId ?? ''),
+          ...(dataId === '' && { isEmptyFolder: true }),
+        }),
       );
     }
-    return NODES;
+    return asked;
   });
 });
 afterEach(() => loops.stop());
@@ -124,6 +132,67 @@ it.each(NODES)('new data waits for its named group, which needs %s', async (id) 
   expect([where(), where('web')]).toEqual([id, id]);
 });
 
+it.each([
+  ['/srv/app.conf', FILE, true],
+  ['/etc/app.conf', FILE, false],
+  ['/etc/letsencrypt', 'files', true],
+  ['/mnt/media', 'files', true],
+])(
+  '%s (%s, read-only: %s) leads all replicas to its node, past an empty folder',
+  async (path, content, readOnly) => {
+    disks = { [`n1:${path}`]: '', [`n3:${path}`]: content };
+    await loops.create('db', { ...binding(path, {}, readOnly), mode: { kind: 'replicated', replicas: 2 } });
+    expect(where()).toBe('n3,n3');
+  },
+);
+
+it.each([
+  ['drained', drained],
+  ['down', down],
+])('a task waits while the only node with its file is %s', async (_, change) => {
+  disks = { 'n2:/srv/app.conf': FILE };
+  await loops.create('db', binding('/srv/app.conf', {}, true));
+  await pass();
+  await changeNode('n2', change);
+  await pass();
+  expect(errors()).toContain('/srv/app.conf is missing or empty on 2 nodes');
+  disks = { ...disks, 'n3:/srv/app.conf': FILE };
+  await pass();
+  expect(where()).toContain('n3');
+});
+
+it.each([
+  ['a constraint excludes its node', '/srv/app.conf', on('n1')],
+  ['it is the time zone', '/etc/timezone', {}],
+])('a file does not lead a task if %s', async (_, path, task) => {
+  disks = { [`n2:${path}`]: FILE };
+  await loops.create('db', { ...binding(path, task, true), mode: { kind: 'replicated', replicas: 3 } });
+  expect(where()).toContain('n1');
+});
+
+it.each([true, false])(
+  'the users of a folder of the system run together (the reader first: %s)',
+  async (isReaderFirst) => {
+    await loops.create('db', binding('/run/app', {}, isReaderFirst));
+    await loops.create('web', binding('/run/app/sockets', {}, !isReaderFirst));
+    expect(NODES).toContain(where());
+    expect(where('web')).toBe(where());
+  },
+);
+
+it.each(NODES)('new data goes to %s, where a service of its group has its file', async (id) => {
+  disks = { [`${id}:/etc/web.conf`]: FILE };
+  const volume = { type: 'volume', source: 'both', target: '/both', readOnly: false } as const;
+  const file = { type: 'bind', source: '/etc/web.conf', target: '/web.conf', readOnly: true } as const;
+  await loops.create('db', {
+    ...single({ mounts: [volume] }),
+    labels: { ...COMPOSE, 'skein.data-group': 'db,web' },
+  });
+  await loops.create('web', single({ mounts: [volume, file] }));
+  await pass();
+  expect([where(), where('web')]).toEqual([id, id]);
+});
+
 it('a task waits until a node has its device', async () => {
   await loops.store.update((tx) => {
     for (const one of [...tx.all('cluster')]) {
@@ -138,6 +207,9 @@ it('a task waits until a node has its device', async () => {
   disks = { 'n3:/dev/ttyUSB0': '' };
   await pass();
   expect(where()).toBe('n3');
+  disks = { 'n3:/dev/nvidiactl': FILE };
+  await loops.create('web', single({ labels: { 'skein.devices': 'nvidia.com/gpu=all' } }));
+  expect(where('web')).toBe('n3');
 });
 
 const reboot = () =>

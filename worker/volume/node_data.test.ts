@@ -55,7 +55,7 @@ it('tells of each named volume and written path whether it is data of this node'
   expect(dataId).not.toBe('');
   expect(await Promise.all([link, empty, file, missing].map((path) => data.findPath(path)))).toMatchObject([
     { exists: true, dataId },
-    { exists: true, dataId: '' },
+    { exists: true, dataId: '', isEmptyFolder: true },
     { exists: true, dataId: '' },
     { exists: false },
   ]);

@@ -68,7 +68,12 @@ export class NodeData {
   async findPath(path: string): Promise<PathFinding> {
     const storage = await storageAt(path).catch(() => undefined);
     const hasData = storage === 'local' && (await hasEntries(path));
-    return { path, exists: storage !== undefined, dataId: hasData ? await folderId(path) : '' };
+    return {
+      path,
+      exists: storage !== undefined,
+      dataId: hasData ? await folderId(path) : '',
+      ...(storage === 'local' && !hasData && { isEmptyFolder: true }),
+    };
   }
 
   onChange(listener: (isUrgent?: boolean) => void): () => void {

@@ -33,8 +33,8 @@ it.each<readonly [object, object]>([
   ],
   [{ runtime: 'nvidia', environment: ['NVIDIA_VISIBLE_DEVICES=1'] }, devices('nvidia.com/gpu=1')],
   [
-    { mem_limit: '1m', memswap_limit: '3m', mem_swappiness: 0 },
-    task({ Resources: { SwapBytes: 2 ** 21, MemorySwappiness: 0 } }),
+    { mem_limit: '1m', memswap_limit: '3m', mem_swappiness: 10 },
+    task({ Resources: { SwapBytes: 2 ** 21, MemorySwappiness: 10 } }),
   ],
   [{ mem_limit: '1m', memswap_limit: -1 }, task({ Resources: { SwapBytes: -1 } })],
   [
@@ -139,7 +139,7 @@ it('gives a warning once, and names the other services that it concerns', async 
   const service = { volumes: ['/a:/a:z', '/b:/b:z'], mac_address: '02:00:00:00:00:01' };
   expect((await wantedOf({ a: service, b: service })).warnings.toSorted()).toEqual([
     'compose.yaml:1: services.a.mac_address: ignored: services have no such setting (and 1 more place, in b)',
-    'compose.yaml:1: services.a.volumes[0].bind.selinux: ignored: skein sets no SELinux labels (and 3 more places, in a, b)',
+    'compose.yaml:1: services.a.volumes[0]: ignored: skein sets no SELinux labels (and 3 more places, in a, b)',
   ]);
 });
 

@@ -28,6 +28,8 @@ export interface PathFinding {
   readonly exists: boolean;
   /** Identifies a local folder that has entries; else empty. Nodes that share a machine may see the same one. */
   readonly dataId: string;
+  /** A local folder without entries, such as a bind leaves behind. Nodes of 1.1.0 never say so. */
+  readonly isEmptyFolder?: true;
 }
 
 /** Paths for which the leader awaits answers at one time. */

@@ -80,7 +80,7 @@ function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output
     case 'farewell':
       return { ...NOTHING_OF_AGENT, farewell: {} };
     case 'path':
-      return { ...NOTHING_OF_AGENT, path: message.finding };
+      return { ...NOTHING_OF_AGENT, path: { isEmptyFolder: false, ...message.finding } };
     case 'proxy':
       return { ...NOTHING_OF_AGENT, proxy: { proxy: message.proxy } };
     case 'released':
@@ -129,8 +129,8 @@ function decodeAgentMessage(wire: AgentMessage__Output): AgentMessage {
     case 'farewell':
       return { kind: 'farewell' };
     case 'path': {
-      const { path, exists, dataId } = required(wire.path, 'AgentMessage.path');
-      return { kind: 'path', finding: { path, exists, dataId } };
+      const { path, exists, dataId, isEmptyFolder } = required(wire.path, 'AgentMessage.path');
+      return { kind: 'path', finding: { path, exists, dataId, ...(isEmptyFolder && { isEmptyFolder }) } };
     }
     case 'proxy': {
       const { proxy } = required(wire.proxy, 'AgentMessage.proxy');

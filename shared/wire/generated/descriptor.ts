@@ -176,7 +176,7 @@ export const MESSAGES = {
   OrchestrationConfig: {"fields":{"taskHistoryRetentionLimit":{"type":"int64","id":1}}},
   OverviewPart: {"fields":{"json":{"type":"string","id":1}}},
   Page: {"oneofs":{"_after":{"oneof":["after"]},"_limit":{"oneof":["limit"]}},"fields":{"after":{"type":"string","id":1,"options":{"proto3_optional":true}},"limit":{"type":"uint32","id":2,"options":{"proto3_optional":true}}}},
-  PathFinding: {"fields":{"path":{"type":"string","id":1},"exists":{"type":"bool","id":2},"dataId":{"type":"string","id":3}}},
+  PathFinding: {"fields":{"path":{"type":"string","id":1},"exists":{"type":"bool","id":2},"dataId":{"type":"string","id":3},"isEmptyFolder":{"type":"bool","id":4}}},
   Placement: {"fields":{"constraints":{"rule":"repeated","type":"string","id":1},"preferences":{"rule":"repeated","type":"PlacementPreference","id":2},"maxReplicas":{"type":"int64","id":3},"platforms":{"rule":"repeated","type":"Platform","id":4}}},
   PlacementPreference: {"fields":{"spreadDescriptor":{"type":"string","id":1}}},
   Platform: {"fields":{"architecture":{"type":"string","id":1},"os":{"type":"string","id":2}}},

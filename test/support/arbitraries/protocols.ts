@@ -81,7 +81,13 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
   fc.record({ kind: kind('volumes'), volumes: nodeVolumes, removed: ids, marks: nodeMarks }, plain),
   fc.record({ kind: kind('heartbeat') }, plain),
   fc.record(
-    { kind: kind('path'), finding: fc.record({ path: text, exists: fc.boolean(), dataId: text }, plain) },
+    {
+      kind: kind('path'),
+      finding: fc.record(
+        { path: text, exists: fc.boolean(), dataId: text, isEmptyFolder: fc.constant(true as const) },
+        { ...plain, requiredKeys: ['path', 'exists', 'dataId'] },
+      ),
+    },
     plain,
   ),
   fc.record({ kind: kind('released'), taskIds: ids }, plain),
