@@ -1,6 +1,6 @@
-// Finds the domains of a stack that collide with each other or with its ports, and those that move between its services. Pure.
+// Finds the domains of a stack that collide with each other or with its ports. Pure.
 import { type Domain, domainName, ENTRY_PORTS } from '../../../shared/api/domain_label.ts';
-import type { Port, Service, ServiceSpec } from '../../client/types.ts';
+import type { Port, ServiceSpec } from '../../client/types.ts';
 import { domainsOf, withDomains } from '../../service/spec/domains.ts';
 import { groupBy } from '../model.ts';
 
@@ -45,18 +45,4 @@ export function domainOwners(specs: readonly ServiceSpec[]): ReadonlyMap<string,
 export function withoutDomainsOfOthers(spec: ServiceSpec, owners: ReadonlyMap<string, string>): ServiceSpec {
   const isOfOther = (domain: Domain) => (owners.get(domainName(domain)) ?? spec.Name) !== spec.Name;
   return withDomains(spec, [], domainsOf(spec).filter(isOfOther));
-}
-
-/** Updates that only give up domains: those that move, or all if a step needs their ports. So even a swap works. */
-export function handovers(
-  steps: readonly { readonly spec: ServiceSpec; readonly stored: Service | undefined }[],
-): readonly Service[] {
-  const owners = domainOwners(steps.map(({ spec }) => spec));
-  const needsPorts = steps.some(({ spec }) => publishesEntryPort(spec));
-  return steps
-    .flatMap(({ stored }) => stored ?? [])
-    .flatMap((stored) => {
-      const Spec = needsPorts ? withoutDomains(stored.Spec) : withoutDomainsOfOthers(stored.Spec, owners);
-      return Spec === stored.Spec ? [] : { ...stored, Spec };
-    });
 }

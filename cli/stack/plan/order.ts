@@ -8,7 +8,7 @@ import { hasDomains, publishesEntryPort } from './domains.ts';
 /** Domains share these ports with each other, but not with a service that publishes one. */
 const ENTRY_CLAIM = 'the ports 80 and 443';
 
-interface Change {
+export interface Change {
   readonly spec: ServiceSpec;
   readonly stored: Service | undefined;
 }
@@ -21,29 +21,23 @@ export function fixedPorts(spec: ServiceSpec | undefined): readonly Port[] {
   return spec?.EndpointSpec?.Ports?.filter(({ PublishedPort }) => PublishedPort) ?? [];
 }
 
-/** A service comes after its dependencies, and after the service that gives a port up for it. */
+/** Its ports and domains, as the plan names them. */
+export function claimsOf(spec: ServiceSpec | undefined): readonly string[] {
+  return [
+    ...fixedPorts(spec).map(portKey),
+    ...domainsOf(spec).map((domain) => `the domain ${domainName(domain)}`),
+  ];
+}
+
+/** A service comes after its dependencies. */
 export function inOrder<T extends Change>(
   steps: readonly T[],
 ): { readonly steps: readonly T[]; readonly problems: readonly string[] } {
   const byName = new Map(steps.map((step) => [step.spec.Name, step]));
-  const givers = new Map(
-    steps.flatMap((step) => {
-      const kept = new Set(fixedPorts(step.spec).map(portKey));
-      return fixedPorts(step.stored?.Spec)
-        .map(portKey)
-        .filter((key) => !kept.has(key))
-        .map((key) => [key, step] as const);
-    }),
-  );
-  const proxies = steps.filter(
-    ({ spec, stored }) => publishesEntryPort(stored?.Spec) && !publishesEntryPort(spec),
-  );
   const edges = steps.flatMap((step) =>
-    [
-      ...dependenciesOf(step.spec, byName).flatMap(({ name }) => byName.get(name) ?? []),
-      ...fixedPorts(step.spec).flatMap((port) => givers.get(portKey(port)) ?? []),
-      ...(hasDomains(step.spec) ? proxies.filter((other) => other !== step) : []),
-    ].map((first) => ({ first, step })),
+    dependenciesOf(step.spec, byName)
+      .flatMap(({ name }) => byName.get(name) ?? [])
+      .map((first) => ({ first, step })),
   );
   const followers = groupBy(edges, ({ first }) => first.spec.Name);
   const waits = new Map(
@@ -61,7 +55,7 @@ export function inOrder<T extends Change>(
     }
   }
   const stuck = steps.filter(({ spec }) => waits.get(spec.Name));
-  const circle = `${stuck.map(({ spec }) => spec.Name).join(', ')} wait for each other's start or port: end the circle, or free the port in a deploy of its own`;
+  const circle = `${stuck.map(({ spec }) => spec.Name).join(', ')} wait for each other's start: end the circle`;
   return { steps: [...ordered, ...stuck], problems: stuck.length === 0 ? [] : [circle] };
 }
 
@@ -95,14 +89,10 @@ export function rivalsOf(
   others: readonly Service[],
   isSpared: (service: Service) => boolean,
 ): ReadonlyMap<Service, string> {
-  const claims = (spec: ServiceSpec | undefined) => [
-    ...fixedPorts(spec).map(portKey),
-    ...domainsOf(spec).map((domain) => `the domain ${domainName(domain)}`),
-  ];
   const takers = new Map(
     steps.flatMap(({ spec, stored }) => {
-      const had = new Set(claims(stored?.Spec));
-      return claims(spec)
+      const had = new Set(claimsOf(stored?.Spec));
+      return claimsOf(spec)
         .filter((claim) => !had.has(claim))
         .map((claim) => [claim, spec.Name] as const);
     }),
@@ -120,7 +110,7 @@ export function rivalsOf(
       : `remove that with --prune, or keep it in the file${claim === ENTRY_CLAIM ? ' without them' : ''}`;
   return new Map(
     others.flatMap((other) =>
-      [...claims(other.Spec), ...(blocksEntry(other.Spec) ? [ENTRY_CLAIM] : [])]
+      [...claimsOf(other.Spec), ...(blocksEntry(other.Spec) ? [ENTRY_CLAIM] : [])]
         .filter((claim) => takers.has(claim))
         .map(
           (claim) =>

@@ -3,7 +3,7 @@ import type { Service, Task } from '../../client/types.ts';
 import { service, task } from '../../test/objects.ts';
 import { requestOf } from '../rollout/request.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
-import { handovers } from './domains.ts';
+import { handovers } from './handovers.ts';
 import { changesNothing, makePlan } from './plan.ts';
 import { hasFailed, standingOf } from './standing.ts';
 import { planJson, planLines, planSummary } from './text.ts';
@@ -68,14 +68,18 @@ it('leaves the service of a profile that is not named, and keeps it in the relea
   ]);
 });
 
-it('frees a port before another service takes it, and refuses a swap', async () => {
-  const [one, two] = [{ ports: ['81:80'] }, { ports: ['82:80'] }];
-  expect((await planOf({ b: one }, { a: one, b: {} })).steps.map(({ spec }) => spec.Name)).toEqual([
-    's_b',
-    's_a',
+it('frees only the ports that move, also in a swap and against the order of the start', async () => {
+  const ports = (...numbers: readonly number[]) => ({ ports: numbers.map((one) => `${one}:80`) });
+  const plan = await planOf(
+    { a: ports(81, 83), b: ports(82), c: ports(84) },
+    { a: ports(82), b: { ...ports(81), depends_on: ['a'] }, c: {} },
+  );
+  expect(plan.problems).toEqual([]);
+  expect(handovers(plan.steps).map(({ ID, Spec }) => [ID, Spec.EndpointSpec?.Ports])).toMatchObject([
+    ['s_a', [{ PublishedPort: 83 }]],
+    ['s_b', []],
   ]);
-  expect((await planOf({ a: one, b: two }, { a: two, b: one })).problems).toHaveLength(1);
-  expect((await planOf({ a: {} }, { a: one, b: one })).problems).toHaveLength(1);
+  expect((await planOf({ a: {} }, { a: ports(81), b: ports(81) })).problems).toHaveLength(1);
 });
 
 const at = (domain: string) => ({ labels: { 'skein.domain': domain } });
@@ -111,7 +115,7 @@ it('frees only the domains that move, also in a swap', async () => {
 it('replaces a proxy of the stack by domains in one deploy, and goes back', async () => {
   const [proxy, a] = [{ ports: ['80:80'] }, at('a.test')];
   expect((await planOf({ proxy }, { a }, true)).removedFirst).toMatchObject([{ ID: 's_proxy' }]);
-  expect((await planOf({ proxy }, { a, proxy: {} })).steps[0]?.spec.Name).toBe('s_proxy');
+  expect(handovers((await planOf({ proxy }, { a, proxy: {} })).steps)).toMatchObject([{ ID: 's_proxy' }]);
   expect((await planOf({ a }, { proxy }, true)).removedFirst).toMatchObject([{ ID: 's_a' }]);
   expect(handovers((await planOf({ a }, { a: {}, proxy })).steps)).toMatchObject([{ ID: 's_a' }]);
 });

@@ -11,7 +11,7 @@ import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { madeImageId } from '../images.ts';
 import { type ClusterState, type LargeArchive, mountsOf, type Payload, volumeLabels } from '../model.ts';
-import { handovers } from '../plan/domains.ts';
+import { handovers } from '../plan/handovers.ts';
 import type { Plan, Step } from '../plan/plan.ts';
 import { accepting, callEach, ofStack } from '../read_cluster.ts';
 import { checkInterrupt, type Lease, rest } from './lease.ts';
