@@ -14,6 +14,7 @@ export const IMAGE_ID_LABEL = 'skein.stack.image-id';
 export const DIGEST_LABEL = 'skein.stack.digest';
 /** Where a service's project folders are kept, as JSON. */
 export const PATHS_LABEL = 'skein.stack.paths';
+export const WAIT_LABEL = 'skein.wait-for-data';
 export const DEPENDS_ON_LABEL = 'skein.depends-on';
 /** By ssh each is a login, and sshd refuses more than ten at once. */
 export const CALLS_AT_ONCE = 4;

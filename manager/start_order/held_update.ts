@@ -5,7 +5,7 @@ import { managerUpgradeProblem } from '../../shared/model/features.ts';
 import { isJob } from '../../shared/model/job.ts';
 import type { Service, UpdateStatus } from '../../shared/model/service.ts';
 import type { ReadView } from '../store/api.ts';
-import { deployWait, includesCode, startedSpecs, unmetDependency } from './waits.ts';
+import { deployWait, includesCode, returnedDependency, startedSpecs, unmetDependency } from './waits.ts';
 
 /** The service after a request, with a hold if it needs one. */
 export function withHold(view: ReadView, before: Service, requested: Service, now: number): Service {
@@ -42,7 +42,8 @@ export function reviewHold(
   // The pause is itself a change of the stack, and must not make the deploy look unfinished.
   const isPaused = service.updateStatus?.state === 'paused';
   const deploy = isPaused ? undefined : deployWait(view, service, hold.since, now);
-  const wait = unmetDependency(service.spec, view) ?? deploy;
+  const wait =
+    returnedDependency(service.spec, view, hold.since) ?? unmetDependency(service.spec, view) ?? deploy;
   if (wait === undefined) {
     return { service: free };
   }

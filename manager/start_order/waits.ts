@@ -64,6 +64,25 @@ export function unmetDependency(spec: ServiceSpec, view: ReadView): OrderWait | 
   );
 }
 
+/**
+ * A dependency that has returned to its last spec is healthy again, but it is not the release that the new code expects.
+ * @param since when the service got its own part of the deploy
+ */
+export function returnedDependency(spec: ServiceSpec, view: ReadView, since: number): OrderWait | undefined {
+  for (const dependency of followsCompose(spec) ? (dependenciesOf(spec) ?? []) : []) {
+    const other = serviceOf(view, dependency);
+    const { state, completedAt = 0 } = other?.updateStatus ?? {};
+    if (state === 'rollback_started' || (state === 'rollback_completed' && completedAt >= since)) {
+      return {
+        names: dependency.names,
+        reason: `waiting for the update of ${other?.spec.name}`,
+        hasFailed: true,
+      };
+    }
+  }
+  return undefined;
+}
+
 /** Code that has run has had its migration. */
 function restartWait(view: ReadView, spec: ServiceSpec): OrderWait | undefined {
   const dependencies = followsCompose(spec) ? [] : (dependenciesOf(spec) ?? []);

@@ -9,6 +9,8 @@ export const SERVICE_KEY_LABEL = 'skein.service-key';
 export const VIRTUAL_IPS_LABEL = 'skein.virtual-ips';
 /** Names of the services that share data with this one, with commas. */
 export const DATA_GROUP_LABEL = 'skein.data-group';
+/** `true`: the file has no `update_config`, so the spec's stop-first does not bind a drain or a rebalance. */
+export const DEFAULT_ORDER_LABEL = 'skein.stack.default-order';
 /** Of the container. The target of a tmpfs mount ends the key, and the value has its further options with commas. */
 export const TMPFS_LABEL_PREFIX = 'skein.tmpfs.';
 /** The options that such a label can give. */

@@ -1,6 +1,6 @@
 // A move gives a healthy replica another node. A drain asks for the moves off a node, and a rebalance lists moves one by one.
 // This file has the rules that say how a service's replicas may move.
-import { followsCompose } from '../api/stack_labels.ts';
+import { DEFAULT_ORDER_LABEL, followsCompose } from '../api/stack_labels.ts';
 import { managerUpgradeProblem } from './features.ts';
 import type { Node } from './node.ts';
 import type { Service, ServiceSpec, UpdateOrder } from './service.ts';
@@ -19,9 +19,10 @@ export function runningRebalance({ rebalance }: Service): Rebalance | undefined 
 }
 
 /** The order of the service's updates. Without one, a replica starts first unless two of it could write the same files. */
-export function moveOrder({ update, task }: ServiceSpec): UpdateOrder {
+export function moveOrder({ update, task, labels }: ServiceSpec): UpdateOrder {
   const writes = task.container.mounts.some(({ type, readOnly }) => type !== 'tmpfs' && !readOnly);
-  return update?.order ?? (writes ? 'stop-first' : 'start-first');
+  const asked = labels[DEFAULT_ORDER_LABEL] === 'true' ? undefined : update?.order;
+  return asked ?? (writes ? 'stop-first' : 'start-first');
 }
 
 /** Why the service's tasks never move; undefined when they may. */

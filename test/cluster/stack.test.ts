@@ -251,6 +251,17 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     expect(removed.match(/volume \S+/g)).toEqual([expect.stringMatching(/^volume last_db-db-/)]);
   });
 
+  test('swaps ports in one deploy', async ({ folder }) => {
+    const at = (hostname: string, port: number) => ({ ...BOX, hostname, ports: [`${port}:80`] });
+    folder.write(compose({ a: at('a', 8092), b: at('b', 8093) }));
+    await folder.skein('stack deploy hand');
+    folder.write(compose({ a: at('a', 8093), b: at('b', 8092) }));
+    expect(await folder.skein('stack deploy hand')).toContain('port 8092/tcp moves from hand_a');
+    await eventually('the moved port', WAIT_MS, async () =>
+      (await lab.exec('h2', ['curl', '-fsS', '-m2', 'http://127.0.0.1:8092/'])).stdout.includes('host=b'),
+    );
+  });
+
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {
     const at = (hostname: string, domain: string) => ({
       ...BOX,
@@ -273,6 +284,30 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     );
     expect((await folder.attempt('run --rm --label skein.domain=three.test web:1 true')).stderr).toContain(
       'only services have domains',
+    );
+  });
+
+  test('keeps a site up through a broken release, which a rollback then leaves', async ({ folder }) => {
+    const web = {
+      ...BOX,
+      labels: { 'skein.domain': 'safe.test:80' },
+      deploy: { update_config: { monitor: '1s' } },
+    };
+    const running = async () => (await cluster.running('safe_web')).map(({ ID }) => ID);
+    folder.write(compose({ web }));
+    await folder.skein('stack deploy safe');
+    const before = await running();
+    const command = ['sh', '-c', 'echo no luck; exit 3'];
+    folder.write(compose({ web: { ...web, command, healthcheck: { ...BOX.healthcheck, test: 'false' } } }));
+    expect(await folder.attempt('stack deploy safe')).toMatchObject({
+      code: 1,
+      stdout: expect.not.stringContaining('Gaps'),
+      stderr: expect.stringMatching(/safe_web failed: rolled back.*\| no luck\nThe services run as before/s),
+    });
+    await folder.skein('stack rollback safe');
+    expect(await running()).toEqual(before);
+    expect(await folder.skein('stack history --format {{.Cause}}:{{.State}} safe')).toBe(
+      'rollback to 1:deployed\ndeploy:failed\ndeploy:deployed\n',
     );
   });
 

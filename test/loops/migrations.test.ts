@@ -114,6 +114,23 @@ describe.each([
     }
   });
 
+  it('keeps the old release behind a service that has returned to its last spec', async () => {
+    const compose = { 'skein.compose': 'true' };
+    const behind = { ...compose, 'skein.depends-on': 'web' };
+    await loops.create('front', app('v1', behind));
+    await loops.change('migrate', migration('v2'));
+    await loops.change('web', app('v2', compose));
+    await loops.change('front', app('v2', behind));
+    const { spec, meta } = loops.service('web');
+    await loops.api.updateService({ ref: 'web', version: meta.version, spec, rollback: 'previous' }, CONTEXT);
+    await end('migrate', 'complete');
+    expect([images(), images('front')]).toEqual(['v1,v1', 'v1,v1']);
+    expect(loops.service('front').updateStatus?.state).toBe('paused');
+    await loops.change('front', app('v2', behind));
+    await pass();
+    expect(images('front')).toBe('v2,v2');
+  });
+
   it('restarts when only the migration was updated and has failed', async () => {
     await loops.change('migrate', migration('v2'));
     await end('migrate', 'failed');

@@ -199,6 +199,6 @@ describe('the hostname', () => {
     const later = await planOf({ ...db, scale: 2 }, [], { ...cluster, services });
     expect([later.hostname, later.spec.Labels]).toEqual([hostname, spec.Labels]);
     const bare = await planOf({}, [], { ...cluster, services });
-    expect([bare.hostname, bare.spec.Labels]).toEqual([hostname, spec.Labels]);
+    expect([bare.hostname, bare.spec.Labels]).toMatchObject([hostname, spec.Labels]);
   });
 });

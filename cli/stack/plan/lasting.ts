@@ -18,13 +18,13 @@ import {
   mountsOf,
   type Remarks,
   volumeLabels,
+  WAIT_LABEL,
   withMounts,
   without,
 } from '../model.ts';
 import { isEquivalent, modeOf } from './difference.ts';
 import { newestFirst } from './standing.ts';
 
-const WAIT_LABEL = 'skein.wait-for-data';
 /** A container without a hostname has so much of its id. */
 const SHORT_ID_LENGTH = 12;
 
@@ -118,7 +118,7 @@ function startWarnings(stored: ServiceSpec, replaced: readonly Task[]): readonly
     : [];
 }
 
-function hasSameTasks(stored: ServiceSpec, spec: ServiceSpec): boolean {
+export function hasSameTasks(stored: ServiceSpec, spec: ServiceSpec): boolean {
   // A spec of the docker command has no id of its image.
   const id = stored.Labels?.[IMAGE_ID_LABEL];
   return (

@@ -20,12 +20,13 @@ import {
   type WantedStack,
 } from '../model.ts';
 import { type DataPlace, dataPlaces, dataWarnings, leftDataWarnings } from './data.ts';
-import { differences, modeOf } from './difference.ts';
+import { differences, isEquivalent, modeOf } from './difference.ts';
 import { domainProblems } from './domains.ts';
 import type { FileChange } from './files.ts';
-import { lastingRemarks, withLasting } from './lasting.ts';
+import { hasSameTasks, lastingRemarks, withLasting } from './lasting.ts';
 import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { hasGivenUp, isDown } from './standing.ts';
+import { chooseUpdate, type UpdateSettings, withUpdateSettings } from './updates.ts';
 
 /** `replace`: the mode changes, which an update cannot do. `retry` starts failed tasks anew, and `resume` continues a paused update. */
 export type Action = 'create' | 'update' | 'replace' | 'retry' | 'resume' | 'keep';
@@ -36,6 +37,8 @@ export interface Step {
   /** Its spec has the names of networks. */
   readonly stored: Service | undefined;
   readonly changes: readonly string[];
+  /** For the case that the new task finds no room beside the old one. */
+  readonly fallback?: UpdateSettings | undefined;
 }
 
 export interface Plan extends Remarks {
@@ -58,6 +61,8 @@ export interface Plan extends Remarks {
 
 export interface PlanOptions {
   readonly prune: boolean;
+  /** The number of the release that a rollback aims at. */
+  readonly rollbackTo?: number;
   /** Of the release before. */
   readonly lastSpecs?: readonly ServiceSpec[] | undefined;
   /** Names of services that are neither touched nor waited for. They are no orphans, also if no spec is wanted for them. */
@@ -77,7 +82,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
         const service = stored.get(spec.Name);
         const own = tasks.get(service?.ID ?? '') ?? [];
         const scaled = withReplicas(spec, service?.Spec, last.get(spec.Name));
-        return stepOf(withLasting(scaled, service?.Spec, own), service, own);
+        return stepOf(withLasting(scaled, service?.Spec, own), service, own, options);
       }),
   );
   const lasting = steps.map((step) => lastingRemarks(names.get(step.spec.Name) ?? step.spec, step, cluster));
@@ -138,6 +143,16 @@ export function changesNothing(plan: Plan): boolean {
   return plan.steps.every(({ action }) => action === 'keep') && others.every(({ length }) => length === 0);
 }
 
+export function replacesTasks({ action, spec, stored }: Step): boolean {
+  if (action !== 'update' || stored === undefined) {
+    return action !== 'keep';
+  }
+  return (
+    !hasSameTasks(stored.Spec, spec) ||
+    !isEquivalent(stored.Spec.EndpointSpec?.Ports, spec.EndpointSpec?.Ports, 'Ports')
+  );
+}
+
 /** The stack's services, with the names of their networks in place of the ids. */
 export function namedServices({ services, networks }: ClusterState): readonly Service[] {
   const names = new Map(networks.map(({ Id, Name }) => [Id, Name]));
@@ -151,15 +166,24 @@ export function namedServices({ services, networks }: ClusterState): readonly Se
   });
 }
 
-function stepOf(spec: ServiceSpec, stored: Service | undefined, tasks: readonly Task[]): Step {
+function stepOf(
+  wanted: ServiceSpec,
+  stored: Service | undefined,
+  tasks: readonly Task[],
+  { rollbackTo }: PlanOptions,
+): Step {
+  const { best, present, fallback } = chooseUpdate(wanted, stored, tasks, rollbackTo !== undefined);
+  const spec = withUpdateSettings(wanted, best);
   if (stored === undefined) {
     return { action: 'create', spec, stored, changes: [] };
   }
-  const changes = differences(stored.Spec, spec);
+  const compared = withUpdateSettings(wanted, present);
+  const changes = differences(stored.Spec, compared);
   if (changes.length > 0) {
-    return { action: modeOf(spec) === modeOf(stored.Spec) ? 'update' : 'replace', spec, stored, changes };
+    const action = modeOf(spec) === modeOf(stored.Spec) ? 'update' : 'replace';
+    return { action, spec, stored, changes, fallback };
   }
-  return { action: isScheduled(spec) ? 'keep' : remedyFor(stored, tasks), spec, stored, changes };
+  return { action: isScheduled(spec) ? 'keep' : remedyFor(stored, tasks), spec: compared, stored, changes };
 }
 
 /** For a service whose spec stays the same. */

@@ -15,6 +15,8 @@ export interface Standing {
   /** `blocked`: it waits for a service that has failed. */
   readonly state: 'busy' | 'done' | 'failed' | 'blocked';
   readonly text: string;
+  /** It has failed, and the managers have brought its last spec back. */
+  readonly hasReturned?: boolean;
 }
 
 export interface Sight {
@@ -77,10 +79,10 @@ export function standingOf(sight: Sight): Standing {
   if (AwaitsPromotion) {
     return { state: 'done', text: Message };
   }
-  if (
-    State.endsWith('paused') ||
-    (State === 'rollback_completed' && StartedAt !== stored?.UpdateStatus?.StartedAt)
-  ) {
+  if (State === 'rollback_completed' && StartedAt !== stored?.UpdateStatus?.StartedAt) {
+    return { state: 'failed', text: 'rolled back to its last spec', hasReturned: true };
+  }
+  if (State.endsWith('paused')) {
     return { state: 'failed', text: Message };
   }
   if (State === 'rollback_started') {

@@ -8,6 +8,7 @@ import { groupBy, isJob, type Remarks } from '../model.ts';
 import type { DataPlace } from './data.ts';
 import { imageText, portText } from './difference.ts';
 import { asideTexts, changeText } from './files.ts';
+import { gapsOf } from './gaps.ts';
 import { changesNothing, type Plan } from './plan.ts';
 
 const SIGNS = { create: '+', update: '~', replace: '~', retry: '~', resume: '~', remove: '-', keep: '=' };
@@ -71,6 +72,7 @@ export function planJson(plan: Plan): object {
     Addresses: plan.steps.flatMap(({ spec }) =>
       addressesOfDomains(spec).map((URL) => ({ URL, Service: spec.Name })),
     ),
+    Gaps: gapsOf(plan),
     Warnings: plan.warnings,
     Problems: plan.problems,
   };
@@ -95,6 +97,7 @@ export function planLines(plan: Plan, width: number): readonly string[] {
     ...(kept.length === 0 ? [] : wrapped(`unchanged: ${kept.join(', ')}`, width, `  ${SIGNS.keep} `)),
     ...dataLines(plan.stack, plan.data, width),
     ...section('Writable folders:', [...plan.files.map(changeText), ...asideTexts(plan.files)], '*', width),
+    ...section('Gaps:', gapsOf(plan), '*', width),
   ];
 }
 

@@ -6,5 +6,5 @@ it.each([
   [true, undefined, /stopped no task. To wait longer, deploy the same files again/],
   [true, 3, /To wait longer, run `skein stack rollback --to 3 s`/],
 ])('the first advice if late is %s, on the way to release %s', (isLate, rollbackTo, first) => {
-  expect(adviceAfter({ stack: 's', isLate, rollbackTo, canGoBack: true })[0]).toMatch(first);
+  expect(adviceAfter({ stack: 's', isLate, isUndone: false, rollbackTo, canGoBack: true })[0]).toMatch(first);
 });

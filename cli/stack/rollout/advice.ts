@@ -4,16 +4,20 @@ export interface Setback {
   readonly stack: string;
   /** The time limit came while a service was still on its way. */
   readonly isLate: boolean;
+  /** Each changed service has returned to its last spec. */
+  readonly isUndone: boolean;
   /** The release that a rollback aims at. Without its number, the next rollback would undo this one. */
   readonly rollbackTo: number | undefined;
   readonly canGoBack: boolean;
 }
 
 /** Waiting comes first, because a change cuts a first import short. */
-export function adviceAfter({ stack, isLate, rollbackTo, canGoBack }: Setback): readonly string[] {
+export function adviceAfter({ stack, isLate, isUndone, rollbackTo, canGoBack }: Setback): readonly string[] {
   const back = canGoBack ? `, or go back with \`skein stack rollback ${stack}\`` : '';
   if (!isLate) {
-    return [`Mend it and deploy again${back}.`];
+    return [
+      isUndone ? 'The services run as before. Mend it and deploy again.' : `Mend it and deploy again${back}.`,
+    ];
   }
   const again =
     rollbackTo === undefined

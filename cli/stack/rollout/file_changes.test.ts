@@ -30,7 +30,7 @@ it('counts what a deploy removes and replaces', async () => {
     { ...numbered('site', 3), 'site/0': '2' },
   );
   expect(planLines(plan, 100)).toContain('  * ./site on h2: removes 1 file (ä), replaces 1 file');
-  expect(planLines(plan, 200).at(-1)).toMatch(/volumes\/s_site-\w+\/replaced .*x-skein-data/);
+  expect(planLines(plan, 200).join('\n')).toMatch(/volumes\/s_site-\w+\/replaced .*x-skein-data/);
   expect(planJson(plan)).toMatchObject({
     Files: [{ Path: './site', Removed: 1, Replaced: 1 }],
     Problems: [],

@@ -9,6 +9,7 @@ import { readTyped } from '../../typed_line.ts';
 import { type ClusterState, dependenciesOf, isJob, SILENT, type WantedStack } from '../model.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
+import { handovers } from '../plan/handovers.ts';
 import { changesNothing, makePlan, namedServices, type Plan, type PlanOptions } from '../plan/plan.ts';
 import { dataLines, planJson, planLines, planSummary, remarkLines } from '../plan/text.ts';
 import { readCluster, withForeignData } from '../read_cluster.ts';
@@ -37,12 +38,10 @@ export const ROLLOUT_FLAGS = {
 };
 type Flags = Values<typeof ROLLOUT_FLAGS>;
 
-export interface Goal extends Pick<PlanOptions, 'prune' | 'spared'> {
+export interface Goal extends Pick<PlanOptions, 'prune' | 'spared' | 'rollbackTo'> {
   readonly wanted: WantedStack;
   /** For the history. */
   readonly cause: string;
-  /** The number of the release that a rollback aims at. */
-  readonly rollbackTo?: number;
   /** Makes the missing images. It is called only for a plan that can work. */
   readonly build?: (() => Promise<WantedStack>) | undefined;
 }
@@ -200,21 +199,22 @@ async function carryOut(
 
 async function awaitServices(
   context: Context,
-  { stack, steps }: Plan,
+  { stack, steps, removedFirst }: Plan,
   flags: Flags,
   { lease, ...ways }: Pick<Setback, 'rollbackTo' | 'canGoBack'> & { readonly lease?: Lease },
 ): Promise<void> {
   if (flags.detach) {
     return;
   }
-  const { lines, isLate } = await new Watch(context, {
+  const { lines, isLate, isUndone } = await new Watch(context, {
     stack,
     steps,
     lease,
     timeoutMs: timeoutOf(flags),
   }).run();
   if (lines.length > 0) {
-    throw new CliError([...lines, ...adviceAfter({ stack, isLate, ...ways })].join('\n'));
+    const isWhole = isUndone && removedFirst.length + handovers(steps).length === 0;
+    throw new CliError([...lines, ...adviceAfter({ stack, isLate, isUndone: isWhole, ...ways })].join('\n'));
   }
 }
 

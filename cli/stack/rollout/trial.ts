@@ -12,6 +12,7 @@ import {
 } from '../plan/domains.ts';
 import { fixedPorts, portKey, predecessorsOf } from '../plan/order.ts';
 import type { Plan, Step } from '../plan/plan.ts';
+import { withUpdateSettings } from '../plan/updates.ts';
 import { callEach } from '../read_cluster.ts';
 import { atNewestVersion } from './apply.ts';
 import { hasNewImage, idsIn, requestOf } from './request.ts';
@@ -51,15 +52,33 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     };
   };
   const [warnings, problems] = [[...plan.warnings], [...plan.problems]];
+  const tryStep = (step: Step) =>
+    forecast(
+      api,
+      hasProxy ? withoutDomains(trialSpec(step)) : withoutDomainsOfOthers(trialSpec(step), owners),
+      step.action === 'replace' ? undefined : step.stored,
+    );
+  const revised = new Map<Step, Step>();
+  /** A start-first that nobody asked for must not keep an update from a full cluster. */
+  const tryOrders = async (step: Step) => {
+    const first = await tryStep(step);
+    if (first.Waiting === 0 || step.fallback === undefined) {
+      return first;
+    }
+    const stopsFirst = { ...step, spec: withUpdateSettings(step.spec, step.fallback) };
+    const second = await tryStep(stopsFirst);
+    if (second.Waiting > 0) {
+      return first;
+    }
+    revised.set(step, stopsFirst);
+    warnings.push(`${step.spec.Name} is updated stop-first, because no node has room for a second task`);
+    return second;
+  };
   await callEach(changed, async (step) => {
     const named = (text: string) => `${step.spec.Name}: ${text.replace('Error response from daemon: ', '')}`;
     try {
       await tryInheritedHomes(api, step, plan);
-      const { Warnings, Waiting, Obstacle, Rival } = await forecast(
-        api,
-        hasProxy ? withoutDomains(trialSpec(step)) : withoutDomainsOfOthers(trialSpec(step), owners),
-        step.action === 'replace' ? undefined : step.stored,
-      );
+      const { Warnings, Waiting, Obstacle, Rival } = await tryOrders(step);
       warnings.push(...Warnings.map(named));
       if (Rival !== undefined) {
         problems.push(...rivalProblems(Rival, step, plan, named(Obstacle)));
@@ -73,7 +92,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
       problems.push(named(error.message));
     }
   });
-  return { ...plan, warnings, problems };
+  return { ...plan, steps: plan.steps.map((step) => revised.get(step) ?? step), warnings, problems };
 }
 
 /** None if the deploy removes the first server before it sends the step. */

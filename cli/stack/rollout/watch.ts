@@ -33,6 +33,8 @@ export interface Faults {
   readonly lines: readonly string[];
   /** The time limit came while a service was still on its way. */
   readonly isLate: boolean;
+  /** Each changed service has returned to its last spec. */
+  readonly isUndone: boolean;
 }
 
 export class Watch {
@@ -67,7 +69,10 @@ export class Watch {
         board.show(standings);
         const isBusy = [...standings.values()].some(({ state }) => state === 'busy');
         if (!isBusy || answeredAt - this.begunAt >= this.options.timeoutMs) {
-          return { lines: await explain(context, standings), isLate: isBusy };
+          const changed = this.options.steps.filter(({ action }) => action !== 'keep');
+          const isUndone =
+            changed.length > 0 && changed.every(({ spec }) => standings.get(spec.Name)?.hasReturned);
+          return { lines: await explain(context, standings), isLate: isBusy, isUndone };
         }
       }
     }

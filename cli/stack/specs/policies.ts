@@ -112,6 +112,7 @@ export function placementOf({ key, service, sources }: Subject, nodeIds: readonl
   };
 }
 
+/** The plan chooses an order and a failure action that the file leaves open. */
 export function updateOf(
   subject: Subject,
   key: 'update_config' | 'rollback_config',
@@ -126,14 +127,18 @@ export function updateOf(
     config && {
       Parallelism: config.parallelism ?? 1,
       Delay: nanoseconds(config.delay) ?? 0,
-      FailureAction: oneOf(subject, ['deploy', key, 'failure_action'], config.failure_action, [
-        'pause',
-        'continue',
-        'rollback',
-      ]),
       Monitor: nanoseconds(config.monitor) || FIVE_SECONDS,
       MaxFailureRatio: config.max_failure_ratio ?? 0,
-      Order: config.order ?? 'stop-first',
+      ...defined({
+        FailureAction: config.failure_action
+          ? oneOf(subject, ['deploy', key, 'failure_action'], config.failure_action, [
+              'pause',
+              'continue',
+              'rollback',
+            ])
+          : undefined,
+        Order: config.order,
+      }),
     }
   );
 }

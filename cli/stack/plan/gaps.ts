@@ -1,0 +1,53 @@
+// Says where a deploy leaves a service, a port or a domain without a replica for a while. Pure.
+import type { ServiceSpec } from '../../client/types.ts';
+import { isJob, isScheduled } from '../model.ts';
+import { hasDomains } from './domains.ts';
+import { claimsOf } from './order.ts';
+import { type Plan, replacesTasks, type Step } from './plan.ts';
+import { hasData, holdsHostPorts } from './updates.ts';
+
+export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {
+  const before = [...steps.flatMap(({ stored }) => stored ?? []), ...removedFirst];
+  const owners = new Map(before.flatMap(({ Spec }) => claimsOf(Spec).map((claim) => [claim, Spec.Name])));
+  return steps.flatMap((step) => {
+    const { Name } = step.spec;
+    const cause = causeOfGap(step);
+    const taken = claimsOf(step.spec).filter((claim) => (owners.get(claim) ?? Name) !== Name);
+    return [
+      ...(cause === undefined ? [] : [`${Name} is down until its new task is ready, because ${cause}`]),
+      ...taken.map((claim) => `${claim} moves from ${owners.get(claim)}, and is down until ${Name} is ready`),
+    ];
+  });
+}
+
+function causeOfGap(step: Step): string | undefined {
+  const { action, spec, stored } = step;
+  if (stored === undefined || stored.ServiceStatus?.RunningTasks === 0 || isJob(spec) || isScheduled(spec)) {
+    return undefined;
+  }
+  if (action === 'replace') {
+    return 'it is removed and created again';
+  }
+  const { Parallelism = 1, Order } = spec.UpdateConfig ?? {};
+  const replicas = spec.Mode?.Replicated?.Replicas ?? stored.ServiceStatus?.DesiredTasks ?? 1;
+  const isAtOnce = replicas > 0 && (Parallelism === 0 || Parallelism >= replicas);
+  if (!replacesTasks(step) || !isAtOnce) {
+    return undefined;
+  }
+  if (hasData(spec) && !sharesWrites(spec)) {
+    return 'two tasks must not write its data';
+  }
+  if (holdsHostPorts(spec) && Order !== 'start-first') {
+    return 'two tasks cannot have its ports';
+  }
+  if (Order === 'start-first') {
+    return undefined;
+  }
+  return hasDomains(spec) && !hasData(spec)
+    ? 'it is updated stop-first'
+    : 'it is updated stop-first. `order: start-first` under deploy.update_config avoids that';
+}
+
+function sharesWrites({ Labels, TaskTemplate }: ServiceSpec): boolean {
+  return [Labels, TaskTemplate.ContainerSpec.Labels].some((one) => one?.['skein.shared-writes'] === 'true');
+}
