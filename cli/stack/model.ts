@@ -121,6 +121,10 @@ export function mountsOf(spec: ServiceSpec): readonly Mount[] {
   return spec.TaskTemplate.ContainerSpec.Mounts ?? [];
 }
 
+export function networkNames({ TaskTemplate }: ServiceSpec): readonly string[] {
+  return (TaskTemplate.Networks ?? []).map(({ Target }) => Target);
+}
+
 export function volumeLabels(mount: Mount): Labels {
   return mount.VolumeOptions?.Labels ?? {};
 }

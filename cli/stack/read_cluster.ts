@@ -91,6 +91,14 @@ export function callEach<T>(items: Iterable<T>, call: (item: T) => Promise<unkno
   });
 }
 
+export function removeUnlessUsed(api: Client, paths: readonly string[]): Promise<void> {
+  return callEach(new Set(paths), (path) =>
+    api
+      .delete(path)
+      .catch((error: unknown) => (error instanceof ApiError ? undefined : Promise.reject(error))),
+  );
+}
+
 /** For `catch`: these answers of the daemon give undefined. */
 export function accepting(...statuses: readonly number[]): (error: unknown) => undefined {
   return (error) => {

@@ -1,6 +1,6 @@
 // skein stack rm: removes the objects of a stack, and waits until they are gone. Volumes go only if the user says so.
 import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
-import { ApiError } from '../client/client.ts';
+import { ApiError, type Client } from '../client/client.ts';
 import type { DataCopy, DataList } from '../client/cluster_data.ts';
 import type { DataObject, Mount, Network, Service, SwarmNode } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -10,11 +10,19 @@ import { forEach } from '../each.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL, volumeLabels } from './model.ts';
-import { accepting, callEach, nothingFound, ofStack, stackServices } from './read_cluster.ts';
-import { readReleases, specsOf } from './releases.ts';
+import { usersOutside } from './network_users.ts';
+import {
+  accepting,
+  callEach,
+  nothingFound,
+  ofStack,
+  removeUnlessUsed,
+  stackServices,
+} from './read_cluster.ts';
+import { type Release, readReleases, specsOf } from './releases.ts';
 import { awaitTaskEnds } from './rollout/apply.ts';
 import { awaitTurn, Lease, rest } from './rollout/lease.ts';
-import { ownImagePaths, removeUnlessUsed } from './rollout/tidy.ts';
+import { ownImagePaths } from './rollout/tidy.ts';
 
 /** A node frees networks and volumes a moment after their tasks have ended. */
 const RELEASE_WAIT = { limitMs: 10_000, everyMs: 100 };
@@ -86,7 +94,7 @@ async function remove(
   try {
     const services = await stackServices(api, stack);
     await noteExternalVolumes(context, stack, services);
-    const objects = await otherObjects(context, stack, lease?.id);
+    const objects = await otherObjects(context, stack, releases, lease?.id);
     for (const { Name, NodeID, Hostname } of volumes ?? []) {
       const query = new URLSearchParams({ node: NodeID, stack, name: Name });
       objects.set(`/skein/volumes/of-stack?${query}`, `volume ${Name} on ${Hostname}`);
@@ -142,13 +150,20 @@ async function noteExternalVolumes(
 
 /** Titles by the paths of the API. */
 async function otherObjects(
-  { api }: Context,
+  { api, stdout }: Context,
   stack: string,
+  releases: readonly Release[],
   lockId: string | undefined,
 ): Promise<Map<string, string>> {
   const objects = new Map<string, string>();
-  for (const { Id, Name } of await api.get<readonly Network[]>('/networks', ofStack(stack))) {
-    objects.set(`/networks/${Id}`, `network ${Name}`);
+  const networks = await networksOf(api, stack, releases);
+  const users = await usersOutside(api, stack, networks);
+  for (const { Id, Name } of networks) {
+    if (users.has(Name)) {
+      stdout.write(`Keeping network ${Name}, which ${users.get(Name)} uses\n`);
+    } else {
+      objects.set(`/networks/${Id}`, `network ${Name}`);
+    }
   }
   for (const kind of DATA_KINDS) {
     for (const { ID, Spec } of await api.get<readonly DataObject[]>(`/${kind}s`, ofStack(stack))) {
@@ -157,6 +172,25 @@ async function otherObjects(
   }
   objects.delete(`/configs/${lockId}`);
   return objects;
+}
+
+/** Those that the stack has created, and those that it shared with a stack that is gone. */
+async function networksOf(
+  api: Client,
+  stack: string,
+  releases: readonly Release[],
+): Promise<readonly Network[]> {
+  const declared = new Set(releases.flatMap((one) => specsOf(one).networks).map(({ Name }) => Name));
+  const found: Network[] = [];
+  for (const network of await api.get<readonly Network[]>('/networks', {
+    filters: { label: [STACK_LABEL] },
+  })) {
+    const owner = network.Labels?.[STACK_LABEL] ?? '';
+    if (owner === stack || (declared.has(network.Name) && (await stackServices(api, owner)).length === 0)) {
+      found.push(network);
+    }
+  }
+  return found;
 }
 
 /** Those that a task of the stack has created, without bound paths, external ones, and those that another service names. */

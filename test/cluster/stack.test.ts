@@ -262,6 +262,37 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     );
   });
 
+  test('hands a subnet to another network, migrates a new database, and shares a network', async ({
+    folder,
+  }) => {
+    const ipam = { config: [{ subnet: '172.29.5.0/24' }, { subnet: 'fd00:29:0::/64' }] };
+    const write = (network: string, volume: string) =>
+      folder.write(
+        compose(
+          {
+            db: { ...BOX, networks: [network], volumes: [`${volume}:/db`] },
+            job: { image: 'web:1', command: 'true', depends_on: ['db'], deploy: { mode: 'replicated-job' } },
+          },
+          { networks: { [network]: { name: network, enable_ipv6: true, ipam } }, volumes: { [volume]: {} } },
+        ),
+      );
+    write('net-a', 'one');
+    await folder.skein('stack deploy nets');
+    await folder.skein('exec nets_db.1 touch /db/row');
+    write('net-b', 'one');
+    expect(await folder.skein('stack deploy nets')).toContain('remove network net-a');
+    await folder.skein('exec nets_db.1 test -e /db/row');
+    write('net-b', 'two');
+    await folder.skein('stack deploy nets');
+    expect((await folder.skein('service runs nets_job')).match(/complete/g)).toHaveLength(2);
+
+    await folder.skein('stack deploy guest');
+    write('net-c', 'two');
+    expect((await folder.attempt('stack deploy nets')).stderr).toMatch(/service\s+guest_db\s+outside/);
+    expect(await folder.skein('stack rm nets')).toContain('Keeping network net-b');
+    expect(await folder.skein('stack rm guest')).toContain('Removing network net-b');
+  });
+
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {
     const at = (hostname: string, domain: string) => ({
       ...BOX,

@@ -1,8 +1,12 @@
 // Says where the data of a stack is or will be, and warns where a deploy parts a service from its data. Pure.
 import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
+import { replicaVolume, shortName } from '../../../shared/api/stack_names.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
-import { dataMounts, groupBy, ofSlot, volumeLabels } from '../model.ts';
+import { isBuiltImage } from '../images.ts';
+import { dataMounts, groupBy, isImageVolume, ofSlot, volumeLabels } from '../model.ts';
+import { imageText } from './difference.ts';
+import type { Change } from './order.ts';
 
 /** The plan looks for the volumes of so many replicas. */
 const MAX_SLOTS = 1_000;
@@ -100,9 +104,7 @@ export function leftDataWarnings(
   );
 }
 
-export function dataWarnings(
-  steps: readonly { readonly spec: ServiceSpec; readonly stored: Service | undefined }[],
-): readonly string[] {
+export function dataWarnings(steps: readonly Change[]): readonly string[] {
   return steps.flatMap(({ spec, stored }) => {
     const mounts = dataMounts(spec);
     const sources = new Set(mounts.map(({ Source }) => Source));
@@ -132,5 +134,28 @@ function pathWarnings(service: string, before: readonly Mount[], now: readonly M
     return ReadOnly || targets.length === 0 || targets.includes(Target)
       ? []
       : `${service} gets ${Source} at ${targets.join(', ')}, and no longer at ${Target}. Check that its program looks for the data there`;
+  });
+}
+
+/**
+ * Only a new volume gets the files of the image. People list a path such as /app/node_modules without a name, and do not
+ * think of it as a volume. What a registry's image declares is meant to be data.
+ */
+export function hiddenFileWarnings(stack: string, steps: readonly Change[]): readonly string[] {
+  return steps.flatMap(({ spec, stored }) => {
+    if (stored === undefined || imageText(stored.Spec) === imageText(spec)) {
+      return [];
+    }
+    const known = new Set(dataMounts(stored.Spec).map(({ Source }) => Source));
+    const isAnonymous = ({ Source, Target = '' }: Mount) =>
+      Source === replicaVolume(stack, shortName(stack, spec.Name), Target, spec.Mode?.Global !== undefined);
+    const mayHide = (mount: Mount) =>
+      isImageVolume(mount) ? isBuiltImage(spec.TaskTemplate.ContainerSpec.Image) : isAnonymous(mount);
+    return dataMounts(spec)
+      .filter((mount) => known.has(mount.Source) && mayHide(mount) && !mount.VolumeOptions?.NoCopy)
+      .map(
+        ({ Target }) =>
+          `${spec.Name} keeps its volume at ${Target}, which hides the new image's files there. To get them, mount a volume with a new name at that path`,
+      );
   });
 }

@@ -3,7 +3,8 @@ import type { ServiceSpec } from '../../client/types.ts';
 import { isJob, isScheduled } from '../model.ts';
 import { hasDomains } from './domains.ts';
 import { claimsOf } from './order.ts';
-import { type Plan, replacesTasks, type Step } from './plan.ts';
+import type { Plan } from './plan.ts';
+import { replacesTasks, type Step } from './step.ts';
 import { hasData, holdsHostPorts } from './updates.ts';
 
 export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {

@@ -22,7 +22,7 @@ import {
   withMounts,
   without,
 } from '../model.ts';
-import { isEquivalent, modeOf } from './difference.ts';
+import { isEquivalent } from './difference.ts';
 import { newestFirst } from './standing.ts';
 
 /** A container without a hostname has so much of its id. */
@@ -56,7 +56,11 @@ export function withLasting(
 /** @param wanted as the file has it @param spec as it is sent */
 export function lastingRemarks(
   wanted: ServiceSpec,
-  { spec, stored }: { readonly spec: ServiceSpec; readonly stored: Service | undefined },
+  {
+    action,
+    spec,
+    stored,
+  }: { readonly action: string; readonly spec: ServiceSpec; readonly stored: Service | undefined },
   { nodes, tasks }: ClusterState,
 ): Remarks {
   if (isCache(spec)) {
@@ -65,7 +69,7 @@ export function lastingRemarks(
   const paths = newImageVolumes(wanted, stored?.Spec)
     .map(({ Target }) => Target)
     .join(', ');
-  const replaced = stored === undefined ? [] : replacedTasks(spec, stored, tasks);
+  const replaced = stored === undefined ? [] : replacedTasks(spec, stored, tasks, action === 'replace');
   const isTakeover = replaced.length > 0 && stored?.Spec.Labels?.[COMPOSE_LABEL] === undefined;
   const keep = `first run \`skein service update --label-add ${COMPOSE_LABEL}=true ${spec.Name}\`, which keeps it and restarts no task`;
   const starting = stored === undefined ? [] : startWarnings(stored.Spec, replaced);
@@ -97,8 +101,13 @@ function isCache({ Labels, TaskTemplate }: ServiceSpec): boolean {
 }
 
 /** Those whose program runs. */
-function replacedTasks(spec: ServiceSpec, { ID, Spec }: Service, tasks: readonly Task[]): readonly Task[] {
-  return hasSameTasks(Spec, spec) && modeOf(Spec) === modeOf(spec)
+function replacedTasks(
+  spec: ServiceSpec,
+  { ID, Spec }: Service,
+  tasks: readonly Task[],
+  isCreatedAgain: boolean,
+): readonly Task[] {
+  return !isCreatedAgain && hasSameTasks(Spec, spec)
     ? []
     : tasks.filter(
         ({ ServiceID, Status }) => ServiceID === ID && ['starting', 'running'].includes(Status.State),

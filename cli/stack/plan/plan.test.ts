@@ -47,6 +47,32 @@ it("keeps the autoscaler's number of replicas", async () => {
   expect(changesNothing(await planOf({ a: a(7) }, { a: a(2) }))).toBe(true);
 });
 
+it('says that it keeps a scale which the file does not give', async () => {
+  const cluster = deployed(await wantedOf({ a: { scale: 3 } }));
+  const plan = makePlan(await wantedOf({ a: {} }), cluster, { prune: false });
+  expect([changesNothing(plan), plan.warnings]).toEqual([
+    true,
+    [expect.stringContaining('keeps its 3 replicas')],
+  ]);
+  expect((await planOf({ a: { scale: 3 } }, { a: {} })).warnings).toEqual([]);
+});
+
+it.each([
+  ['/modules', 'a:2', 1],
+  ['/modules', 'a:1', 0],
+  ['./modules:/modules', 'a:2', 0],
+])('with the volume %s and the image %s, warns of hidden files %i times', async (volume, Image, count) => {
+  const wanted = await wantedOf({ a: { volumes: [volume] } });
+  const services = wanted.services.map(({ TaskTemplate: task, ...spec }) => ({
+    ...spec,
+    TaskTemplate: { ...task, ContainerSpec: { ...task.ContainerSpec, Image } },
+  }));
+  const { warnings } = makePlan({ ...wanted, services }, deployed(wanted), { prune: false });
+  expect(warnings).toEqual(
+    Array(count).fill(expect.stringContaining("/modules, which hides the new image's")),
+  );
+});
+
 it.each(['/data', '/new'])('removes a renamed service before its successor writes %s', async (target) => {
   const [a, b] = [{ volumes: ['./data:/data'] }, { volumes: [`./data:${target}`] }];
   expect(await planOf({ a, c: {} }, { b }, true)).toMatchObject({

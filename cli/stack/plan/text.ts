@@ -28,6 +28,7 @@ function entriesOf(plan: Plan): readonly Entry[] {
     Details,
   });
   return [
+    ...plan.displacedNetworks.map(({ Name }) => entry('remove', 'network', Name)),
     ...plan.networks.map(({ Name }) => entry('create', 'network', Name)),
     ...plan.payloads.map(({ kind, title }) => entry('create', title.startsWith('.') ? 'files' : kind, title)),
     ...plan.archives.map(({ title }) => entry('create', 'files', title)),
@@ -40,6 +41,7 @@ function entriesOf(plan: Plan): readonly Entry[] {
       ),
     ),
     ...[...plan.removedFirst, ...plan.removedLast].map(({ Spec }) => entry('remove', 'service', Spec.Name)),
+    ...plan.prunedNetworks.map(({ Name }) => entry('remove', 'network', Name)),
   ];
 }
 

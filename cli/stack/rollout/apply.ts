@@ -10,10 +10,19 @@ import type { DataObject, Network, Service, ServiceSpec, Task } from '../../clie
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { madeImageId } from '../images.ts';
-import { type ClusterState, type LargeArchive, mountsOf, type Payload, volumeLabels } from '../model.ts';
+import {
+  type ClusterState,
+  type LargeArchive,
+  mountsOf,
+  type NetworkSpec,
+  type Payload,
+  volumeLabels,
+} from '../model.ts';
 import { handovers } from '../plan/handovers.ts';
-import type { Plan, Step } from '../plan/plan.ts';
-import { accepting, callEach, ofStack } from '../read_cluster.ts';
+import { networkAmong } from '../plan/networks.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Step } from '../plan/step.ts';
+import { accepting, callEach, ofStack, removeUnlessUsed } from '../read_cluster.ts';
 import { checkInterrupt, type Lease, rest } from './lease.ts';
 import { hasNewImage, type Ids, idsIn, requestOf } from './request.ts';
 
@@ -36,14 +45,17 @@ export async function createObjects({ context, plan, cluster }: Rollout): Promis
   const ids = idsIn(cluster);
   const made: string[] = [];
   try {
-    // A subnet that the managers choose must not take one that the file names.
-    for (const body of plan.networks.toSorted(
-      (a, b) => Number(!a.IPAM?.Config?.length) - Number(!b.IPAM?.Config?.length),
-    )) {
-      const { Id } = await api
+    // A displaced network still blocks its successor. The daemon checks the spec first, so a wrong one is refused now.
+    const blocked = plan.displacedNetworks.length === 0 ? [] : [403, 409];
+    for (const body of inOrderOfCreation(plan.networks)) {
+      const network = await api
         .post<Network>('/networks/create', { body })
+        .catch(accepting(...blocked))
         .catch(naming(`network ${body.Name}`));
-      made.push(`/networks/${Id}`);
+      if (network !== undefined) {
+        made.push(`/networks/${network.Id}`);
+        ids.set(`network ${body.Name}`, network.Id);
+      }
     }
     await callEach(
       plan.payloads.filter(({ kind, name }) => !ids.has(`${kind} ${name}`)),
@@ -64,6 +76,24 @@ export async function createObjects({ context, plan, cluster }: Rollout): Promis
   } catch (error) {
     await callEach(made, (path) => api.delete(path)).catch(() => undefined);
     throw error;
+  }
+}
+
+/** A subnet that the managers choose must not take one that the file names. */
+function inOrderOfCreation(networks: readonly NetworkSpec[]): readonly NetworkSpec[] {
+  return networks.toSorted((a, b) => Number(!a.IPAM?.Config?.length) - Number(!b.IPAM?.Config?.length));
+}
+
+/** The services on the displaced networks are gone by now. */
+async function replaceNetworks({ context: { api }, plan }: Rollout, ids: Ids): Promise<void> {
+  for (const { Id, Name } of plan.displacedNetworks) {
+    await api
+      .delete(`/networks/${Id}`)
+      .catch(accepting(404))
+      .catch(naming(`network ${Name}`));
+  }
+  for (const body of inOrderOfCreation(plan.networks).filter(({ Name }) => !ids.has(`network ${Name}`))) {
+    await api.post('/networks/create', { body }).catch(naming(`network ${body.Name}`));
   }
 }
 
@@ -116,8 +146,15 @@ function bodyOf({ name, labels, data, templating }: Payload): object {
 export async function sendServices(rollout: Rollout, ids: Ids): Promise<void> {
   const { context, plan, lease } = rollout;
   await lease.confirm();
-  await removeServices(context, plan.stack, plan.removedFirst);
-  for (const giver of handovers(plan.steps)) {
+  const evicted = plan.steps.filter(({ stored }) => networkAmong(plan.displacedNetworks, stored?.Spec));
+  await removeServices(context, plan.stack, [
+    ...plan.removedFirst,
+    ...evicted.flatMap(({ stored }) => stored ?? []),
+  ]);
+  await replaceNetworks(rollout, ids);
+  for (const giver of handovers(plan.steps).filter(
+    ({ Spec }) => !networkAmong(plan.displacedNetworks, Spec),
+  )) {
     await lease.confirm();
     await atNewestVersion(context.api, giver, (version) =>
       context.api.post(`/services/${giver.ID}/update`, { body: giver.Spec, query: { version } }),
@@ -163,6 +200,11 @@ export async function finish({ context, plan, cluster, lease }: Rollout): Promis
     await context.api.post(`${path}/update`, { query: { version: Version.Index }, body: bodyOf(payload) });
   }
   await removeServices(context, plan.stack, plan.removedLast);
+  // After --detach, old tasks may still be on one. The next --prune removes it.
+  await removeUnlessUsed(
+    context.api,
+    plan.prunedNetworks.map(({ Id }) => `/networks/${Id}`),
+  );
 }
 
 export function atNewestVersion<T>(

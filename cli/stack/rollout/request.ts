@@ -12,7 +12,7 @@ import {
   withVolumeLabels,
 } from '../model.ts';
 import { isEquivalent } from '../plan/difference.ts';
-import type { Step } from '../plan/plan.ts';
+import type { Step } from '../plan/step.ts';
 
 /** By kind and name, as in `secret shop_key`. For `files`, the image that carries them. */
 export type Ids = ReadonlyMap<string, string>;

@@ -1,11 +1,11 @@
 // Removes old releases, with the secrets, configs and images that only they need.
 import { carrierName } from '../../../shared/api/shipped_files.ts';
-import { ApiError, type Client } from '../../client/client.ts';
+import type { Client } from '../../client/client.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { imagePath } from '../../image/reference.ts';
 import { isBuiltImage } from '../images.ts';
 import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames } from '../model.ts';
-import { callEach } from '../read_cluster.ts';
+import { removeUnlessUsed } from '../read_cluster.ts';
 import { isGood, releasesAmong, specsOf } from '../releases.ts';
 import { largeArchivesOf } from './apply.ts';
 
@@ -52,12 +52,4 @@ export function ownImagePaths(spec: ServiceSpec): readonly string[] {
     ...largeArchivesOf(spec).map(carrierName),
   ];
   return names.map((name) => `/images/${imagePath(name)}`);
-}
-
-export function removeUnlessUsed(api: Client, paths: readonly string[]): Promise<void> {
-  return callEach(new Set(paths), (path) =>
-    api
-      .delete(path)
-      .catch((error: unknown) => (error instanceof ApiError ? undefined : Promise.reject(error))),
-  );
 }

@@ -3,6 +3,7 @@ import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
 import { type ClusterState, DEPENDS_ON_LABEL, dataMounts, dependenciesOf, without } from '../model.ts';
+import { usersOutside } from '../network_users.ts';
 import {
   domainOwners,
   isEntryPort,
@@ -11,7 +12,8 @@ import {
   withoutDomainsOfOthers,
 } from '../plan/domains.ts';
 import { fixedPorts, portKey, predecessorsOf } from '../plan/order.ts';
-import type { Plan, Step } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Step } from '../plan/step.ts';
 import { withUpdateSettings } from '../plan/updates.ts';
 import { callEach } from '../read_cluster.ts';
 import { atNewestVersion } from './apply.ts';
@@ -28,7 +30,9 @@ interface Forecast {
 /** @returns the plan with the leader's remarks */
 export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): Promise<Plan> {
   const ids = idsIn(cluster);
-  const networks = new Set(cluster.networks.map(({ Name }) => Name));
+  const networks = new Set(
+    cluster.networks.filter((one) => !plan.displacedNetworks.includes(one)).map(({ Name }) => Name),
+  );
   const ownPorts = new Set(cluster.services.flatMap(({ Spec }) => fixedPorts(Spec)).map(portKey));
   const owners = domainOwners(cluster.services.map(({ Spec }) => Spec));
   const hasProxy = cluster.services.some(({ Spec }) => publishesEntryPort(Spec));
@@ -92,7 +96,20 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
       problems.push(named(error.message));
     }
   });
-  return { ...plan, steps: plan.steps.map((step) => revised.get(step) ?? step), warnings, problems };
+  const users = await usersOutside(api, plan.stack, [...plan.displacedNetworks, ...plan.prunedNetworks]);
+  for (const { Name } of plan.displacedNetworks.filter((one) => users.has(one.Name))) {
+    problems.push(
+      `network ${Name} must go, but ${users.get(Name)} outside the stack uses it: remove that, or give the new network another name and subnet`,
+    );
+  }
+  const prunedNetworks = plan.prunedNetworks.filter(({ Name }) => !users.has(Name));
+  return {
+    ...plan,
+    prunedNetworks,
+    steps: plan.steps.map((step) => revised.get(step) ?? step),
+    warnings,
+    problems,
+  };
 }
 
 /** None if the deploy removes the first server before it sends the step. */

@@ -9,7 +9,7 @@ import { truncateText } from '../../../shared/formats/units.ts';
 import { printable } from '../../format/cells.ts';
 import { demultiplex } from '../../service/frames.ts';
 import { dependenciesOf, groupBy } from '../model.ts';
-import type { Step } from '../plan/plan.ts';
+import type { Step } from '../plan/step.ts';
 import { hasFailed, newestFirst, type Standing, standingOf } from '../plan/standing.ts';
 import { currentTasks, stackServices } from '../read_cluster.ts';
 import { Board } from './board.ts';

@@ -82,7 +82,7 @@ function poolOf({ subnet, gateway, ip_range, aux_addresses }: Compose.Pool, fixe
   });
 }
 
-function isInSubnet(address: string, subnet = ''): boolean {
+export function isInSubnet(address: string, subnet = ''): boolean {
   const [base = '', length = ''] = subnet.split('/');
   const version = isIP(base);
   if (
