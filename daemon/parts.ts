@@ -229,12 +229,18 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     describe,
     acceptChannel: dependencies.acceptChannel,
   };
-  const { node, directChannels, tasks, task, unsentStates } = createNode(agentParts, events, log, options);
+  const { node, directChannels, tasks, task, startTask, unsentStates } = createNode(
+    agentParts,
+    events,
+    log,
+    options,
+  );
   const taskContainers: TaskContainers = new TaskContainers({
     clock,
     runtime,
     images,
     tasks,
+    startTask,
     networkName: (networkId) => network.nameOf(networkId),
     addressesOn: (networkId) => network.addressesOn(networkId),
     describe: () => ({
@@ -415,6 +421,7 @@ function createNode(
     directChannels,
     tasks: () => current?.tasks() ?? [],
     task: (id) => current?.task(id),
+    startTask: (id) => current?.startTask(id),
     unsentStates: () => current?.unsentStates() ?? 0,
   };
 }

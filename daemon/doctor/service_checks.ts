@@ -1,4 +1,5 @@
 // Words the faults of services as the doctor's findings. `shared/api/faults.ts` decides what a fault is. Pure.
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { counted } from '../../shared/formats/amount_text.ts';
 import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/api/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -34,6 +35,7 @@ export function checkServices(
     const { id, spec, updateStatus } = service;
     const judged = {
       isJob: spec.mode.kind.endsWith('-job'),
+      isStopped: isStoppedByUser(spec),
       wanted: wantedReplicas(service, nodes),
       mayEnd: (spec.task.restart?.condition ?? 'any') !== 'any',
       update: updateStatus,

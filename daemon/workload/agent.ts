@@ -9,7 +9,7 @@ import { parseCertificates } from '../../shared/identity/certificate.ts';
 import type { CurrentIdentity } from '../../shared/identity/identity.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
-import type { ContainerTask } from '../../shared/model/task.ts';
+import type { ContainerTask, TaskStatus } from '../../shared/model/task.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { Random } from '../../shared/random.ts';
 import { joinDirectly } from '../../shared/rpc/channels/direct_channel.ts';
@@ -64,6 +64,8 @@ export interface AgentParts {
 export interface AgentView {
   readonly tasks: () => readonly ContainerTask[];
   readonly task: (id: string) => ContainerTask | undefined;
+  /** Undefined unless the task is a one-off command that waits for its client. */
+  readonly startTask: (id: string) => Promise<TaskStatus> | undefined;
   /** States of tasks that the leader has not confirmed yet. */
   readonly unsentStates: () => number;
 }
@@ -158,6 +160,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
     },
     tasks: () => tasks.list(),
     task: (id) => tasks.get(id),
+    startTask: (id) => tasks.startForClient(id),
     unsentStates: () => agent.statuses.size,
     start: async () => {
       await parts.network.started();

@@ -57,6 +57,7 @@ const containers = new TaskContainers({
     ['running1', 'ended1', 'elsewhere'].map((id) => task({ id, status: status('running'), spec, networks })),
   describe: () => ({ hostname: 'h1', platform: { os: 'linux', architecture: 'x86_64' } }),
   addressesOn: () => new Map(),
+  startTask: () => undefined,
   networkName: (networkId) => (networkId === 'net1abcdef' ? 'shop_default' : undefined),
 });
 

@@ -1,13 +1,17 @@
 // Containers of this node's tasks, in the same form as plain ones: for `docker ps`, inspect, logs and attach. Clients
 // can end them, but cannot start or change them, because the managers keep them as their service says.
+// Only a one-off command is started by its client.
 import { join } from 'node:path';
+import { isOneOff } from '../../shared/api/one_off.ts';
+import { shortName } from '../../shared/api/stack_names.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { taskContainerId } from '../../shared/ids.ts';
+import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { NodeDescription } from '../../shared/model/node.ts';
-import { type ContainerTask, isReplicaName } from '../../shared/model/task.ts';
+import { type ContainerTask, isReplicaName, type TaskStatus } from '../../shared/model/task.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { hostOptionsOf, swapOf, containerLabels } from '../../worker/agent/task_container.ts';
 import { type ContainerView, isUp, type WaitCondition } from '../../worker/plain_container/api.ts';
@@ -31,6 +35,8 @@ export interface TaskContainersDependencies {
   readonly images: Pick<ImageStore, 'heldBy'>;
   /** The tasks of this node's agent. */
   readonly tasks: () => readonly ContainerTask[];
+  /** Undefined unless the task is a one-off command that waits for its client. */
+  readonly startTask: (id: Id) => Promise<TaskStatus> | undefined;
   /** Undefined for a network that this node no longer has. Then clients see its id. */
   readonly networkName: (networkId: Id) => string | undefined;
   /** This node, for the placeholders in services' specs. */
@@ -46,6 +52,8 @@ export interface TaskContainer extends TaskEnding {
   log(options: LogReadOptions, signal: AbortSignal): AsyncIterable<LogLine>;
   /** @throws SkeinError `container-not-running`, `too-many-clients` */
   openConsole(signal: AbortSignal): Promise<ContainerConsole>;
+  /** @throws SkeinError `task-container` unless it is a one-off command, `not-started` */
+  start(): Promise<boolean>;
   /** Resolves when it has ended. A task runs once, so all conditions mean that. */
   wait(condition: WaitCondition, signal: AbortSignal): Promise<{ readonly exitCode: number }>;
   /** The size of its terminal, in characters. */
@@ -149,8 +157,9 @@ export class TaskContainers {
       return undefined;
     }
     const { record, taskId } = view;
+    const ending = taskEnding(this.dependencies, taskId, record);
     return {
-      ...taskEnding(this.dependencies, taskId, record),
+      ...ending,
       record,
       logDetails: runtime.get(taskId)?.logDetails ?? '',
       view: () => view,
@@ -163,28 +172,53 @@ export class TaskContainers {
           signal,
         ),
       openConsole: async (signal) => {
-        this.requireRunning(taskId, record.name);
+        this.requireConsole(taskId, record.name);
+        if (!this.isRunning(taskId)) {
+          // A one-off command ends with its client. If that fails, the leader ends it.
+          signal.addEventListener('abort', () => ending.stop({}).catch(() => false), { once: true });
+        }
         runtime.emit(taskId, 'attach');
         return await this.consolesOf(taskId).open(true, signal);
       },
+      start: async () => {
+        const status = await this.dependencies.startTask(taskId);
+        if (status === undefined) {
+          throw belongsToTask(record);
+        }
+        if (runtime.get(taskId)?.startedAt === 0) {
+          throw new SkeinError(
+            'conflict',
+            'not-started',
+            status.error || 'the task was ended before its start',
+          );
+        }
+        return true;
+      },
       wait: async (_condition, signal) => ({ exitCode: (await runtime.wait(taskId, signal)).code }),
       resize: (size) => {
-        this.requireRunning(taskId, record.name);
+        this.requireConsole(taskId, record.name);
         resizeConsole(runtime.bundleDirectory(taskId), size);
         runtime.emit(taskId, 'resize', { height: String(size.height), width: String(size.width) });
       },
     };
   }
 
-  private requireRunning(taskId: Id, name: string): void {
-    if (!this.isRunning(taskId)) {
+  /** The client of a one-off command attaches before the start. */
+  private hasConsole(taskId: Id): boolean {
+    const { runtime, tasks } = this.dependencies;
+    const awaitsClient = () => tasks().some((task) => task.id === taskId && isOneOff(task));
+    return this.isRunning(taskId) || (runtime.get(taskId)?.phase === 'created' && awaitsClient());
+  }
+
+  private requireConsole(taskId: Id, name: string): void {
+    if (!this.hasConsole(taskId)) {
       throw notRunning(name);
     }
   }
 
   private consolesOf(taskId: Id): Consoles {
     const { runtime } = this.dependencies;
-    for (const ended of [...this.consoles.keys()].filter((id) => !this.isRunning(id))) {
+    for (const ended of [...this.consoles.keys()].filter((id) => !this.hasConsole(id))) {
       this.consoles.delete(ended);
     }
     const consoles =
@@ -206,11 +240,16 @@ function newestOf(
 }
 
 /** `task-container`: only the managers start and change it. */
-export function belongsToTask(name: string): SkeinError {
+export function belongsToTask({ name, config }: ContainerView['record']): SkeinError {
+  const { [STACK_LABEL]: stack, 'com.docker.swarm.service.name': service = '' } = config.spec.labels;
+  const restart =
+    stack === undefined
+      ? `service update --force ${service}`
+      : `stack restart --stack ${stack} ${shortName(stack, service)}`;
   return new SkeinError(
     'conflict',
     'task-container',
-    `container ${name} belongs to a task of a service, and only the managers start or change it: scale, update or remove the service instead`,
+    `container ${name} belongs to a task of a service, and only the managers start or change it: scale, update or remove the service instead. To restart it, run \`skein ${restart}\``,
   );
 }
 
@@ -236,7 +275,7 @@ function viewOf(
         resources,
         host: hostOptionsOf(task),
         ...swapOf(task),
-        stdinOnce: false,
+        stdinOnce: isOneOff(task),
         attach: { stdin: false, stdout: false, stderr: false },
         networking: networks.length === 0 ? { kind: 'bridge' } : { kind: 'overlay', networks },
         ports: task.status.ports,

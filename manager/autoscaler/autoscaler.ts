@@ -1,5 +1,6 @@
 // The shell of the autoscaler. Once a period it reads the figures, decides for each service that scales itself, and
 // writes the number of replicas. The orchestrator does the rest. Without such a service it does nothing at all.
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { inSlices, type Sliced } from '../../shared/async/slices.ts';
 import { policySource, readPolicy } from '../../shared/autoscale/policy.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
@@ -132,7 +133,7 @@ export class Autoscaler implements Startable {
   ): Outcome {
     const { store, clock } = this.dependencies;
     const { policy, problem } = readPolicy(spec);
-    if (policy === undefined || spec.mode.kind !== 'replicated') {
+    if (policy === undefined || spec.mode.kind !== 'replicated' || isStoppedByUser(spec)) {
       return { note: problem?.message ?? '' };
     }
     if (policy.source === 'swarm' && other !== undefined) {

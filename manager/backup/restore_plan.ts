@@ -1,5 +1,5 @@
 // Decides which data a restore brings to which node, and commits the new homes. It never touches a file.
-import type { HomeWriter } from '../homes/settle.ts';
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { isPerNode } from '../../shared/model/job.ts';
 import { markText } from '../../shared/model/volumes/backup.ts';
@@ -32,6 +32,7 @@ import {
 import { recordOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../homes/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
+import type { HomeWriter } from '../homes/settle.ts';
 import type { ReadView } from '../store/api.ts';
 import { obstacleOn } from './backup_plan.ts';
 import { groupHomes } from './groups.ts';
@@ -261,8 +262,12 @@ function chooseSite(
 /** `service scale NAME=0` answers before its tasks have ended. */
 function areStopping(view: ReadView, names: readonly string[], { nodeId }: Site): boolean {
   const isUnwanted = ({ serviceId }: Task) => {
-    const mode = view.get('service', serviceId)?.spec.mode;
-    return mode === undefined || (mode.kind === 'replicated' && mode.replicas === 0);
+    const spec = view.get('service', serviceId)?.spec;
+    return (
+      spec === undefined ||
+      isStoppedByUser(spec) ||
+      (spec.mode.kind === 'replicated' && spec.mode.replicas === 0)
+    );
   };
   const tasks = isNodeAway(view, nodeId) ? [] : names.flatMap((name) => usersOn(view, name, nodeId));
   return tasks.length > 0 && tasks.every(isUnwanted);

@@ -1,5 +1,6 @@
 // Simulates a change of a service on a copy of the scheduler's bookings, for `--dry-run`. The orchestrator's own functions choose
 // the tasks, and the scheduler's place them. It assumes that every placed task starts. Pure.
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { counted } from '../../shared/formats/amount_text.ts';
 import { filtered, type Sliced } from '../../shared/async/slices.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
@@ -120,6 +121,9 @@ function* instancesOf(tasks: Iterable<Task>, global: boolean): Sliced<ReadonlyMa
 
 function choose(service: Service, all: ReadonlyMap<string, Instance>, { resources }: DataSources) {
   const { mode } = service.spec;
+  if (isStoppedByUser(service.spec)) {
+    return { keep: [], drop: [...all.values()], missing: [], untried: 0 };
+  }
   // A run of a job begins without the tasks of the last.
   const [present, replaced] = isJob(mode) ? [new Map<string, Instance>(), [...all.values()]] : [all, []];
   if (isPerNode(mode)) {

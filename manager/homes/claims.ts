@@ -1,4 +1,5 @@
 // Decides which data a task depends on, and what that means when its node is silent or its service is updated. Pure.
+import { isOneOff, ONE_OFF_LABEL } from '../../shared/api/one_off.ts';
 import { isJob, isPerNode } from '../../shared/model/job.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -6,7 +7,7 @@ import { isFolder, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/vo
 import { type DataUse, dataUses, labelFlag } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { copiesOf, copyOn, writerOf } from './records.ts';
+import { bindingCopies, copiesOf, copyOn, writerOf } from './records.ts';
 
 export interface Claim extends DataUse {
   /**
@@ -38,6 +39,9 @@ export function claimsOf(view: ReadView, task: Task, spec?: ServiceSpec): readon
   const clusterLabels = clusterOf(view)?.spec.labels;
   return uses.flatMap((use): Claim[] => {
     const waits = flagOf(WAIT_LABEL, use, service) ?? labelFlag(WAIT_LABEL, clusterLabels) ?? true;
+    if (waits && isOneOff(service) && isGuest(view, task, use)) {
+      return [{ ...use, role: 'follower' }];
+    }
     if (use.isWritten && (isSingle(service) || use.isPerSlot || keepsHome(view, task, use))) {
       return [{ ...use, role: waits ? 'writer' : 'cache' }];
     }
@@ -95,6 +99,14 @@ export function isScalingDown(view: ReadView, { serviceId, slot }: Task): boolea
 /** A stack file has labels for the service and for its containers, and people mix them up. Both count. */
 export function flagOf(label: string, use: DataUse, service: ServiceSpec | undefined): boolean | undefined {
   return labelFlag(label, use.labels, service?.labels, service?.task.container.labels);
+}
+
+/** A one-off command gives no home to data that has one, or of which several replicas have a copy each. */
+function isGuest(view: ReadView, { serviceName, labels }: Task, { name }: DataUse): boolean {
+  return (
+    bindingCopies(view, name).some((copy) => writerOf(copy, serviceName) === undefined) ||
+    view.byName('service', labels[ONE_OFF_LABEL] ?? '').some(({ spec }) => !isSingle(spec))
+  );
 }
 
 /** True for the replica that was the only one before its service grew. */

@@ -1,4 +1,5 @@
 // Lists the cluster's data for people: the records, what nodes report besides, and who uses each copy. Pure.
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { mapped, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
@@ -63,7 +64,8 @@ export function absenceOf(view: ReadView, nodeId: Id): string {
 
 /** The tasks that should run. A replica that is between two tries has its last task here. */
 export function replicasOf(view: ReadView, { id, spec }: Service): readonly Task[] {
-  const restarts = spec.mode.kind === 'replicated' && spec.task.restart?.condition !== 'none';
+  const restarts =
+    !isStoppedByUser(spec) && spec.mode.kind === 'replicated' && spec.task.restart?.condition !== 'none';
   const tasks = view.tasksByService(id).toSorted((a, b) => a.meta.createdAt - b.meta.createdAt);
   const ended = tasks.filter(
     ({ desiredState, status }) => restarts && desiredState !== 'remove' && status.state !== 'complete',

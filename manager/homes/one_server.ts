@@ -1,5 +1,7 @@
 // One database, one server. Finds the first copy of a program that a task would run beside, on the same files or on an
 // empty twin of them. The scheduler, the control API and the doctor ask here, through second_server.ts. Pure.
+import { isOneOff } from '../../shared/api/one_off.ts';
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { isImageVolume } from '../../shared/image_volumes.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { Mount } from '../../shared/model/container.ts';
@@ -183,9 +185,12 @@ function otherWriters(
   return rivals;
 }
 
-/** False for a job, which ends by itself, and for a service at 0 replicas. */
-export function wantsToRun({ mode }: ServiceSpec): boolean {
-  return mode.kind === 'global' || (mode.kind === 'replicated' && mode.replicas > 0);
+/** False for a job, which ends by itself, and for a service that is stopped or at 0 replicas. */
+export function wantsToRun(spec: ServiceSpec): boolean {
+  const { mode } = spec;
+  return (
+    !isStoppedByUser(spec) && (mode.kind === 'global' || (mode.kind === 'replicated' && mode.replicas > 0))
+  );
 }
 
 /** Undefined if the label of the service lets others write too. */
@@ -214,12 +219,14 @@ function asRival({ view, task }: Seeker, service: Service, data: Written): Rival
 
 /**
  * An application and its workers share an image and their files by design, so for other data the command must be the same too.
- * A job with a command of its own is a tool, such as a dump or a change of owners.
+ * A job with a command of its own is a tool, such as a dump or a change of owners. A one-off command may be anything.
  */
 function isSameProgram({ task, service }: Seeker, other: ServiceSpec, { isDatabase }: Written): boolean {
   const mine = containerSpecOf(task);
   const theirs = other.task.container;
-  const isTool = (isJob(service.mode) && hasOwnCommand(mine)) || (isJob(other.mode) && hasOwnCommand(theirs));
+  const isTool = [service, other].some(
+    (spec) => isJob(spec.mode) && !isOneOff(spec) && hasOwnCommand(spec.task.container),
+  );
   if (!isSameCommand(mine, theirs) && (isTool || !isDatabase)) {
     return false;
   }

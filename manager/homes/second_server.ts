@@ -1,5 +1,7 @@
 // Says what becomes of a second server that one_server.ts has found. On a database's files a command is refused, and a
 // task waits. For other data, the command and the doctor warn. Pure.
+import { isOneOff } from '../../shared/api/one_off.ts';
+import { isJob } from '../../shared/model/job.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { dataText, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
@@ -141,7 +143,7 @@ export function storedSharings(sources: HomeSources, service: Service): readonly
 /** @param stored the service before a command changes it */
 function sharingsOf(sources: HomeSources, service: Service, stored?: Service): readonly Sharing[] {
   const { spec } = service;
-  if (spec.task.container.mounts.length === 0 || (spec.mode.kind === 'replicated' && !wantsToRun(spec))) {
+  if (spec.task.container.mounts.length === 0 || (!isJob(spec.mode) && !wantsToRun(spec))) {
     return [];
   }
   const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
@@ -230,6 +232,9 @@ function rivalText(
   { name, isDatabase }: Written,
 ): string {
   const other = service.spec.name;
+  if (isDatabase && isOneOff(service.spec)) {
+    return `the command ${other} writes ${dataText(name)}, which is a database. Let it end, or end it with \`skein service rm ${other}\``;
+  }
   if (excludedHome !== undefined) {
     return `${dataText(name)} is the database of ${other}, and ${serviceName} would be a second server that begins empty, because its constraints exclude ${excludedHome.hostname}. Let it run there, or give it other data. If that is meant, set ${LABEL}`;
   }

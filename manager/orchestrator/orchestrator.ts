@@ -1,11 +1,13 @@
 // Starts and stops the loops of the orchestrator on the leader: the service loop (replicas, restarts, updates), the
-// constraint enforcer, the task reaper, drains, schedules and held updates. They communicate only through the store.
+// constraint enforcer, the task reaper, drains, schedules, held updates and one-off commands.
+// They communicate only through the store.
 import type { Startable } from '../../shared/lifecycle.ts';
 import { DueLoop } from '../store/loops/due_loop.ts';
 import { ConstraintEnforcer } from './loops/constraint_enforcer.ts';
 import { Drains } from './loops/drains.ts';
 import { HeldUpdates } from './loops/held_updates.ts';
 import type { LoopDependencies } from './loops/loop_dependencies.ts';
+import { OneOffs } from './loops/one_offs.ts';
 import { Schedules } from './loops/schedules.ts';
 import { ServiceLoop } from './loops/service_loop.ts';
 import { TaskReaper } from './loops/task_reaper.ts';
@@ -25,6 +27,7 @@ export class Orchestrator implements Startable {
       new DueLoop(of('drains'), new Drains(of('drains'))),
       new DueLoop(of('schedules'), new Schedules(of('schedules'))),
       new DueLoop(of('held-updates'), new HeldUpdates(of('held-updates'))),
+      new DueLoop(of('one-offs'), new OneOffs(of('one-offs'))),
     ];
   }
 

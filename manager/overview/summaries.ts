@@ -1,5 +1,6 @@
 // The objects of the store in short. Every field is named here, so that a new field of a spec never reaches a browser by itself.
 import { addressesOf } from '../../shared/api/port_address.ts';
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { readPolicy } from '../../shared/autoscale/policy.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
 import { isEncrypted, type Network } from '../../shared/model/networks/network.ts';
@@ -84,6 +85,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     Wanted: Math.max(counts.desiredTasks, wantedReplicas(service, view.all('node'))),
     Running: counts.runningTasks,
     Completed: counts.completedTasks,
+    ...(isStoppedByUser(spec) && { Stopped: true }),
     ...((spec.task.restart?.condition ?? 'any') !== 'any' && { MayEnd: true }),
     ...(updateStatus !== undefined && {
       Update: { State: updateStatus.state, Message: updateStatus.message },

@@ -1,5 +1,5 @@
 // Decides whether new code of a service must wait for the services that it depends on. Pure.
-import { followsCompose } from '../../shared/api/stack_labels.ts';
+import { followsCompose, isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { type Dependency, dependenciesOf, isMet, STACK_LABEL } from '../../shared/model/dependency.ts';
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { isSameVersion } from '../../shared/model/rollout.ts';
@@ -34,7 +34,7 @@ export function taskWait(view: ReadView, task: Task, now: number): OrderWait | u
   }
   const started = startedSpecs(view, service, task.jobIteration);
   if (task.specVersion === service.hold?.specVersion || includesCode(started, taskSpecOf(task))) {
-    return restartWait(view, service.hold?.spec ?? service.spec);
+    return restartWait(view, service.hold?.spec ?? service.spec, followsStop(view, task));
   }
   const isFirst = started.length === 0 && dependencies.some(({ condition }) => condition === 'completed');
   return (
@@ -83,9 +83,16 @@ export function returnedDependency(spec: ServiceSpec, view: ReadView, since: num
   return undefined;
 }
 
-/** Code that has run has had its migration. */
-function restartWait(view: ReadView, spec: ServiceSpec): OrderWait | undefined {
-  const dependencies = followsCompose(spec) ? [] : (dependenciesOf(spec) ?? []);
+/** True for the first task of its replica since the service was stopped. */
+function followsStop(view: ReadView, { id, serviceId, slot, nodeId }: Task): boolean {
+  const earlier = view.tasksBySlot(serviceId, slot || nodeId).filter((other) => other.id !== id);
+  const newestAt = Math.max(...earlier.map(({ meta }) => meta.createdAt));
+  return earlier.some((other) => other.meta.createdAt === newestAt && isStoppedByUser(other));
+}
+
+/** Code that has run has had its migration. Compose keeps the order at a start, but not after a crash. */
+function restartWait(view: ReadView, spec: ServiceSpec, isStart: boolean): OrderWait | undefined {
+  const dependencies = followsCompose(spec) && !isStart ? [] : (dependenciesOf(spec) ?? []);
   const lasting = dependencies.filter(
     (one) => one.condition !== 'completed' && serviceOf(view, one)?.runs === undefined,
   );

@@ -12,6 +12,8 @@ const ENDED = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', '
 
 export interface JudgedService {
   readonly isJob: boolean;
+  /** By a person, with `stack stop`. */
+  readonly isStopped?: boolean;
   readonly wanted: number;
   /** Its restart condition lets a replica end with 0 for good. */
   readonly mayEnd: boolean;
@@ -64,6 +66,9 @@ export function serviceFaults(
   tasks: readonly JudgedTask[],
   now: number,
 ): readonly ServiceFault[] {
+  if (service.isStopped) {
+    return [];
+  }
   const current = tasks.filter(isCurrent);
   const hindered = current.filter(
     ({ error, isBlocked, waitsForData }) => error !== '' && !isBlocked && !waitsForData,

@@ -47,6 +47,8 @@ export interface ServiceSummary {
   readonly Completed: number;
   /** Its restart condition lets a replica end with 0 for good. */
   readonly MayEnd?: true;
+  /** By a person, with `stack stop`. */
+  readonly Stopped?: true;
   readonly Update?: { readonly State: string; readonly Message: string };
   /** `Note` says why it cannot follow its load now, or is empty. */
   readonly Autoscale?: { readonly Min: number; readonly Max: number; readonly Note: string };

@@ -5,12 +5,16 @@ export const COMPOSE_LABEL = 'skein.compose';
 export const CONTAINER_NAME_LABEL = 'skein.container-name';
 /** The service's key in the file, if the service's name does not end with it. */
 export const SERVICE_KEY_LABEL = 'skein.service-key';
+/** The id of an image that no registry has. */
+export const IMAGE_ID_LABEL = 'skein.stack.image-id';
 /** Addresses with commas. Each becomes the virtual IP on the network whose subnet has it. */
 export const VIRTUAL_IPS_LABEL = 'skein.virtual-ips';
 /** Names of the services that share data with this one, with commas. */
 export const DATA_GROUP_LABEL = 'skein.data-group';
 /** `true`: the file has no `update_config`, so the spec's stop-first does not bind a drain or a rebalance. */
 export const DEFAULT_ORDER_LABEL = 'skein.stack.default-order';
+/** The service keeps its spec, and runs no task. On a task: it ended with such a stop, and is replaced at the start. */
+export const STOPPED_LABEL = 'skein.stopped';
 /** Of the container. The target of a tmpfs mount ends the key, and the value has its further options with commas. */
 export const TMPFS_LABEL_PREFIX = 'skein.tmpfs.';
 /** The options that such a label can give. */
@@ -22,6 +26,10 @@ type Labelled = { readonly labels: Readonly<Record<string, string>> };
 /** True if the service was deployed in the order of its dependencies, and restarts by Compose's rules. */
 export function followsCompose({ labels }: Labelled): boolean {
   return labels[COMPOSE_LABEL] === 'true';
+}
+
+export function isStoppedByUser({ labels }: Labelled): boolean {
+  return labels[STOPPED_LABEL] === 'true';
 }
 
 export function listInLabel({ labels }: Labelled, key: string): readonly string[] {

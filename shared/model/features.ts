@@ -57,6 +57,8 @@ const FEATURES = [
   'data-marks',
   // A node that lists it keeps an image's volumes for the next task of a stack, and guards files that users may own.
   'stack-data',
+  // Stopped services, and one-off commands. A node that lists it lets a client start the task of such a command.
+  'stack-commands',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -25,6 +25,14 @@ export function openRuns({ runs = [] }: Service): number {
   return runs.filter(({ state }) => state === 'running').length;
 }
 
+/** Ends the runs that have not ended. */
+export function withoutOpenRuns(service: Service, now: number): Service {
+  const runs = service.runs?.map(
+    (run): JobRun => (run.state === 'running' ? { ...run, state: 'replaced', endedAt: now } : run),
+  );
+  return runs === undefined ? service : { ...service, runs };
+}
+
 /** Returns the job with one more run. @param others what happens to runs that have not ended */
 export function withNewRun(
   service: Service,
@@ -32,10 +40,7 @@ export function withNewRun(
   others: 'replace' | 'keep',
   now: number,
 ): Service {
-  const before = (service.runs ?? []).map(
-    (run): JobRun =>
-      run.state === 'running' && others === 'replace' ? { ...run, state: 'replaced', endedAt: now } : run,
-  );
+  const { runs: before = [] } = others === 'replace' ? withoutOpenRuns(service, now) : service;
   const iteration = (before[0]?.iteration ?? 0) + 1;
   const runs: readonly JobRun[] = [
     { iteration, cause, state: 'running', startedAt: now, error: '' },

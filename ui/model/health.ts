@@ -126,7 +126,10 @@ export function updateHealth({ Update }: ServiceSummary): Health | undefined {
 }
 
 export function serviceHealth(cluster: Cluster, service: ServiceSummary, now: number): Health {
-  const { ID, Wanted, MayEnd = false, Update } = service;
+  const { ID, Wanted, MayEnd = false, Stopped, Update } = service;
+  if (Stopped) {
+    return { tone: 'idle', word: 'stopped' };
+  }
   const tasks = cluster.tasksByService.get(ID) ?? [];
   const update = Update && { state: Update.State, message: Update.Message };
   const [fault] = serviceFaults(

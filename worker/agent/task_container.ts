@@ -1,4 +1,5 @@
 // Works out the desired container of a task, and how it is attached to its networks. Pure.
+import { isOneOff } from '../../shared/api/one_off.ts';
 import {
   followsCompose,
   listInLabel,
@@ -63,7 +64,7 @@ function composeLabels(task: ContainerTask): Labels {
     'com.docker.compose.project': stack,
     'com.docker.compose.service': task.labels[SERVICE_KEY_LABEL] ?? shortName(stack, task.serviceName),
     'com.docker.compose.container-number': String(task.slot || 1),
-    'com.docker.compose.oneoff': 'False',
+    'com.docker.compose.oneoff': isOneOff(task) ? 'True' : 'False',
   };
 }
 
@@ -146,8 +147,8 @@ export function taskContainer(parts: {
     resources: task.spec.resources,
     logDriver: withNodeDefault(task.logDriver ?? task.spec.logDriver, defaultLogDriver),
   });
-  // No client is attached when it starts, and later ones come and go.
-  return { ...desired, leaveStdinOpen: true, host: hostOptionsOf(task), ...swapOf(task) };
+  // No client is attached when it starts, and later ones come and go. Only a one-off command has one client.
+  return { ...desired, leaveStdinOpen: !isOneOff(task), host: hostOptionsOf(task), ...swapOf(task) };
 }
 
 /** The task's swap in the form that plain containers have, where it counts together with the memory. */

@@ -1,4 +1,5 @@
 // The types of a task's life on its node: its stages, its events, and the actions that a step orders.
+import { isOneOff } from '../../shared/api/one_off.ts';
 import { DEFAULT_STOP_GRACE_MS } from '../../shared/model/container.ts';
 import { firstSpecOf, hasDomains } from '../../shared/model/networks/domains.ts';
 import { requestWaitMs } from '../../shared/model/networks/entry.ts';
@@ -147,6 +148,11 @@ export function endTermsOf(task: ContainerTask, isRouted = false): EndTerms {
     graceMs: spec.container.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS,
     ...(awaitsProxies && { requestsMs: requestWaitMs(task) }),
   };
+}
+
+/** A one-off command stays ready until its client has attached and starts it, so that no output is lost. */
+export function desiredOnNode(task: ContainerTask): TaskState {
+  return isOneOff(task) && task.desiredState === 'running' ? 'ready' : task.desiredState;
 }
 
 export function newMachine(state: TaskState, desired: TaskState, terms: EndTerms): TaskMachine {

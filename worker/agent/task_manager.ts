@@ -9,7 +9,13 @@ import { isId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { type ContainerTask, isContainerTask, isTerminal, taskStateRank } from '../../shared/model/task.ts';
+import {
+  type ContainerTask,
+  isContainerTask,
+  isTerminal,
+  taskStateRank,
+  type TaskStatus,
+} from '../../shared/model/task.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import type { AttachRequest } from '../network/api.ts';
 import type { ContainerInfo } from '../runtime/api.ts';
@@ -25,7 +31,7 @@ import type { TaskDatabase } from './task_database.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { attachRequest } from './task_container.ts';
 import { type RunnerDependencies, TaskRunner } from './task_runner.ts';
-import { endTermsOf, newMachine, type TaskMachine } from './task_machine.ts';
+import { desiredOnNode, endTermsOf, newMachine, type TaskMachine } from './task_machine.ts';
 import { wasUnhealthy } from './task_step.ts';
 
 /** How long a node that leaves or shuts down waits for its tasks to end. Usual grace periods are shorter. */
@@ -158,6 +164,11 @@ export class TaskManager implements Startable {
     return this.runners.get(id)?.task;
   }
 
+  /** See `TaskRunner.startForClient`. */
+  startForClient(id: Id): Promise<TaskStatus> | undefined {
+    return this.runners.get(id)?.startForClient();
+  }
+
   /** The last state of every task, for a new session: the managers may have missed some. */
   statuses(): readonly StatusUpdate[] {
     return this.list()
@@ -204,7 +215,7 @@ export class TaskManager implements Startable {
       );
     }
     const runner =
-      existing ?? this.addRunner(task, newMachine(task.status.state, task.desiredState, endTermsOf(task)));
+      existing ?? this.addRunner(task, newMachine(task.status.state, desiredOnNode(task), endTermsOf(task)));
     runner.assign(task, { isUrgent: urgentTasks.has(task.id), isRouted: routedTasks.has(task.id) });
     this.persist(runner.task);
   }
@@ -221,7 +232,7 @@ export class TaskManager implements Startable {
   private takeUp(task: ContainerTask, info: ContainerInfo | undefined): void {
     const { state } = task.status;
     const begin = {
-      ...newMachine(state, task.desiredState, endTermsOf(task)),
+      ...newMachine(state, desiredOnNode(task), endTermsOf(task)),
       isReady: !task.status.unready,
     };
     const at = (stage: TaskMachine['stage']): TaskRunner => this.addRunner(task, { ...begin, stage });

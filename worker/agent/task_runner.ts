@@ -1,5 +1,6 @@
 // Drives one task: passes events to its machine and does the work that each step orders. task_step.ts decides the
 // order and all time limits.
+import { isOneOff } from '../../shared/api/one_off.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import type { Timer } from '../../shared/clock.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
@@ -20,6 +21,7 @@ import { keepsData } from './stack_data.ts';
 import { type PrepareDependencies, prepareTask } from './prepare_task.ts';
 import { TaskEvents } from './task_events.ts';
 import {
+  desiredOnNode,
   endTermsOf,
   type Failure,
   type Report,
@@ -46,6 +48,8 @@ export class TaskRunner {
   private readonly shown: TaskEvents;
   private stepping = false;
   private isUrgent = false;
+  /** Tells the client of a one-off command how its start has ended. */
+  private onStart: ((status: TaskStatus) => void) | undefined;
   private ports: readonly PortConfig[];
   private health: HealthSettings | undefined;
   private warnings: readonly string[] = [];
@@ -78,9 +82,20 @@ export class TaskRunner {
     this.current = { ...task, status: this.current.status };
     this.dispatch({
       kind: 'assigned',
-      desired: task.desiredState,
+      desired: desiredOnNode(task),
       state: task.status.state,
       terms: endTermsOf(task, isRouted),
+    });
+  }
+
+  /** Starts a one-off command. @returns its status after the start; undefined if it does not wait for its client */
+  startForClient(): Promise<TaskStatus> | undefined {
+    if (!isOneOff(this.current) || this.machine.stage !== 'prepared') {
+      return undefined;
+    }
+    return new Promise((resolve) => {
+      this.onStart = resolve;
+      this.dispatch({ kind: 'assigned', desired: 'running' });
     });
   }
 
@@ -329,6 +344,9 @@ export class TaskRunner {
     };
     this.current = { ...this.current, status };
     this.dependencies.onStatus(this.current);
+    if (state !== 'starting') {
+      this.onStart?.(status);
+    }
   }
 
   /** @param failed makes the event after a failure; absent: the same event as after a success */

@@ -107,7 +107,7 @@ export function containerRoutes(
   );
 
   app.post('/containers/:id/start', async (request, reply) => {
-    const started = await found(request).start();
+    const started = await shown(request).start();
     return reply.code(started ? 204 : 304).send();
   });
 

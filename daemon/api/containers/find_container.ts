@@ -35,7 +35,7 @@ export function findContainer(
 export function findPlainContainer(source: ContainerSource, reference: string): PlainContainer {
   const container = findContainer(source, reference);
   if (!(container instanceof PlainContainer)) {
-    throw belongsToTask(container.record.name);
+    throw belongsToTask(container.record);
   }
   return container;
 }

@@ -1,4 +1,5 @@
 // What the calls on services do for jobs: which specs are refused, and which requests start a run.
+import { isOneOff } from '../../../shared/api/one_off.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import { isJob, MAX_OPEN_RUNS, openRuns, withNewRun } from '../../../shared/model/job.ts';
@@ -56,7 +57,9 @@ export function afterRequest(before: Service | undefined, requested: Service, no
     job.spec.task.forceUpdate > before.spec.task.forceUpdate;
   const isRepeated =
     STACK_LABEL in job.spec.labels && job.specVersion === before?.specVersion && openRuns(job) > 0;
-  if (isRepeated || ((schedule ?? earlier) !== undefined && !isForced)) {
+  // The client of a one-off command updates it only to say that it is still there.
+  const isRenewed = before !== undefined && isOneOff(job.spec);
+  if (isRepeated || isRenewed || ((schedule ?? earlier) !== undefined && !isForced)) {
     return job;
   }
   const keeps = schedule?.overlap === 'allow' && openRuns(job) < MAX_OPEN_RUNS;

@@ -4,6 +4,7 @@ import { newId } from '../../../shared/ids.ts';
 import { isOfNewestRun } from '../../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
+import { wantedReplicas } from '../../../shared/model/wanted_replicas.ts';
 import type { DryRun } from '../../../shared/protocol/advice.ts';
 import type {
   ControlService,
@@ -32,6 +33,7 @@ import { outOfSequence, secondServer } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
 import { withLocalIds } from './foreign_references.ts';
 import { afterRequest } from './jobs.ts';
+import { completeOneOff } from './one_offs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
 import { checkHomes } from '../checks/homes.ts';
@@ -48,6 +50,7 @@ import {
 } from '../checks/service_in_cluster.ts';
 import { validateServiceSpec } from '../checks/service_spec.ts';
 import { withHistory, withoutHistory } from './rollouts.ts';
+import { keepingStop, stoppedOrStarted, stopWarnings } from './stops.ts';
 import { joined, slicesOf } from '../pages.ts';
 
 const NO_META = { version: 0, createdAt: 0, updatedAt: 0 };
@@ -103,7 +106,10 @@ export class ServiceCalls {
     const id = newId(this.calls.random);
     let warnings: readonly string[] = [];
     const service = await this.calls.writeObject(context, 'service', (tx) => {
-      const decided = decideCreation(tx, request, id, tx.now);
+      const decided = completeOneOff(
+        { view: tx, places: this.places },
+        decideCreation(tx, request, id, tx.now),
+      );
       warnings = this.admit(tx, decided);
       tx.create('service', decided.service);
       inheritHomes(tx, decided.service);
@@ -202,10 +208,11 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
     throw outOfSequence('service', service.id);
   }
   const addressed = withPortAddresses(request.spec, service.spec);
-  const changed =
+  const changed = keepingStop(
     request.rollback === 'previous'
       ? rolledBack(view, service, now)
-      : respecified(view, service, keepingLasting(addressed.spec, service.spec));
+      : respecified(view, service, keepingLasting(addressed.spec, service.spec)),
+  );
   // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
   const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
   const warnings = [
@@ -213,12 +220,16 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
     ...addressed.warnings,
     ...versionNotes(view, service.spec, changed.spec),
   ];
+  const switched = stoppedOrStarted(service, changed.spec, now);
+  if (switched !== undefined) {
+    return { service: switched, warnings };
+  }
   const isTyped = request.isTyped === true && request.rollback === 'none';
   checkHomes({ view, now }, service, changed, isTyped);
   const held = withHold(view, service, withHistory(service, changed, view, now), now);
   return {
     service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
-    warnings,
+    warnings: [...warnings, ...stopWarnings(changed)],
   };
 }
 
@@ -250,7 +261,7 @@ export function countTasks(view: ReadView, service: Service): ServiceStatusCount
   const { running: reported, desired, complete } = view.taskCounts(service.id);
   const running = reported - countSilent(view, service);
   if (mode.kind === 'replicated' || mode.kind === 'global') {
-    const desiredTasks = mode.kind === 'replicated' ? mode.replicas : desired;
+    const desiredTasks = mode.kind === 'replicated' ? wantedReplicas(service, []) : desired;
     return { runningTasks: running, desiredTasks, completedTasks: complete };
   }
   const run = view.tasksByService(service.id).filter((task) => isOfNewestRun(service, task));

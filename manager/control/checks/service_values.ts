@@ -25,6 +25,8 @@ import { jobChecks } from '../calls/jobs.ts';
 import { rebalanceCheck } from '../calls/moves.ts';
 import { dependencyCheck } from './start_order.ts';
 import { rolloutCheck } from '../calls/rollouts.ts';
+import { oneOffCheck } from '../calls/one_offs.ts';
+import { stopCheck } from '../calls/stops.ts';
 import { containerLabelChecks } from './container_labels.ts';
 import { domainLabelChecks } from './domains.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
@@ -42,6 +44,8 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...jobChecks(view),
     rebalanceCheck(view),
     rolloutCheck(view),
+    stopCheck(view),
+    oneOffCheck(view),
     dependencyCheck(view),
     ...containerLabelChecks(view),
     privilegeCheck(view),

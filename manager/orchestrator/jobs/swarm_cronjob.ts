@@ -1,10 +1,12 @@
 // Decides whether the managers follow the labels of swarm-cronjob. They leave them to that program while it runs itself.
+import { isStoppedByUser } from '../../../shared/api/stack_labels.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Service } from '../../../shared/model/service.ts';
 
-export function isSwarmCronjob({ spec: { mode, task } }: Service): boolean {
-  const isOff = mode.kind === 'replicated' && mode.replicas === 0;
+export function isSwarmCronjob({ spec }: Service): boolean {
+  const { mode, task } = spec;
+  const isOff = isStoppedByUser(spec) || (mode.kind === 'replicated' && mode.replicas === 0);
   return !isOff && /(^|\/)swarm-cronjob([:@]|$)/.test(task.container.image);
 }
 

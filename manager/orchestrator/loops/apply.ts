@@ -1,4 +1,5 @@
 // Writes the steps of a plan into a transaction, as many as fit.
+import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { asReleased } from '../../../shared/model/dependency.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -92,6 +93,9 @@ function applyChange(
     case 'explain':
       explain(tx, change.taskId, change.error);
       return;
+    case 'mark-stopped':
+      markStopped(tx, change.taskId);
+      return;
     case 'orphan':
       orphan(tx, change.taskId);
       return;
@@ -125,6 +129,13 @@ function orphan(tx: WriteTransaction, taskId: Id): void {
   const task = tx.get('task', taskId);
   if (task !== undefined && !isTerminal(task.status.state)) {
     tx.update('task', withState(task, 'orphaned', 'node was removed from the cluster', tx.now));
+  }
+}
+
+function markStopped(tx: WriteTransaction, taskId: Id): void {
+  const task = tx.get('task', taskId);
+  if (task !== undefined) {
+    tx.update('task', { ...task, labels: { ...task.labels, [STOPPED_LABEL]: 'true' } });
   }
 }
 

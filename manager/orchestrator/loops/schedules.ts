@@ -1,4 +1,5 @@
 // The shell around `decideSchedule`. It writes runs into services, and the service loop then makes their tasks.
+import { isStoppedByUser } from '../../../shared/api/stack_labels.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { readSchedule, type Schedule } from '../../../shared/schedule/labels.ts';
@@ -86,7 +87,7 @@ export class Schedules implements DueWork {
   }
 
   private scheduleOf({ spec }: Service): Schedule | undefined {
-    const { schedule } = readSchedule(spec);
+    const schedule = isStoppedByUser(spec) ? undefined : readSchedule(spec).schedule;
     return schedule?.source === 'skein' || this.followsCronjobs ? schedule : undefined;
   }
 }

@@ -1,5 +1,6 @@
 // The shell around `planService`. It remembers which services may differ from their desired state, plans each inside a
 // transaction and applies the steps. It decides nothing by itself.
+import { isStoppedByUser } from '../../../shared/api/stack_labels.ts';
 import { inSlices, Slice, type Sliced } from '../../../shared/async/slices.ts';
 import type { Timer } from '../../../shared/clock.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
@@ -238,11 +239,13 @@ export class ServiceLoop implements Startable {
     return this.memories.get(id) ?? NO_MEMORY;
   }
 
-  /** A service keeps its census when it shrinks, and after its removal until no slot is left. */
+  /** A service keeps its census when it shrinks, and after its removal until no slot is left. A stopped one needs none. */
   private censusOf(id: Id): Census | undefined {
     const { view } = this.dependencies.store;
     const service = view.get('service', id);
-    if (service !== undefined && this.isLarge(service) && !this.censuses.has(id)) {
+    if (service !== undefined && isStoppedByUser(service.spec)) {
+      this.censuses.delete(id);
+    } else if (service !== undefined && this.isLarge(service) && !this.censuses.has(id)) {
       this.censuses.set(id, newCensus(service, view.tasksByService(id), view));
     }
     return this.censuses.get(id);

@@ -19,6 +19,8 @@ export type Change =
   | { readonly kind: 'desire'; readonly taskId: Id; readonly state: TaskState }
   /** The task's node left the cluster, so no agent will report its end. */
   | { readonly kind: 'orphan'; readonly taskId: Id }
+  /** The task ended because its service was stopped. */
+  | { readonly kind: 'mark-stopped'; readonly taskId: Id }
   /** Replaces the error of a task that has ended. */
   | { readonly kind: 'explain'; readonly taskId: Id; readonly error: string }
   | { readonly kind: 'update-status'; readonly status: UpdateStatus }
@@ -85,6 +87,8 @@ function printChange(change: Change): string {
       return `${change.state} ${change.taskId}`;
     case 'explain':
       return `explain ${change.taskId} "${change.error}"`;
+    case 'mark-stopped':
+      return `mark ${change.taskId} as stopped`;
     case 'orphan':
       return `orphan ${change.taskId}`;
     case 'update-status':

@@ -1,6 +1,6 @@
 // The restart policy as pure decisions: whether an ended task is replaced, and when the replacement may run. The stored
 // tasks are the only input, so a new leader decides as the old one would have.
-import { followsCompose } from '../../../shared/api/stack_labels.ts';
+import { followsCompose, isStoppedByUser } from '../../../shared/api/stack_labels.ts';
 import { containerSpecOf, taskSpecOf } from '../../../shared/model/task_spec.ts';
 import { DEFAULT_STOP_GRACE_MS } from '../../../shared/model/container.ts';
 import { same } from '../../../shared/model/same.ts';
@@ -33,6 +33,9 @@ export function restartPolicy(task: Task): RestartPolicy {
  * spec version that ended by themselves within the window. Tasks that were moved off a node are not attempts.
  */
 export function shouldRestart(task: Task, instance: Instance): boolean {
+  if (isStoppedByUser(task)) {
+    return true;
+  }
   const isInterrupted = !endedByItself(task) || task.status.errorCode === CONTAINER_LOST;
   if (isInterrupted && followsCompose(task) && task.jobIteration === undefined) {
     return true;

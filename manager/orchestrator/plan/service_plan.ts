@@ -1,4 +1,5 @@
 // Plans everything that one service needs, from one consistent view of the store: scale, heal, move, update.
+import { isStoppedByUser } from '../../../shared/api/stack_labels.ts';
 import { asReleased } from '../../../shared/model/dependency.ts';
 import { isJob } from '../../../shared/model/job.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -14,6 +15,7 @@ import { noteRejections, type Rejections } from './rejections.ts';
 import { chooseSlots, keepSlots, replicasOf } from './replicated.ts';
 import { NO_MEMORY, type Part, type ServicePlan, type ServiceSnapshot } from './service_snapshot.ts';
 import type { Surroundings } from './silence.ts';
+import { stopSteps } from './stop.ts';
 import { decideUpdate } from '../update/update.ts';
 import { updateConfig } from '../../../shared/model/update_config.ts';
 
@@ -22,6 +24,9 @@ export function planService(snapshot: ServiceSnapshot): ServicePlan {
   const { service, tasks } = snapshot;
   if (service === undefined) {
     return { steps: removalSteps('service removed', tasks), memory: NO_MEMORY };
+  }
+  if (isStoppedByUser(service.spec)) {
+    return { steps: stopSteps(service, snapshot), memory: NO_MEMORY };
   }
   if (isJob(service.spec.mode)) {
     return planJob(service, snapshot);

@@ -359,6 +359,7 @@ function backendOf(
       runtime,
       images,
       tasks: () => [],
+      startTask: () => undefined,
       addressesOn: () => new Map(),
       networkName: () => undefined,
       describe: () => ({ hostname: 'h1', platform: { os: 'linux', architecture: 'x86_64' } }),

@@ -1,0 +1,85 @@
+// What the calls on services do for a one-off command. It gets the image of the service that it is a copy of, and it never
+// writes the files of a database whose server may run. Pure.
+import { isOneOff, ONE_OFF_LABEL } from '../../../shared/api/one_off.ts';
+import { IMAGE_ID_LABEL } from '../../../shared/api/stack_labels.ts';
+import type { ContainerSpec } from '../../../shared/model/container.ts';
+import { upgradeProblem } from '../../../shared/model/features.ts';
+import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
+import { dataText } from '../../../shared/model/volumes/volume.ts';
+import { sourceOf } from '../../../shared/task_data.ts';
+import { nextTask } from '../../homes/next_task.ts';
+import { rivalsOf, writtenData } from '../../homes/one_server.ts';
+import { isSameCommand } from '../../homes/programs.ts';
+import type { HomeSources } from '../../homes/whereabouts.ts';
+import type { ReadView } from '../../store/api.ts';
+import { checkParts, type PartCheck } from '../checks/changed_parts.ts';
+import { secondServer } from '../errors.ts';
+
+interface Decided {
+  readonly service: Service;
+  readonly warnings: readonly string[];
+}
+
+export function oneOffCheck(view: ReadView): PartCheck<ServiceSpec> {
+  return checkParts(
+    (spec) => (isOneOff(spec) ? [spec.mode] : []),
+    (mode) =>
+      mode.kind === 'replicated-job' && mode.totalCompletions === 1
+        ? upgradeProblem(view.all('node'), 'stack-commands', 'a one-off command')
+        : `only \`skein stack run\` sets the label ${ONE_OFF_LABEL}: remove it`,
+  );
+}
+
+/** For a new service. @throws SkeinError `second-server` */
+export function completeOneOff(sources: HomeSources, decided: Decided): Decided {
+  if (!isOneOff(decided.service.spec)) {
+    return decided;
+  }
+  const service = withImageOfOrigin(sources.view, decided.service);
+  const { spec } = service;
+  const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
+  const guarded = new Set<string | undefined>();
+  const warnings = [...decided.warnings];
+  for (const data of writtenData(seeker).filter(({ isDatabase }) => isDatabase)) {
+    const server = rivalsOf(seeker, data)[0]?.service.spec;
+    if (server === undefined) {
+      continue;
+    }
+    const fact = `${dataText(data.name)} is the database of ${server.name}`;
+    if (isSameCommand(spec.task.container, server.task.container)) {
+      throw secondServer(
+        `${fact}, and this would be a second server for it: give another command, or stop the first`,
+      );
+    }
+    warnings.push(`${fact}, so this command can only read it`);
+    for (const source of data.sources) {
+      guarded.add(source);
+    }
+  }
+  const mounts = spec.task.container.mounts.map((mount) =>
+    guarded.has(sourceOf(mount)?.name) ? { ...mount, readOnly: true } : mount,
+  );
+  return { service: withContainer(service, { mounts }), warnings };
+}
+
+/** No client can read the service's login, and a tag may have moved since the deploy. */
+function withImageOfOrigin(view: ReadView, service: Service): Service {
+  const { labels, task } = service.spec;
+  const origin = view.byName('service', labels[ONE_OFF_LABEL] ?? '')[0]?.spec;
+  if (origin?.task.container.image !== task.container.image) {
+    return service;
+  }
+  const { imagePin, registryAuth } = origin.task.container;
+  return withContainer(service, {
+    ...(imagePin !== undefined && origin.labels[IMAGE_ID_LABEL] === labels[IMAGE_ID_LABEL] && { imagePin }),
+    ...(registryAuth !== undefined && task.container.registryAuth === undefined && { registryAuth }),
+  });
+}
+
+function withContainer(service: Service, parts: Partial<ContainerSpec>): Service {
+  const { spec } = service;
+  return {
+    ...service,
+    spec: { ...spec, task: { ...spec.task, container: { ...spec.task.container, ...parts } } },
+  };
+}
