@@ -70,13 +70,21 @@ const STACK: Group = {
   entries: {
     config: leaf('Print compose files after merging and interpolation', () => import('./stack/config.ts')),
     deploy: leaf('Deploy a new stack or update an existing stack', () => import('./stack/deploy.ts'), 'up'),
+    exec: leaf('Execute a command in a running replica of a service', () => import('./stack/exec.ts')),
     history: leaf('List the releases of a stack', () => import('./stack/history.ts')),
     logs: leaf('Fetch the logs of a stack', () => import('./stack/logs.ts')),
     ls: leaf('List stacks', () => import('./stack/ls.ts'), 'list'),
     ps: leaf('List the tasks in the stack', () => import('./stack/ps.ts')),
+    restart: leaf('Replace the tasks of services', () => import('./stack/restart.ts')),
     rm: leaf('Remove one or more stacks', () => import('./stack/rm.ts'), 'remove', 'down'),
     rollback: leaf('Bring back an earlier release of a stack', () => import('./stack/rollback.ts')),
+    run: leaf('Run a one-off command in a new container of a service', () => import('./stack/run.ts')),
     services: leaf('List the services in the stack', () => import('./stack/services.ts')),
+    start: leaf('Start stopped services', () => import('./stack/start.ts')),
+    stop: leaf(
+      'Stop services, and keep their data, domains and replica counts',
+      () => import('./stack/stop.ts'),
+    ),
   },
 };
 

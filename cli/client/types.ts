@@ -110,6 +110,7 @@ export interface ContainerSpec {
   readonly Groups?: readonly string[];
   readonly Init?: boolean;
   readonly TTY?: boolean;
+  readonly OpenStdin?: boolean;
   readonly Mounts?: readonly Mount[];
   readonly StopGracePeriod?: number;
   readonly Hosts?: readonly string[];

@@ -41,6 +41,7 @@ const FLAG_NAMES: Readonly<Record<string, NameKind>> = {
   secret: 'secret',
   'secret-add': 'secret',
   'secret-rm': 'secret',
+  stack: 'stack',
   config: 'config',
   'config-add': 'config',
   'config-rm': 'config',

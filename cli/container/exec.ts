@@ -30,34 +30,56 @@ export const command = defineCommand({
   args: { min: 2 },
   interspersed: false,
   async run(context, { flags, args: [asked = '', ...words] }) {
-    const { api, env, stderr } = context;
     const { detach, interactive, tty } = flags;
     if (tty && interactive && !detach && context.stdin.isTTY !== true) {
       throw new CliError('the input device is not a TTY');
     }
     const files = await Promise.all(flags['env-file'].map(readEnvironmentFile));
-    const name = await chooseContainer(api, asked, stderr);
-    const { Id } = await api.post<{ readonly Id: string }>(containerPath(name, 'exec'), {
-      body: {
-        User: flags.user,
-        Privileged: flags.privileged,
-        Tty: tty,
-        WorkingDir: flags.workdir,
-        AttachStdin: interactive && !detach,
-        AttachStdout: !detach,
-        AttachStderr: !detach,
-        DetachKeys: flags['detach-keys'],
-        Cmd: words,
-        Env: resolveEnvironment([...files.flat(), ...flags.env], env),
-      },
-    });
-    if (detach) {
-      await api.post(`/exec/${Id}/start`, { body: { Detach: true, Tty: tty } });
-      return 0;
-    }
-    return await runExec(context, Id, { tty, stdin: interactive, detachKeys: flags['detach-keys'] });
+    const name = await chooseContainer(context.api, asked, context.stderr);
+    return execIn(context, name, words, { ...flags, env: [...files.flat(), ...flags.env] });
   },
 });
+
+interface ExecOptions {
+  readonly detach: boolean;
+  readonly 'detach-keys'?: string | undefined;
+  readonly env: readonly string[];
+  readonly interactive: boolean;
+  readonly privileged: boolean;
+  readonly tty: boolean;
+  readonly user: string | undefined;
+  readonly workdir: string | undefined;
+}
+
+/** @returns the exit code of the command */
+export async function execIn(
+  context: Context,
+  container: string,
+  words: readonly string[],
+  options: ExecOptions,
+): Promise<number> {
+  const { api, env } = context;
+  const { detach, interactive, tty, 'detach-keys': detachKeys } = options;
+  const { Id } = await api.post<{ readonly Id: string }>(containerPath(container, 'exec'), {
+    body: {
+      User: options.user,
+      Privileged: options.privileged,
+      Tty: tty,
+      WorkingDir: options.workdir,
+      AttachStdin: interactive && !detach,
+      AttachStdout: !detach,
+      AttachStderr: !detach,
+      DetachKeys: detachKeys,
+      Cmd: words,
+      Env: resolveEnvironment(options.env, env),
+    },
+  });
+  if (detach) {
+    await api.post(`/exec/${Id}/start`, { body: { Detach: true, Tty: tty } });
+    return 0;
+  }
+  return await runExec(context, Id, { tty, stdin: interactive, detachKeys });
+}
 
 async function runExec(
   context: Context,

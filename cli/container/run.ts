@@ -75,7 +75,7 @@ export async function runAttached(
     .catch(neverRan);
   const forget = context.onSignal((signal) => {
     if (signal === 'SIGWINCH') {
-      resize(context, id, tty);
+      void resize(context, id, tty);
     } else if (passesSignals) {
       // The container may have ended a moment ago.
       api.post(`/containers/${id}/kill`, { query: { signal } }).catch(() => undefined);
@@ -85,7 +85,7 @@ export async function runAttached(
     const joined = joinStreams(context, connection, { tty, stdin: streams.stdin, detachKeys });
     joined.catch(() => undefined);
     if (isStarted) {
-      resize(context, id, tty);
+      void resize(context, id, tty);
     } else {
       await start(context, id).catch((error: unknown) => {
         connection.destroy();
@@ -106,10 +106,10 @@ export async function runAttached(
   }
 }
 
-function resize({ api, stdout }: Context, id: string, tty: boolean): void {
+export async function resize({ api, stdout }: Context, id: string, tty: boolean): Promise<void> {
   const { rows, columns } = stdout;
   if (tty && rows !== undefined && columns !== undefined) {
-    api.post(`/containers/${id}/resize`, { query: { h: rows, w: columns } }).catch(() => undefined);
+    await api.post(`/containers/${id}/resize`, { query: { h: rows, w: columns } }).catch(() => undefined);
   }
 }
 
@@ -118,13 +118,17 @@ async function start({ api }: Context, id: string): Promise<void> {
     if (!(error instanceof ApiError)) {
       return neverRan(error);
     }
-    const exitCode = NOT_FOUND.test(error.message)
-      ? EXIT_NOT_FOUND
-      : NOT_EXECUTABLE.test(error.message)
-        ? EXIT_NOT_EXECUTABLE
-        : EXIT_USAGE;
-    throw new CliError(error.message, { exitCode, cause: error });
+    throw new CliError(error.message, { exitCode: exitCodeOfRefusal(error.message), cause: error });
   });
+}
+
+/** @param message of the OCI runtime, which has no code for these reasons */
+export function exitCodeOfRefusal(message: string): number {
+  return NOT_FOUND.test(message)
+    ? EXIT_NOT_FOUND
+    : NOT_EXECUTABLE.test(message)
+      ? EXIT_NOT_EXECUTABLE
+      : EXIT_USAGE;
 }
 
 /** Docker's exit code for a container whose program never ran is 125. */

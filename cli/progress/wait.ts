@@ -6,6 +6,7 @@ import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { printable } from '../format/cells.ts';
 import { localTime } from '../../shared/formats/units.ts';
+import { isStopped } from '../stack/model.ts';
 import { type Display, makeDisplay } from './display.ts';
 import { picture } from './picture.ts';
 
@@ -79,6 +80,10 @@ class Wait {
   private async look(): Promise<boolean> {
     const { api } = this.context;
     const service = await api.get<Service>(`/services/${this.before.ID}`);
+    if (isStopped(service.Spec)) {
+      this.display.say('the service is stopped');
+      return true;
+    }
     if (service.UpdateStatus?.AwaitsPromotion === true) {
       this.display.say(service.UpdateStatus.Message ?? '');
       return true;

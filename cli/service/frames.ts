@@ -41,6 +41,24 @@ export async function* demultiplex(body: AsyncIterable<unknown>): AsyncGenerator
   }
 }
 
+/** The lines of a task with a terminal. */
+export async function* terminalLines(body: AsyncIterable<unknown>): AsyncGenerator<Chunk> {
+  let pending: Buffer = Buffer.alloc(0);
+  for await (const chunk of body) {
+    pending = Buffer.concat([pending, Buffer.isBuffer(chunk) ? chunk : Buffer.from(String(chunk))]);
+    for (let end = pending.indexOf('\n'); end !== -1; end = pending.indexOf('\n')) {
+      yield { stream: 'stdout', data: pending.subarray(0, end + 1) };
+      pending = pending.subarray(end + 1);
+    }
+    if (pending.length > FRAME_LIMIT_BYTES) {
+      throw new CliError('the daemon did not send a stream of logs');
+    }
+  }
+  if (pending.length > 0) {
+    yield { stream: 'stdout', data: pending };
+  }
+}
+
 function frameLength(header: Buffer): number {
   const length = header.readUInt32BE(4);
   if ((header[0] ?? 0) > 3 || header.readUIntBE(1, 3) !== 0 || length > FRAME_LIMIT_BYTES) {

@@ -8,8 +8,12 @@ import { text, toggle, type Values } from '../flags/flag.ts';
 import { oneLine } from '../format/controls.ts';
 import { parseTime } from '../opts/time.ts';
 import { writePaced } from '../paced_write.ts';
-import { demultiplex } from './frames.ts';
+import { demultiplex, terminalLines } from './frames.ts';
 import { LogPrefix, splitDetails } from './log_prefix.ts';
+
+/** Begins each line if the daemon is asked for timestamps. */
+const TIME = /^\d{4}-\d\d-\d\dT[\d:.]+Z /;
+const TIME_LENGTH = 31;
 
 export const LOG_FLAGS = {
   details: toggle('Show extra details provided to logs'),
@@ -43,12 +47,25 @@ export const command = defineCommand({
   },
 });
 
+export interface LogLine {
+  /** In UTC with nine decimals, so the order of the texts is that of the times. */
+  readonly time: string;
+  readonly out: Output;
+  readonly data: Buffer;
+}
+
+interface Collector {
+  readonly onOpen: () => void;
+  /** Gets each line in place of its output. */
+  readonly take: (line: LogLine) => Promise<void>;
+}
+
 /** The lines of a task with a terminal get no prefix. @returns the exit code */
 export async function printLogs(
   { api, stdout, stderr, now, interrupt }: Context,
   target: Target,
   flags: Values<typeof LOG_FLAGS>,
-  onOpen?: () => void,
+  collector?: Collector,
 ): Promise<number> {
   const tail = flags.tail ?? 'all';
   if (tail !== 'all' && !/^\d+$/.test(tail)) {
@@ -61,7 +78,7 @@ export async function printLogs(
         stdout: true,
         stderr: true,
         follow: flags.follow,
-        timestamps: flags.timestamps,
+        timestamps: flags.timestamps || collector !== undefined,
         details: !(flags.raw || target.tty) || flags.details,
         tail,
         since: flags.since === undefined ? undefined : parseTime(flags.since, now()),
@@ -69,8 +86,8 @@ export async function printLogs(
       signal,
       endless: true,
     });
-    onOpen?.();
-    if (target.tty) {
+    collector?.onOpen();
+    if (target.tty && collector === undefined) {
       for await (const chunk of body) {
         await writePaced(stdout, chunk, signal);
       }
@@ -82,9 +99,13 @@ export async function printLogs(
       noTrunc: flags['no-trunc'],
     };
     const prefix = new LogPrefix(api, options, target.service);
-    for await (const { stream, data } of demultiplex(body)) {
+    for await (const { stream, data: sent } of target.tty ? terminalLines(body) : demultiplex(body)) {
       const out: Output = stream === 'stderr' ? stderr : stdout;
-      await writePaced(out, flags.raw ? data : await formatLine(data, prefix, flags), signal);
+      const time =
+        collector === undefined ? '' : (TIME.exec(sent.toString('latin1', 0, TIME_LENGTH))?.[0] ?? '');
+      const line = flags.timestamps ? sent : sent.subarray(time.length);
+      const data = flags.raw || target.tty ? line : await formatLine(line, prefix, flags);
+      await (collector === undefined ? writePaced(out, data, signal) : collector.take({ time, out, data }));
     }
     return 0;
   } catch (error) {

@@ -7,6 +7,7 @@ import { servicePorts } from '../format/ports.ts';
 import { familiarImage } from '../image/reference.ts';
 import { naturalOrder, shortId } from '../../shared/formats/units.ts';
 import { filterFlag, toFilters } from '../opts/filter.ts';
+import { isStopped } from '../stack/model.ts';
 
 export const SERVICE_COLUMNS = {
   headers: {
@@ -50,7 +51,7 @@ export const command = defineCommand({
 export function serviceRow(service: Service): RowFields {
   const { Spec: spec, ServiceStatus: status } = service;
   const max = spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
-  const counts = `${status?.RunningTasks ?? 0}/${status?.DesiredTasks ?? spec.Mode?.Replicated?.Replicas ?? 0}${completions(service)}`;
+  const counts = `${status?.RunningTasks ?? 0}/${status?.DesiredTasks ?? spec.Mode?.Replicated?.Replicas ?? 0}${completions(service)}${isStopped(spec) ? ' (stopped)' : ''}`;
   return {
     ID: shortId(service.ID),
     Name: spec.Name,

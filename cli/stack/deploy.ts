@@ -4,12 +4,13 @@ import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, UsageError } from '../errors.ts';
-import { list, text, toggle, type Values } from '../flags/flag.ts';
+import { commaList, list, text, toggle, type Values } from '../flags/flag.ts';
 import { imageVolumes } from '../image/declared_volumes.ts';
 import { buildAll, buildsOf, builtName } from './builds.ts';
 import { COMPOSE_FLAGS, loadOptions } from './compose/flags.ts';
 import { type LoadedProject, loadProject } from './compose/load.ts';
 import type { Project } from './compose/project.ts';
+import { partOfGoal, selectedKeys } from './daily/selection.ts';
 import { type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
 import { rest } from './rollout/lease.ts';
@@ -28,28 +29,39 @@ const FLAGS = {
   ...ROLLOUT_FLAGS,
   constraint: list('Add a placement constraint to every service'),
   'no-build': toggle('Build nothing: use `image`, or else what the service runs'),
+  'no-deps': toggle('Do not deploy the services that the named ones depend on'),
   prune: toggle('Prune services that are no longer referenced'),
   'resolve-image': text(
     'Query the registry to resolve image digests ("always", "changed", "never") (default "always")',
   ),
+  service: commaList('Deploy only this service, and leave the others as they are', 's'),
 };
 
 export const command = defineCommand({
-  usage: 'stack deploy [OPTIONS] [STACK]',
+  usage: 'stack deploy [OPTIONS] [STACK] [SERVICE...]',
   summary: 'Deploy a new stack or update an existing stack',
   aliases: ['stack deploy', 'stack up'],
   examples: [
     ['stack deploy', 'run compose.yaml of this folder on the cluster'],
+    ['stack deploy --service web', 'only web, and the services that it depends on'],
     ['stack deploy --dry-run', 'only show what would change'],
     ['stack deploy -c compose.yaml -c live.yaml --prune --yes shop', 'two files, from a script'],
   ],
   flags: FLAGS,
-  args: { min: 0, max: 1 },
-  async run(context, { flags, args: [name] }) {
+  args: { min: 0 },
+  async run(context, { flags, args: [name, ...named] }) {
     if (!['always', 'changed', 'never', undefined].includes(flags['resolve-image'])) {
       throw new UsageError('--resolve-image must be always, changed or never');
     }
-    const loaded = await loadProject(loadOptions(context, flags, name));
+    const services = [...flags.service, ...named];
+    if (services.length > 0 ? flags.prune : flags['no-deps']) {
+      throw new UsageError(
+        flags.prune
+          ? '--prune works on the whole stack: name no service'
+          : '--no-deps needs a service: add --service',
+      );
+    }
+    const loaded = await loadProject({ ...loadOptions(context, flags, name), services });
     const { project } = loaded;
     if (!STACK_NAME.test(project.name)) {
       throw new UsageError(`invalid stack name "${project.name}": use up to 50 letters, digits, "-" and "_"`);
@@ -57,15 +69,36 @@ export const command = defineCommand({
     if (Object.keys(project.services).length === 0) {
       throw new CliError('the file has no service to deploy: add one, or choose a --profile');
     }
-    return rollOut(context, project.name, flags, (cluster) => goalOf(context, loaded, cluster, flags));
+    const keys = services.length > 0 ? selectedKeys(loaded, services, !flags['no-deps']) : undefined;
+    return rollOut(context, project.name, flags, async (cluster) => {
+      // Compose takes a service in this place.
+      if (
+        name !== undefined &&
+        !keys &&
+        cluster.services.length === 0 &&
+        Object.hasOwn(project.services, name)
+      ) {
+        context.stderr.write(
+          `This makes a new stack named ${name}. To deploy only that service, use --service ${name}\n`,
+        );
+      }
+      const goal = await goalOf(context, loaded, cluster, { ...flags, keys });
+      return keys === undefined ? goal : partOfGoal(goal, keys, cluster);
+    });
   },
 });
 
-async function goalOf(
+interface Wishes
+  extends Pick<Values<typeof FLAGS>, 'constraint' | 'no-build' | 'prune' | 'quiet' | 'resolve-image'> {
+  /** Only these services get an image. Undefined: all. */
+  readonly keys: ReadonlySet<string> | undefined;
+}
+
+export async function goalOf(
   context: Context,
   loaded: LoadedProject,
   cluster: ClusterState,
-  flags: Values<typeof FLAGS>,
+  flags: Wishes,
 ): Promise<Goal> {
   const { project } = loaded;
   const ownNode =
@@ -74,12 +107,15 @@ async function goalOf(
     ...readSources(loaded, await withNewVolumes(context, project, cluster), ownNode),
     constraints: flags.constraint,
   };
+  const isMeant = (key: string) => flags.keys?.has(key) ?? true;
   const builds = new Map(
-    [...buildsOf(project)].filter(([key]) => !(flags['no-build'] && project.services[key]?.image)),
+    [...buildsOf(project)].filter(
+      ([key]) => isMeant(key) && !(flags['no-build'] && project.services[key]?.image),
+    ),
   );
   const named = await resolveImages(context, {
     project,
-    keys: Object.keys(project.services).filter((key) => !builds.has(key)),
+    keys: Object.keys(project.services).filter((key) => isMeant(key) && !builds.has(key)),
     stored: sources.stored,
     policy: flags['resolve-image'] ?? 'always',
   });

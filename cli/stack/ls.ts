@@ -4,7 +4,7 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
-import { groupBy, STACK_LABEL } from './model.ts';
+import { groupBy, isOneOff, STACK_LABEL } from './model.ts';
 
 const COLUMNS = {
   headers: { Name: 'NAME', Services: 'SERVICES' },
@@ -21,7 +21,8 @@ export const command = defineCommand({
   args: { min: 0, max: 0 },
   async run({ api, stdout }, { flags: { format } }) {
     const services = await api.get<readonly Service[]>('/services', { filters: { label: [STACK_LABEL] } });
-    const rows = [...groupBy(services, ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '')]
+    const lasting = services.filter(({ Spec }) => !isOneOff(Spec));
+    const rows = [...groupBy(lasting, ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '')]
       .map(([Name, { length }]) => ({ Name, Services: String(length) }))
       .sort((a, b) => naturalOrder(a.Name, b.Name));
     printList(stdout, COLUMNS, { format, quiet: false }, rows);

@@ -1,5 +1,7 @@
 // The words that the steps of a deploy share: what a stack should be, and what the cluster has. Pure.
 import { createHash } from 'node:crypto';
+import { ONE_OFF_LABEL } from '../../shared/api/one_off.ts';
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { IMAGE_VOLUME_LABEL } from '../../shared/api/stack_names.ts';
 import type { DataCopy } from '../client/cluster_data.ts';
 import type { DataObject, Mount, Network, Service, ServiceSpec, SwarmNode, Task } from '../client/types.ts';
@@ -8,8 +10,7 @@ import type { Output } from '../context.ts';
 export const STACK_LABEL = 'com.docker.stack.namespace';
 /** The image as the file names it. */
 export const IMAGE_LABEL = 'com.docker.stack.image';
-/** The id of an image that no registry has. */
-export const IMAGE_ID_LABEL = 'skein.stack.image-id';
+export { IMAGE_ID_LABEL } from '../../shared/api/stack_labels.ts';
 /** Of a secret or config that a deploy has made. */
 export const DIGEST_LABEL = 'skein.stack.digest';
 /** Where a service's project folders are kept, as JSON. */
@@ -102,6 +103,14 @@ export function dependenciesOf(
 
 export function isJob({ Mode }: ServiceSpec): boolean {
   return (Mode?.ReplicatedJob ?? Mode?.GlobalJob) !== undefined;
+}
+
+export function isStopped({ Labels = {} }: ServiceSpec): boolean {
+  return isStoppedByUser({ labels: Labels });
+}
+
+export function isOneOff({ Labels = {} }: ServiceSpec): boolean {
+  return ONE_OFF_LABEL in Labels;
 }
 
 export function isScheduled({ Labels = {} }: ServiceSpec): boolean {

@@ -10,6 +10,7 @@ import {
   type DataKind,
   dataNames,
   hasFeature,
+  isOneOff,
   STACK_LABEL,
   type WantedStack,
 } from './model.ts';
@@ -21,7 +22,20 @@ export function ofStack(stack: string, more: Filters = {}): { readonly filters: 
   return { filters: { ...more, label: [...(more['label'] ?? []), `${STACK_LABEL}=${stack}`] } };
 }
 
-export function stackServices(api: Client, stack: string, filters?: Filters): Promise<readonly Service[]> {
+/** Without one-off commands, which belong to no release. */
+export async function stackServices(
+  api: Client,
+  stack: string,
+  filters?: Filters,
+): Promise<readonly Service[]> {
+  return (await servicesAndOneOffs(api, stack, filters)).filter(({ Spec }) => !isOneOff(Spec));
+}
+
+export function servicesAndOneOffs(
+  api: Client,
+  stack: string,
+  filters?: Filters,
+): Promise<readonly Service[]> {
   return api.get('/services', { query: { status: true }, ...ofStack(stack, filters) });
 }
 

@@ -8,11 +8,12 @@ import {
   RELEASE_STATES,
   type ReleaseSummary,
 } from '../../shared/api/stack_history.ts';
+import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { truncateText } from '../../shared/formats/units.ts';
 import type { Client } from '../client/client.ts';
 import type { DataObject } from '../client/types.ts';
 import { CliError } from '../errors.ts';
-import { STACK_LABEL, type StackSpecs } from './model.ts';
+import { isStopped, STACK_LABEL, type StackSpecs, without } from './model.ts';
 import { ofStack } from './read_cluster.ts';
 
 const MAX_CHANGES_LENGTH = 1_000;
@@ -62,6 +63,10 @@ export function releaseConfig(
   release: NewRelease,
   { services, networks }: StackSpecs,
 ): DataObject['Spec'] {
+  // A rollback must not stop a service that was stopped at the time.
+  const specs = services.map((spec) =>
+    isStopped(spec) ? { ...spec, Labels: without(spec.Labels, STOPPED_LABEL) } : spec,
+  );
   return {
     Name: `${stack}.release.${release.Release}`,
     Labels: {
@@ -71,7 +76,7 @@ export function releaseConfig(
       [RELEASE_CAUSE_LABEL]: release.Cause,
       [RELEASE_CHANGES_LABEL]: truncateText(release.Changes, MAX_CHANGES_LENGTH),
     },
-    Data: gzipSync(JSON.stringify({ services, networks })).toString('base64'),
+    Data: gzipSync(JSON.stringify({ services: specs, networks })).toString('base64'),
   };
 }
 

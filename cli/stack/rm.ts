@@ -9,6 +9,8 @@ import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
+import { PROJECT_FLAGS } from './compose/flags.ts';
+import { stackName } from './daily/target.ts';
 import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL, volumeLabels } from './model.ts';
 import { usersOutside } from './network_users.ts';
 import {
@@ -17,6 +19,7 @@ import {
   nothingFound,
   ofStack,
   removeUnlessUsed,
+  servicesAndOneOffs,
   stackServices,
 } from './read_cluster.ts';
 import { type Release, readReleases, specsOf } from './releases.ts';
@@ -36,7 +39,7 @@ interface VolumesOfStack {
 }
 
 export const command = defineCommand({
-  usage: 'stack rm [OPTIONS] STACK [STACK...]',
+  usage: 'stack rm [OPTIONS] [STACK...]',
   summary: 'Remove one or more stacks',
   aliases: ['stack rm', 'stack remove', 'stack down'],
   examples: [
@@ -44,18 +47,20 @@ export const command = defineCommand({
     ['stack rm --volumes shop', 'also delete its named volumes on all nodes, after a question'],
   ],
   flags: {
+    ...PROJECT_FLAGS,
     detach: toggle('Do not wait for the tasks to end', 'd'),
     volumes: toggle('Also delete the volumes of the stack, with their data', 'v'),
     yes: toggle('Do not ask before volumes are deleted', 'y'),
   },
-  args: { min: 1 },
+  args: { min: 0 },
   async run(context, { flags, args }) {
     if (flags.volumes && flags.detach) {
       throw new UsageError('--volumes waits for the tasks to end: leave out --detach');
     }
+    const stacks = args.length > 0 ? args : [await stackName(context, flags)];
     // All questions come first, so that a no changes nothing.
     const volumes = new Map<string, readonly Volume[]>();
-    for (const stack of flags.volumes ? args : []) {
+    for (const stack of flags.volumes ? stacks : []) {
       volumes.set(stack, await volumesOf(context, stack));
     }
     const list = [...volumes.values()]
@@ -69,7 +74,7 @@ export const command = defineCommand({
     ) {
       throw new CliError('Nothing was removed. Scripts confirm with --yes.');
     }
-    return forEach(args, (stack) => remove(context, stack, volumes.get(stack), flags.detach));
+    return forEach(stacks, (stack) => remove(context, stack, volumes.get(stack), flags.detach));
   },
 });
 
@@ -92,7 +97,7 @@ async function remove(
     throw new CliError(`another command has begun to change ${stack}: try again when it has ended`);
   }
   try {
-    const services = await stackServices(api, stack);
+    const services = await servicesAndOneOffs(api, stack);
     await noteExternalVolumes(context, stack, services);
     const objects = await otherObjects(context, stack, releases, lease?.id);
     for (const { Name, NodeID, Hostname } of volumes ?? []) {

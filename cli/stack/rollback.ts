@@ -6,6 +6,8 @@ import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { toggle, unsigned } from '../flags/flag.ts';
 import { imagePath } from '../image/reference.ts';
+import { PROJECT_FLAGS } from './compose/flags.ts';
+import { stackName } from './daily/target.ts';
 import { isBuiltImage, madeImageId } from './images.ts';
 import {
   type ClusterState,
@@ -29,19 +31,21 @@ import { ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
 const DATA_STAYS = 'data stays as it is: a rollback undoes no migration and restores no volume';
 
 export const command = defineCommand({
-  usage: 'stack rollback [OPTIONS] STACK',
+  usage: 'stack rollback [OPTIONS] [STACK]',
   summary: 'Bring back an earlier release of a stack',
   examples: [
     ['stack rollback shop', 'return to the last good release before the newest one'],
     ['stack rollback --to 3 --dry-run shop', 'see what a return to release 3 would change'],
   ],
   flags: {
+    ...PROJECT_FLAGS,
     ...ROLLOUT_FLAGS,
     'run-jobs': toggle('Also bring back the jobs, such as migrations, which runs them'),
     to: unsigned('The number of a release in `stack history`'),
   },
-  args: { min: 1, max: 1 },
-  run(context, { flags, args: [stack = ''] }) {
+  args: { min: 0, max: 1 },
+  async run(context, { flags, args: [name] }) {
+    const stack = await stackName(context, flags, name);
     return rollOut(context, stack, flags, async (cluster) => {
       const release = choose(cluster, flags.to);
       const specs = specsOf(release);

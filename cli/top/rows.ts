@@ -5,6 +5,7 @@ import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import { ago } from '../../shared/formats/units.ts';
 import { familiarImage } from '../image/reference.ts';
+import { isStopped } from '../stack/model.ts';
 import { serviceFault } from './service_fault.ts';
 
 /** A node's memory or disk is a fault from this share on. */
@@ -169,9 +170,10 @@ function serviceRow(
   const { Global, GlobalJob, ReplicatedJob } = Spec.Mode ?? {};
   const { State: update = '', Message = update } = UpdateStatus ?? {};
   const isJob = (GlobalJob ?? ReplicatedJob) !== undefined;
-  const usual = isJob
+  const running = isJob
     ? `job, ${ServiceStatus?.CompletedTasks ?? 0} completed`
     : familiarImage(Spec.TaskTemplate.ContainerSpec.Image);
+  const usual = isStopped(Spec) ? 'stopped' : running;
   const isUpdating = update === 'updating' || update === 'rollback_started';
   const measured = tasks.filter(({ NanoCPUs }) => NanoCPUs !== null);
   return {

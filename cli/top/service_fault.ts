@@ -2,6 +2,7 @@
 import { type JudgedTask, serviceFaults } from '../../shared/api/faults.ts';
 import type { Service, Task } from '../client/types.ts';
 import { lastFailures } from '../../shared/api/last_failures.ts';
+import { isStopped } from '../stack/model.ts';
 
 /** Empty when all is well. @param activeNodes ids of the nodes that take tasks */
 export function serviceFault(
@@ -19,6 +20,7 @@ export function serviceFault(
       : lastFailures(tasks, judged).filter(({ NodeID = '' }) => activeNodes.has(NodeID));
   const service = {
     isJob: (GlobalJob ?? ReplicatedJob) !== undefined,
+    isStopped: isStopped(Spec),
     wanted: (ServiceStatus?.DesiredTasks ?? 0) + uncounted.length,
     mayEnd: (Spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any',
     update: state === undefined ? undefined : { state, message: message ?? state },

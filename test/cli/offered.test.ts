@@ -76,6 +76,8 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'service runs': ['web'],
   'service scale': ['web=2'],
   'service update': ['--no-resolve-image', 'web'],
+  'stack exec': ['shop', 'web', 'ls'],
+  'stack run': ['shop', 'web'],
   'stack services': ['shop'],
   'swarm join': ['127.0.0.1:1'],
   'swarm join-token': ['worker'],

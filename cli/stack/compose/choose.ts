@@ -1,6 +1,6 @@
 // Chooses a project's files, folder, variables and name from flags, COMPOSE_ variables and default names.
 import { basename, dirname, join, resolve } from 'node:path';
-import { ComposeError } from './errors.ts';
+import { ComposeError, NoComposeFile } from './errors.ts';
 import { expand } from './expand.ts';
 import { type Files, STANDARD_INPUT } from './files.ts';
 import type { Tally } from './tally.ts';
@@ -83,7 +83,7 @@ function defaultFiles(start: string, files: Files, tally: Tally): readonly strin
       return override === undefined ? [main] : [main, override];
     }
     if (folder === dirname(folder)) {
-      throw new ComposeError(
+      throw new NoComposeFile(
         undefined,
         `no compose.yaml or docker-compose.yml in ${start} or above it. Name a file with -c`,
       );

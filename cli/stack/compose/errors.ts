@@ -29,6 +29,8 @@ export class ComposeError extends CliError {
   }
 }
 
+export class NoComposeFile extends ComposeError {}
+
 /** A sentence to append to a message, if one of the names is near the word. */
 export function suggestion(word: string, names: Iterable<string>): string {
   const near = word.length > LONGEST_NAME ? undefined : closest(word.toLowerCase(), [...names]);

@@ -3,16 +3,21 @@ import type { Context } from '../../context.ts';
 import { commaList, list, text, type Values } from '../../flags/flag.ts';
 import type { LoadOptions } from './load.ts';
 
-export const COMPOSE_FLAGS = {
+/** They find the project, and so its name. */
+export const PROJECT_FLAGS = {
   'compose-file': commaList('Path to a Compose file, or "-" to read from stdin (default compose.yaml)', 'c'),
   'env-file': list('Read variables from this file in place of .env'),
-  profile: list('Also take the services of this profile'),
   'project-directory': text('Folder of .env and of relative paths (default: that of the first file)'),
+};
+
+export const COMPOSE_FLAGS = {
+  ...PROJECT_FLAGS,
+  profile: list('Also take the services of this profile'),
 };
 
 export function loadOptions(
   context: Pick<Context, 'env' | 'stdin'>,
-  flags: Values<typeof COMPOSE_FLAGS>,
+  flags: Values<typeof PROJECT_FLAGS> & { readonly profile?: readonly string[] },
   name?: string,
 ): LoadOptions {
   return {
@@ -20,7 +25,7 @@ export function loadOptions(
     env: context.env,
     files: flags['compose-file'],
     envFiles: flags['env-file'],
-    profiles: flags.profile,
+    profiles: flags.profile ?? [],
     projectDirectory: flags['project-directory'],
     stdin: () => context.stdin,
   };

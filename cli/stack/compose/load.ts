@@ -8,13 +8,25 @@ import { ComposeError, type Place } from './errors.ts';
 import { type Disk, Files, LOCAL_DISK, STANDARD_INPUT } from './files.ts';
 import type { Project } from './project.ts';
 import { Tally } from './tally.ts';
-import { entriesOf, find, type KeyPath, type Literal, nearest, plain, type Scope } from './tree.ts';
+import {
+  entriesOf,
+  find,
+  itemsOf,
+  type KeyPath,
+  type Literal,
+  nearest,
+  plain,
+  type Scope,
+  textAt,
+} from './tree.ts';
 
 export interface LoadOptions extends Wishes {
   /** Wins over COMPOSE_PROJECT_NAME, `name:` and the folder's name. It is taken as it is. */
   readonly name?: string | undefined;
   /** Without any: COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
+  /** Keys of services that the user has named. Their profiles are active too. */
+  readonly services?: readonly string[];
   /** Called only if a file is `-`. */
   readonly stdin?: () => AsyncIterable<string | Buffer>;
   readonly cwd?: string;
@@ -44,7 +56,10 @@ export interface LoadedProject {
 export async function loadProject(options: LoadOptions): Promise<LoadedProject> {
   const { tree, files, scope, name } = await mergeFiles(options, { keepsVariables: false });
   const profiles = options.profiles?.length ? options.profiles : listIn(scope.variables('COMPOSE_PROFILES'));
-  const declared = completeProject(tree, files, name, profiles);
+  const implied = (options.services ?? [])
+    .flatMap((key) => itemsOf(find(tree, 'services', key, 'profiles')))
+    .flatMap((item) => textAt(item) ?? []);
+  const declared = completeProject(tree, files, name, [...profiles, ...implied]);
   return {
     project: withoutUnused(declared),
     inactive: entriesOf(find(tree, 'services'))
@@ -70,7 +85,30 @@ export async function loadUninterpolated(
   return { project: plain(tree), warnings: scope.tally.warnings };
 }
 
-async function mergeFiles(options: LoadOptions, { keepsVariables }: Pick<Scope, 'keepsVariables'>) {
+/**
+ * The project's name, and the keys of its services of all profiles. People stop a stack and read its logs without the
+ * passwords that a deploy needs, so there are no keys if the files cannot be merged.
+ */
+export async function outlineProject(
+  options: LoadOptions,
+): Promise<{ readonly name: string; readonly keys: readonly string[] }> {
+  const { files, paths, scope, name } = await openFiles(options, { keepsVariables: false });
+  try {
+    const tree = combine(
+      files,
+      paths.map((path) => ({ path })),
+      scope,
+    );
+    return { name, keys: entriesOf(tree && find(tree, 'services')).map(([key]) => key) };
+  } catch (error) {
+    if (error instanceof ComposeError) {
+      return { name, keys: [] };
+    }
+    throw error;
+  }
+}
+
+async function openFiles(options: LoadOptions, { keepsVariables }: Pick<Scope, 'keepsVariables'>) {
   const cwd = resolve(options.cwd ?? '.');
   const tally = new Tally();
   const files = new Files(options.disk ?? LOCAL_DISK, cwd, tally);
@@ -84,6 +122,11 @@ async function mergeFiles(options: LoadOptions, { keepsVariables }: Pick<Scope, 
     ...nameless,
     variables: (key) => (key === 'COMPOSE_PROJECT_NAME' ? name : variables(key)),
   };
+  return { files, paths, scope, name };
+}
+
+async function mergeFiles(options: LoadOptions, form: Pick<Scope, 'keepsVariables'>) {
+  const { files, paths, scope, name } = await openFiles(options, form);
   const tree = combine(
     files,
     paths.map((path) => ({ path })),

@@ -9,11 +9,12 @@ import {
   FILES_REMOVE_LABEL,
   PROJECT_PATH_LABEL,
 } from '../../../shared/api/shipped_files.ts';
+import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import { IMAGE_PATHS_LABEL } from '../../../shared/api/stack_names.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
 import { domainsOf } from '../../service/spec/domains.ts';
 import { specDifference } from '../../service/spec/spec_difference.ts';
-import { IMAGE_ID_LABEL, IMAGE_LABEL, mountsOf, volumeLabels, without } from '../model.ts';
+import { IMAGE_ID_LABEL, IMAGE_LABEL, isStopped, mountsOf, volumeLabels, without } from '../model.ts';
 
 /** The daemon or the last step of a deploy fills these in, or they mean nothing to a task that runs. */
 const FILLED_IN = new Set([
@@ -88,7 +89,7 @@ export function differences(before: ServiceSpec, after: ServiceSpec): readonly s
       if (had !== undefined && has !== undefined) {
         return [field, changedKeys(had, has)].filter(Boolean).join(': ');
       }
-      if (['Image', 'Mode', 'Replicas'].includes(field)) {
+      if (['Image', 'Mode', 'Replicas', 'State'].includes(field)) {
         return `${field}: ${old[field] ?? 'none'} -> ${next[field] ?? 'none'}`;
       }
       return SHOWN.has(field) && old[field] && next[field]
@@ -106,6 +107,7 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
     ...task,
     Image: imageText(spec),
     Mode: modeOf(spec),
+    State: isStopped(spec) ? 'stopped' : 'started',
     Replicas: spec.Mode?.Replicated?.Replicas,
     Job: spec.Mode?.ReplicatedJob,
     Ports: spec.EndpointSpec?.Ports,
@@ -119,7 +121,10 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
 }
 
 function ownLabels({ Labels }: ServiceSpec) {
-  return [IMAGE_LABEL, IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, DOMAIN_LABEL].reduce(without, Labels ?? {});
+  return [IMAGE_LABEL, IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, DOMAIN_LABEL, STOPPED_LABEL].reduce(
+    without,
+    Labels ?? {},
+  );
 }
 
 /** Of a field whose entries have names that may be shown. */

@@ -23,7 +23,7 @@ import { networkAmong, type PresentNetwork, planNetworks, unusedNetworks } from 
 import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { dataByName, referenceProblems } from './references.ts';
 import { withReruns } from './reruns.ts';
-import { type Step, scaleWarnings, stepOf, withReplicas } from './step.ts';
+import { scaleWarnings, type Step, stepOf, withReplicas, withWrittenMode } from './step.ts';
 
 export interface Plan extends Remarks {
   readonly stack: string;
@@ -70,7 +70,12 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
   const names = new Set(wanted.services.map(({ Name }) => Name));
   const leftSpecs = left.map(({ Spec }) => Spec);
   const release = {
-    services: [...wanted.services, ...leftSpecs.filter(({ Name }) => !names.has(Name))],
+    services: [
+      ...wanted.services,
+      ...leftSpecs
+        .filter(({ Name }) => !names.has(Name))
+        .map((spec) => withWrittenMode(spec, options.lastSpecs)),
+    ],
     networks: wanted.networks,
   };
   const specs = steps.map(({ spec }) => spec);

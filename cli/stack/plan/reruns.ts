@@ -1,7 +1,7 @@
 // Runs a migration again when its database is new, although its own spec stays the same. Pure.
 import type { Mount, ServiceSpec, Task } from '../../client/types.ts';
 import { dataMounts, dependenciesOf, isJob, isScheduled } from '../model.ts';
-import { replacesTasks, type Step } from './step.ts';
+import { onlyStarts, replacesTasks, type Step } from './step.ts';
 
 /**
  * @param steps each after those that it depends on
@@ -28,7 +28,7 @@ export function withReruns(
     if (passed !== undefined) {
       causes.set(spec.Name, passed);
     }
-    if (cause === undefined || action !== 'keep' || isScheduled(spec)) {
+    if (cause === undefined || (action !== 'keep' && !onlyStarts(step)) || isScheduled(spec)) {
       return step;
     }
     if (isJob(spec)) {
@@ -56,7 +56,7 @@ function beginsEmpty(step: Step): boolean {
     return false;
   }
   if (stored === undefined || writtenPlaces(spec).length === 0) {
-    return replacesTasks(step);
+    return replacesTasks(step) || onlyStarts(step);
   }
   return writtenPlaces(spec).some((place) => !writtenPlaces(stored.Spec).includes(place));
 }

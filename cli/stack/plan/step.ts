@@ -1,6 +1,6 @@
 // Decides what a deploy does to one service. Pure.
 import type { Service, ServiceSpec, Task } from '../../client/types.ts';
-import { isJob, isScheduled } from '../model.ts';
+import { isJob, isScheduled, isStopped } from '../model.ts';
 import { differences, isEquivalent, modeOf } from './difference.ts';
 import { hasSameTasks } from './lasting.ts';
 import { hasGivenUp, isDown } from './standing.ts';
@@ -32,6 +32,11 @@ export function replacesTasks({ action, spec, stored }: Step): boolean {
   );
 }
 
+/** True if the service is stopped, and its spec stays the same. That runs no job. */
+export function onlyStarts({ stored, changes }: Pick<Step, 'stored' | 'changes'>): boolean {
+  return stored !== undefined && isStopped(stored.Spec) && changes.length === 1;
+}
+
 export function stepOf(
   wanted: ServiceSpec,
   stored: Service | undefined,
@@ -45,6 +50,9 @@ export function stepOf(
   }
   const compared = withUpdateSettings(wanted, present);
   const changes = differences(stored.Spec, compared);
+  if (isJob(spec) && !isScheduled(spec) && onlyStarts({ stored, changes })) {
+    return { action: remedyFor(stored, tasks) === 'retry' ? 'retry' : 'update', spec, stored, changes };
+  }
   if (changes.length > 0) {
     const action = modeOf(spec) === modeOf(stored.Spec) ? 'update' : 'replace';
     return { action, spec, stored, changes, fallback };
@@ -78,6 +86,14 @@ export function withReplicas(
     isScheduled(spec) || (spec.Labels?.['skein.replicas-max'] !== undefined && asked !== 0 && present !== 0);
   const usual = (before === undefined && present) || Number(spec.Labels?.['skein.replicas-min']) || 1;
   return { ...spec, Mode: { Replicated: { Replicas: (isManaged ? present : undefined) ?? asked ?? usual } } };
+}
+
+/** For a service that the deploy leaves alone. The next one must still know whether its file had a number of replicas. */
+export function withWrittenMode(stored: ServiceSpec, lastSpecs: readonly ServiceSpec[] = []): ServiceSpec {
+  const last = lastSpecs.find(({ Name }) => Name === stored.Name);
+  return last?.Mode !== undefined && modeOf(last) === modeOf(stored)
+    ? { ...stored, Mode: last.Mode }
+    : stored;
 }
 
 /** @param wanted as the file has it */

@@ -40,7 +40,11 @@ export interface Rollout {
 }
 
 /** Creates what no task uses yet. If the daemon refuses a part, the others are removed again. */
-export async function createObjects({ context, plan, cluster }: Rollout): Promise<Ids> {
+export async function createObjects({
+  context,
+  plan,
+  cluster,
+}: Pick<Rollout, 'context' | 'plan' | 'cluster'>): Promise<Ids> {
   const { api } = context;
   const ids = idsIn(cluster);
   const made: string[] = [];
@@ -134,7 +138,7 @@ async function carrierOf(
   return `${repo}@${id}`;
 }
 
-function bodyOf({ name, labels, data, templating }: Payload): object {
+export function bodyOf({ name, labels, data, templating }: Payload): object {
   return {
     Name: name,
     Labels: labels,

@@ -7,6 +7,7 @@ import {
   DATA_KINDS,
   IMAGE_ID_LABEL,
   isJob,
+  isStopped,
   mountsOf,
   volumeLabels,
   withVolumeLabels,
@@ -56,7 +57,8 @@ export function requestOf({ action, spec, stored }: Step, ids: Ids): ServiceSpec
       ? { ...port, Name: withAddresses(port.Name ?? '', [ALL_ADDRESSES]) }
       : port,
   );
-  const isForced = action === 'retry' && !isJob(spec);
+  // Any update runs a job again, except the one that starts it.
+  const isForced = action === 'retry' && (!isJob(spec) || (before !== undefined && isStopped(before)));
   return {
     ...spec,
     TaskTemplate: { ...task, ForceUpdate: (before?.TaskTemplate.ForceUpdate ?? 0) + Number(isForced) },

@@ -1,0 +1,105 @@
+// Finds out which stack a command means, and which of its services. In a project's folder, the stack needs no name.
+import { shortName } from '../../../shared/api/stack_names.ts';
+import type { Client } from '../../client/client.ts';
+import type { Service } from '../../client/types.ts';
+import type { Context } from '../../context.ts';
+import { CliError, UsageError } from '../../errors.ts';
+import { text, type Values } from '../../flags/flag.ts';
+import { ComposeError, NoComposeFile, suggestion } from '../compose/errors.ts';
+import { loadOptions, PROJECT_FLAGS } from '../compose/flags.ts';
+import { serviceName } from '../model.ts';
+import { nothingFound, stackServices } from '../read_cluster.ts';
+
+export const TARGET_FLAGS = {
+  ...PROJECT_FLAGS,
+  stack: text("Name of the stack (default: that of this folder's project)"),
+};
+type ProjectFlags = Values<typeof PROJECT_FLAGS>;
+
+export interface Target {
+  readonly stack: string;
+  /** The arguments behind the stack's name. */
+  readonly words: readonly string[];
+}
+
+/** @returns undefined if there is no compose file @throws ComposeError */
+export async function folderProject(context: Context, flags: ProjectFlags) {
+  // Most commands with a name need no parser of YAML.
+  const { outlineProject } = await import('../compose/load.ts');
+  return outlineProject(loadOptions(context, flags)).catch((error: unknown) =>
+    error instanceof NoComposeFile ? undefined : Promise.reject(error),
+  );
+}
+
+export async function stackName(context: Context, flags: ProjectFlags, given?: string): Promise<string> {
+  const name = given ?? (await folderProject(context, flags))?.name;
+  if (name === undefined) {
+    throw new UsageError('name the stack, or run the command in the folder of its compose file');
+  }
+  return name;
+}
+
+/**
+ * For `[STACK] [SERVICE...]`.
+ * @param first what a word means that is both a stack and a service of the folder's project
+ */
+export async function findTarget(
+  context: Context,
+  { flags, args }: { readonly flags: Values<typeof TARGET_FLAGS>; readonly args: readonly string[] },
+  first: 'stack' | 'service' = 'service',
+): Promise<Target> {
+  const [word, ...words] = args;
+  if (flags.stack !== undefined || word === undefined) {
+    return { stack: await stackName(context, flags, flags.stack), words: args };
+  }
+  const isStack = (await stackServices(context.api, word)).length > 0;
+  // A mistake in some file must not keep a command from a stack that it names.
+  const project =
+    isStack && first === 'stack'
+      ? undefined
+      : await folderProject(context, flags).catch((error: unknown) =>
+          isStack && error instanceof ComposeError ? undefined : Promise.reject(error),
+        );
+  if (project === undefined) {
+    return { stack: word, words };
+  }
+  const deployed = await stackServices(context.api, project.name);
+  if (serviceAmong(deployed, project.name, word) !== undefined || project.keys.includes(word)) {
+    return { stack: project.name, words: args };
+  }
+  if (!isStack && word !== project.name) {
+    const hint = suggestion(word, project.keys);
+    throw new CliError(`${nothingFound(word).message}, and ${project.name} has no such service${hint}`);
+  }
+  return { stack: word, words };
+}
+
+/** By its key in the file, or by its full name. */
+export function serviceAmong(services: readonly Service[], stack: string, word: string): Service | undefined {
+  const named = (name: string) => services.find(({ Spec }) => Spec.Name === name);
+  return named(serviceName(stack, word)) ?? named(word);
+}
+
+export interface Choice {
+  readonly stack: string;
+  readonly all: readonly Service[];
+  /** All, if no word names one. */
+  readonly chosen: readonly Service[];
+}
+
+export async function chooseServices(api: Client, { stack, words }: Target): Promise<Choice> {
+  const all = await stackServices(api, stack);
+  if (all.length === 0) {
+    throw nothingFound(stack);
+  }
+  const named = words.map((word) => serviceAmong(all, stack, word) ?? noSuchService(stack, word, all));
+  return { stack, all, chosen: words.length === 0 ? all : [...new Set(named)] };
+}
+
+export function noSuchService(stack: string, word: string, all: readonly Service[]): never {
+  const hint = suggestion(
+    word,
+    all.map(({ Spec }) => shortName(stack, Spec.Name)),
+  );
+  throw new CliError(`stack ${stack} has no service ${word}: see \`skein stack services ${stack}\`${hint}`);
+}

@@ -1,0 +1,120 @@
+// skein stack run: runs one command in a new container of a service, and ends with its exit code.
+import { randomBytes } from 'node:crypto';
+import { shortName } from '../../shared/api/stack_names.ts';
+import type { ServiceSpec } from '../client/types.ts';
+import { defineCommand } from '../command.ts';
+import type { Context } from '../context.ts';
+import { CliError, UsageError } from '../errors.ts';
+import { text, toggle } from '../flags/flag.ts';
+import { resolveEnvironment } from '../opts/pairs.ts';
+import { shellWords } from '../opts/resources.ts';
+import { COMPOSE_FLAGS } from './compose/flags.ts';
+import { runOneOff } from './daily/one_off.ts';
+import { oneOffSpec } from './daily/one_off_spec.ts';
+import { withDependencies } from './daily/order.ts';
+import { findOrigin } from './daily/origin.ts';
+import { PROCESS_FLAGS, splitCommand, wantsTerminal } from './daily/process_flags.ts';
+import { narrowed } from './daily/selection.ts';
+import { requireFeature, startServices } from './daily/switch.ts';
+import { findTarget, TARGET_FLAGS } from './daily/target.ts';
+import { type ClusterState, dependenciesOf, isJob, isStopped, SILENT } from './model.ts';
+import { makePlan } from './plan/plan.ts';
+import { readCluster, withForeignData } from './read_cluster.ts';
+
+const ID_BYTES = 3;
+
+export const command = defineCommand({
+  usage: 'stack run [OPTIONS] [STACK] SERVICE [COMMAND] [ARG...]',
+  summary: 'Run a one-off command in a new container of a service',
+  examples: [
+    ['stack run web ./manage.py migrate', "with the service's image, secrets, networks and data"],
+    ['stack run db psql -h db -U postgres < dump.sql', 'with input'],
+    ['stack run --entrypoint sh tools', 'a shell in a service of a profile that is not deployed'],
+  ],
+  flags: {
+    ...COMPOSE_FLAGS,
+    ...TARGET_FLAGS,
+    ...PROCESS_FLAGS,
+    build: toggle("Build the service's image first"),
+    entrypoint: text('Override the entrypoint of the service'),
+    'no-deps': toggle('Do not start the services that it depends on'),
+    quiet: toggle('Suppress progress output', 'q'),
+    rm: toggle('As in Compose. The container is always removed'),
+    'with-registry-auth': toggle('Send registry authentication details to the node'),
+  },
+  args: { min: 1 },
+  interspersed: false,
+  async run(context, call) {
+    const { flags } = call;
+    if (flags['compose-file'].includes('-')) {
+      throw new UsageError('standard input belongs to the command: give -c the path of a file');
+    }
+    const tty = wantsTerminal(context, flags);
+    const target = await findTarget(context, call);
+    const { key, words } = splitCommand(target.words);
+    if (flags.entrypoint?.trim() === '' && words.length === 0) {
+      throw new UsageError('an empty --entrypoint needs a command');
+    }
+    const own = await readCluster(context.api, target.stack);
+    requireFeature(own.nodes, 'run', 'node');
+    const origin = await findOrigin(context, own, key, flags);
+    const usualEntrypoint = origin.lacksEntrypoint && words.length > 0 ? [] : undefined;
+    const deployed = own.services.find(({ Spec }) => Spec.Name === origin.spec.Name);
+    const spec = oneOffSpec(
+      origin.spec,
+      {
+        id: randomBytes(ID_BYTES).toString('hex'),
+        words,
+        entrypoint: flags.entrypoint === undefined ? usualEntrypoint : shellWords(flags.entrypoint),
+        env: resolveEnvironment(flags.env, context.env),
+        user: flags.user,
+        workdir: flags.workdir,
+        tty,
+        stdin: flags.interactive,
+      },
+      own.tasks.filter(({ ServiceID }) => ServiceID === deployed?.ID),
+    );
+    // Only a deploy replaces a network whose settings have changed.
+    const networks = origin.wanted.networks.filter(
+      ({ Name }) => !own.networks.some((one) => one.Name === Name),
+    );
+    const wanted = narrowed({ ...origin.wanted, networks }, [spec]);
+    const cluster = await withForeignData(context.api, own, wanted);
+    const spared = new Set(own.services.map(({ Spec }) => Spec.Name));
+    const plan = makePlan(wanted, cluster, { prune: false, spared });
+    const [step] = plan.steps;
+    if (step === undefined || plan.problems.length > 0) {
+      throw new CliError(plan.problems.join('\n'));
+    }
+    if (!flags['no-deps']) {
+      // Standard output belongs to the command.
+      await startDependencies(
+        { ...context, stdout: flags.quiet ? SILENT : context.stderr },
+        origin.spec,
+        own,
+      );
+    }
+    return runOneOff(context, { step, plan, cluster, withRegistryAuth: flags['with-registry-auth'] });
+  },
+});
+
+/** As in Compose, they run on afterwards. It deploys none, because that would be a release which nobody has seen. */
+async function startDependencies(
+  context: Context,
+  spec: ServiceSpec,
+  { stack, services: all }: ClusterState,
+): Promise<void> {
+  const specs = all.map(({ Spec }) => Spec);
+  const deployed = new Set(specs.map(({ Name }) => Name));
+  const direct = dependenciesOf(spec, deployed).map(({ name }) => name);
+  const missing = direct.filter((name) => !deployed.has(name) && name.startsWith(`${stack}_`));
+  if (missing.length > 0) {
+    const keys = missing.map((name) => shortName(stack, name)).join(' ');
+    throw new CliError(
+      `${spec.Name} depends on services that are not deployed: run \`skein stack deploy ${stack} ${keys}\`, or add --no-deps`,
+    );
+  }
+  const needed = withDependencies(direct, specs);
+  const chosen = all.filter(({ Spec }) => needed.has(Spec.Name) && isStopped(Spec) && !isJob(Spec));
+  await startServices(context, { stack, all, chosen }, {});
+}
