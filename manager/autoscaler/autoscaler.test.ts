@@ -39,6 +39,12 @@ it('scales with one write, and keeps the spec that a rollback returns to', async
   expect(store.version).toBe(before + 1);
 });
 
+it('leaves a stopped service its number of replicas', async () => {
+  const { clock, web } = await scene({ ...OWN, 'skein.stopped': 'true' });
+  await clock.advance(100_000);
+  expect(web()?.spec.mode).toEqual({ kind: 'replicated', replicas: 1 });
+});
+
 it('removes its status and rests when the labels are gone', async () => {
   const { clock, api, context, web } = await scene(OWN);
   await clock.advance(30_000);

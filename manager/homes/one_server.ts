@@ -1,6 +1,6 @@
 // One database, one server. Finds the first copy of a program that a task would run beside, on the same files or on an
 // empty twin of them. The scheduler, the control API and the doctor ask here, through second_server.ts. Pure.
-import { isOneOff } from '../../shared/api/one_off.ts';
+import { isOneOff, ONE_OFF_LABEL } from '../../shared/api/one_off.ts';
 import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { isImageVolume } from '../../shared/image_volumes.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
@@ -229,6 +229,9 @@ function isSameProgram({ task, service }: Seeker, other: ServiceSpec, { isDataba
   );
   if (!isSameCommand(mine, theirs) && (isTool || !isDatabase)) {
     return false;
+  }
+  if (service.labels[ONE_OFF_LABEL] === other.name || other.labels[ONE_OFF_LABEL] === service.name) {
+    return true;
   }
   // A built image is named after its stack, so the name in the file counts too.
   const isNamesake = stackOf(service) !== undefined && nameInFile(service) === nameInFile(other);

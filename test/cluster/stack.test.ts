@@ -436,7 +436,8 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       expect.stringMatching(/ok +wrong_good +completed/),
       expect.stringMatching(/exit \(4\)\n {2}\| no luck/),
     ]);
-    expect(await folder.skein('stack logs wrong')).toMatch(/wrong_bad\.1.*no luck\nwrong_good\.1.*fine/);
+    const logs = (await folder.skein('stack logs wrong')).trimEnd().split('\n');
+    expect(logs.sort().join('\n')).toMatch(/wrong_bad\.1.*no luck\nwrong_good\.1.*fine/);
     folder.write(
       compose(
         { bad: { ...once('true'), deploy: QUICK, volumes: ['outer:/v'] } },

@@ -191,7 +191,9 @@ describe('a one-off command', () => {
   it('can only read a live database, and is refused if it is the server', async () => {
     await loops.create('db', { ...replicas(1), ...running({ mounts: [DATABASE] }) });
     await expect(run({ mounts: [DATABASE] })).rejects.toThrow('would be a second server');
-    expect(await run({ mounts: [DATABASE], args: ['mysqld'] })).toContain('can only read it');
+    expect(await run({ mounts: [DATABASE], args: ['mysqld'], image: 'newer:1' })).toContain(
+      'can only read it',
+    );
     expect([where('db-run'), isReadOnly()]).toEqual([where('db'), true]);
   });
 

@@ -71,6 +71,7 @@ test('a change on one node leaves the other columns and the colours as they are'
 test.each<[string, Partial<ServiceSummary>, Partial<TaskSummary>[]]>([
   ['running', { Running: 2 }, [{ State: 'failed' }, {}, { Slot: 2 }]],
   ['stopped', { Wanted: 0, Running: 0 }, []],
+  ['stopped', { Stopped: true, Mode: 'replicated-job' }, [{ State: 'failed' }]],
   ['waiting', {}, [{ State: 'pending', Error: 'no suitable node' }]],
   ['failing', {}, [{ State: 'failed' }, { State: 'ready', DesiredState: 'ready' }]],
   ['failing', { Wanted: 1, Running: 0 }, [{ State: 'complete' }, { State: 'ready', DesiredState: 'ready' }]],

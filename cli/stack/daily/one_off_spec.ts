@@ -31,7 +31,8 @@ const KEPT_LABELS = [
 ];
 /** Labels of other programs, such as Traefik, would route requests to the container. */
 const OWN_LABEL = /^(?:skein|com\.docker)\./;
-const SERVING_LABEL = /^skein\.(?:ready|backup)(?:\.|$)/;
+/** These are about the service's own program. */
+const SERVING_LABEL = /^skein\.(?:ready|backup|post-start|pre-stop)(?:\.|$)/;
 
 export interface OneOffWish {
   /** Six characters that no other command has. */
