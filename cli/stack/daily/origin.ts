@@ -1,5 +1,6 @@
 // Finds the service that a one-off command copies. As in Compose, that is the one in the compose file. Away from the
 // project's folder it is the one that is deployed.
+import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import { shortName } from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
@@ -9,7 +10,7 @@ import { type COMPOSE_FLAGS, loadOptions } from '../compose/flags.ts';
 import { loadProject } from '../compose/load.ts';
 import { goalOf } from '../deploy.ts';
 import { isBuiltImage } from '../images.ts';
-import { type ClusterState, serviceName, type WantedStack } from '../model.ts';
+import { type ClusterState, mountsOf, serviceName, volumeLabels, type WantedStack } from '../model.ts';
 import { withLasting } from '../plan/lasting.ts';
 import { namedServices } from '../plan/plan.ts';
 import { nothingFound } from '../read_cluster.ts';
@@ -81,11 +82,20 @@ async function fromFile(context: Context, cluster: ClusterState, key: string, fl
     stored === undefined
       ? withoutReplicaVolumes(spec, cluster.stack, key)
       : { ...withLasting(spec, stored.Spec, tasks), Mode: stored.Spec.Mode ?? {} };
+  const kept = withDeployedFiles(
+    whole,
+    cluster.services.map(({ Spec }) => Spec),
+  );
+  const archives = new Set(mountsOf(kept).map((mount) => volumeLabels(mount)[FILES_LABEL]));
+  for (const labels of mountsOf(whole)
+    .map(volumeLabels)
+    .filter((one) => !archives.has(one[FILES_LABEL]))) {
+    context.stderr.write(
+      `The command gets ${labels[PROJECT_PATH_LABEL]} as it is deployed. Your changes there need a deploy.\n`,
+    );
+  }
   return {
-    spec: withDeployedFiles(
-      whole,
-      cluster.services.map(({ Spec }) => Spec),
-    ),
+    spec: kept,
     wanted,
     lacksEntrypoint: loaded.project.services[key]?.entrypoint?.join('') === '',
   };
