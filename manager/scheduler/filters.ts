@@ -1,4 +1,5 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
+import { composeKeysIn } from '../../shared/container/compose_keys.ts';
 import { memoWith } from '../../shared/memo.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
@@ -20,6 +21,8 @@ export interface Filter {
     | 'port-address'
     | 'devices'
     | 'paths'
+    | 'provider'
+    | 'compose-keys'
     | 'max-replicas';
   /** False when the filter can refuse no node for this demand. */
   readonly applies: (demand: Demand) => boolean;
@@ -81,6 +84,12 @@ export const FILTERS: readonly Filter[] = [
     applies: ({ hasBoundPort }) => hasBoundPort,
     admits: (_demand, { node }) => hasFeature(node, 'stacks'),
     explain: onNodes('skein is too old for a port on one address'),
+  },
+  {
+    name: 'compose-keys',
+    applies: ({ spec }) => composeKeysIn(spec.container.labels).length > 0,
+    admits: (_demand, { node }) => hasFeature(node, 'compose-keys'),
+    explain: onNodes('skein is too old for hooks or a shared network'),
   },
   {
     name: 'max-replicas',

@@ -63,8 +63,8 @@ export class HomePlacement {
     }
     const leftMs = service.meta.createdAt + STACK_WAIT_LIMIT_MS - storeNow;
     if (followsCompose(service.spec)) {
-      const isWhole = listInLabel(service.spec, DATA_GROUP_LABEL).every(
-        (name) => view.byName('service', name).length > 0,
+      const isWhole = listInLabel(service.spec, DATA_GROUP_LABEL).every((name) =>
+        view.byName('service', name).some((member) => hasJoined(member, service)),
       );
       return isWhole ? 0 : Math.min(leftMs, STACK_QUIET_MS);
     }
@@ -212,6 +212,15 @@ export class HomePlacement {
   private refusal(entry: NodeEntry): Filter | undefined {
     return refusal(this.filters, this.demand, entry);
   }
+}
+
+/** A member that is older than the service gets the common data by an update, which may still be on its way. */
+function hasJoined(member: Service, { meta, spec }: Service): boolean {
+  const sources = new Set(spec.task.container.mounts.map(({ source }) => source));
+  return (
+    member.meta.createdAt >= meta.createdAt ||
+    member.spec.task.container.mounts.some(({ source }) => sources.has(source))
+  );
 }
 
 function waitsForData(explanation: string): DataNode {

@@ -41,7 +41,9 @@ const WORDS: Readonly<Record<Filter['name'], (demand: Demand, entry: NodeEntry) 
       .map((port) => `has another task on host port ${port}`),
   'port-address': () => ['needs an upgrade for a port on one address'],
   devices: () => ['lacks a device'],
-  paths: () => [],
+  provider: () => ['does not run the service whose network it joins'],
+  paths: () => ['lacks a bound path'],
+  'compose-keys': () => ['needs an upgrade for hooks or a shared network'],
   'max-replicas': ({ spec, serviceId }, entry) => [
     `has ${counted(entry.serviceLoad(serviceId), 'replica')} already, and --replicas-max-per-node is ${spec.placement?.maxReplicas}`,
   ],

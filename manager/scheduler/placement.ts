@@ -12,6 +12,7 @@ import { HomePlacement } from './home_placement.ts';
 import { awaitAnswers, deviceFilters, LOOK_AGAIN_MS } from './host_paths.ts';
 import type { NodeResources } from './node_resources.ts';
 import type { NodeEntry } from './node_entry.ts';
+import { providerFilters } from './provider_filter.ts';
 import { compareNodes, Spread } from './spread.ts';
 
 export interface Assignment {
@@ -51,12 +52,13 @@ export function placeGroup(
   if (devices === undefined) {
     return { assignments: [], unplaced: group.map((task) => ({ task, ...awaitAnswers(task) })) };
   }
-  const filters = [...filtersFor(demand), ...devices];
+  const changing = [...devices, ...(sources === undefined ? [] : providerFilters(sources, demand))];
+  const filters = [...filtersFor(demand), ...changing];
   const plan =
     sources === undefined || demand.spec.container.mounts.length === 0
       ? spreadOut(resources, group, { demand, filters, now })
       : placeWithData({ ...sources, resources }, group, { demand, filters, now }, changed);
-  return devices.length === 0
+  return changing.length === 0
     ? plan
     : { ...plan, unplaced: plan.unplaced.map((one) => ({ retryInMs: LOOK_AGAIN_MS, ...one })) };
 }

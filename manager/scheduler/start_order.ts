@@ -4,6 +4,7 @@ import { policyProblem } from '../../shared/container/host_access.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
+import { providerWait } from '../start_order/providers.ts';
 import { type OrderWait, taskWait } from '../start_order/waits.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
@@ -20,7 +21,7 @@ export function holdOf(task: Task, view: ReadView, now: number): OrderWait | und
   if (denial !== undefined) {
     return { names: [POLICY], reason: `waiting because ${denial}` };
   }
-  return taskWait(view, task, now);
+  return taskWait(view, task, now) ?? providerWait(view, task, now);
 }
 
 export class StartOrder {

@@ -4,6 +4,7 @@ import { bytesOf } from '../formats/amount_text.ts';
 import type { ContainerSpec } from '../model/container.ts';
 import type { Labels } from '../model/meta.ts';
 import { cleanTarget } from '../mount_target.ts';
+import { HOOK_LABELS, hooksOf } from './hooks.ts';
 
 /** Each has the container label `skein.NAME`. */
 const LABELLED = ['privileged', 'devices', 'pid', 'ipc', 'shm-size'] as const;
@@ -91,8 +92,13 @@ export function hostAccessProblems(labels: Labels): readonly string[] {
 }
 
 export function privilegesOf({ labels, capabilityAdd }: ContainerSpec): readonly Privilege[] {
+  const hasPrivilegedHook = HOOK_LABELS.some((key) =>
+    hooksOf(labels, key).some(({ privileged }) => privileged),
+  );
   return PRIVILEGES.filter((name) =>
-    name === 'capabilities' ? capabilityAdd.length > 0 : Object.keys(read(labels, name) ?? {}).length > 0,
+    name === 'capabilities'
+      ? capabilityAdd.length > 0
+      : Object.keys(read(labels, name) ?? {}).length > 0 || (name === 'privileged' && hasPrivilegedHook),
   );
 }
 

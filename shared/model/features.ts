@@ -59,6 +59,8 @@ const FEATURES = [
   'stack-data',
   // Stopped services, and one-off commands. A node that lists it lets a client start the task of such a command.
   'stack-commands',
+  // Hooks after a container's start and before its stop, and tasks in the network of another task.
+  'compose-keys',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

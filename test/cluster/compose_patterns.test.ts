@@ -1,9 +1,11 @@
-// What compose files need of real nodes: ports on one address, fixed addresses, container names, and checks by own name.
-import { expect, test } from 'vitest';
+// What compose files need of real nodes: ports on one address, fixed addresses, container names, checks by own name,
+// hooks, and the network of another service.
+import { afterAll, expect, test } from 'vitest';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { useDocker } from './support/docker.ts';
 import { eventually } from './support/eventually.ts';
 import { lab, stateOf, subnet } from './support/lab.ts';
+import { StackFolder } from './support/stack_folder.ts';
 
 const cluster = useCluster({ managers: 1, workers: 1 });
 const docker = useDocker('h1');
@@ -94,4 +96,101 @@ test('docker stack deploy waits for no schedule and keeps autoscaled replicas', 
   await docker('service scale -d shop_web=2');
   await deploy(web);
   expect(await docker('service inspect -f {{.Spec.Mode.Replicated.Replicas}} shop_web')).toBe('2');
+});
+
+const folder = new StackFolder();
+afterAll(() => folder.remove());
+const BOX = { image: WEB_IMAGE, init: true, command: 'sleep 600' };
+const inside = async (name: string, line: string) =>
+  (await folder.skein(`exec ${name}.1 sh -c`, line)).trim();
+const deploy = (stack: string, file: object) => {
+  folder.write({ 'compose.yaml': JSON.stringify(file) });
+  return folder.skein(`stack deploy --resolve-image never --timeout 90s ${stack}`);
+};
+
+test("a stack has its own name server, hooks, the host's /proc and the labels of Compose", async () => {
+  const post_start = [
+    {
+      command: ['sh', '-c', 'echo $$WORD $$(id -un) $$PWD >note'],
+      user: 'nobody',
+      working_dir: '/tmp',
+      environment: ['WORD=hi'],
+    },
+    { command: ['sh', '-c', 'sleep 600 &'] },
+  ];
+  await deploy('keys', {
+    services: {
+      names: { ...BOX, networks: { default: { ipv4_address: '10.46.0.53' } } },
+      app: { ...BOX, dns: ['10.46.0.53'], domainname: 'lan', post_start },
+      agent: {
+        ...BOX,
+        network_mode: 'host',
+        volumes: ['/proc:/proc'],
+        deploy: { placement: { constraints: ['node.role==manager'] } },
+      },
+    },
+    networks: { default: { ipam: { config: [{ subnet: '10.46.0.0/24' }] } } },
+  });
+  expect(await inside('keys_app', 'cat /tmp/note /proc/sys/kernel/domainname')).toBe('hi nobody /tmp\nlan');
+  expect(await inside('keys_agent', `hostname; ls -d /proc/${process.pid}`)).toBe(`h1\n/proc/${process.pid}`);
+  expect(await docker('ps --filter label=com.docker.compose.service=agent --format {{.Names}}')).toContain(
+    'keys_agent.1',
+  );
+  // Nothing listens there, so the kernel counts each query under NoPorts.
+  await eventually('a query reaches the name server', 20_000, async () => {
+    await inside('keys_app', 'nslookup -type=a far.example; true');
+    expect(
+      Number(await inside('keys_names', "awk '/^Udp: [0-9]/ {print $3}' /proc/net/snmp")),
+    ).toBeGreaterThan(0);
+    return true;
+  });
+});
+
+test('a guest has no network but that of its provider, and follows each of its tasks', async () => {
+  const volumes = ['notes:/notes'];
+  const note = (word: string) => [{ command: ['sh', '-c', `echo ${word} >>/notes/order`] }];
+  const awaitCut =
+    'while [ -e /notes/linger ] && ip link | grep -q eth0; do sleep 0.1; done; echo $$(ip link | grep -c eth0) >/notes/links';
+  const file = (version: number) => ({
+    services: {
+      vpn: {
+        image: WEB_IMAGE,
+        init: true,
+        command: 'httpd -f -h /www',
+        volumes,
+        environment: { version },
+        pre_stop: note('vpn'),
+        deploy: { restart_policy: { delay: '10ms' } },
+      },
+      app: {
+        ...BOX,
+        network_mode: 'service:vpn',
+        volumes,
+        restart: 'no',
+        pre_stop: [...note('app'), { command: ['sh', '-c', awaitCut] }],
+      },
+    },
+    volumes: { notes: {} },
+  });
+  const namespaceOf = (name: string) => inside(name, 'readlink /proc/self/ns/net; hostname');
+  const guestOf = () => inside('tunnel_app', 'cat /proc/1/stat | cut -d" " -f22');
+  const joined = (before = '') =>
+    eventually('a new guest has joined', 60_000, async () => {
+      const guest = await guestOf();
+      expect(guest).not.toBe(before);
+      expect(await namespaceOf('tunnel_app')).toBe(await namespaceOf('tunnel_vpn'));
+      await inside('tunnel_app', 'wget -qO- http://127.0.0.1/');
+      return guest;
+    });
+  await deploy('tunnel', file(1));
+  const first = await joined();
+
+  await deploy('tunnel', file(2));
+  const second = await joined(first);
+  expect(await inside('tunnel_app', 'cat /notes/order /notes/links')).toBe('app\nvpn\n1');
+
+  // After a crash the guest still runs its hook, but has lost the provider's interface.
+  await inside('tunnel_vpn', 'touch /notes/linger; (sleep 0.2; killall httpd) >/dev/null 2>&1 &');
+  await joined(second);
+  expect(await inside('tunnel_app', 'rm /notes/linger; cat /notes/links')).toBe('0');
 });

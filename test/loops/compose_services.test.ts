@@ -253,3 +253,65 @@ it('an older node gets no task with a host port on one address, and prevents new
   expect(errors()).toContain('too old');
   await expect(loops.create('web', publishing('@127.0.0.1', 'host'))).rejects.toThrow('upgrade');
 });
+
+const guestOf = (provider: string) =>
+  single(
+    { labels: { 'skein.network-of': provider } },
+    { networks: [{ target: 'none', aliases: [], driverOptions: {} }] },
+  );
+
+it.each(['service:vpn', 'container:tunnel'])(
+  'a guest of %s follows it from node to node',
+  async (provider) => {
+    const vpn = (id: string) => ({ ...single({}, on(id)), labels: { 'skein.container-name': 'tunnel' } });
+    await loops.create('vpn', vpn('n2'));
+    await loops.create('db', guestOf(provider));
+    expect(where()).toBe('n2');
+    await changeNode('n2', drained);
+    await pass();
+    expect([where(), errors()]).toEqual(['', expect.stringContaining('waiting for the network of')]);
+    await loops.change('vpn', vpn('n3'));
+    await pass();
+    expect(where()).toBe('n3');
+  },
+);
+
+it.each([
+  ['no service has the container_name', guestOf('container:nobody')],
+  ['write service:NAME', guestOf('vpn')],
+  ['has no network of its own', guestOf('service:db')],
+  ['only the network none', single({ labels: { 'skein.network-of': 'service:vpn' } })],
+  ['invalid hooks', single({ labels: { 'skein.pre-stop': '[{"command":[]}]' } })],
+  [
+    'does not allow privileged',
+    single({ labels: { 'skein.pre-stop': '[{"command":["a"],"privileged":true}]' } }),
+  ],
+])('a spec is refused with "%s"', async (text, spec) => {
+  await expect(loops.create('db', spec)).rejects.toThrow(text);
+});
+
+it('an older node gets no task with hooks, and prevents new ones', async () => {
+  const hooked = single({ labels: { 'skein.post-start': '[{"command":["ls"]}]' } });
+  await loops.create('db', { ...hooked, mode: { kind: 'global' } });
+  await loops.store.update((tx) => tx.create('node', node({ id: 'old' })));
+  await pass();
+  expect([where(), errors()]).toEqual([NODES.join(), expect.stringContaining('too old')]);
+  await expect(loops.create('web', hooked)).rejects.toThrow('upgrade');
+});
+
+it.each(NODES)(
+  'new data waits for the update of an older member of its group, which has its home on %s',
+  async (id) => {
+    const volume = (source: string) =>
+      ({ type: 'volume', source, target: `/${source}`, readOnly: false }) as const;
+    await loops.create('db', single({ mounts: [volume('old')] }, on(id)));
+    await pass();
+    await loops.create('vpn', {
+      ...single({ mounts: [volume('new')] }),
+      labels: { ...COMPOSE, 'skein.data-group': 'vpn,db' },
+    });
+    await loops.change('db', single({ mounts: [volume('old'), { ...volume('new'), readOnly: true }] }));
+    await pass();
+    expect([where(), where('vpn')]).toEqual([id, id]);
+  },
+);

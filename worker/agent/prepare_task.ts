@@ -18,10 +18,17 @@ import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import { EarlySandbox } from './early_sandbox.ts';
+import { isGuest, type SharedNetworks } from './shared_networks.ts';
 import { shipFiles } from './ship_files.ts';
 import { missingPaths, noteVolumes, withLastingVolumes } from './stack_data.ts';
 import type { StartLine } from './start_line.ts';
-import { type PayloadSource, attachRequest, taskContainer, payloadsOf } from './task_container.ts';
+import {
+  type PayloadSource,
+  attachRequest,
+  guestOptions,
+  taskContainer,
+  payloadsOf,
+} from './task_container.ts';
 
 export interface PrepareDependencies {
   readonly clock: Clock;
@@ -33,6 +40,7 @@ export interface PrepareDependencies {
   readonly guardMounts?: MountGuard;
   readonly payloads: PayloadSource;
   readonly line: StartLine;
+  readonly shared: SharedNetworks;
   readonly node: () => TemplateNode;
   /** Of this node. Absent: none. */
   readonly genericResources?: readonly GenericResource[];
@@ -71,7 +79,7 @@ export async function prepareTask(
     .ensure(spec.image, {
       signal,
       onProgress,
-      onTransfer: () => early.begin(),
+      onTransfer: () => (isGuest(task) ? undefined : early.begin()),
       ...(spec.imagePin !== undefined && { pin: spec.imagePin }),
       ...(auth !== undefined && { auth }),
     })
@@ -79,7 +87,8 @@ export async function prepareTask(
       await early.finish();
       throw error;
     });
-  const made = early.finish();
+  const joined = isGuest(task) ? await dependencies.shared.join(task, signal) : undefined;
+  const made = joined === undefined ? early.finish() : Promise.resolve(joined.sandbox);
   // Before the wait, so that the image stays, and so that tasks that come together share one write of the image index.
   const held = images.hold(image.id, task.id);
   const create = async (): Promise<Pick<PreparedTask, 'ports' | 'warnings'>> => {
@@ -94,7 +103,11 @@ export async function prepareTask(
     signal.throwIfAborted();
     const { defaultLogDriver } = runtime;
     const parts = { task, spec, image, lowerDirs, sandbox, mounts, defaultLogDriver, ...files };
-    const warnings = [...(await missingPaths(task)), ...(await runtime.create(taskContainer(parts)))];
+    const desired = {
+      ...taskContainer(parts),
+      ...(joined && guestOptions(joined.provider, dependencies.node())),
+    };
+    const warnings = [...(await missingPaths(task)), ...(await runtime.create(desired))];
     for (const warning of [...platformWarnings(image), ...warnings]) {
       dependencies.log.warn({ task: task.id }, warning);
     }

@@ -8,6 +8,7 @@ import {
   TMPFS_OPTION,
 } from '../../shared/api/stack_labels.ts';
 import { shortName } from '../../shared/api/stack_names.ts';
+import { POST_START_LABEL, PRE_STOP_LABEL } from '../../shared/container/hooks.ts';
 import { hostAccessOf } from '../../shared/container/host_access.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';
@@ -21,6 +22,7 @@ import type { Id, Labels } from '../../shared/model/meta.ts';
 import type { Config, Secret } from '../../shared/model/secret.ts';
 import { resourceVariables } from '../../shared/model/placement/named_resources.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
+import { expandSpec, type TemplateNode } from '../../shared/task_template.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { AttachRequest, Sandbox } from '../network/api.ts';
 import { hostAddressesOf } from '../network/desired/bound_port.ts';
@@ -42,9 +44,11 @@ export function hostnameOf(task: ContainerTask, spec: ContainerSpec): string {
 
 /** The labels of a task's container: those of the spec, and those that Compose and Swarm would add. */
 export function containerLabels(task: ContainerTask): Labels {
+  // Hooks may hold passwords, and a container's labels reach events and logs.
+  const { [POST_START_LABEL]: _start, [PRE_STOP_LABEL]: _stop, ...own } = task.spec.container.labels;
   return {
     ...composeLabels(task),
-    ...task.spec.container.labels,
+    ...own,
     'com.docker.swarm.node.id': task.nodeId,
     'com.docker.swarm.service.id': task.serviceId,
     'com.docker.swarm.service.name': task.serviceName,
@@ -149,6 +153,14 @@ export function taskContainer(parts: {
   });
   // No client is attached when it starts, and later ones come and go. Only a one-off command has one client.
   return { ...desired, leaveStdinOpen: !isOneOff(task), host: hostOptionsOf(task), ...swapOf(task) };
+}
+
+/** As in Docker, a guest has the hostname, the /etc/hosts and the resolv.conf of its provider. */
+export function guestOptions(
+  provider: ContainerTask,
+  node: TemplateNode,
+): Pick<DesiredContainer, 'hostname' | 'joined'> {
+  return { hostname: hostnameOf(provider, expandSpec(provider, node)), joined: { networkOf: provider.id } };
 }
 
 /** The task's swap in the form that plain containers have, where it counts together with the memory. */

@@ -90,6 +90,12 @@ export type TaskEvent =
   | { readonly kind: 'prepared' }
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
   | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)
+  /** A hook after the start has failed, and is tried again. */
+  | { readonly kind: 'hook-retried'; readonly error: string }
+  /** The stop signal waits for guests or hooks. */
+  | { readonly kind: 'stop-delayed'; readonly limitMs: number }
+  /** The delayed signal is sent, so the grace period begins. */
+  | { readonly kind: 'signalled' }
   | { readonly kind: 'healthy' }
   | {
       readonly kind: 'unhealthy';

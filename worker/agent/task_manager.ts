@@ -4,6 +4,7 @@ import { followsCompose } from '../../shared/api/stack_labels.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import { untilTrue } from '../../shared/async/until_true.ts';
 import type { Timer } from '../../shared/clock.ts';
+import { preStopLimitMs } from '../../shared/container/hooks.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { isId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
@@ -26,6 +27,7 @@ import { earlierWriter } from './earlier_writers.ts';
 import { untilNoneRuns } from './running_tasks.ts';
 import { keepVolumes } from './stack_data.ts';
 import { refuseSecondServer } from './same_files.ts';
+import { isGuest, SharedNetworks } from './shared_networks.ts';
 import { StartLine } from './start_line.ts';
 import type { TaskDatabase } from './task_database.ts';
 import { expandSpec } from '../../shared/task_template.ts';
@@ -49,7 +51,7 @@ const EXIT_UNKNOWN = 137;
 
 export type TaskManagerDependencies = Omit<
   RunnerDependencies,
-  'payloads' | 'line' | 'onStatus' | 'onForgotten' | 'awaitData'
+  'payloads' | 'line' | 'shared' | 'onStatus' | 'onForgotten' | 'awaitData'
 > & {
   readonly database: TaskDatabase;
 };
@@ -67,10 +69,16 @@ export class TaskManager implements Startable {
   private savingAgain: Timer | undefined;
   private stopping = false;
   private readonly line: StartLine;
+  private readonly shared: SharedNetworks;
 
   constructor(dependencies: TaskManagerDependencies) {
     this.dependencies = dependencies;
     this.line = new StartLine(dependencies.clock);
+    this.shared = new SharedNetworks({
+      ...dependencies,
+      members: this.runners,
+      onStatus: (listener) => this.onStatus(listener),
+    });
   }
 
   /**
@@ -105,12 +113,17 @@ export class TaskManager implements Startable {
     for (const task of alive) {
       await this.dependencies.marks.resume(dataUserOf(task, this.dependencies.node()));
     }
+    const abandoned = await this.shared.recover(alive);
     await network.readopt(
-      alive.map((task) => this.attached(task)),
+      alive.filter((task) => !isGuest(task)).map((task) => this.attached(task)),
       isId,
     );
-    for (const task of tasks) {
+    // Guests first, because a provider may be stopping and must find them.
+    for (const task of [...tasks.filter(isGuest), ...tasks.filter((one) => !isGuest(one))]) {
       this.takeUp(task, runtime.get(task.id));
+    }
+    for (const id of abandoned) {
+      this.runners.get(id)?.shutDown();
     }
   }
 
@@ -199,7 +212,7 @@ export class TaskManager implements Startable {
   /** Ends all tasks and keeps their files, because the machine stops. */
   async shutDown(): Promise<void> {
     for (const runner of this.runners.values()) {
-      runner.dispatch({ kind: 'assigned', desired: 'shutdown' });
+      runner.shutDown();
     }
     await untilNoneRuns({ clock: this.dependencies.clock, tasks: this }, END_LIMIT_MS);
   }
@@ -226,6 +239,7 @@ export class TaskManager implements Startable {
     return {
       ...attachRequest(task, expandSpec(task, this.dependencies.node())),
       ...(kept !== undefined && { kept }),
+      isShared: this.shared.isShared(task.id),
     };
   }
 
@@ -269,6 +283,7 @@ export class TaskManager implements Startable {
       {
         ...this.dependencies,
         line: this.line,
+        shared: this.shared,
         payloads: {
           secret: (id) => this.assignments.secrets.get(id),
           config: (id) => this.assignments.configs.get(id),
@@ -308,7 +323,7 @@ export class TaskManager implements Startable {
     if (writer === undefined) {
       return;
     }
-    const limitMs = endTermsOf(writer).graceMs + END_LIMIT_MS;
+    const limitMs = preStopLimitMs(writer.spec.container) + endTermsOf(writer).graceMs + END_LIMIT_MS;
     const isFree = await untilTrue(
       { clock: this.dependencies.clock, limitMs, signal },
       () => earlierWriter(task, started) === undefined,
@@ -334,6 +349,7 @@ export class TaskManager implements Startable {
 
   private noteForgotten(id: Id): void {
     this.runners.delete(id);
+    this.shared.forget(id);
     this.background(this.dependencies.database.remove(id), id);
     for (const listener of this.forgottenListeners) {
       listener();

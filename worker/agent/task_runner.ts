@@ -3,6 +3,7 @@
 import { isOneOff } from '../../shared/api/one_off.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import type { Timer } from '../../shared/clock.ts';
+import { POST_START_LABEL, preStopLimitMs } from '../../shared/container/hooks.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';
@@ -19,7 +20,9 @@ import { dataUserOf } from '../volume/marks/kept.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
 import { keepsData } from './stack_data.ts';
 import { type PrepareDependencies, prepareTask } from './prepare_task.ts';
+import { GUESTS_LIMIT_MS } from './shared_networks.ts';
 import { TaskEvents } from './task_events.ts';
+import { runPostStart, runPreStop } from './task_hooks.ts';
 import {
   desiredOnNode,
   endTermsOf,
@@ -29,7 +32,7 @@ import {
   type TaskEvent,
   type TaskMachine,
 } from './task_machine.ts';
-import { step } from './task_step.ts';
+import { step, wantsEnd } from './task_step.ts';
 
 export interface RunnerDependencies extends PrepareDependencies, EndDependencies {
   /** Called with each state in order, and with the task as it is now. */
@@ -54,6 +57,8 @@ export class TaskRunner {
   private health: HealthSettings | undefined;
   private warnings: readonly string[] = [];
   private readonly preparing = new AbortController();
+  private readonly postStart = new AbortController();
+  private readonly preStop = new AbortController();
   private readonly probing = new AbortController();
   private readonly stopping = new AbortController();
   private readonly pending = new PendingWork();
@@ -74,6 +79,15 @@ export class TaskRunner {
   /** `remove` also for a task that is no longer assigned. */
   get desiredState(): TaskState {
     return this.machine.desired;
+  }
+
+  get isRunning(): boolean {
+    return this.machine.stage === 'running';
+  }
+
+  /** Ends the task by the node's own decision. The managers replace it. */
+  shutDown(): void {
+    this.dispatch({ kind: 'assigned', desired: 'shutdown' });
   }
 
   /** Takes the newest assignment of this task. */
@@ -112,10 +126,12 @@ export class TaskRunner {
   resume(reported: boolean): void {
     this.health = this.findHealth();
     this.shown.resumed();
-    if (!reported) {
-      this.dispatch(this.startedEvent());
-    } else {
+    if (reported) {
       this.beginChecks();
+    } else if (POST_START_LABEL in this.current.spec.container.labels) {
+      this.finishStart(Promise.resolve());
+    } else {
+      this.dispatch(this.startedEvent());
     }
     // A backup's pause has ended with the last daemon.
     this.notePause(false);
@@ -152,6 +168,9 @@ export class TaskRunner {
       ) {
         const { machine, actions } = step(this.machine, next);
         this.machine = machine;
+        if (wantsEnd(machine)) {
+          this.postStart.abort();
+        }
         for (const action of actions) {
           this.perform(action);
         }
@@ -165,7 +184,14 @@ export class TaskRunner {
     this.stopping.abort(new Error('the daemon stops'));
     this.timer?.cancel();
     this.preparing.abort();
+    this.abortCommands();
+  }
+
+  /** Kills the probes and hooks in the container. */
+  private abortCommands(): void {
     this.probing.abort();
+    this.postStart.abort();
+    this.preStop.abort();
   }
 
   private perform(action: TaskAction): void {
@@ -190,11 +216,7 @@ export class TaskRunner {
         break;
       case 'start':
         this.health ??= this.findHealth();
-        this.work(
-          dependencies.runtime.startContainer(id).then(() => this.shown.started()),
-          this.startedEvent(),
-          (failure) => ({ kind: 'start-failed', ...failure }),
-        );
+        this.finishStart(dependencies.runtime.startContainer(id).then(() => this.shown.started()));
         break;
       case 'check-health':
         this.beginChecks();
@@ -210,7 +232,8 @@ export class TaskRunner {
         break;
       case 'finish':
         this.timer?.cancel();
-        this.probing.abort();
+        this.abortCommands();
+        dependencies.shared.dismissGuests(id);
         this.work(finishTask(dependencies, id, action.farewellMs), { kind: 'finished' });
         break;
       case 'detach':
@@ -244,6 +267,16 @@ export class TaskRunner {
     this.shown.created();
     await this.dependencies.awaitData(this.current, this.preparing.signal);
     await marks.claim(dataUserOf(this.current, node()));
+  }
+
+  /** The task has started when its hooks have run. */
+  private finishStart(started: Promise<void>): void {
+    const onRetry = (error: string) => this.dispatch({ kind: 'hook-retried', error });
+    this.work(
+      started.then(() => runPostStart(this.dependencies, this.current, this.postStart.signal, onRetry)),
+      this.startedEvent(),
+      (failure) => ({ kind: 'start-failed', ...failure }),
+    );
   }
 
   private findHealth(): HealthSettings | undefined {
@@ -305,11 +338,36 @@ export class TaskRunner {
   private stopContainer(): void {
     this.probing.abort();
     this.shown.stopped();
-    const exit = this.dependencies.runtime.get(this.current.id)?.exit;
-    if (exit === undefined) {
-      this.background(this.dependencies.runtime.signalStop(this.current.id));
-    } else {
+    const { runtime, shared } = this.dependencies;
+    const { id, spec } = this.current;
+    const exit = runtime.get(id)?.exit;
+    const limitMs = (shared.hasGuests(id) ? GUESTS_LIMIT_MS : 0) + preStopLimitMs(spec.container);
+    if (exit !== undefined) {
       this.dispatch({ kind: 'exited', ...exit });
+    } else if (limitMs === 0) {
+      this.background(runtime.signalStop(id));
+    } else {
+      this.dispatch({ kind: 'stop-delayed', limitMs });
+      this.background(this.stopInOrder());
+    }
+  }
+
+  /** Guests end first, because the hooks or the stop may take their tunnel down. A failed hook prevents no stop. */
+  private async stopInOrder(): Promise<void> {
+    const { runtime, shared, log } = this.dependencies;
+    const { id } = this.current;
+    const { signal } = this.preStop;
+    try {
+      await shared.endGuests(id, signal);
+      await runPreStop(this.dependencies, this.current, signal);
+    } catch (error) {
+      if (!signal.aborted) {
+        log.warn({ task: id, error: errorMessage(error) }, 'the work before a stop failed');
+      }
+    }
+    if (!signal.aborted) {
+      this.dispatch({ kind: 'signalled' });
+      await runtime.signalStop(id);
     }
   }
 

@@ -64,6 +64,9 @@ const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
   'prepare-failed': ['preparing'],
   started: ['starting'],
   'start-failed': ['starting'],
+  'hook-retried': ['starting'],
+  'stop-delayed': ['stopping'],
+  signalled: ['stopping'],
   healthy: ['checking'],
   unhealthy: ['checking', 'running'],
   readiness: ['checking', 'running'],
@@ -105,6 +108,11 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
       return afterStart({ ...machine, isHealthy: !event.checksHealth, isReady: !event.checksReadiness });
     case 'start-failed':
       return failed(machine, { ...failureOf(event), state: 'failed', message: 'starting' });
+    case 'hook-retried':
+      return {
+        machine,
+        actions: [{ kind: 'report', state: 'starting', message: 'starting', error: event.error }],
+      };
     case 'healthy':
       return runIfChecked({ ...machine, isHealthy: true });
     case 'readiness':
@@ -127,6 +135,10 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
       return settle(machine);
     case 'settled':
       return stop(machine, SHUTDOWN);
+    case 'stop-delayed':
+      return { machine, actions: [timer(event.limitMs + machine.terms.graceMs, 'grace-over')] };
+    case 'signalled':
+      return { machine, actions: [timer(machine.terms.graceMs, 'grace-over')] };
     case 'grace-over':
       return { machine, actions: [{ kind: 'kill' }, timer(STUCK_MS, 'stuck')] };
     case 'stuck':
@@ -374,7 +386,7 @@ function conclude(machine: TaskMachine): Step {
   return { machine, actions: machine.removed ? [{ kind: 'forget' }] : [] };
 }
 
-function wantsEnd(machine: TaskMachine): boolean {
+export function wantsEnd(machine: TaskMachine): boolean {
   return machine.removed || taskStateRank(machine.desired) > taskStateRank('running');
 }
 

@@ -75,6 +75,8 @@ export interface AttachRequest {
   readonly checks?: readonly string[];
   /** Names lead to the services of this stack first. */
   readonly stack?: string | undefined;
+  /** See `NetworkPlane.share`. */
+  readonly isShared?: boolean;
   readonly links?: readonly ContainerLink[];
   readonly dns?: DnsConfig;
   readonly sysctls: Readonly<Record<string, string>>;
@@ -173,6 +175,11 @@ export interface NetworkPlane extends Startable {
   /** Another network takes over the default route and the ports of the host, if there is one with a way out. */
   disconnect(taskId: Id, networkId: Id): Promise<void>;
   /**
+   * Other tasks will run in this one's namespace. Its queries for outside names then leave from there, so a tunnel carries
+   * them too. `detach` removes its interfaces at once, although the others keep the namespace alive.
+   */
+  share(taskId: Id): void;
+  /**
    * Call this before the task is told to stop, while other nodes may still forward callers to it. New connections get
    * no answer instead of a refusal. Their clients retry a second later and reach another replica. Open connections go
    * on.
@@ -208,7 +215,7 @@ export interface EntryNetwork {
 }
 
 /** What the life of a task needs of the plane. */
-export type TaskPlane = Pick<NetworkPlane, 'attach' | 'shut' | 'farewell' | 'detach' | 'readopt'>;
+export type TaskPlane = Pick<NetworkPlane, 'attach' | 'share' | 'shut' | 'farewell' | 'detach' | 'readopt'>;
 
 export interface NamespaceMaker {
   /** A new network namespace. The caller closes it. */

@@ -360,6 +360,10 @@ export class LinuxNetworkPlane implements NetworkPlane {
     return this.sandboxes.addressesOn(networkId === 'bridge' ? LOCAL_NETWORK_ID : networkId);
   }
 
+  share(taskId: Id): void {
+    this.sandboxes.share(taskId);
+  }
+
   shut(taskId: Id): Promise<void> {
     return this.sandboxes.shut(taskId);
   }

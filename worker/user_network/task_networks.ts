@@ -30,6 +30,10 @@ export class TaskNetworks implements TaskPlane {
     return plane.attach({ ...request, networks: given }, signal);
   }
 
+  share(taskId: Id): void {
+    this.dependencies.plane.share(taskId);
+  }
+
   shut(taskId: Id): Promise<void> {
     return this.dependencies.plane.shut(taskId);
   }

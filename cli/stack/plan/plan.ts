@@ -17,6 +17,7 @@ import {
 } from '../model.ts';
 import { type DataPlace, dataPlaces, dataWarnings, hiddenFileWarnings, leftDataWarnings } from './data.ts';
 import { domainProblems } from './domains.ts';
+import { featureProblems } from './features.ts';
 import type { FileChange } from './files.ts';
 import { lastingRemarks, withLasting } from './lasting.ts';
 import { networkAmong, type PresentNetwork, planNetworks, unusedNetworks } from './networks.ts';
@@ -109,6 +110,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     problems: [
       ...wanted.problems,
       ...ofSteps.problems,
+      ...featureProblems(wanted.services, cluster.nodes),
       ...domainProblems(wanted.services),
       ...ofOthers.problems,
       ...networks.problems,

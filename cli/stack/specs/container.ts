@@ -4,6 +4,7 @@ import type { ContainerSpec, FileReference, Ulimit } from '../../client/types.ts
 import type * as Compose from '../compose/project.ts';
 import { type DataKind, type Labels, STACK_LABEL, without } from '../model.ts';
 import { devicesOf } from './devices.ts';
+import { hookLabels } from './hooks.ts';
 import type { Storage } from './mounts.ts';
 import { asTemplate, defined, nanoseconds, type Subject } from './subject.ts';
 
@@ -17,6 +18,7 @@ export function containerOf(subject: Subject, storage: Storage): ContainerSpec {
       Labels: {
         ...without(service.labels, DOMAIN_LABEL),
         ...privilegeLabels(subject),
+        ...hookLabels(subject),
         ...storage.labels,
         [STACK_LABEL]: sources.loaded.project.name,
       },

@@ -106,11 +106,8 @@ export function attachmentsOf(
   const { network_mode: mode, networks = {}, container_name, hostname } = service;
   const declared = sources.loaded.project.networks ?? {};
   if (mode?.includes(':')) {
-    refuse(
-      ['network_mode'],
-      'a service cannot join the network of another container: put both on one network, and use their names',
-    );
-    return [];
+    // The node puts it into the other one's namespace. Without that it has no way out.
+    return [{ Target: 'none' }];
   }
   if (mode !== undefined) {
     return [{ Target: mode === 'default' ? 'bridge' : mode }];

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { mountsOf, type WantedStack } from '../model.ts';
-import { deployed, wantedOf } from '../test/project_bed.ts';
+import { type ClusterState, mountsOf, type WantedStack } from '../model.ts';
+import { makePlan } from '../plan/plan.ts';
+import { deployed, EMPTY, wantedOf } from '../test/project_bed.ts';
 
 const task = (TaskTemplate: object) => ({ TaskTemplate });
 const container = (ContainerSpec: object) => task({ ContainerSpec });
@@ -41,6 +42,10 @@ it.each<readonly [object, object]>([
     { uts: 'host', domainname: 'lan' },
     container({ Hostname: '{{.Node.Hostname}}', Sysctls: { 'kernel.domainname': 'lan' } }),
   ],
+  [
+    { pre_stop: [{ command: 'a b', user: 'u', environment: ['A=1'] }] },
+    container({ Labels: { 'skein.pre-stop': '[{"command":["a","b"],"env":["A=1"],"user":"u"}]' } }),
+  ],
   [{ entrypoint: '', command: 'ls -l' }, container({ Command: ['ls', '-l'] })],
   [
     { environment: ['A={{x}}', 'B={{.Task.Slot}}', 'C'] },
@@ -59,8 +64,10 @@ it.each<readonly [object, object]>([
 
 it.each([
   ['warnings', 'cpu_shares', 2],
-  ['problems', 'post_start', [{ command: 'ls' }]],
-  ['problems', 'network_mode', 'container:x'],
+  ['problems', 'pre_start', [{ command: 'ls' }]],
+  ['problems', 'post_start', [{ command: 'ls', working_dir: 'tmp' }]],
+  ['warnings', 'network_mode', 'container:x'],
+  ['problems', 'network_mode', 'container:s-a-1'],
   ['problems', 'deploy', { endpoint_mode: 'dns' }],
   ['problems', 'deploy', { update_config: { failure_action: 'stop' } }],
   ['problems', 'deploy', reserving({ capabilities: ['tpu'] }).deploy],
@@ -147,4 +154,55 @@ it('warns that a fixed address is not the source of connections', async () => {
   const top = { networks: { inner: { ipam: { config: [{ subnet: '10.5.0.0/24' }] } } } };
   const { warnings } = await wantedOf({ a: { networks: { inner: { ipv4_address: '10.5.0.7' } } } }, { top });
   expect(warnings).toEqual([expect.stringMatching(/inner.ipv4_address: .* come from another one/)]);
+});
+
+describe('the network of another service', () => {
+  const guest = { network_mode: 'service:vpn' };
+
+  it('is named by each guest, which has no network of its own and follows its home', async () => {
+    const { services, problems } = await wantedOf({
+      vpn: { container_name: 'tunnel' },
+      a: guest,
+      b: { network_mode: 'container:tunnel' },
+      c: { network_mode: 'service:a' },
+    });
+    const [home] = services.slice(0, 1).flatMap(mountsOf);
+    const joined = task({
+      Networks: [{ Target: 'none' }],
+      ContainerSpec: {
+        Labels: { 'skein.network-of': 'service:s_vpn' },
+        Mounts: [{ Source: home?.Source, ReadOnly: true }],
+      },
+    });
+    expect(problems).toEqual([]);
+    expect(services).toMatchObject([
+      { Labels: { 'skein.data-group': 's_vpn,s_a,s_b,s_c' } },
+      joined,
+      joined,
+      joined,
+    ]);
+  });
+
+  it.each([
+    ['publishes no port', {}, { ports: ['80'] }],
+    ['has no domain', {}, { labels: { 'skein.domain': 'a.example.com' } }],
+    ['would change the network', {}, { sysctls: { 'net.ipv4.ip_forward': 1 } }],
+    ['as one replica', { scale: 2 }, {}],
+    ['global too', {}, { deploy: { mode: 'global' } }],
+  ])('is refused with "%s"', async (text, vpn, more) => {
+    expect((await wantedOf({ vpn, a: { ...guest, ...more } })).problems).toEqual([
+      expect.stringContaining(text),
+    ]);
+  });
+
+  it('and hooks are refused while a node is of an earlier release', async () => {
+    const wanted = await wantedOf({ vpn: { post_start: [{ command: 'ls' }] }, a: guest });
+    const nodes = [{ ID: 'n1', Description: { Hostname: 'old' } }] as unknown as ClusterState['nodes'];
+    expect(makePlan(wanted, { ...EMPTY, nodes }, { prune: false }).problems).toEqual(
+      expect.arrayContaining([
+        's_vpn: post_start needs skein 1.2.0 on every node: upgrade old first',
+        's_a: network_mode needs skein 1.2.0 on every node: upgrade old first',
+      ]),
+    );
+  });
 });

@@ -12,7 +12,6 @@ import {
   IMAGE_VOLUME_LABEL,
   replicaVolume,
   shortName,
-  volumeName,
 } from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import {
@@ -31,10 +30,12 @@ import {
 } from '../model.ts';
 import { containerOf } from './container.ts';
 import { domainLabel } from './domains.ts';
+import { withHome } from './homes.ts';
 import { Mounts, type Storage } from './mounts.ts';
 import { attachmentsOf, fixedAddresses, networksOf, portsOf } from './networks.ts';
 import { modeOf, placementOf, resourcesOf, restartOf, updateOf } from './policies.ts';
 import { Relations, withDataGroups } from './relations.ts';
+import { withSharedNetworks } from './shared_networks.ts';
 import { defined, Notes, oneOf, type Sources, type Subject } from './subject.ts';
 import { judgeKeys } from './verdicts.ts';
 
@@ -67,7 +68,7 @@ export function translate(sources: Sources): WantedStack {
   );
   const networks = networksOf(project, notes);
   return {
-    services: withDataGroups(services, sources.stored),
+    services: withDataGroups(withSharedNetworks(project, subjects, services), sources.stored),
     networks,
     payloads: [...declared.payloads, ...files.payloads],
     archives: files.archives,
@@ -180,12 +181,5 @@ function withHomeForHostNetwork({ key, service, sources }: Subject, spec: Servic
   ) {
     return spec;
   }
-  const stack = sources.loaded.project.name;
-  const home = {
-    Type: 'volume',
-    Source: volumeName(stack, 'home', `${key}/home`),
-    Target: '/.skein-home',
-    VolumeOptions: { Labels: { [STACK_LABEL]: stack } },
-  };
-  return withMounts(spec, [...mountsOf(spec), home]);
+  return withHome(spec, sources.loaded.project.name, key, 'write');
 }

@@ -26,9 +26,7 @@ const NO_SETTING = ignored('services have no such setting');
 const NO_CPU_SETTING = ignored('services have no such setting. Limit them with `cpus`');
 const WINDOWS = ignored('only Windows has it');
 const NOT_IN_BUILDER = ignored("skein's builder has no such setting");
-const NO_HOOKS = refused(
-  'services have no hooks. Use the entrypoint, or a service that others await as completed',
-);
+const HOOKS = honoured('[runs in each task](stacks.md#hooks)');
 const NO_MODELS = refused('skein runs no models. Run their server as a service');
 const GPU = honoured(
   'the drivers `nvidia` and `cdi` become `devices` such as nvidia.com/gpu=all. Others are refused',
@@ -176,7 +174,9 @@ const SERVICE = mapOf<Compose.Service>({
   mem_swappiness: YES,
   memswap_limit: YES,
   models: NO_MODELS,
-  network_mode: honoured('`host`, `none` and `bridge`. That of another container is refused'),
+  network_mode: honoured(
+    '`host`, `none`, `bridge`, and [that of another service](stacks.md#behind-a-vpn-client)',
+  ),
   networks: ATTACHMENT,
   oom_kill_disable: NO_SETTING,
   oom_score_adj: YES,
@@ -192,9 +192,9 @@ const SERVICE = mapOf<Compose.Service>({
     published: honoured('of a range for one target, the first port'),
     target: YES,
   }),
-  post_start: NO_HOOKS,
-  pre_start: NO_HOOKS,
-  pre_stop: NO_HOOKS,
+  post_start: HOOKS,
+  pre_start: refused('use the entrypoint, or a service that others await as completed'),
+  pre_stop: HOOKS,
   privileged: PRIVILEGE,
   profiles: YES,
   provider: refused('skein runs no provider plugins'),

@@ -27,6 +27,7 @@ import { dependencyCheck } from './start_order.ts';
 import { rolloutCheck } from '../calls/rollouts.ts';
 import { oneOffCheck } from '../calls/one_offs.ts';
 import { stopCheck } from '../calls/stops.ts';
+import { composeKeyChecks } from './compose_keys.ts';
 import { containerLabelChecks } from './container_labels.ts';
 import { domainLabelChecks } from './domains.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
@@ -48,6 +49,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     oneOffCheck(view),
     dependencyCheck(view),
     ...containerLabelChecks(view),
+    ...composeKeyChecks(view),
     privilegeCheck(view),
     cpuLimit(view),
     ...swapChecks(view),

@@ -1,6 +1,7 @@
 // The restart policy as pure decisions: whether an ended task is replaced, and when the replacement may run. The stored
 // tasks are the only input, so a new leader decides as the old one would have.
 import { followsCompose, isStoppedByUser } from '../../../shared/api/stack_labels.ts';
+import { preStopLimitMs } from '../../../shared/container/hooks.ts';
 import { containerSpecOf, taskSpecOf } from '../../../shared/model/task_spec.ts';
 import { DEFAULT_STOP_GRACE_MS } from '../../../shared/model/container.ts';
 import { same } from '../../../shared/model/same.ts';
@@ -21,7 +22,8 @@ const STOP_MARGIN_MS = 50_000;
 
 /** How long a replacement waits for the old task to stop, ms. A node that hangs must not keep a slot empty. */
 export function stopLimitMs(task: Task): number {
-  return (containerSpecOf(task).stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS) + STOP_MARGIN_MS;
+  const container = containerSpecOf(task);
+  return preStopLimitMs(container) + (container.stopGracePeriodMs ?? DEFAULT_STOP_GRACE_MS) + STOP_MARGIN_MS;
 }
 
 export function restartPolicy(task: Task): RestartPolicy {

@@ -86,6 +86,9 @@ export function fakeNetwork(log: string[], shutMs = 0): NetworkPlane {
     disconnect: async (id, networkId) => {
       log.push(`disconnect ${short(id)} ${networkId}`);
     },
+    share: (id) => {
+      log.push(`share ${short(id)}`);
+    },
     shut: async (id) => {
       log.push(`shut ${short(id)}`);
       await systemClock.sleep(shutMs);

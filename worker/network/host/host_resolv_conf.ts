@@ -4,16 +4,20 @@ import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Clock } from '../../../shared/clock.ts';
 import type { DnsConfig } from '../../../shared/model/container.ts';
+import { once } from '../../../shared/once.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 
 /** Longest time between two reads: containers may ask for thousands of names a second. */
 const RECENT_MS = 1_000;
+const RESOLVED_PATH = '/run/systemd/resolve/resolv.conf';
 
 export class HostResolvConf {
   private readonly clock: Clock;
   private readonly path: string;
   private readonly dns: DnsConfig | undefined;
   private latest: { readonly at: number; readonly text: Promise<string> } | undefined;
+  /** The servers that systemd-resolved asks, where the host's own file names only its stub on the loopback. */
+  readonly behindStub = once((): HostResolvConf => new HostResolvConf({ clock: this.clock }, RESOLVED_PATH));
 
   constructor({ clock }: { readonly clock: Clock }, path = '/etc/resolv.conf', dns?: DnsConfig) {
     this.dns = dns;

@@ -6,7 +6,6 @@ import type { Logger } from '../../../shared/log.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
-import { once } from '../../../shared/once.ts';
 import { createNamespace, isNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { writeSysctls } from '../../kernel/sysctl.ts';
 import type { AttachRequest, NamespaceMaker, Sandbox } from '../api.ts';
@@ -20,9 +19,10 @@ import { hostPortDirect } from '../errors.ts';
 import { HostPorts, type HostPortsDependencies } from '../host/host_ports.ts';
 import type { HostResolvConf } from '../host/host_resolv_conf.ts';
 import type { HostSide } from '../host/host_side.ts';
+import { Forwarding } from './forwarding.ts';
 import { type SandboxInterface, cidrsOf, sandboxSysctls, withAdded, withDefaults } from './interfaces.ts';
 import { portsToPublish } from './published_ports.ts';
-import { namesNeighbour, RESOLVER_ADDRESS, resolvConf, upstreamServers } from './resolv_conf.ts';
+import { namesNeighbour, RESOLVER_ADDRESS, resolvConf } from './resolv_conf.ts';
 import { type SandboxRecord, SandboxRecords } from './sandbox_records.ts';
 import { TaskInterfaces, type TaskInterfacesDependencies } from './task_interfaces.ts';
 import { allDelivered, undelivered } from './undelivered.ts';
@@ -93,6 +93,13 @@ export class SandboxKeeper {
     return attempt;
   }
 
+  share(taskId: Id): void {
+    const held = this.held.get(taskId);
+    if (held !== undefined) {
+      this.held.set(taskId, { ...held, request: { ...held.request, isShared: true } });
+    }
+  }
+
   /** Settles when the kernel lets no new connection through to the task. */
   async shut(taskId: Id): Promise<void> {
     const networkIds = networkIdsOf(this.held.get(taskId)?.record);
@@ -116,7 +123,8 @@ export class SandboxKeeper {
     const networkIds = networkIdsOf(held?.record);
     this.held.delete(taskId);
     held?.resolver.close();
-    const lingers = held !== undefined && undelivered(held.sandbox.netnsPath) > 0;
+    const lingers =
+      held !== undefined && (held.request.isShared === true || undelivered(held.sandbox.netnsPath) > 0);
     this.interfaces.remove(taskId, networkIds, lingers);
     this.discard(taskId);
     if ((held?.sandbox.ports.length ?? 0) > 0) {
@@ -237,7 +245,8 @@ export class SandboxKeeper {
     }
     for (const [taskId, record] of [...this.recovered].filter(([id]) => concerns(id))) {
       this.recovered.delete(taskId);
-      this.interfaces.remove(taskId, networkIdsOf(record));
+      // Other tasks may still run in its namespace.
+      this.interfaces.remove(taskId, networkIdsOf(record), true);
       this.discard(taskId);
     }
   }
@@ -356,31 +365,29 @@ export class SandboxKeeper {
     record: SandboxRecord,
   ): Resolver {
     const path = this.pathOf(taskId);
-    const { clock, log, upstream, hostResolvConf } = this.dependencies;
+    const { clock, log } = this.dependencies;
     // Networks come and go while the task runs.
     const present = (): SandboxRecord => this.held.get(taskId)?.record ?? record;
-    // The node forwards queries from its own network. A task without a way out must not reach outside through them.
-    const hasWayOut = (): boolean => present().interfaces.some(({ isDefault }) => isDefault);
-    const asksInside = (): boolean => namesNeighbour(dns, views());
-    const servers = async () => {
-      const all = upstreamServers(dns, await hostResolvConf.recent());
-      return asksInside() ? all.filter((server) => server !== RESOLVER_ADDRESS) : hasWayOut() ? all : [];
-    };
-    const inside = once(() => upstream.within(path));
+    const forwarding = new Forwarding(this.dependencies, {
+      namespace: path,
+      dns,
+      hasWayOut: () => present().interfaces.some(({ isDefault }) => isDefault),
+      isInside: () => this.held.get(taskId)?.request.isShared === true || namesNeighbour(dns, views()),
+    });
     const linked = linkedViews(() => this.held.get(taskId)?.request.links ?? links);
     const views = (): NetworkView[] => this.viewsOf(networkIdsOf(present())).map(linked);
     const resolver = new Resolver(
       {
         clock,
         log,
-        upstream: { ask: (...question) => (asksInside() ? inside() : upstream).ask(...question) },
+        upstream: forwarding,
         views,
         isComplete: () => views().length === present().interfaces.length,
       },
       {
         namespace: path,
         address: RESOLVER_ADDRESS,
-        servers,
+        servers: () => forwarding.servers(),
         asker: { taskId, checks, stack },
         kept,
         port: () => listeningPort(log, path, RESOLVER_ADDRESS),

@@ -1,0 +1,20 @@
+// Refuses specs of which a node of an earlier release would run only half. A leader of that release would accept them. Pure.
+import { composeKeysIn } from '../../../shared/container/compose_keys.ts';
+import type { ServiceSpec, SwarmNode } from '../../client/types.ts';
+import { hasFeature } from '../model.ts';
+
+export function featureProblems(
+  specs: readonly ServiceSpec[],
+  nodes: readonly SwarmNode[],
+): readonly string[] {
+  const earlier = nodes.find((node) => node.Description?.Hostname && !hasFeature(node, 'compose-keys'));
+  if (earlier === undefined) {
+    return [];
+  }
+  return specs.flatMap(({ Name, TaskTemplate }) =>
+    composeKeysIn(TaskTemplate.ContainerSpec.Labels ?? {}).map(
+      ({ key }) =>
+        `${Name}: ${key} needs skein 1.2.0 on every node: upgrade ${earlier.Description?.Hostname} first`,
+    ),
+  );
+}

@@ -1,0 +1,49 @@
+// Checks the container labels for hooks, and for the network of another service.
+import { composeKeysIn } from '../../../shared/container/compose_keys.ts';
+import { hookProblems } from '../../../shared/container/hooks.ts';
+import { isProvider, NETWORK_OF_LABEL, providerOf } from '../../../shared/container/network_provider.ts';
+import { upgradeProblem } from '../../../shared/model/features.ts';
+import type { ServiceSpec } from '../../../shared/model/service.ts';
+import { providerServices } from '../../start_order/providers.ts';
+import type { ReadView } from '../../store/api.ts';
+import { notSupported } from '../errors.ts';
+import { checkParts, type PartCheck } from './changed_parts.ts';
+
+export function composeKeyChecks(view: ReadView): readonly PartCheck<ServiceSpec>[] {
+  return [
+    checkParts(
+      (spec) => [...hookProblems(spec.task.container.labels), providerProblem(view, spec)],
+      (problem) => problem,
+    ),
+    checkParts(
+      ({ task }) => composeKeysIn(task.container.labels),
+      ({ label, key }) => upgradeProblem(view.all('node'), 'compose-keys', `${key} (label ${label})`),
+      notSupported,
+    ),
+  ];
+}
+
+/** A provider that is named as a service may still come with the same deploy. */
+function providerProblem(view: ReadView, spec: ServiceSpec): string | undefined {
+  const { container, networks } = spec.task;
+  if (!(NETWORK_OF_LABEL in container.labels)) {
+    return undefined;
+  }
+  const provider = providerOf(container.labels);
+  if (provider === undefined) {
+    return `invalid label ${NETWORK_OF_LABEL}: write service:NAME or container:NAME`;
+  }
+  if (networks.length !== 1 || networks[0]?.target !== 'none' || spec.endpoint?.ports.length) {
+    return `a service in the network of ${provider.name} has no networks or ports of its own: give it only the network none`;
+  }
+  const found = providerServices(view, provider).map((one) => one.spec);
+  if (isProvider(provider, spec) || found.some(({ task }) => NETWORK_OF_LABEL in task.container.labels)) {
+    return `${provider.name} has no network of its own: name the service that has it`;
+  }
+  if (found.length > 1) {
+    return `${found[0]?.name} and ${found[1]?.name} both have the container_name ${provider.name}: rename one`;
+  }
+  return found.length === 0 && provider.kind === 'container'
+    ? `no service has the container_name ${provider.name}, so its network cannot be joined: deploy its stack first`
+    : undefined;
+}
