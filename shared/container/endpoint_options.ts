@@ -1,6 +1,6 @@
 // Docker's driver options of an endpoint: the name and the kernel settings of a container's interface on one network. Pure.
 
-const NAME = 'com.docker.network.endpoint.ifname';
+export const INTERFACE_NAME_OPTION = 'com.docker.network.endpoint.ifname';
 const SYSCTLS = 'com.docker.network.endpoint.sysctls';
 /** The kernel takes 15 bytes, and keeps three names for itself. */
 const INTERFACE_NAME = /^(?!(?:lo|all|default)$)\w[\w.-]{0,14}$/;
@@ -12,7 +12,9 @@ const MAX_SYSCTLS = 128;
 export type EndpointOptions = Readonly<Record<string, string>>;
 
 /** Undefined when the options name none. A malformed option, which a release before 1.0.0 may have stored, counts as absent. */
-export function interfaceNameOf({ [NAME]: name = '' }: EndpointOptions = {}): string | undefined {
+export function interfaceNameOf({
+  [INTERFACE_NAME_OPTION]: name = '',
+}: EndpointOptions = {}): string | undefined {
   return INTERFACE_NAME.test(name) ? name : undefined;
 }
 
@@ -43,7 +45,9 @@ export function endpointProblems(
     ...networks.flatMap(({ target, driverOptions = {} }) =>
       Object.entries(driverOptions).flatMap(([key, value]) => optionProblem(target, key, value) ?? []),
     ),
-    ...(new Set(names).size < names.length ? [`two networks have the same ${NAME}: give each its own`] : []),
+    ...(new Set(names).size < names.length
+      ? [`two networks have the same ${INTERFACE_NAME_OPTION}: give each its own`]
+      : []),
   ];
 }
 
@@ -53,8 +57,11 @@ export function endpointWarnings(
 ): readonly string[] {
   return networks
     .flatMap(({ driverOptions = {} }) => Object.keys(driverOptions))
-    .filter((key) => key !== NAME && key !== SYSCTLS)
-    .map((key) => `unknown driver option ${key} of an endpoint is ignored: known are ${NAME} and ${SYSCTLS}`);
+    .filter((key) => key !== INTERFACE_NAME_OPTION && key !== SYSCTLS)
+    .map(
+      (key) =>
+        `unknown driver option ${key} of an endpoint is ignored: known are ${INTERFACE_NAME_OPTION} and ${SYSCTLS}`,
+    );
 }
 
 function optionProblem(network: string, key: string, value: string): string | undefined {
@@ -62,7 +69,7 @@ function optionProblem(network: string, key: string, value: string): string | un
     return `network ${network} makes no interface: leave out the driver option ${key}`;
   }
   switch (key) {
-    case NAME:
+    case INTERFACE_NAME_OPTION:
       return INTERFACE_NAME.test(value)
         ? undefined
         : `invalid ${key}: write up to 15 letters, digits, dots or dashes, but not lo, all or default`;

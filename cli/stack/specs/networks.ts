@@ -1,6 +1,7 @@
 // Translates networks, the names of services in them, and published ports. Pure.
 import { BlockList, isIP } from 'node:net';
 import { withAddresses } from '../../../shared/api/port_address.ts';
+import { INTERFACE_NAME_OPTION } from '../../../shared/container/endpoint_options.ts';
 import type { Port, ServiceNetwork } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
 import { groupBy, type NetworkSpec, STACK_LABEL } from '../model.ts';
@@ -130,7 +131,11 @@ export function attachmentsOf(
       const Aliases = /^(?:host|none|bridge)$/.test(Target)
         ? []
         : [...new Set([...(own?.aliases ?? []), ...names])];
-      return { Target, Aliases, DriverOpts: own?.driver_opts ?? {} };
+      const DriverOpts = {
+        ...defined({ [INTERFACE_NAME_OPTION]: own?.interface_name }),
+        ...own?.driver_opts,
+      };
+      return { Target, Aliases, DriverOpts };
     });
 }
 

@@ -46,6 +46,10 @@ it.each<readonly [object, object]>([
     { pre_stop: [{ command: 'a b', user: 'u', environment: ['A=1'] }] },
     container({ Labels: { 'skein.pre-stop': '[{"command":["a","b"],"env":["A=1"],"user":"u"}]' } }),
   ],
+  [
+    { networks: { default: { interface_name: 'lan' } } },
+    task({ Networks: [{ DriverOpts: { 'com.docker.network.endpoint.ifname': 'lan' } }] }),
+  ],
   [{ entrypoint: '', command: 'ls -l' }, container({ Command: ['ls', '-l'] })],
   [
     { environment: ['A={{x}}', 'B={{.Task.Slot}}', 'C'] },

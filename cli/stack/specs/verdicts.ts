@@ -91,7 +91,7 @@ const ATTACHMENT = mapOf<Compose.ServiceNetwork>({
   aliases: YES,
   driver_opts: YES,
   gw_priority: NO_SETTING,
-  interface_name: NO_SETTING,
+  interface_name: YES,
   ipv4_address: FIXED_ADDRESS,
   ipv6_address: FIXED_ADDRESS,
   link_local_ips: NO_SETTING,
