@@ -1,11 +1,13 @@
 // Runs the hooks of one task in its container. The runner decides when.
 import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isOneOff } from '../../shared/api/one_off.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
 import {
   type Hook,
+  type HookLabel,
   hooksOf,
   POST_START_LABEL,
   PRE_STOP_LABEL,
@@ -45,7 +47,7 @@ export async function runPostStart(
   onRetry: (error: string) => void,
 ): Promise<void> {
   const { clock, runtime } = dependencies;
-  for (const [index, hook] of hooksOf(task.spec.container.labels, POST_START_LABEL).entries()) {
+  for (const [index, hook] of ownHooks(task, POST_START_LABEL).entries()) {
     const name = `post_start[${index}]`;
     const mark = join(runtime.runDirectory(task.id), `${name}.done`);
     while (!signal.aborted && !(await exists(mark))) {
@@ -79,7 +81,7 @@ export async function runPreStop(
   const { clock } = dependencies;
   const { container } = task.spec;
   const endsAt = clock.monotonic() + preStopLimitMs(container);
-  for (const [index, hook] of hooksOf(container.labels, PRE_STOP_LABEL).entries()) {
+  for (const [index, hook] of ownHooks(task, PRE_STOP_LABEL).entries()) {
     const timeoutMs = Math.max(1, Math.round(endsAt - clock.monotonic()));
     const failure = await failureOf(
       dependencies,
@@ -91,6 +93,11 @@ export async function runPreStop(
       throw hookFailed(failure);
     }
   }
+}
+
+/** A one-off command has its service's labels, but not the program that the hooks expect. */
+function ownHooks(task: ContainerTask, key: HookLabel): readonly Hook[] {
+  return isOneOff(task) ? [] : hooksOf(task.spec.container.labels, key);
 }
 
 interface Run {
