@@ -1,6 +1,6 @@
 // The host gets other name servers while containers run: by a new DHCP lease, another network, or an edit. Root only.
 import { createSocket, type Socket } from 'node:dgram';
-import { writeFileSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decode, encode } from 'dns-packet';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -66,5 +66,27 @@ describe.runIf(process.getuid?.() === 0)('a host whose name servers change', () 
     expect(await answers()).toEqual([OLD, OLD]);
     writeFileSync(resolvConf, `nameserver ${NEW}\n`);
     await expect.poll(answers).toEqual([NEW, OLD]);
+  });
+
+  it('a shared sandbox asks by its own routes, and loses its interface although others hold it', async () => {
+    const { plane } = fabric.host(1);
+    const id = 'dnsh00000003';
+    const dns = { nameservers: [OLD], search: [], options: [] };
+    const { netnsPath } = await plane.attach(requestOf(id, [], { dns }), never);
+    const isAnswered = async () =>
+      (await ask(netnsPath, 'busybox nslookup -type=a example.com 127.0.0.11')).output.includes(OLD);
+    plane.share(id);
+    expect(await isAnswered()).toBe(true);
+    sh(netnsPath, `ip route add unreachable ${OLD}`);
+    expect(await isAnswered()).toBe(false);
+    const guest = openSync(netnsPath, 'r');
+    try {
+      await plane.detach(id);
+      expect((await ask(`/proc/${process.pid}/fd/${guest}`, 'ip -o link')).output).toMatch(
+        /^1: lo(?!.*eth0)/s,
+      );
+    } finally {
+      closeSync(guest);
+    }
   });
 });
