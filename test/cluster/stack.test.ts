@@ -240,7 +240,11 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     );
     version('2');
     folder.write({ 'data/in/row': 'from the laptop' });
-    expect(await folder.skein('stack deploy files')).toContain('unchanged: side');
+    expect(await folder.attempt('stack deploy files')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('unchanged: side'),
+      stderr: expect.stringContaining("./work on h3 keeps the application's version of theirs."),
+    });
     expect(await read()).toBe('222X22R');
     const plan = JSON.parse(await folder.skein('stack rollback --format json files'));
     expect(plan.Objects).toContainEqual(expect.objectContaining({ Action: 'update', Name: 'files_app' }));

@@ -1,6 +1,7 @@
 // Decides what each relative bind becomes on the cluster. Data that exists there decides first, so that a changed file or
 // another laptop never parts a service from its data. Pure.
 import { posix } from 'node:path';
+import { isAmong } from '../../../shared/api/shipped_files.ts';
 import { volumeName } from '../../../shared/api/stack_names.ts';
 import type { Service } from '../../client/types.ts';
 import { type ClusterState, mountsOf, PATHS_LABEL } from '../model.ts';
@@ -78,11 +79,31 @@ export function choosePlaces(
     const [inside] = isShipped ? [] : foldersAbove(bound.path).flatMap((folder) => inFolder(bound, folder));
     const place =
       (isShipped ? undefined : known.of(bound)) ?? inside ?? newPlace(bound, cluster.stack, ownNode);
-    // A volume that has followed the project keeps its name and its files.
-    const becomesData = bound.isDeclaredData && place.kind === 'files' && place.root === bound.path;
-    places.set(bound.path, becomesData ? { ...place, kind: 'data' } : place);
+    const isRoot = 'root' in place && place.root === bound.path;
+    places.set(bound.path, isRoot ? { ...place, kind: kindNow(place, bound, paths, cluster) } : place);
   }
   return places;
+}
+
+/**
+ * A volume keeps its name and its files when it changes its kind. One that began as data follows the project once nobody
+ * writes it.
+ */
+function kindNow(
+  { kind, volume }: InVolume,
+  bound: BoundPath,
+  paths: readonly BoundPath[],
+  { services }: ClusterState,
+): InVolume['kind'] {
+  if (bound.isDeclaredData) {
+    return 'data';
+  }
+  const isRelated = ({ path }: BoundPath) => isAmong(path, [bound.path]) || isAmong(bound.path, [path]);
+  const writesIt = ({ Spec }: Service) =>
+    !bound.uses.some(({ service }) => service === Spec.Name) &&
+    mountsOf(Spec).some(({ Source, ReadOnly }) => Source === volume && !ReadOnly);
+  const isOnlyRead = !paths.filter(isRelated).some(isWritten) && !services.some(writesIt);
+  return bound.content === 'files' && isOnlyRead ? 'files' : kind;
 }
 
 function isWritten({ uses }: BoundPath): boolean {

@@ -20,7 +20,7 @@ import {
 import { projectPath, readDataPaths } from './data_key.ts';
 import { pack } from './pack.ts';
 import { archiveOf, namedByContent } from './payloads.ts';
-import { type BoundPath, choosePlaces, type Place } from './places.ts';
+import { type BoundPath, choosePlaces, type InVolume, type OnNode, type Place } from './places.ts';
 import { survey } from './survey.ts';
 
 export interface Cargo {
@@ -99,9 +99,9 @@ export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode:
       if (earlier !== undefined && place.root === path) {
         cargo.set(path, earlier);
       }
-      if (content !== 'nothing' && !bind.isDeclaredData) {
-        warnings.push(`${path} is data in the volume ${place.volume}, so the files here are not shipped`);
-      }
+      warnings.push(...unshippedWarnings(bind, place));
+    } else if (place.kind === 'node') {
+      warnings.push(...inPlaceWarnings(bind, place, cluster, ownNode));
     } else if (isShipped(bind)) {
       const { load, ...how } = reading(absolute, () => loadOf(bind, cluster, isHollow));
       loads.push(load);
@@ -121,6 +121,39 @@ export function readBinds(loaded: LoadedProject, cluster: ClusterState, ownNode:
     payloads: loads.filter((one) => 'data' in one),
     archives: loads.filter((one) => 'read' in one),
   };
+}
+
+function unshippedWarnings(
+  { path, content, isDeclaredData }: Bind,
+  { kind, volume, root }: InVolume,
+): readonly string[] {
+  if (isDeclaredData || (content === 'nothing' && (kind === 'data' || root !== path))) {
+    return [];
+  }
+  if (content === 'nothing') {
+    return [`${path} has no files here, so the volume ${volume} keeps those of the last deploy`];
+  }
+  const advice =
+    content === 'files' && root === path
+      ? '. To ship them, bind it with :ro everywhere, or copy them with `skein cp`'
+      : '';
+  return [`${path} is data in the volume ${volume}, so the files here are not shipped${advice}`];
+}
+
+/** Another checkout has other files, but the data stays in the first one. */
+function inPlaceWarnings(
+  { path, absolute, content, isDeclaredData }: Bind,
+  { source, nodeId }: OnNode,
+  { nodes }: ClusterState,
+  ownNode: string | undefined,
+): readonly string[] {
+  const isHere = ownNode !== undefined && source === absolute && (nodeId ?? ownNode) === ownNode;
+  const host = nodes.find(({ ID }) => ID === nodeId)?.Description?.Hostname ?? 'its node';
+  return isHere || isDeclaredData || content === 'nothing' || content === 'database'
+    ? []
+    : [
+        `${path} stays ${source} on ${host}, because the data is there. The files here are not shipped: put the changed ones there, and restart the services`,
+      ];
 }
 
 /** True if the path is not kept as a part of the folder around it. */

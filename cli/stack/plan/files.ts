@@ -7,6 +7,7 @@ import {
   FILES_REMOVE_LABEL,
   type FileList,
   isAmong,
+  isDatabaseFile,
   largeRemoval,
   PROJECT_PATH_LABEL,
   type ShippedState,
@@ -31,6 +32,8 @@ export interface FileChange {
   /** Those of them that make the removal a large one. */
   readonly guarded: readonly string[];
   readonly replaced: number;
+  /** Paths that both the project and the application have changed. */
+  readonly conflicts: readonly string[];
   readonly total: number;
 }
 
@@ -63,13 +66,36 @@ export function compareFiles(
   };
 }
 
+/** The files that the project has changed, and that the node no longer has as they were shipped. */
+export function conflictsAmong(
+  shipped: FileList,
+  untouched: FileList,
+  after: FileList,
+  dataPaths: readonly string[],
+): readonly string[] {
+  const next = new Map(after);
+  const free = new Map(untouched);
+  return shipped
+    .filter(([path, content]) => !free.has(path) && (next.get(path) ?? content) !== content)
+    .map(([path]) => readable(path))
+    .filter((path) => !isAmong(path, dataPaths) && !isDatabaseFile(path));
+}
+
+export function conflictWarnings({ path, hostname, conflicts }: FileChange): readonly string[] {
+  return conflicts.length === 0
+    ? []
+    : [
+        `${path} on ${hostname} keeps the application's version of ${examplesOf(conflicts)}. To replace it, use \`skein cp\``,
+      ];
+}
+
+function examplesOf(paths: readonly string[]): string {
+  return [...paths.slice(0, EXAMPLES).map(printable), ...(paths.length > EXAMPLES ? ['…'] : [])].join(', ');
+}
+
 export function changeText({ path, hostname, removed, replaced }: FileChange): string {
-  const examples = [
-    ...removed.slice(0, EXAMPLES).map(printable),
-    ...(removed.length > EXAMPLES ? ['…'] : []),
-  ];
   const parts = [
-    ...(removed.length === 0 ? [] : [`removes ${counted(removed.length, 'file')} (${examples.join(', ')})`]),
+    ...(removed.length === 0 ? [] : [`removes ${counted(removed.length, 'file')} (${examplesOf(removed)})`]),
     ...(replaced === 0 ? [] : [`replaces ${counted(replaced, 'file')}`]),
   ];
   return `${path} on ${hostname}: ${parts.join(', ')}`;

@@ -17,6 +17,8 @@ import { filesIn } from '../files/file_list.ts';
 import { type ClusterState, hasFeature, mountsOf, volumeLabels } from '../model.ts';
 import {
   compareFiles,
+  conflictsAmong,
+  conflictWarnings,
   type FileChange,
   mergedArchive,
   removalAdvice,
@@ -63,7 +65,7 @@ export async function withFileChanges(sources: Sources, mayRemove: boolean): Pro
       ? plan.steps.map((step) => ({ ...step, spec: withRemovalAllowed(step.spec) }))
       : plan.steps,
     files: files.filter(({ removed, replaced }) => removed.length + replaced > 0),
-    warnings: [...plan.warnings, ...warnings],
+    warnings: [...plan.warnings, ...warnings, ...files.flatMap(conflictWarnings)],
     problems: [...plan.problems, ...(mayRemove ? [] : [...problems, ...removalProblems(files)])],
   };
 }
@@ -81,12 +83,20 @@ async function changeOf(sources: Sources, mount: Mount, copy: DataCopy, isGuarde
       ? await sources.api.get<ShippedState>('/skein/volumes/shipped', { query }).catch(unanswered)
       : undefined;
   if ((told?.Archive ?? stored) === archive) {
-    return { removed: [], guarded: [], replaced: 0, total: 0 };
+    return { removed: [], guarded: [], replaced: 0, conflicts: [], total: 0 };
   }
   const Files = told?.Files ?? (stored === undefined ? undefined : await filesOf(sources, stored));
   const after = Files && (await filesOf(sources, archive));
   const dataPaths = isGuarded ? dataPathsIn(volumeLabels(mount)) : [];
-  return Files && after && compareFiles({ Files, Total: told?.Total ?? Files.length }, after, dataPaths);
+  if (Files === undefined || after === undefined) {
+    return undefined;
+  }
+  const Total = told?.Total ?? Files.length;
+  const shipped = told && Files.length < Total ? await filesOf(sources, told.Archive) : undefined;
+  return {
+    ...compareFiles({ Files, Total }, after, dataPaths),
+    conflicts: conflictsAmong(shipped ?? [], Files, after, dataPaths),
+  };
 }
 
 async function filesOf({ api, plan, cluster }: Sources, archive: string): Promise<FileList | undefined> {

@@ -125,6 +125,37 @@ describe('a data folder', () => {
     }
   });
 
+  it.each([
+    ['is read-only', {}, undefined, []],
+    ['still has a writer', { db }, 'true', [expect.stringContaining('bind it with :ro everywhere')]],
+  ])('gets later files in its volume or a warning, if it %s', async (_, rest, once, warnings) => {
+    const first = await wantedOf({ web: db }, { files: { 'data/db/.gitkeep': '' } });
+    const later = await wantedOf(
+      { web: { volumes: ['./data/db:/db:ro'] }, ...rest },
+      { files: { 'data/db/plugin': '1' }, cluster: deployed(first) },
+    );
+    const [[before], [after]] = [ofService(first, 's_web'), ofService(later, 's_web')];
+    expect([after?.Source, after?.VolumeOptions?.Labels?.['skein.files.once']]).toEqual([
+      before?.Source,
+      once,
+    ]);
+    expect([later.payloads.length, later.warnings]).toEqual([once ? 0 : 1, warnings]);
+  });
+
+  it.each([
+    [
+      'lies among the code of another checkout',
+      { 'data/db/a.sqlite': '1', 'data/db/app': '1' },
+      undefined,
+      /stays \/.* not shipped/,
+    ],
+    ['has lost all its files', { 'data/db/app': '1' }, {}, /has no files here/],
+  ])('is not changed in silence if it %s', async (_, before, after, warning) => {
+    const first = await wantedOf({ db }, { files: before, ownNode: 'n1' });
+    const later = await wantedOf({ db }, { files: after ?? before, ownNode: 'n1', cluster: deployed(first) });
+    expect([first.warnings, later.warnings]).toEqual([[], [expect.stringMatching(warning)]]);
+  });
+
   it('is used in place on a node, also by a later deploy from a laptop', async () => {
     const wanted = await wantedOf({ db }, { files: live, ownNode: 'n1' });
     expect(wanted.services).toMatchObject([
