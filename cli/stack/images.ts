@@ -1,4 +1,5 @@
 // Finds out exactly which image each service gets, so that a plan sees a change and a rollback can return to it.
+import { archiveTarget, carrierName, FILES_LABEL } from '../../shared/api/shipped_files.ts';
 import { IMAGE_PATHS_LABEL } from '../../shared/api/stack_names.ts';
 import { once } from '../../shared/once.ts';
 import type { Client } from '../client/client.ts';
@@ -8,7 +9,15 @@ import { imageVolumes, makerOf } from '../image/declared_volumes.ts';
 import { imagePath } from '../image/reference.ts';
 import { pinImage } from '../service/spec/resolve.ts';
 import type { Project } from './compose/project.ts';
-import { groupBy, IMAGE_ID_LABEL, IMAGE_LABEL, SILENT, serviceName } from './model.ts';
+import {
+  groupBy,
+  IMAGE_ID_LABEL,
+  IMAGE_LABEL,
+  mountsOf,
+  SILENT,
+  serviceName,
+  volumeLabels,
+} from './model.ts';
 import { accepting, callEach } from './read_cluster.ts';
 
 export interface ChosenImage {
@@ -29,6 +38,21 @@ export function builtTag(id: string): string {
 
 export function isBuiltImage(reference: string): boolean {
   return /:build-[0-9a-f]{12}$/.test(reference);
+}
+
+/** The names of the images that a deploy has made for the service. */
+export function ownImages(spec: ServiceSpec): readonly string[] {
+  return [
+    ...[spec.TaskTemplate.ContainerSpec.Image].filter(isBuiltImage),
+    ...largeArchivesOf(spec).map(carrierName),
+  ];
+}
+
+export function largeArchivesOf(spec: ServiceSpec): readonly string[] {
+  const configs = new Set(spec.TaskTemplate.ContainerSpec.Configs?.map(({ File }) => File?.Name));
+  return mountsOf(spec)
+    .flatMap((mount) => volumeLabels(mount)[FILES_LABEL] ?? [])
+    .filter((name) => !configs.has(archiveTarget(name)));
 }
 
 /** The image that a node has made under this name. */

@@ -3,6 +3,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import {
   RELEASE_CAUSE_LABEL,
   RELEASE_CHANGES_LABEL,
+  RELEASE_IMAGES_LABEL,
   RELEASE_LABEL,
   RELEASE_STATE_LABEL,
   RELEASE_STATES,
@@ -13,7 +14,8 @@ import { truncateText } from '../../shared/formats/units.ts';
 import type { Client } from '../client/client.ts';
 import type { DataObject } from '../client/types.ts';
 import { CliError } from '../errors.ts';
-import { isStopped, STACK_LABEL, type StackSpecs, without } from './model.ts';
+import { ownImages } from './images.ts';
+import { IMAGE_ID_LABEL, isStopped, type Labels, STACK_LABEL, type StackSpecs, without } from './model.ts';
 import { ofStack } from './read_cluster.ts';
 
 const MAX_CHANGES_LENGTH = 1_000;
@@ -23,7 +25,10 @@ export interface Release extends ReleaseSummary {
   readonly config: DataObject;
 }
 
-export type NewRelease = Omit<ReleaseSummary, 'ID' | 'CreatedAt'>;
+export type NewRelease = Omit<ReleaseSummary, 'ID' | 'CreatedAt'> & {
+  /** From `readOrigin`. */
+  readonly origin?: Labels | undefined;
+};
 
 /** Newest first. */
 export function releasesAmong(configs: readonly DataObject[]): readonly Release[] {
@@ -67,9 +72,16 @@ export function releaseConfig(
   const specs = services.map((spec) =>
     isStopped(spec) ? { ...spec, Labels: without(spec.Labels, STOPPED_LABEL) } : spec,
   );
+  const images = services.flatMap((spec) =>
+    ownImages(spec)
+      .concat(spec.Labels?.[IMAGE_ID_LABEL] ?? [])
+      .map((image) => `${spec.Name} ${image}`),
+  );
   return {
     Name: `${stack}.release.${release.Release}`,
     Labels: {
+      ...release.origin,
+      ...(images.length > 0 && { [RELEASE_IMAGES_LABEL]: images.join('\n') }),
       [STACK_LABEL]: stack,
       [RELEASE_LABEL]: String(release.Release),
       [RELEASE_STATE_LABEL]: release.State,

@@ -1,9 +1,10 @@
 // The images that services need, while tasks come and go.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { RELEASE_IMAGES_LABEL } from '../../shared/api/stack_history.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
-import { containerSpec, service, task, taskSpec } from '../../test/support/objects.ts';
+import { config, containerSpec, service, task, taskSpec } from '../../test/support/objects.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { ImageNeeds, isLiving } from './needs.ts';
 
@@ -69,6 +70,28 @@ it('the needs are those of the living tasks, also when tasks change during the f
     }),
     { seed: 1, numRuns: 40 },
   );
+});
+
+it('the node that made an image keeps it while a release names it', async () => {
+  const store = memoryStore();
+  const needs = new ImageNeeds({ store, clock: new VirtualClock() });
+  store.watch((event) => {
+    for (const one of event.kind === 'commit' ? event.commit.changes : []) {
+      needs.follow(one);
+    }
+  });
+  const [id = ''] = IMAGES;
+  const users = async () => {
+    const needOf = await needs.current();
+    return (['made', 'copied'] as const).map((origin) => needOf({ ...kept(id), origin }).service);
+  };
+  const release = config({ id: 'release' });
+  const labels = { [RELEASE_IMAGES_LABEL]: `db other:1\nweb ${id}` };
+  expect(await users()).toEqual(['', '']);
+  await store.update((tx) => tx.create('config', { ...release, spec: { ...release.spec, labels } }));
+  expect(await users()).toEqual(['web', '']);
+  await store.update((tx) => tx.remove('config', release.id));
+  expect(await users()).toEqual(['', '']);
 });
 
 function kept(id: string): KeptImage {

@@ -1,5 +1,6 @@
 // Finds the images that services need: those of their specs, of the specs that they could roll back to, and of their living
-// tasks. Each node may ask once a minute, so an answer must not read the tasks.
+// tasks and of their stack's releases. Each node may ask once a minute, so an answer must not read the tasks.
+import { RELEASE_IMAGES_LABEL } from '../../shared/api/stack_history.ts';
 import { inSlices, visited } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { imagesOf } from '../../shared/container/shipped_images.ts';
@@ -52,7 +53,7 @@ export class ImageNeeds {
   }
 
   follow(change: StoreChange): void {
-    if (change.table === 'service') {
+    if (change.table === 'service' || (change.table === 'config' && change.action !== 'update')) {
       this.needOf = undefined;
     } else if (change.table === 'task') {
       this.count(change.object, change.action === 'remove' ? -1 : 1);
@@ -64,7 +65,7 @@ export class ImageNeeds {
 
   async current(): Promise<NeedOf> {
     await this.isRead;
-    this.needOf ??= needsAmong(this.needed());
+    this.needOf ??= needsAmong(this.needed(), this.ofReleases());
     return this.needOf;
   }
 
@@ -92,6 +93,18 @@ export class ImageNeeds {
     }
   }
 
+  /** Services by the key of an image. */
+  private ofReleases(): ReadonlyMap<string, string> {
+    const services = new Map<string, string>();
+    for (const { spec } of this.store.view.all('config')) {
+      for (const line of spec.labels[RELEASE_IMAGES_LABEL]?.split('\n') ?? []) {
+        const [service = '', image = ''] = line.split(' ');
+        services.set(keyOf(image), service);
+      }
+    }
+    return services;
+  }
+
   private *needed(): Generator<readonly [image: Image, service: string]> {
     for (const { id, spec, previousSpec } of this.store.view.all('service')) {
       for (const image of [spec, previousSpec ?? spec].flatMap(({ task }) => imagesOf(task.container))) {
@@ -104,7 +117,10 @@ export class ImageNeeds {
   }
 }
 
-function needsAmong(needed: Iterable<readonly [image: Image, service: string]>): NeedOf {
+function needsAmong(
+  needed: Iterable<readonly [image: Image, service: string]>,
+  ofReleases: ReadonlyMap<string, string>,
+): NeedOf {
   const pins = new Set<string>();
   const needs = new Map<string, string>();
   const seen = new Set<string>();
@@ -117,11 +133,12 @@ function needsAmong(needed: Iterable<readonly [image: Image, service: string]>):
       needs.set(keyOf(image), service);
     }
   }
-  return ({ id, names }) => ({
+  return ({ id, names, origin }) => ({
     isPinned: pins.has(id),
     service:
       [id, ...names.map(({ name }) => name.slice(name.indexOf('@') + 1))]
-        .map((key) => needs.get(key))
+        // The copies of other nodes may go, because a rollback asks the node that made the image.
+        .map((key) => needs.get(key) ?? (origin === 'made' ? ofReleases.get(key) : undefined))
         .find((service) => service !== undefined) ?? '',
   });
 }

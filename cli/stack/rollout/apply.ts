@@ -1,7 +1,7 @@
 // Makes the calls of a plan. The managers hold each service back until its dependencies are ready, so the order is kept also
 // if this command dies.
 import { Readable } from 'node:stream';
-import { archiveTarget, carrierName, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
+import { carrierName } from '../../../shared/api/shipped_files.ts';
 import type { Client } from '../../client/client.ts';
 import { jsonLines } from '../../client/json_lines.ts';
 import { untilInSequence } from '../../client/out_of_sequence.ts';
@@ -9,15 +9,8 @@ import { registryAuthFor } from '../../client/registry_auth.ts';
 import type { DataObject, Network, Service, ServiceSpec, Task } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
-import { madeImageId } from '../images.ts';
-import {
-  type ClusterState,
-  type LargeArchive,
-  mountsOf,
-  type NetworkSpec,
-  type Payload,
-  volumeLabels,
-} from '../model.ts';
+import { largeArchivesOf, madeImageId } from '../images.ts';
+import { type ClusterState, type LargeArchive, type NetworkSpec, type Payload } from '../model.ts';
 import { handovers } from '../plan/handovers.ts';
 import { networkAmong } from '../plan/networks.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -99,13 +92,6 @@ async function replaceNetworks({ context: { api }, plan }: Rollout, ids: Ids): P
   for (const body of inOrderOfCreation(plan.networks).filter(({ Name }) => !ids.has(`network ${Name}`))) {
     await api.post('/networks/create', { body }).catch(naming(`network ${body.Name}`));
   }
-}
-
-export function largeArchivesOf(spec: ServiceSpec): readonly string[] {
-  const configs = new Set(spec.TaskTemplate.ContainerSpec.Configs?.map(({ File }) => File?.Name));
-  return mountsOf(spec)
-    .flatMap((mount) => volumeLabels(mount)[FILES_LABEL] ?? [])
-    .filter((name) => !configs.has(archiveTarget(name)));
 }
 
 async function carrierOf(

@@ -6,7 +6,8 @@ import { CliError, EXIT_INTERRUPTED, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
 import { widthOf } from '../../format/cells.ts';
 import { readTyped } from '../../typed_line.ts';
-import { type ClusterState, dependenciesOf, isJob, SILENT, type WantedStack } from '../model.ts';
+import { type ClusterState, dependenciesOf, isJob, type Labels, SILENT, type WantedStack } from '../model.ts';
+import { originWarnings } from '../origin.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
 import { handovers } from '../plan/handovers.ts';
@@ -42,6 +43,8 @@ export interface Goal extends Pick<PlanOptions, 'prune' | 'spared' | 'rollbackTo
   readonly wanted: WantedStack;
   /** For the history. */
   readonly cause: string;
+  /** Of the project's files. */
+  readonly origin?: Labels;
   /** Makes the missing images. It is called only for a plan that can work. */
   readonly build?: (() => Promise<WantedStack>) | undefined;
 }
@@ -73,7 +76,7 @@ export async function rollOut(
       last,
       flags['remove-files'],
     );
-    await present(context, plan, flags);
+    await present(context, withOriginWarning(plan, goal, own), flags);
     if (flags['dry-run']) {
       print(progress.stdout, ['Dry run: nothing was changed.']);
       return 0;
@@ -90,7 +93,7 @@ export async function rollOut(
     const lease = await Lease.take(
       context,
       stack,
-      { Release: number, Cause: goal.cause, Changes: planSummary(plan) },
+      { Release: number, Cause: goal.cause, Changes: planSummary(plan), origin: goal.origin },
       plan.release,
     );
     if (lease !== undefined) {
@@ -112,6 +115,13 @@ export async function rollOut(
   throw new CliError(
     `cannot record a release of ${stack}: other commands keep changing it, or a config outside it is named ${stack}.release.N`,
   );
+}
+
+function withOriginWarning(plan: Plan, { origin }: Goal, { data }: ClusterState): Plan {
+  const releases = releasesAmong(data.config).map(({ config }) => config.Spec.Labels ?? {});
+  return origin === undefined || changesNothing(plan)
+    ? plan
+    : { ...plan, warnings: [...originWarnings(plan.stack, origin, releases), ...plan.warnings] };
 }
 
 /** A job that still runs belongs to an earlier command. It matters only if a service waits for it. */

@@ -1,13 +1,11 @@
 // Removes old releases, with the secrets, configs and images that only they need.
-import { carrierName } from '../../../shared/api/shipped_files.ts';
 import type { Client } from '../../client/client.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { imagePath } from '../../image/reference.ts';
-import { isBuiltImage } from '../images.ts';
+import { ownImages } from '../images.ts';
 import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames } from '../model.ts';
 import { removeUnlessUsed } from '../read_cluster.ts';
 import { isGood, releasesAmong, specsOf } from '../releases.ts';
-import { largeArchivesOf } from './apply.ts';
 
 /** The last good one stays besides. */
 const RELEASES_KEPT = 10;
@@ -35,21 +33,18 @@ export async function tidy(
       .filter(({ Spec }) => Spec.Name.endsWith(`.${Spec.Labels?.[DIGEST_LABEL]}`) && !used.has(Spec.Name))
       .map(({ ID }) => `/${kind}s/${ID}`);
   });
-  await removeUnlessUsed(api, [
-    ...unusedData,
-    ...old
+  await removeUnlessUsed(api, [...unusedData, ...old.map(({ ID }) => `/configs/${ID}`)]);
+  // The managers guard the images of a release while it is stored.
+  await removeUnlessUsed(
+    api,
+    old
       .flatMap((one) => specsOf(one).services)
       .flatMap(ownImagePaths)
       .filter((path) => !images.has(path)),
-    ...old.map(({ ID }) => `/configs/${ID}`),
-  ]);
+  );
 }
 
 /** The API's paths of the images that a deploy has made for the service. */
 export function ownImagePaths(spec: ServiceSpec): readonly string[] {
-  const names = [
-    ...[spec.TaskTemplate.ContainerSpec.Image].filter(isBuiltImage),
-    ...largeArchivesOf(spec).map(carrierName),
-  ];
-  return names.map((name) => `/images/${imagePath(name)}`);
+  return ownImages(spec).map((name) => `/images/${imagePath(name)}`);
 }

@@ -1,0 +1,62 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, it, onTestFinished } from 'vitest';
+import { originWarnings, readOrigin, repositoryName } from './origin.ts';
+
+it('names a repository alike in each form of its address, and never by its login', () => {
+  const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/);
+  fc.assert(
+    fc.property(
+      word,
+      word,
+      fc.string(),
+      fc.constantFrom('', '.git', '.git/'),
+      (owner, name, password, end) => {
+        const starts = [
+          'git@host:',
+          'host:',
+          'ssh://git@host:22/',
+          'https://host/',
+          `https://me:${password}@host/`,
+        ];
+        for (const start of starts) {
+          expect(repositoryName(`${start}${owner}/${name}${end}`)).toBe(`${owner}/${name}`);
+          expect(repositoryName(`${start}${name}${end}`)).toBe(name);
+        }
+      },
+    ),
+    { seed: 1 },
+  );
+});
+
+/** Of the folder `docker` in a new checkout. */
+function originOf(url?: string) {
+  const top = mkdtempSync(join(tmpdir(), 'skt-origin-'));
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  mkdirSync(join(top, 'docker'));
+  if (url !== undefined) {
+    execFileSync('git', ['init', '-q', top]);
+    execFileSync('git', ['-C', top, 'remote', 'add', 'origin', url]);
+  }
+  return readOrigin(process, join(top, 'docker'));
+}
+
+it.each([
+  ['git@host:a/blog.git', 'https://host/a/blog', []],
+  [
+    'git@host:a/blog.git',
+    'git@host:a/shop.git',
+    [/from a\/blog\/docker, and a\/shop\/docker now takes over/],
+  ],
+  [undefined, undefined, [/from \S+\/docker, and \S+\/docker now takes over/]],
+])('after a deploy from %s, one from another folder of %s warns %s', async (first, second, warnings) => {
+  const [before, now] = [await originOf(first), await originOf(second)];
+  const ofRollback = {};
+  expect(originWarnings('docker', now, [ofRollback, before])).toEqual(
+    warnings.map((text) => expect.stringMatching(text)),
+  );
+  expect([originWarnings('docker', now, [now, before]), originWarnings('docker', now, [])]).toEqual([[], []]);
+});
