@@ -362,7 +362,15 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     await folder.skein('stack deploy nets');
     await folder.skein('exec nets_db.1 touch /db/row');
     write('net-b', 'one');
-    expect(await folder.skein('stack deploy nets')).toContain('remove network net-a');
+    await folder.skein('run -d --name nets-guest --network net-a web:1');
+    expect((await folder.attempt('stack deploy nets')).stderr).toMatch(/a\s+container\s+outside/);
+    await folder.skein('rm -f nets-guest');
+    await eventually('the free network', WAIT_MS, () => folder.skein('stack deploy --dry-run nets'));
+    expect(await folder.attempt('stack deploy nets')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('remove network net-a'),
+      stderr: '',
+    });
     await folder.skein('exec nets_db.1 test -e /db/row');
     write('net-b', 'two');
     await folder.skein('stack deploy nets');
@@ -373,6 +381,36 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     expect((await folder.attempt('stack deploy nets')).stderr).toMatch(/service\s+guest_db\s+outside/);
     expect(await folder.skein('stack rm nets')).toContain('Keeping network net-b');
     expect(await folder.skein('stack rm guest')).toContain('Removing network net-b');
+  });
+
+  test('advises commands that make an overlay of a bridge, and that run a service once more', async ({
+    folder,
+  }) => {
+    const advice = (text: string) =>
+      [...text.matchAll(/`skein\s+([^`]+)`/g)].map(([, line = '']) => line.replace(/\s+/g, ' '));
+    const write = (path: string) =>
+      folder.write(
+        compose(
+          {
+            db: { ...BOX, networks: ['edge'], volumes: [`${path}:/db`] },
+            once: { image: 'web:1', command: 'true', depends_on: ['db'], deploy: QUICK },
+          },
+          { networks: { edge: { external: true } } },
+        ),
+      );
+    await folder.skein('network create -d bridge edge');
+    write('./one');
+    for (const line of advice((await folder.attempt('stack deploy told')).stderr)) {
+      await folder.skein(line);
+    }
+    await folder.skein('stack deploy told');
+    write('./two');
+    const [again = ''] = advice((await folder.attempt('stack deploy told')).stderr);
+    await folder.skein(again);
+    await eventually('the second run', WAIT_MS, async () => {
+      const states = await folder.skein('service ps --format {{.CurrentState}} told_once');
+      return states.match(/Complete/g)?.length === 2;
+    });
   });
 
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {

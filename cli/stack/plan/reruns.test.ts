@@ -32,7 +32,7 @@ it('warns of a job outside the deploy, and of a service that has run once', asyn
   const wanted = await wantedOf({ db: { volumes: ['new:/db'] }, ...rest }, { top, cluster });
   const { warnings } = makePlan(wanted, cluster, { prune: false, spared: new Set(['s_migrate']) });
   expect(warnings.slice(-2)).toEqual([
-    expect.stringContaining('`skein service update --force s_once`'),
-    expect.stringContaining('`skein service update --force s_migrate`'),
+    expect.stringContaining('`skein service update --force --detach s_once`'),
+    expect.stringContaining('`skein service update --force --detach s_migrate`'),
   ]);
 });

@@ -19,7 +19,7 @@ export function withReruns(
   const warnings: string[] = [];
   const warn = (name: string, cause: string) =>
     warnings.push(
-      `${name} does not run again, although ${cause} may start empty. If it must, run \`skein service update --force ${name}\` after the deploy`,
+      `${name} does not run again, although ${cause} may start empty. If it must, run \`skein service update --force --detach ${name}\` after the deploy`,
     );
   const revised = steps.map((step): Step => {
     const { action, spec, stored } = step;

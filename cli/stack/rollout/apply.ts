@@ -10,7 +10,7 @@ import type { DataObject, Network, Service, ServiceSpec, Task } from '../../clie
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { largeArchivesOf, madeImageId } from '../images.ts';
-import { type ClusterState, type LargeArchive, type NetworkSpec, type Payload } from '../model.ts';
+import type { ClusterState, LargeArchive, NetworkSpec, Payload } from '../model.ts';
 import { handovers } from '../plan/handovers.ts';
 import { networkAmong } from '../plan/networks.ts';
 import type { Plan } from '../plan/plan.ts';

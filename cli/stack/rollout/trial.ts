@@ -4,6 +4,7 @@ import { ApiError, type Client } from '../../client/client.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
 import { type ClusterState, DEPENDS_ON_LABEL, dataMounts, dependenciesOf, without } from '../model.ts';
 import { usersOutside } from '../network_users.ts';
+import { modeOf } from '../plan/difference.ts';
 import {
   domainOwners,
   isEntryPort,
@@ -43,11 +44,11 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     const spec = requestOf(step, ids);
     const Networks = spec.TaskTemplate.Networks?.filter(({ Target }) => networks.has(Target)) ?? [];
     const Ports = spec.EndpointSpec?.Ports?.filter((port) => !isOwn(port)) ?? [];
-    const isWhole = Networks.length === spec.TaskTemplate.Networks?.length && step.action !== 'replace';
+    const isWhole = Networks.length === spec.TaskTemplate.Networks?.length && !changesMode(step);
     const labels = isWhole ? (spec.Labels ?? {}) : without(spec.Labels, VIRTUAL_IPS_LABEL);
     return {
       ...spec,
-      Name: step.action === 'replace' ? '' : spec.Name,
+      Name: changesMode(step) ? '' : spec.Name,
       Labels: dependenciesOf(spec, updated).some(({ name }) => updated.has(name))
         ? without(labels, DEPENDS_ON_LABEL)
         : labels,
@@ -60,7 +61,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     forecast(
       api,
       hasProxy ? withoutDomains(trialSpec(step)) : withoutDomainsOfOthers(trialSpec(step), owners),
-      step.action === 'replace' ? undefined : step.stored,
+      changesMode(step) ? undefined : step.stored,
     );
   const revised = new Map<Step, Step>();
   /** A start-first that nobody asked for must not keep an update from a full cluster. */
@@ -112,6 +113,11 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   };
 }
 
+/** The leader can try any other step as an update. This one is tried as a second service without a name. */
+function changesMode({ spec, stored }: Step): boolean {
+  return stored !== undefined && modeOf(spec) !== modeOf(stored.Spec);
+}
+
 /** None if the deploy removes the first server before it sends the step. */
 function rivalProblems(rival: string, { spec }: Step, plan: Plan, refusal: string): readonly string[] {
   if (rival === spec.Name || plan.removedFirst.some(({ Spec }) => Spec.Name === rival)) {
@@ -133,7 +139,7 @@ async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<v
   if (!Placement?.Constraints?.length) {
     return;
   }
-  const replaced = step.action === 'replace' && step.stored !== undefined ? [step.stored] : [];
+  const replaced = changesMode(step) && step.stored !== undefined ? [step.stored] : [];
   const sources = new Set(dataMounts(step.spec).map(({ Source }) => Source));
   for (const old of [...replaced, ...predecessorsOf([step], [...plan.removedFirst, ...plan.removedLast])]) {
     const { TaskTemplate: task } = old.Spec;
