@@ -1,5 +1,5 @@
 // The conditions that a node must meet for a task, in Swarm's order. The first that fails is the reason in `service ps`.
-import { composeKeysIn } from '../../shared/container/compose_keys.ts';
+import { composeKeysIn } from '../../shared/api/compose_keys.ts';
 import { memoWith } from '../../shared/memo.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';

@@ -1,6 +1,6 @@
 // Docker's driver options of an endpoint: the name and the kernel settings of a container's interface on one network. Pure.
+import { INTERFACE_NAME_OPTION } from '../api/compose_keys.ts';
 
-export const INTERFACE_NAME_OPTION = 'com.docker.network.endpoint.ifname';
 const SYSCTLS = 'com.docker.network.endpoint.sysctls';
 /** The kernel takes 15 bytes, and keeps three names for itself. */
 const INTERFACE_NAME = /^(?!(?:lo|all|default)$)\w[\w.-]{0,14}$/;

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { hookProblems, hooksOf, PRE_STOP_LABEL } from './hooks.ts';
+import { PRE_STOP_LABEL } from '../api/compose_keys.ts';
+import { hookProblems, hooksOf } from './hooks.ts';
 
 const word = fc.stringMatching(/^[ -~]{1,8}$/);
 const hook = fc.record(

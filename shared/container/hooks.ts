@@ -1,10 +1,9 @@
 // Commands that the node runs in a task's container after its start and before its stop. They stand in container labels as
 // JSON, because the docker command drops fields that it does not know. Pure.
+import { type Hook, POST_START_LABEL, PRE_STOP_LABEL } from '../api/compose_keys.ts';
 import { type ContainerSpec, DEFAULT_STOP_GRACE_MS } from '../model/container.ts';
 import type { Labels } from '../model/meta.ts';
 
-export const POST_START_LABEL = 'skein.post-start';
-export const PRE_STOP_LABEL = 'skein.pre-stop';
 export const HOOK_LABELS = [POST_START_LABEL, PRE_STOP_LABEL] as const;
 export type HookLabel = (typeof HOOK_LABELS)[number];
 
@@ -12,15 +11,6 @@ export type HookLabel = (typeof HOOK_LABELS)[number];
 const MAX_HOOKS = 32;
 /** A short grace period is meant for the program, and must not cut its hooks. */
 const LEAST_PRE_STOP_MS = 30_000;
-
-export interface Hook {
-  readonly command: readonly string[];
-  /** `NAME=value`, besides the container's own. */
-  readonly env?: readonly string[];
-  readonly user?: string;
-  readonly dir?: string;
-  readonly privileged?: boolean;
-}
 
 const isText = (value: unknown) => typeof value === 'string' && !value.includes('\0');
 const isTexts = (value: unknown) => Array.isArray(value) && value.every(isText);

@@ -1,10 +1,8 @@
 // A task can run in the network namespace of another service's task, as behind a VPN client. That one is its provider, and
 // it is a guest. A container label names the provider. A guest's own network is `none`, so it never has another way out. Pure.
+import { NETWORK_OF_LABEL } from '../api/compose_keys.ts';
 import { CONTAINER_NAME_LABEL } from '../api/stack_labels.ts';
 import type { Labels } from '../model/meta.ts';
-
-/** `service:NAME` with a service's full name, or `container:NAME` with its `container_name`. */
-export const NETWORK_OF_LABEL = 'skein.network-of';
 
 export interface Provider {
   readonly kind: 'service' | 'container';

@@ -32,7 +32,9 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/autoscale': [...GROUND, 'shared/formats', 'shared/model'],
   'shared/container': [
     ...GROUND,
+    'shared/api/compose_keys.ts',
     'shared/api/shipped_files.ts',
+    'shared/api/stack_labels.ts',
     'shared/formats',
     'shared/model',
     'shared/json_fields.ts',

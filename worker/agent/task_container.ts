@@ -8,7 +8,7 @@ import {
   TMPFS_OPTION,
 } from '../../shared/api/stack_labels.ts';
 import { shortName } from '../../shared/api/stack_names.ts';
-import { POST_START_LABEL, PRE_STOP_LABEL } from '../../shared/container/hooks.ts';
+import { POST_START_LABEL, PRE_STOP_LABEL } from '../../shared/api/compose_keys.ts';
 import { hostAccessOf } from '../../shared/container/host_access.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { fillDataTemplate, TEMPLATE_DRIVER } from '../../shared/data_template.ts';

@@ -5,14 +5,8 @@ import { isOneOff } from '../../shared/api/one_off.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
-import {
-  type Hook,
-  type HookLabel,
-  hooksOf,
-  POST_START_LABEL,
-  PRE_STOP_LABEL,
-  preStopLimitMs,
-} from '../../shared/container/hooks.ts';
+import { type Hook, POST_START_LABEL, PRE_STOP_LABEL } from '../../shared/api/compose_keys.ts';
+import { type HookLabel, hooksOf, preStopLimitMs } from '../../shared/container/hooks.ts';
 import { readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
 import { lastLineOf } from '../../shared/text.ts';

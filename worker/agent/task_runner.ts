@@ -3,7 +3,8 @@
 import { isOneOff } from '../../shared/api/one_off.ts';
 import { PendingWork } from '../../shared/async/pending_work.ts';
 import type { Timer } from '../../shared/clock.ts';
-import { POST_START_LABEL, preStopLimitMs } from '../../shared/container/hooks.ts';
+import { POST_START_LABEL } from '../../shared/api/compose_keys.ts';
+import { preStopLimitMs } from '../../shared/container/hooks.ts';
 import { readinessOf } from '../../shared/container/readiness.ts';
 import { errorMessage, readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { PortConfig } from '../../shared/model/networks/endpoint.ts';

@@ -1,5 +1,5 @@
 // Refuses specs of which a node of an earlier release would run only half. A leader of that release would accept them. Pure.
-import { composeKeysIn } from '../../../shared/container/compose_keys.ts';
+import { composeKeysIn } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec, SwarmNode } from '../../client/types.ts';
 import { hasFeature } from '../model.ts';
 

@@ -1,5 +1,5 @@
 // Translates `post_start` and `pre_stop` into labels of the container. Pure.
-import { type Hook, POST_START_LABEL, PRE_STOP_LABEL } from '../../../shared/container/hooks.ts';
+import { type Hook, POST_START_LABEL, PRE_STOP_LABEL } from '../../../shared/api/compose_keys.ts';
 import type { Labels } from '../model.ts';
 import { defined, type Subject } from './subject.ts';
 

@@ -1,7 +1,7 @@
 // Translates networks, the names of services in them, and published ports. Pure.
 import { BlockList, isIP } from 'node:net';
 import { withAddresses } from '../../../shared/api/port_address.ts';
-import { INTERFACE_NAME_OPTION } from '../../../shared/container/endpoint_options.ts';
+import { INTERFACE_NAME_OPTION } from '../../../shared/api/compose_keys.ts';
 import type { Port, ServiceNetwork } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
 import { groupBy, type NetworkSpec, STACK_LABEL } from '../model.ts';

@@ -1,7 +1,7 @@
 // Translates `network_mode: service:NAME` and `container:NAME`. A label of the guest names its provider. Both mount one empty
 // volume, so the rules for data keep them on one node. Pure.
 import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
-import { NETWORK_OF_LABEL } from '../../../shared/container/network_provider.ts';
+import { NETWORK_OF_LABEL } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import type { Project, Service } from '../compose/project.ts';
 import { isJob, serviceName } from '../model.ts';

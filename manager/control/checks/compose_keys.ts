@@ -1,7 +1,7 @@
 // Checks the container labels for hooks, and for the network of another service.
-import { composeKeysIn } from '../../../shared/container/compose_keys.ts';
+import { composeKeysIn, NETWORK_OF_LABEL } from '../../../shared/api/compose_keys.ts';
 import { hookProblems } from '../../../shared/container/hooks.ts';
-import { isProvider, NETWORK_OF_LABEL, providerOf } from '../../../shared/container/network_provider.ts';
+import { isProvider, providerOf } from '../../../shared/container/network_provider.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { providerServices } from '../../start_order/providers.ts';
