@@ -12,7 +12,7 @@ import { COMPOSE_FLAGS } from './compose/flags.ts';
 import { runOneOff } from './daily/one_off.ts';
 import { oneOffSpec } from './daily/one_off_spec.ts';
 import { withDependencies } from './daily/order.ts';
-import { findOrigin } from './daily/origin.ts';
+import { findBlueprint } from './daily/blueprint.ts';
 import { PROCESS_FLAGS, splitCommand, wantsTerminal } from './daily/process_flags.ts';
 import { narrowed } from './daily/selection.ts';
 import { requireFeature, startServices } from './daily/switch.ts';
@@ -57,11 +57,11 @@ export const command = defineCommand({
     }
     const own = await readCluster(context.api, target.stack);
     requireFeature(own.nodes, 'run', 'node');
-    const origin = await findOrigin(context, own, key, flags);
-    const usualEntrypoint = origin.lacksEntrypoint && words.length > 0 ? [] : undefined;
-    const deployed = own.services.find(({ Spec }) => Spec.Name === origin.spec.Name);
+    const blueprint = await findBlueprint(context, own, key, flags);
+    const usualEntrypoint = blueprint.lacksEntrypoint && words.length > 0 ? [] : undefined;
+    const deployed = own.services.find(({ Spec }) => Spec.Name === blueprint.spec.Name);
     const spec = oneOffSpec(
-      origin.spec,
+      blueprint.spec,
       {
         id: randomBytes(ID_BYTES).toString('hex'),
         words,
@@ -75,10 +75,10 @@ export const command = defineCommand({
       own.tasks.filter(({ ServiceID }) => ServiceID === deployed?.ID),
     );
     // Only a deploy replaces a network whose settings have changed.
-    const networks = origin.wanted.networks.filter(
+    const networks = blueprint.wanted.networks.filter(
       ({ Name }) => !own.networks.some((one) => one.Name === Name),
     );
-    const wanted = narrowed({ ...origin.wanted, networks }, [spec]);
+    const wanted = narrowed({ ...blueprint.wanted, networks }, [spec]);
     const cluster = await withForeignData(context.api, own, wanted);
     const spared = new Set(own.services.map(({ Spec }) => Spec.Name));
     const plan = makePlan(wanted, cluster, { prune: false, spared });
@@ -90,7 +90,7 @@ export const command = defineCommand({
       // Standard output belongs to the command.
       await startDependencies(
         { ...context, stdout: flags.quiet ? SILENT : context.stderr },
-        origin.spec,
+        blueprint.spec,
         own,
       );
     }

@@ -114,7 +114,7 @@ describe('the job of a one-off command', () => {
 
   it('has nothing by which a client reaches it', async () => {
     const labels = { 'traefik.enable': 'true', 'skein.domain': 'a.test:80' };
-    const origin = await specOf({
+    const blueprint = await specOf({
       labels,
       deploy: { labels: { ...labels, 'skein.replicas-max': '3' } },
       ports: ['80:80'],
@@ -122,7 +122,7 @@ describe('the job of a one-off command', () => {
       container_name: 'site',
       networks: { default: { aliases: ['www'] } },
     });
-    const spec = oneOffSpec(origin, WISH, []);
+    const spec = oneOffSpec(blueprint, WISH, []);
     expect(JSON.stringify(spec)).not.toMatch(/traefik|a\.test|www|site|80|replicas-max|Hostname/);
     expect([spec.Name, spec.Labels?.[STACK_LABEL]]).toEqual(['s_web-run-abc123', 's']);
     expect(spec.TaskTemplate.Networks).toMatchObject([{ Target: 's_default', Aliases: [] }]);
@@ -141,8 +141,14 @@ describe('the job of a one-off command', () => {
       { Env: ['B=2', 'A=3'], User: 'me' },
     ],
   ])('takes %j as Compose does', async (wish, container) => {
-    const origin = await specOf({ entrypoint: 'entry', command: 'serve', environment: { A: '1', B: '2' } });
-    expect(oneOffSpec(origin, { ...WISH, ...wish }, []).TaskTemplate.ContainerSpec).toMatchObject(container);
+    const blueprint = await specOf({
+      entrypoint: 'entry',
+      command: 'serve',
+      environment: { A: '1', B: '2' },
+    });
+    expect(oneOffSpec(blueprint, { ...WISH, ...wish }, []).TaskTemplate.ContainerSpec).toMatchObject(
+      container,
+    );
   });
 
   it('runs beside the first of several replicas with data, also while they are stopped', async () => {
@@ -168,8 +174,10 @@ describe('the job of a one-off command', () => {
   });
 
   it('leaves no volume without a name behind for a service that is not deployed', async () => {
-    const origin = await specOf({ volumes: ['/cache', '/srv/a:/a'] }, { volumes: ['/data'] });
-    const sources = mountsOf(withoutReplicaVolumes(origin, 's', 'web')).flatMap(({ Source }) => Source ?? []);
+    const blueprint = await specOf({ volumes: ['/cache', '/srv/a:/a'] }, { volumes: ['/data'] });
+    const sources = mountsOf(withoutReplicaVolumes(blueprint, 's', 'web')).flatMap(
+      ({ Source }) => Source ?? [],
+    );
     expect(sources).toEqual(['/srv/a']);
   });
 });

@@ -49,9 +49,9 @@ export interface OneOffWish {
 }
 
 /** @param tasks of the deployed service */
-export function oneOffSpec(origin: ServiceSpec, wish: OneOffWish, tasks: readonly Task[]): ServiceSpec {
-  const { Name, Labels = {}, TaskTemplate: task } = origin;
-  const nodeId = nodeOfData(origin, tasks);
+export function oneOffSpec(blueprint: ServiceSpec, wish: OneOffWish, tasks: readonly Task[]): ServiceSpec {
+  const { Name, Labels = {}, TaskTemplate: task } = blueprint;
+  const nodeId = nodeOfData(blueprint, tasks);
   return {
     Name: `${Name.slice(0, BASE_LENGTH)}-run-${wish.id}`,
     Labels: {
@@ -64,7 +64,7 @@ export function oneOffSpec(origin: ServiceSpec, wish: OneOffWish, tasks: readonl
     EndpointSpec: { Mode: 'dnsrr' },
     TaskTemplate: {
       ...task,
-      ContainerSpec: containerOf(origin, wish),
+      ContainerSpec: containerOf(blueprint, wish),
       Networks: (task.Networks ?? []).map((one) => ({ ...one, Aliases: [] })),
       Placement: {
         ...task.Placement,
@@ -75,14 +75,14 @@ export function oneOffSpec(origin: ServiceSpec, wish: OneOffWish, tasks: readonl
   };
 }
 
-function containerOf(origin: ServiceSpec, wish: OneOffWish): ContainerSpec {
-  const { Hostname, ...container } = origin.TaskTemplate.ContainerSpec;
+function containerOf(blueprint: ServiceSpec, wish: OneOffWish): ContainerSpec {
+  const { Hostname, ...container } = blueprint.TaskTemplate.ContainerSpec;
   const nameOf = (line: string) => line.split('=', 1)[0];
   const given = new Set(wish.env.map(nameOf));
   const names = [
-    origin.Name,
-    shortName(origin.Labels?.[STACK_LABEL] ?? '', origin.Name),
-    ...(origin.TaskTemplate.Networks ?? []).flatMap(({ Aliases = [] }) => Aliases),
+    blueprint.Name,
+    shortName(blueprint.Labels?.[STACK_LABEL] ?? '', blueprint.Name),
+    ...(blueprint.TaskTemplate.Networks ?? []).flatMap(({ Aliases = [] }) => Aliases),
   ];
   return {
     ...container,
@@ -98,9 +98,9 @@ function containerOf(origin: ServiceSpec, wish: OneOffWish): ContainerSpec {
       (key) => OWN_LABEL.test(key) && !SERVING_LABEL.test(key) && key !== DOMAIN_LABEL,
     ),
     Env: [...(container.Env ?? []).filter((line) => !given.has(nameOf(line))), ...wish.env.map(asTemplate)],
-    Mounts: mountsOf(origin).map((mount) => ({
+    Mounts: mountsOf(blueprint).map((mount) => ({
       ...mount,
-      ...defined({ Source: mount.Source?.replace(/\{\{ *\.Service\.Name *\}\}/g, origin.Name) }),
+      ...defined({ Source: mount.Source?.replace(/\{\{ *\.Service\.Name *\}\}/g, blueprint.Name) }),
     })),
     Healthcheck: { Test: ['NONE'] },
     TTY: wish.tty,
@@ -119,15 +119,15 @@ function commandOf({ Command = [], Args = [] }: ContainerSpec, { entrypoint, wor
  * The managers send a command to the home of its data. The data of several replicas has none, and a folder that is only read
  * has none either. So the command runs beside the first replica.
  */
-function nodeOfData(origin: ServiceSpec, tasks: readonly Task[]): string | undefined {
-  const hasSeveral = origin.Mode?.Global !== undefined || (origin.Mode?.Replicated?.Replicas ?? 1) > 1;
+function nodeOfData(blueprint: ServiceSpec, tasks: readonly Task[]): string | undefined {
+  const hasSeveral = blueprint.Mode?.Global !== undefined || (blueprint.Mode?.Replicated?.Replicas ?? 1) > 1;
   const placed = newestFirst(tasks)
     .filter(({ Status, WaitsForData }) => Status.ContainerStatus?.ContainerID && !WaitsForData)
     .toSorted((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
   const running = placed.find(
     ({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running',
   );
-  return dataMounts(origin).length === 0
+  return dataMounts(blueprint).length === 0
     ? undefined
     : (running ?? (hasSeveral ? placed[0] : undefined))?.NodeID;
 }

@@ -35,7 +35,7 @@ export function completeOneOff(sources: HomeSources, decided: Decided): Decided 
   if (!isOneOff(decided.service.spec)) {
     return decided;
   }
-  const service = withImageOfOrigin(sources.view, decided.service);
+  const service = withImageOfBlueprint(sources.view, decided.service);
   const { spec } = service;
   const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
   const guarded = new Set<string | undefined>();
@@ -63,15 +63,16 @@ export function completeOneOff(sources: HomeSources, decided: Decided): Decided 
 }
 
 /** No client can read the service's login, and a tag may have moved since the deploy. */
-function withImageOfOrigin(view: ReadView, service: Service): Service {
+function withImageOfBlueprint(view: ReadView, service: Service): Service {
   const { labels, task } = service.spec;
-  const origin = view.byName('service', labels[ONE_OFF_LABEL] ?? '')[0]?.spec;
-  if (origin?.task.container.image !== task.container.image) {
+  const blueprint = view.byName('service', labels[ONE_OFF_LABEL] ?? '')[0]?.spec;
+  if (blueprint?.task.container.image !== task.container.image) {
     return service;
   }
-  const { imagePin, registryAuth } = origin.task.container;
+  const { imagePin, registryAuth } = blueprint.task.container;
   return withContainer(service, {
-    ...(imagePin !== undefined && origin.labels[IMAGE_ID_LABEL] === labels[IMAGE_ID_LABEL] && { imagePin }),
+    ...(imagePin !== undefined &&
+      blueprint.labels[IMAGE_ID_LABEL] === labels[IMAGE_ID_LABEL] && { imagePin }),
     ...(registryAuth !== undefined && task.container.registryAuth === undefined && { registryAuth }),
   });
 }

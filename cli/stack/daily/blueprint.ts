@@ -18,7 +18,7 @@ import { withDeployedFiles, withoutReplicaVolumes } from './one_off_spec.ts';
 import { selectedKeys } from './selection.ts';
 import { folderProject, noSuchService, serviceAmong } from './target.ts';
 
-export interface Origin {
+export interface Blueprint {
   readonly spec: ServiceSpec;
   /** Has the networks, secrets, configs and files of the spec that the cluster may lack. */
   readonly wanted: WantedStack;
@@ -28,12 +28,12 @@ export interface Origin {
 
 type Flags = Values<typeof COMPOSE_FLAGS> & { readonly build: boolean; readonly quiet: boolean };
 
-export async function findOrigin(
+export async function findBlueprint(
   context: Context,
   cluster: ClusterState,
   word: string,
   flags: Flags,
-): Promise<Origin> {
+): Promise<Blueprint> {
   const { stack } = cluster;
   const services = namedServices(cluster);
   const deployed = serviceAmong(services, stack, word);
@@ -58,7 +58,12 @@ export async function findOrigin(
 }
 
 /** Like Compose, it builds only if asked to, or if the service has no image yet. */
-async function fromFile(context: Context, cluster: ClusterState, key: string, flags: Flags): Promise<Origin> {
+async function fromFile(
+  context: Context,
+  cluster: ClusterState,
+  key: string,
+  flags: Flags,
+): Promise<Blueprint> {
   const name = serviceName(cluster.stack, key);
   const loaded = await loadProject({ ...loadOptions(context, flags, cluster.stack), services: [key] });
   const stored = cluster.services.find(({ Spec }) => Spec.Name === name);
