@@ -41,16 +41,32 @@ export function repositoryName(url: string): string {
     .join('/');
 }
 
-/** Two checkouts of one repository are one project. @param releases their labels, newest first */
+/**
+ * Undefined if the stack comes from this project. Two checkouts of one repository are one project.
+ * @param releases their labels, newest first
+ */
+export function otherOrigin(
+  origin: Labels,
+  releases: readonly Labels[],
+): { readonly last: string; readonly present: string } | undefined {
+  const last = releases.find((labels) => RELEASE_FOLDER_LABEL in labels) ?? origin;
+  const key = [last, origin].every((one) => RELEASE_REPOSITORY_LABEL in one)
+    ? RELEASE_REPOSITORY_LABEL
+    : RELEASE_FOLDER_LABEL;
+  return last[key] === origin[key]
+    ? undefined
+    : { last: printable(last[key] ?? ''), present: printable(origin[key] ?? '') };
+}
+
 export function originWarnings(
   stack: string,
   origin: Labels,
   releases: readonly Labels[],
 ): readonly string[] {
-  const last = releases.find((labels) => RELEASE_FOLDER_LABEL in labels) ?? origin;
-  const key = [last, origin].every((one) => RELEASE_REPOSITORY_LABEL in one)
-    ? RELEASE_REPOSITORY_LABEL
-    : RELEASE_FOLDER_LABEL;
-  const text = `stack ${stack} was deployed from ${last[key]}, and ${origin[key]} now takes over its services and data. If this is another project, deploy it under another name`;
-  return last[key] === origin[key] ? [] : [printable(text)];
+  const other = otherOrigin(origin, releases);
+  return other === undefined
+    ? []
+    : [
+        `stack ${stack} was deployed from ${other.last}, and ${other.present} now takes over its services and data. If this is another project, deploy it under another name`,
+      ];
 }

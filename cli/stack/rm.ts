@@ -57,7 +57,7 @@ export const command = defineCommand({
     if (flags.volumes && flags.detach) {
       throw new UsageError('--volumes waits for the tasks to end: leave out --detach');
     }
-    const stacks = args.length > 0 ? args : [await stackName(context, flags)];
+    const stacks = args.length > 0 ? args : [await stackName(context, flags, undefined, 'refuse')];
     // All questions come first, so that a no changes nothing.
     const volumes = new Map<string, readonly Volume[]>();
     for (const stack of flags.volumes ? stacks : []) {

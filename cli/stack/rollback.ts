@@ -45,7 +45,7 @@ export const command = defineCommand({
   },
   args: { min: 0, max: 1 },
   async run(context, { flags, args: [name] }) {
-    const stack = await stackName(context, flags, name);
+    const stack = await stackName(context, flags, name, 'warn');
     return rollOut(context, stack, flags, async (cluster) => {
       const release = choose(cluster, flags.to);
       const specs = specsOf(release);

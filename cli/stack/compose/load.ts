@@ -52,6 +52,13 @@ export interface LoadedProject {
   variable(name: string, path: KeyPath): string | undefined;
 }
 
+export interface ProjectOutline {
+  readonly name: string;
+  readonly directory: string;
+  /** Of the services of all profiles. */
+  readonly keys: readonly string[];
+}
+
 /** @throws CliError */
 export async function loadProject(options: LoadOptions): Promise<LoadedProject> {
   const { tree, files, scope, name } = await mergeFiles(options, { keepsVariables: false });
@@ -85,13 +92,8 @@ export async function loadUninterpolated(
   return { project: plain(tree), warnings: scope.tally.warnings };
 }
 
-/**
- * The project's name, and the keys of its services of all profiles. People stop a stack and read its logs without the
- * passwords that a deploy needs, so there are no keys if the files cannot be merged.
- */
-export async function outlineProject(
-  options: LoadOptions,
-): Promise<{ readonly name: string; readonly keys: readonly string[] }> {
+/** People stop a stack without the passwords that a deploy needs. So files that cannot be merged give a name, and no keys. */
+export async function outlineProject(options: LoadOptions): Promise<ProjectOutline> {
   const { files, paths, scope, name } = await openFiles(options, { keepsVariables: false });
   try {
     const tree = combine(
@@ -99,10 +101,14 @@ export async function outlineProject(
       paths.map((path) => ({ path })),
       scope,
     );
-    return { name, keys: entriesOf(tree && find(tree, 'services')).map(([key]) => key) };
+    return {
+      name,
+      directory: scope.directory,
+      keys: entriesOf(tree && find(tree, 'services')).map(([key]) => key),
+    };
   } catch (error) {
     if (error instanceof ComposeError) {
-      return { name, keys: [] };
+      return { name, directory: scope.directory, keys: [] };
     }
     throw error;
   }

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RELEASE_FOLDER_LABEL, RELEASE_LABEL } from '../../../shared/api/stack_history.ts';
 import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { Service, ServiceSpec, Task } from '../../client/types.ts';
 import { type Asked, FakeDaemon, skein } from '../../test/fake_daemon.ts';
@@ -38,6 +39,9 @@ describe('the stack that a command means', () => {
     daemon.answers = {
       'GET /services': services,
       'GET /tasks': { json: [] },
+      'GET /configs': {
+        json: [{ Spec: { Labels: { [RELEASE_LABEL]: '1', [RELEASE_FOLDER_LABEL]: '/elsewhere' } } }],
+      },
       'GET /services/web/logs': { bytes: Buffer.concat([at(3, 'c'), at(1, 'a')].map(frame)) },
       'GET /services/db/logs': { bytes: at(2, 'b') + at(4, 'd') },
       'GET /services/main/logs': { bytes: frame(at(1, 'main')) },
@@ -65,10 +69,16 @@ describe('the stack that a command means', () => {
     ['exec --stack db main ls', 'no replica of db_main runs'],
     ['exec shop web', 'name a command to execute in web'],
     ['logs shop wbe', 'stack shop has no service wbe'],
+    ['rm', 'stack shop was deployed from /elsewhere'],
     ['stop other', 'nothing found in stack: other'],
     ['deploy --prune shop web', '--prune works on the whole stack'],
   ])('%s is refused', async (line, reason) => {
     expect((await typed(line)).stderr).toContain(reason);
+  });
+
+  it('a command warns of a stack from another folder, unless that is named', async () => {
+    expect((await typed('exec web ls')).stderr).toContain('Warning: stack shop was deployed from /elsewhere');
+    expect((await typed('exec shop web ls')).stderr).not.toContain('Warning');
   });
 
   it('a broken file keeps no command from a stack that it names', async () => {

@@ -7,8 +7,11 @@ import { CliError, UsageError } from '../../errors.ts';
 import { text, type Values } from '../../flags/flag.ts';
 import { ComposeError, NoComposeFile, suggestion } from '../compose/errors.ts';
 import { loadOptions, PROJECT_FLAGS } from '../compose/flags.ts';
+import type { ProjectOutline } from '../compose/load.ts';
 import { serviceName } from '../model.ts';
+import { otherOrigin, readOrigin } from '../origin.ts';
 import { nothingFound, stackServices } from '../read_cluster.ts';
+import { readReleases } from '../releases.ts';
 
 export const TARGET_FLAGS = {
   ...PROJECT_FLAGS,
@@ -31,17 +34,46 @@ export async function folderProject(context: Context, flags: ProjectFlags) {
   );
 }
 
-export async function stackName(context: Context, flags: ProjectFlags, given?: string): Promise<string> {
-  const name = given ?? (await folderProject(context, flags))?.name;
-  if (name === undefined) {
+/** What a command does if the folder names a stack that was deployed from elsewhere. Many folders are named `app`. */
+type Care = 'none' | 'warn' | 'refuse';
+
+export async function stackName(
+  context: Context,
+  flags: ProjectFlags,
+  given: string | undefined,
+  care: Care = 'none',
+): Promise<string> {
+  if (given !== undefined) {
+    return given;
+  }
+  const project = await folderProject(context, flags);
+  if (project === undefined) {
     throw new UsageError('name the stack, or run the command in the folder of its compose file');
+  }
+  return checkedName(context, project, care);
+}
+
+async function checkedName(
+  context: Context,
+  { name, directory }: ProjectOutline,
+  care: Care,
+): Promise<string> {
+  const releases = care === 'none' ? [] : await readReleases(context.api, name);
+  const labels = releases.map(({ config }) => config.Spec.Labels ?? {});
+  const other = labels.length === 0 ? undefined : otherOrigin(await readOrigin(context, directory), labels);
+  if (other !== undefined) {
+    const fact = `stack ${name} was deployed from ${other.last}, not from ${other.present}`;
+    if (care === 'refuse') {
+      throw new CliError(`${fact}: name the stack if you mean it`);
+    }
+    context.stderr.write(`Warning: ${fact}\n`);
   }
   return name;
 }
 
 /**
  * For `[STACK] [SERVICE...]`.
- * @param first what a word means that is both a stack and a service of the folder's project
+ * @param first what a word means that is both a stack and a service of the folder's project. Only `logs` takes the stack.
  */
 export async function findTarget(
   context: Context,
@@ -49,8 +81,9 @@ export async function findTarget(
   first: 'stack' | 'service' = 'service',
 ): Promise<Target> {
   const [word, ...words] = args;
+  const care = first === 'stack' ? 'none' : 'warn';
   if (flags.stack !== undefined || word === undefined) {
-    return { stack: await stackName(context, flags, flags.stack), words: args };
+    return { stack: await stackName(context, flags, flags.stack, care), words: args };
   }
   const isStack = (await stackServices(context.api, word)).length > 0;
   // A mistake in some file must not keep a command from a stack that it names.
@@ -65,7 +98,7 @@ export async function findTarget(
   }
   const deployed = await stackServices(context.api, project.name);
   if (serviceAmong(deployed, project.name, word) !== undefined || project.keys.includes(word)) {
-    return { stack: project.name, words: args };
+    return { stack: await checkedName(context, project, care), words: args };
   }
   if (!isStack && word !== project.name) {
     const hint = suggestion(word, project.keys);
