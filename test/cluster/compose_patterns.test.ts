@@ -190,7 +190,9 @@ test('a guest has no network but that of its provider, and follows each of its t
   expect(await inside('tunnel_app', 'cat /notes/order /notes/links')).toBe('app\nvpn\n1');
 
   // After a crash the guest still runs its hook, but has lost the provider's interface.
-  await inside('tunnel_vpn', 'touch /notes/linger; (sleep 0.2; killall httpd) >/dev/null 2>&1 &');
+  await inside('tunnel_vpn', 'touch /notes/linger');
+  // The command may end with its container.
+  await folder.attempt('exec tunnel_vpn.1 killall httpd');
   await joined(second);
   expect(await inside('tunnel_app', 'rm /notes/linger; cat /notes/links')).toBe('0');
 });
