@@ -16,6 +16,8 @@ export const DIGEST_LABEL = 'skein.stack.digest';
 /** Where a service's project folders are kept, as JSON. */
 export const PATHS_LABEL = 'skein.stack.paths';
 export const WAIT_LABEL = 'skein.wait-for-data';
+/** Where a service has the empty volume that only keeps it on its node. */
+export const HOME_TARGET = '/.skein-home';
 export const DEPENDS_ON_LABEL = 'skein.depends-on';
 /** By ssh each is a login, and sshd refuses more than ten at once. */
 export const CALLS_AT_ONCE = 4;

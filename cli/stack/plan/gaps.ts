@@ -1,11 +1,12 @@
 // Says where a deploy leaves a service, a port or a domain without a replica for a while. Pure.
+import { NETWORK_OF_LABEL } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec } from '../../client/types.ts';
-import { isJob, isScheduled } from '../model.ts';
+import { dataMounts, isJob, isScheduled } from '../model.ts';
 import { hasDomains } from './domains.ts';
 import { claimsOf } from './order.ts';
 import type { Plan } from './plan.ts';
 import { replacesTasks, type Step } from './step.ts';
-import { hasData, holdsHostPorts } from './updates.ts';
+import { hasData, isHome, runsAlone } from './updates.ts';
 
 export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {
   const before = [...steps.flatMap(({ stored }) => stored ?? []), ...removedFirst];
@@ -14,8 +15,14 @@ export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {
     const { Name } = step.spec;
     const cause = causeOfGap(step);
     const taken = claimsOf(step.spec).filter((claim) => (owners.get(claim) ?? Name) !== Name);
+    const guests = before.filter(
+      ({ Spec }) => Spec.TaskTemplate.ContainerSpec.Labels?.[NETWORK_OF_LABEL] === `service:${Name}`,
+    );
     return [
       ...(cause === undefined ? [] : [`${Name} is down until its new task is ready, because ${cause}`]),
+      ...(cause === undefined ? [] : guests).map(
+        ({ Spec }) => `${Spec.Name} is down with ${Name}, whose network it uses`,
+      ),
       ...taken.map((claim) => `${claim} moves from ${owners.get(claim)}, and is down until ${Name} is ready`),
     ];
   });
@@ -38,7 +45,7 @@ function causeOfGap(step: Step): string | undefined {
   if (hasData(spec) && !sharesWrites(spec)) {
     return 'two tasks must not write its data';
   }
-  if (holdsHostPorts(spec) && Order !== 'start-first') {
+  if (runsAlone(spec) && (Order !== 'start-first' || dataMounts(spec).some(isHome))) {
     return 'two tasks cannot have its ports';
   }
   if (Order === 'start-first') {

@@ -32,6 +32,7 @@ it.each([
   [{ ...site, volumes: ['/data'] }, 'stop-first pause', /its data/],
   [{ ...site, volumes: ['/data'], ...config({ order: 'start-first' }) }, 'start-first pause', /its data/],
   [{ ...site, ports: [{ target: 80, published: '81', mode: 'host' }] }, 'stop-first rollback', /its ports/],
+  [{ network_mode: 'host' }, 'stop-first rollback', /its ports/],
   [{}, 'stop-first rollback', /`order: start-first`/],
   [{ scale: 2 }, 'stop-first rollback', undefined],
   [{ scale: 2, ...config({ parallelism: 2 }) }, 'stop-first rollback', /stop-first/],
@@ -77,5 +78,18 @@ it('names a port and a domain that move as gaps, and no gap for a change of labe
   expect(gapsOf(makePlan(wanted, cluster, { prune: true }))).toEqual([
     'port 81/tcp moves from s_old, and is down until s_b is ready',
     'the domain a.test moves from s_a, and is down until s_b is ready',
+  ]);
+});
+
+it('updates a service whose network another one uses stop-first, and names both gaps', async () => {
+  const guest = { network_mode: 'service:vpn' };
+  const cluster = deployed(await wantedOf({ vpn: site, guest }));
+  const plan = makePlan(await wantedOf({ vpn: { ...site, user: 'new' }, guest }, { cluster }), cluster, {
+    prune: false,
+  });
+  expect(settings(plan.steps[0]?.spec)).toBe('stop-first rollback');
+  expect(gapsOf(plan)).toEqual([
+    expect.stringMatching(/^s_vpn /),
+    expect.stringMatching(/^s_guest is down with s_vpn/),
   ]);
 });

@@ -1,7 +1,7 @@
 // Chooses what a file leaves open about a service's updates, so that a broken release does not take the site down. Pure.
 import { DEFAULT_ORDER_LABEL } from '../../../shared/api/stack_labels.ts';
-import type { Service, ServiceSpec, Task, UpdateConfig } from '../../client/types.ts';
-import { dataMounts, isJob, isScheduled, volumeLabels, WAIT_LABEL } from '../model.ts';
+import type { Mount, Service, ServiceSpec, Task, UpdateConfig } from '../../client/types.ts';
+import { dataMounts, HOME_TARGET, isJob, isScheduled, volumeLabels, WAIT_LABEL } from '../model.ts';
 import { isEquivalent } from './difference.ts';
 import { hasDomains } from './domains.ts';
 import { hasFailed } from './standing.ts';
@@ -33,7 +33,7 @@ export function chooseUpdate(
   isRollback: boolean,
 ): UpdateChoice {
   const isFree = !isJob(spec) && !isScheduled(spec) && !hasData(spec);
-  const order = isFree && hasDomains(spec) && !holdsHostPorts(spec) ? 'start-first' : 'stop-first';
+  const order = isFree && hasDomains(spec) && !runsAlone(spec) ? 'start-first' : 'stop-first';
   const action = isFree && !isRollback && canReturn(stored, tasks) ? 'rollback' : 'pause';
   const best = settingsOf(spec, order, action);
   const allowed = [order, 'stop-first'].flatMap((one) =>
@@ -69,17 +69,25 @@ export function withUpdateSettings(
 export function hasData(spec: ServiceSpec): boolean {
   const ofService = spec.Labels?.[WAIT_LABEL] ?? spec.TaskTemplate.ContainerSpec.Labels?.[WAIT_LABEL];
   return dataMounts(spec).some(
-    (mount) => !mount.ReadOnly && (volumeLabels(mount)[WAIT_LABEL] ?? ofService) !== 'false',
+    (mount) =>
+      !mount.ReadOnly && !isHome(mount) && (volumeLabels(mount)[WAIT_LABEL] ?? ofService) !== 'false',
   );
 }
 
-/** Two tasks of such a service cannot run on one node. */
-export function holdsHostPorts({ TaskTemplate, EndpointSpec }: ServiceSpec): boolean {
+/** Two tasks of it cannot run on one node, because it has ports of the host, or other services run in its network. */
+export function runsAlone(spec: ServiceSpec): boolean {
+  const { TaskTemplate, EndpointSpec } = spec;
   return (
+    dataMounts(spec).some(isHome) ||
     TaskTemplate.Networks?.some(({ Target }) => Target === 'host') === true ||
     EndpointSpec?.Ports?.some(({ PublishMode, PublishedPort }) => PublishMode === 'host' && PublishedPort) ===
       true
   );
+}
+
+/** The managers let only one task write it, as if it had data. */
+export function isHome({ Target, ReadOnly }: Mount): boolean {
+  return Target === HOME_TARGET && !ReadOnly;
 }
 
 /** False if the last spec is broken itself, or has done its work and ended. */

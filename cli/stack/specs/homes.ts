@@ -1,7 +1,7 @@
 // Keeps services on a node by an empty volume, which has a home like any other. Pure.
 import { volumeName } from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
-import { mountsOf, STACK_LABEL, withMounts } from '../model.ts';
+import { HOME_TARGET, mountsOf, STACK_LABEL, withMounts } from '../model.ts';
 
 /** @param key of the service that owns the volume. Services that read it run on that one's node. */
 export function withHome(
@@ -13,7 +13,7 @@ export function withHome(
   const home = {
     Type: 'volume',
     Source: volumeName(stack, 'home', `${key}/home`),
-    Target: '/.skein-home',
+    Target: HOME_TARGET,
     ...(access === 'read' && { ReadOnly: true }),
     VolumeOptions: { Labels: { [STACK_LABEL]: stack } },
   };
