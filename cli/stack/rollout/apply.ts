@@ -18,6 +18,7 @@ import type { Step } from '../plan/step.ts';
 import { accepting, callEach, ofStack, removeUnlessUsed } from '../read_cluster.ts';
 import { checkInterrupt, type Lease, rest } from './lease.ts';
 import { hasNewImage, type Ids, idsIn, requestOf } from './request.ts';
+import { createSuccessor } from './successor.ts';
 
 const POLL_MS = 100;
 /** For a task's end, beyond its grace period. */
@@ -170,7 +171,7 @@ async function send(
   if (stored === undefined || action === 'replace') {
     await removeServices(context, plan.stack, stored === undefined ? [] : [stored]);
     await lease.confirm();
-    await api.post('/services/create', call);
+    await (stored ? createSuccessor(api, call, stored.Spec) : api.post('/services/create', call));
     return;
   }
   const resolveImage = hasNewImage(body, stored);
