@@ -166,7 +166,11 @@ function wantedBy(
     }
     return { names: all.filter((name) => !rest.includes(name)), home };
   });
-  return homeless.length === 0 ? wanted : [...wanted, { names: homeless, home: undefined }];
+  // A task waits for a lost node also if it was only sent there to begin the data.
+  const plan = homeless
+    .flatMap((name) => bindingCopies(view, name))
+    .find(({ nodeId }) => isNodeAway(view, nodeId));
+  return homeless.length === 0 ? wanted : [...wanted, { names: homeless, home: plan }];
 }
 
 /** Of several homes of one name, the lost one is meant. */

@@ -123,6 +123,16 @@ const commit = (group: RestoreGroup) =>
   loops.store.update((tx) => commitRestore({ tx, places: loops.volumes }, group));
 const homeOf = (name: string) => bindingCopies(loops.store.view, name)[0] ?? expect.fail('no home');
 
+it('a restore frees a task whose node was lost before its first start', async () => {
+  loops.behaviour = { ...loops.behaviour, startMs: 60_000 };
+  await create('db', ['a']);
+  await loops.setNode(loops.tasks('db')[0]?.nodeId ?? '', { state: 'down' });
+  const group = planOf('a');
+  await commit(group);
+  await loops.clock.advance(180_000);
+  expect(where('db')).toBe(group.nodeId);
+});
+
 it('a restore does not replace a home that has come back meanwhile', async () => {
   await create('db', ['a']);
   const [before] = loops.running('db');
