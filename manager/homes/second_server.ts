@@ -1,6 +1,7 @@
 // Says what becomes of a second server that one_server.ts has found. On a database's files a command is refused, and a
 // task waits. For other data, the command and the doctor warn. Pure.
 import { isOneOff } from '../../shared/api/one_off.ts';
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { isJob } from '../../shared/model/job.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
@@ -135,15 +136,16 @@ export function judgeServers(sources: HomeSources, service: Service): Verdict {
 
 /** For the doctor. Of two services, the younger one tells. */
 export function storedSharings(sources: HomeSources, service: Service): readonly Sharing[] {
-  return sharingsOf(sources, service).filter(
-    ({ other }) => other === undefined || other.meta.createdAt <= service.meta.createdAt,
-  );
+  return (
+    isStoppedByUser(service.spec) && !isJob(service.spec.mode) ? [] : sharingsOf(sources, service)
+  ).filter(({ other }) => other === undefined || other.meta.createdAt <= service.meta.createdAt);
 }
 
 /** @param stored the service before a command changes it */
 function sharingsOf(sources: HomeSources, service: Service, stored?: Service): readonly Sharing[] {
   const { spec } = service;
-  if (spec.task.container.mounts.length === 0 || (!isJob(spec.mode) && !wantsToRun(spec))) {
+  const hasNoReplica = spec.mode.kind === 'replicated' && spec.mode.replicas === 0;
+  if (spec.task.container.mounts.length === 0 || hasNoReplica) {
     return [];
   }
   const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
@@ -153,6 +155,10 @@ function sharingsOf(sources: HomeSources, service: Service, stored?: Service): r
     const text = replicasText(seeker, data, stored);
     if (text !== undefined) {
       sharings.push({ name, isSecondServer, text });
+    }
+    // A stopped service is nobody's rival. Its own replicas count, because they all come with its start.
+    if (!isJob(spec.mode) && !wantsToRun(spec)) {
+      continue;
     }
     const rival = rivalsOf(seeker, data).find((one) => one.willWrite || one.excludedHome);
     if (rival !== undefined) {
