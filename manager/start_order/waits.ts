@@ -6,6 +6,7 @@ import { isSameVersion } from '../../shared/model/rollout.ts';
 import type { Service, ServiceSpec, TaskSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
+import { wantsToRun } from '../homes/one_server.ts';
 import { hasStarted } from '../homes/records.ts';
 import type { ReadView } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
@@ -39,6 +40,7 @@ export function taskWait(view: ReadView, task: Task, now: number): OrderWait | u
   const isFirst = started.length === 0 && dependencies.some(({ condition }) => condition === 'completed');
   return (
     unmetDependency(service.spec, view) ??
+    (followsStop(view, task) ? firstUnmet(view, behindJobs(view, dependencies), () => true) : undefined) ??
     (isFirst ? deployWait(view, service, task.meta.createdAt, now) : undefined)
   );
 }
@@ -93,10 +95,33 @@ function followsStop(view: ReadView, { id, serviceId, slot, nodeId }: Task): boo
 /** Code that has run has had its migration. Compose keeps the order at a start, but not after a crash. */
 function restartWait(view: ReadView, spec: ServiceSpec, isStart: boolean): OrderWait | undefined {
   const dependencies = followsCompose(spec) && !isStart ? [] : (dependenciesOf(spec) ?? []);
-  const lasting = dependencies.filter(
-    (one) => one.condition !== 'completed' && serviceOf(view, one)?.runs === undefined,
-  );
-  return firstUnmet(view, lasting, () => true);
+  const lasting = dependencies.filter((one) => isLasting(view, one));
+  return firstUnmet(view, isStart ? [...lasting, ...behindJobs(view, dependencies)] : lasting, () => true);
+}
+
+function isLasting(view: ReadView, dependency: Dependency): boolean {
+  return dependency.condition !== 'completed' && serviceOf(view, dependency)?.runs === undefined;
+}
+
+/** A start runs no job, so it waits for what the jobs would have waited for. Those that will not run hold nothing. */
+function behindJobs(view: ReadView, dependencies: readonly Dependency[]): readonly Dependency[] {
+  const jobsAmong = (some: readonly Dependency[]) =>
+    some.filter((one) => !isLasting(view, one)).flatMap((one) => serviceOf(view, one) ?? []);
+  const willRun = (one: Dependency) => {
+    const other = serviceOf(view, one);
+    return other !== undefined && wantsToRun(other.spec);
+  };
+  const jobs = new Map(jobsAmong(dependencies).map(({ id, spec }) => [id, spec]));
+  const found: Dependency[] = [];
+  // The loop also visits what it adds.
+  for (const job of jobs.values()) {
+    const behind = dependenciesOf(job) ?? [];
+    found.push(...behind.filter((one) => isLasting(view, one) && willRun(one)));
+    for (const { id, spec } of jobsAmong(behind)) {
+      jobs.set(id, spec);
+    }
+  }
+  return found;
 }
 
 function firstUnmet(

@@ -76,6 +76,19 @@ describe('a stopped service', () => {
     expect(loops.placed('db')).toEqual(before);
   });
 
+  it.each([DATABASE, { ...DATABASE, source: 'data-{{.Service.Name}}' }])(
+    'gets no further replica on the database $source',
+    async (mount) => {
+      await loops.create('db', { ...replicas(1), ...running({ mounts: [mount] }) });
+      await stop('db');
+      await pass();
+      await expect(loops.change('db', replicas(2))).rejects.toThrow('a further replica of db');
+      await start('db');
+      await pass();
+      expect(where('db')).toHaveLength(1);
+    },
+  );
+
   it('is no version, so a rollback neither stops nor starts it', async () => {
     const rollBack = async () => {
       const { spec, meta } = loops.service('web');
@@ -114,6 +127,43 @@ describe('a stopped service', () => {
     await pass();
     expect(loops.running('web')).toHaveLength(1);
   });
+
+  it.each(['code that has run', 'new code'])(
+    'starts %s after the services behind its completed jobs, unless those stay stopped',
+    async (code) => {
+      const needing = (names: string) => ({ labels: { [COMPOSE_LABEL]: 'true', [DEPENDS_ON_LABEL]: names } });
+      const placed = (...constraints: string[]) => ({
+        task: taskSpec({ placement: { constraints, preferences: [], maxReplicas: 0, platforms: [] } }),
+      });
+      await loops.create('db', replicas(1));
+      await loops.create('migrate', { mode: JOB, ...needing('db') });
+      await loops.endAll('migrate', 'complete');
+      await loops.create('seed', { mode: JOB, ...needing('migrate:completed') });
+      await loops.endAll('seed', 'complete');
+      await loops.create('web', { ...replicas(1), ...needing('seed:completed') });
+      await stop('web');
+      await stop('db');
+      await start('web');
+      await pass();
+      expect(where('web')).toHaveLength(1);
+
+      await stop('web');
+      // The simulated agents report no container, which is the sign that a task has run.
+      await loops.store.update((tx) => {
+        for (const task of code === 'new code' ? [] : tx.tasksByService(loops.service('web').id)) {
+          const container = { containerId: 'c', pid: 0, exitCode: 0 };
+          tx.update('task', { ...task, status: { ...task.status, container } });
+        }
+      });
+      await loops.change('db', { labels: {}, ...placed('node.id==none') });
+      await start('web');
+      await pass();
+      expect(loops.tasks('web').map(({ status }) => status.error)).toContain('waiting for db to be healthy');
+      await loops.change('db', placed());
+      await pass(30_000);
+      expect(where('web')).toHaveLength(1);
+    },
+  );
 
   it('runs a job again only if the stop has cut it short', async () => {
     await loops.create('migrate', { mode: JOB });
