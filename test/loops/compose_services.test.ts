@@ -276,6 +276,20 @@ it.each(['service:vpn', 'container:tunnel'])(
   },
 );
 
+it.each(['service:vpn', 'container:tunnel'])(
+  '%s gets no second replica while it has a guest',
+  async (provider) => {
+    const two = { mode: { kind: 'replicated', replicas: 2 } } as const;
+    await loops.create('vpn', { ...single({}), labels: { 'skein.container-name': 'tunnel' } });
+    await loops.create('db', guestOf(provider));
+    await expect(loops.change('vpn', two)).rejects.toThrow('db uses the network of vpn');
+    await loops.change('db', single({}));
+    await loops.change('vpn', two);
+    await pass();
+    expect(loops.running('vpn')).toHaveLength(2);
+  },
+);
+
 it.each([
   ['no service has the container_name', guestOf('container:nobody')],
   ['write service:NAME', guestOf('vpn')],

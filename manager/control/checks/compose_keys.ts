@@ -16,11 +16,27 @@ export function composeKeyChecks(view: ReadView): readonly PartCheck<ServiceSpec
       (problem) => problem,
     ),
     checkParts(
+      ({ name, labels, mode }) => (mode.kind === 'replicated' && mode.replicas > 1 ? [{ name, labels }] : []),
+      (provider) => replicasProblem(view, provider),
+    ),
+    checkParts(
       ({ task }) => composeKeysIn(task.container.labels),
       ({ label, key }) => upgradeProblem(view.all('node'), 'compose-keys', `${key} (label ${label})`),
       notSupported,
     ),
   ];
+}
+
+/** A guest is in one replica of its provider, but the provider's ports and names lead to all. */
+function replicasProblem(view: ReadView, service: Pick<ServiceSpec, 'name' | 'labels'>): string | undefined {
+  for (const { spec } of view.all('service')) {
+    const { labels } = spec.task.container;
+    const provider = NETWORK_OF_LABEL in labels ? providerOf(labels) : undefined;
+    if (provider !== undefined && isProvider(provider, service)) {
+      return `${spec.name} uses the network of ${service.name}, so a further replica would get requests that nothing answers. Keep one replica, or first take ${spec.name} out of that network`;
+    }
+  }
+  return undefined;
 }
 
 /** A provider that is named as a service may still come with the same deploy. */
