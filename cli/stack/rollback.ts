@@ -11,19 +11,17 @@ import { stackName } from './daily/target.ts';
 import { isBuiltImage, madeImageId } from './images.ts';
 import {
   type ClusterState,
-  DEPENDS_ON_LABEL,
-  dependenciesOf,
   IMAGE_ID_LABEL,
   isJob,
   isScheduled,
   mountsOf,
   volumeLabels,
   withMounts,
-  without,
   withVolumeLabels,
 } from './model.ts';
 import { imageText } from './plan/difference.ts';
 import { laterDataWarnings, mergedArchive } from './plan/files.ts';
+import { withoutOpenWaits } from './plan/spared_jobs.ts';
 import { accepting } from './read_cluster.ts';
 import { isGood, type Release, releasesAmong, specsOf } from './releases.ts';
 import { ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
@@ -61,15 +59,23 @@ export const command = defineCommand({
           spared.has(spec.Name) ||
           (running.has(imageText(spec)) && isBuiltImage(spec.TaskTemplate.ContainerSpec.Image));
         const pinned = isSettled ? spec : await withSameImage(context.api, spec);
-        services.push(withoutWaits(withPresentData(pinned, cluster), spared));
+        services.push(withPresentData(pinned, cluster));
       }
       const warnings = [
         DATA_STAYS,
         ...laterDataWarnings(specs.services, services),
         ...jobs.map(({ Name }) => `job ${Name} stays as it is: --run-jobs runs the earlier one`),
       ];
+      const wanted = {
+        services,
+        networks: specs.networks,
+        payloads: [],
+        archives: [],
+        warnings,
+        problems: [],
+      };
       return {
-        wanted: { services, networks: specs.networks, payloads: [], archives: [], warnings, problems: [] },
+        wanted: withoutOpenWaits(wanted, spared, cluster),
         cause: `rollback to ${release.Release}`,
         rollbackTo: release.Release,
         prune: true,
@@ -107,16 +113,6 @@ function withPresentData(spec: ServiceSpec, { services }: ClusterState): Service
     });
   };
   return withMounts(spec, mountsOf(spec).map(marked));
-}
-
-function withoutWaits(spec: ServiceSpec, jobs: ReadonlySet<string>): ServiceSpec {
-  const all = dependenciesOf(spec, jobs);
-  const left = all.filter(({ name }) => !jobs.has(name)).map(({ name, condition }) => `${name}:${condition}`);
-  const Labels = {
-    ...without(spec.Labels, DEPENDS_ON_LABEL),
-    ...(left.length > 0 && { [DEPENDS_ON_LABEL]: left.join(',') }),
-  };
-  return left.length === all.length ? spec : { ...spec, Labels };
 }
 
 /** Names the image by its id if its tag has moved. @throws CliError if it is gone */
