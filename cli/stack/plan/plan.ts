@@ -23,7 +23,7 @@ import { lastingRemarks, withLasting } from './lasting.ts';
 import { networkAmong, type PresentNetwork, planNetworks, unusedNetworks } from './networks.ts';
 import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { dataByName, referenceProblems } from './references.ts';
-import { withReruns } from './reruns.ts';
+import { releasedDataWarnings, withReruns } from './reruns.ts';
 import { scaleWarnings, type Step, stepOf, withReplicas, withWrittenMode } from './step.ts';
 
 export interface Plan extends Remarks {
@@ -159,6 +159,7 @@ function planSteps(
       ...lasting.flatMap((remarks) => remarks.warnings),
       ...steps.flatMap((step) => scaleWarnings(asWritten(step), step)),
       ...warnings,
+      ...releasedDataWarnings(steps, cluster.copies),
     ],
     problems: [...ordered.problems, ...lasting.flatMap(({ problems }) => problems), ...portProblems(steps)],
   };

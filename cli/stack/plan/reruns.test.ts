@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { DataCopy } from '../../client/cluster_data.ts';
 import { task } from '../../test/objects.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
 import { makePlan } from './plan.ts';
@@ -35,4 +36,15 @@ it('warns of a job outside the deploy, and of a service that has run once', asyn
     expect.stringContaining('`skein service update --force --detach s_once`'),
     expect.stringContaining('`skein service update --force --detach s_migrate`'),
   ]);
+});
+
+it.each([
+  [['left'], [expect.stringContaining('`skein service update --force --detach s_migrate`')]],
+  [['left', 'home'], []],
+  [[], []],
+])('for a database with the copies %j, the warnings about its job are %j', async (states, expected) => {
+  const wanted = await wantedOf({ db: old, migrate: job('db') }, { top });
+  const copies = states.map((State) => ({ Name: 's_old', State, Hostname: 'h1' }) as DataCopy);
+  const { warnings } = makePlan(wanted, { ...deployed(wanted), copies }, { prune: false });
+  expect(warnings.filter((text) => text.includes('s_migrate'))).toEqual(expected);
 });

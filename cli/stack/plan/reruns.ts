@@ -1,6 +1,8 @@
 // Runs a migration again when its database is new, although its own spec stays the same. Pure.
+import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, ServiceSpec, Task } from '../../client/types.ts';
-import { dataMounts, dependenciesOf, isJob, isScheduled } from '../model.ts';
+import { withDependencies } from '../daily/order.ts';
+import { dataMounts, dependenciesOf, isJob, isScheduled, ofSlot } from '../model.ts';
 import { onlyStarts, replacesTasks, type Step } from './step.ts';
 
 /**
@@ -17,10 +19,7 @@ export function withReruns(
   const causeBehind = (spec: ServiceSpec) =>
     dependenciesOf(spec, causes).flatMap(({ name }) => causes.get(name) ?? [])[0];
   const warnings: string[] = [];
-  const warn = (name: string, cause: string) =>
-    warnings.push(
-      `${name} does not run again, although ${cause} may start empty. If it must, run \`skein service update --force --detach ${name}\` after the deploy`,
-    );
+  const warn = (name: string, cause: string) => warnings.push(noRerunText(name, cause));
   const revised = steps.map((step): Step => {
     const { action, spec, stored } = step;
     const cause = causeBehind(spec);
@@ -47,6 +46,29 @@ export function withReruns(
     }
   }
   return { steps: revised, warnings };
+}
+
+/** For data whose home was given up. A person may still choose the old copy, so no job runs unasked. */
+export function releasedDataWarnings(steps: readonly Step[], copies: readonly DataCopy[]): readonly string[] {
+  const named = (state: string) =>
+    new Set(copies.filter(({ State }) => State === state).map(({ Name }) => Name));
+  const [left, homes] = [named('left'), named('home')];
+  const hasLostHome = (spec: ServiceSpec) =>
+    dataMounts(spec).some(
+      ({ Source, ReadOnly }) => !ReadOnly && left.has(ofSlot(Source, 1)) && !homes.has(ofSlot(Source, 1)),
+    );
+  const specs = steps.map(({ spec }) => spec);
+  const empty = specs.filter((spec) => !isJob(spec) && hasLostHome(spec));
+  return steps
+    .filter((step) => isJob(step.spec) && !isScheduled(step.spec) && !replacesTasks(step))
+    .flatMap(({ spec: { Name } }) => {
+      const cause = empty.find((one) => withDependencies([Name], specs).has(one.Name));
+      return cause === undefined ? [] : noRerunText(Name, cause.Name);
+    });
+}
+
+function noRerunText(name: string, cause: string): string {
+  return `${name} does not run again, now or with a later deploy, although ${cause} may start empty. If it must, run \`skein service update --force --detach ${name}\` after the deploy`;
 }
 
 /** A service without a volume loses what it has written with each task. */
