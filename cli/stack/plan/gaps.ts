@@ -3,7 +3,7 @@ import { NETWORK_OF_LABEL } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { dataMounts, isJob, isScheduled } from '../model.ts';
 import { hasDomains } from './domains.ts';
-import { claimsOf } from './order.ts';
+import { claimsOf, predecessorsOf } from './order.ts';
 import type { Plan } from './plan.ts';
 import { replacesTasks, type Step } from './step.ts';
 import { hasData, isHome, runsAlone } from './updates.ts';
@@ -23,6 +23,12 @@ export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {
       ...(cause === undefined ? [] : guests).map(
         ({ Spec }) => `${Spec.Name} is down with ${Name}, whose network it uses`,
       ),
+      ...[...predecessorsOf([step], removedFirst)]
+        .filter(({ Spec, ServiceStatus }) => !isJob(Spec) && ServiceStatus?.RunningTasks !== 0)
+        .map(
+          ({ Spec }) =>
+            `${Spec.Name} ends before ${Name} is ready, because two tasks must not write its data`,
+        ),
       ...taken.map((claim) => `${claim} moves from ${owners.get(claim)}, and is down until ${Name} is ready`),
     ];
   });

@@ -93,3 +93,11 @@ it('updates a service whose network another one uses stop-first, and names both 
     expect.stringMatching(/^s_guest is down with s_vpn/),
   ]);
 });
+
+it('names the gap between a renamed service with data and its successor', async () => {
+  const db = { volumes: ['/srv/db:/db'] };
+  const cluster = deployed(await wantedOf({ db }));
+  expect(gapsOf(makePlan(await wantedOf({ pg: db }), cluster, { prune: true }))).toEqual([
+    's_db ends before s_pg is ready, because two tasks must not write its data',
+  ]);
+});
