@@ -106,7 +106,7 @@ export function rivalsOf(
   }
   const advice = (other: Service, claim: string) =>
     isSpared(other)
-      ? `remove that with \`skein service rm ${other.Spec.Name}\``
+      ? `deploy that too, or remove it with \`skein service rm ${other.Spec.Name}\``
       : `remove that with --prune, or keep it in the file${claim === ENTRY_CLAIM ? ' without them' : ''}`;
   return new Map(
     others.flatMap((other) =>

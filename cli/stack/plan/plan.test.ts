@@ -90,7 +90,7 @@ it('leaves the service of a profile that is not named, and keeps it in the relea
   expect([changesNothing(plan), plan.warnings]).toEqual([true, []]);
   expect(plan.release.services.map(({ Name }) => Name)).toEqual(['s_a', 's_tool']);
   expect((await planFor({ ports: ['81:80'] })).problems).toEqual([
-    expect.stringContaining('`skein service rm s_tool`'),
+    expect.stringContaining('deploy that too, or remove it with `skein service rm s_tool`'),
   ]);
 });
 
