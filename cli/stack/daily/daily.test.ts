@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RELEASE_FOLDER_LABEL, RELEASE_LABEL } from '../../../shared/api/stack_history.ts';
 import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
+import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Service, ServiceSpec, Task } from '../../client/types.ts';
 import { type Asked, FakeDaemon, skein } from '../../test/fake_daemon.ts';
 import { dataNames, mountsOf, STACK_LABEL } from '../model.ts';
@@ -11,6 +12,7 @@ import { makePlan } from '../plan/plan.ts';
 import { requestOf } from '../rollout/request.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
 import { LogOrder } from './log_order.ts';
+import { obstacleText } from './obstacle.ts';
 import { type OneOffWish, oneOffSpec, withDeployedFiles, withoutReplicaVolumes } from './one_off_spec.ts';
 import { partOfGoal } from './selection.ts';
 
@@ -70,6 +72,7 @@ describe('the stack that a command means', () => {
     ['exec shop web', 'name a command to execute in web'],
     ['logs shop wbe', 'stack shop has no service wbe'],
     ['rm', 'stack shop was deployed from /elsewhere'],
+    ['stop ', 'an argument is empty'],
     ['stop other', 'nothing found in stack: other'],
     ['deploy --prune shop web', '--prune works on the whole stack'],
   ])('%s is refused', async (line, reason) => {
@@ -172,6 +175,16 @@ describe('the job of a one-off command', () => {
       oneOffSpec(await specOf({ volumes: ['/srv/a:/a'], deploy: { replicas } }), WISH, [task(2), task(1)])
         .TaskTemplate.Placement?.Constraints;
     expect([await constraints(2), await constraints(1)]).toEqual([['node.id==n1'], []]);
+  });
+
+  it('names the home that it waits for, and advises no update of itself', async () => {
+    const spec = oneOffSpec(await specOf({ volumes: ['/srv/a:/a'] }), WISH, []);
+    const copies = [{ Name: '/srv/a', State: 'home', Hostname: 'h3', NodeState: 'down' }] as DataCopy[];
+    const task = { Status: { State: 'pending', Err: `update ${spec.Name}` } } as Task;
+    const text = obstacleText(spec, { ...task, WaitsForData: true }, copies);
+    expect(text).toContain('/srv/a is on h3 (down)');
+    expect(text).not.toContain(spec.Name);
+    expect(obstacleText(spec, task, copies)).toBe(task.Status.Err);
   });
 
   it('ships no new files into a folder that a service writes', async () => {

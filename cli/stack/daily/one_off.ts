@@ -13,6 +13,7 @@ import type { Step } from '../plan/step.ts';
 import { callEach } from '../read_cluster.ts';
 import { bodyOf, createObjects } from '../rollout/apply.ts';
 import { requestOf } from '../rollout/request.ts';
+import { obstacleText } from './obstacle.ts';
 import { change, WAIT_LIMIT_MS } from './switch.ts';
 
 /** Four renewals in a row may fail. */
@@ -45,7 +46,7 @@ export async function runOneOff(context: Context, oneOff: OneOff): Promise<numbe
         api.delete(`/services/${service.ID}`).catch(() => undefined);
       }
     });
-    return await attend(context, service, await prepared(context, service, ended.signal));
+    return await attend(context, service, await prepared(context, service, oneOff.cluster, ended.signal));
   } finally {
     forget?.();
     ended.abort();
@@ -115,7 +116,12 @@ async function keepAlive({ api, sleep }: Context, service: Service, signal: Abor
 }
 
 /** Waits until a node has made the container. */
-async function prepared(context: Context, { ID, Spec }: Service, ended: AbortSignal): Promise<Task> {
+async function prepared(
+  context: Context,
+  { ID, Spec }: Service,
+  { copies }: ClusterState,
+  ended: AbortSignal,
+): Promise<Task> {
   const { api, now, sleep, interrupt, stderr } = context;
   const name = Spec.Labels?.[ONE_OFF_LABEL];
   const begunAt = now();
@@ -129,7 +135,7 @@ async function prepared(context: Context, { ID, Spec }: Service, ended: AbortSig
     const waitedMs = now() - begunAt;
     const hasEnded = ['failed', 'rejected', 'shutdown', 'orphaned'].includes(State);
     if (hasEnded || waitedMs >= (Err === '' ? WAIT_LIMIT_MS : PLACE_WAIT_MS)) {
-      throw new CliError(`cannot run ${name}: ${Err || `its task is ${State}`}`, {
+      throw new CliError(`cannot run ${name}: ${obstacleText(Spec, task, copies)}`, {
         exitCode: hasEnded ? exitCodeOfRefusal(Err) : EXIT_USAGE,
       });
     }

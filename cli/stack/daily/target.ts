@@ -81,6 +81,9 @@ export async function findTarget(
   first: 'stack' | 'service' = 'service',
 ): Promise<Target> {
   const [word, ...words] = args;
+  if (word === '') {
+    throw new UsageError('an argument is empty: name a stack or a service, or leave it out');
+  }
   const care = first === 'stack' ? 'none' : 'warn';
   if (flags.stack !== undefined || word === undefined) {
     return { stack: await stackName(context, flags, flags.stack, care), words: args };
