@@ -31,6 +31,7 @@ const LONGER = files([
   'test/install/cluster_up.test.ts',
   'test/install/move_from_swarm.test.ts',
   'test/install/npm.test.ts',
+  'test/install/tutorial.test.ts',
   'test/compat/compose.test.ts',
   'test/compat/buildx.test.ts',
   'test/compat/dockerd.test.ts',

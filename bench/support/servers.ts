@@ -56,6 +56,11 @@ export class Servers {
     }
   }
 
+  /** Ends a server for good, with its disk. */
+  async kill(number: number): Promise<void> {
+    await this.control(number, 'down');
+  }
+
   /** Runs a script on a server, without ssh. @returns its output */
   sh(number: number, script: string, ...args: readonly string[]): Promise<string> {
     return this.control(number, 'exec', 'bash', '-ec', `cd /root\n${script}`, 'bash', ...args);

@@ -2,19 +2,18 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, readFileSync, rmSync } from 'node:fs';
 import { test as base, describe, expect } from 'vitest';
 import { Docker, docker29 } from '../support/api/docker_client.ts';
 import { useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { addressOf, lab, projectRoot, socketOf } from './support/lab.ts';
+import { hasServers, makeServerImages } from './support/server_images.ts';
 import { StackFolder } from './support/stack_folder.ts';
 
 const WAIT_MS = 120_000;
-const CACHE = '/var/cache/skein-test';
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
-const hasServers = existsSync(`${CACHE}/postgres.tar`) && existsSync(`${CACHE}/redis.tar`);
 const cluster = useCluster({ managers: 1, workers: 2 });
 const test = base.extend<{ folder: StackFolder }>({
   folder: async ({ onTestFinished }, use) => {
@@ -34,22 +33,6 @@ const BOX = {
 const compose = (services: object, rest: object = {}) => ({
   'compose.yaml': JSON.stringify({ services, ...rest }),
 });
-
-/** Debian's servers under the names of the usual images, and with their manners. */
-async function makeServerImages(folder: StackFolder): Promise<void> {
-  const postgres = `set -e; [ -e $PGDATA/PG_VERSION ] || { echo $POSTGRES_PASSWORD >/tmp/pw; initdb -N --no-locale --pwfile=/tmp/pw
-    echo host all all all scram-sha-256 >>$PGDATA/pg_hba.conf; }; exec postgres -h 0.0.0.0 -k /tmp`;
-  const start = ['sh', '-c', 'busybox chown postgres $PGDATA; exec busybox su -p postgres -c "$0"', postgres];
-  const env = 'ENV PATH=/postgres/bin:/usr/bin:/bin PGDATA=/var/lib/postgresql/data';
-  await folder.skein(
-    `import ${CACHE}/postgres.tar postgres:17 -c`,
-    `CMD ${JSON.stringify(start)}`,
-    '-c',
-    env,
-  );
-  await folder.skein(`import ${CACHE}/redis.tar redis:7 -c`, 'CMD ["redis-server","--protected-mode","no"]');
-  await folder.skein('tag web:1 busybox:musl');
-}
 
 async function trustLocalCa(folder: StackFolder): Promise<void> {
   folder.write({ 'root.pem': await folder.skein('domain ca') });
@@ -72,7 +55,7 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
         const stdout = await curl(folder, 'https://book.test', '-d', rows.at(-1) ?? '');
         expect(stdout).toBe(`${title} ${rows.length}\n${rows.join('\n')}\n`);
       };
-      await makeServerImages(folder);
+      await makeServerImages((...words) => folder.skein('image', ...words));
       cpSync(`${projectRoot}deploy/examples/guestbook`, folder.path, { recursive: true });
       folder.write({ '.env': 'DB_PASSWORD=hush-hush\nDOMAIN=book.test\n' });
       const first = await folder.skein('stack deploy book');

@@ -16,8 +16,8 @@ CACHE=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}/roots
 ADDRESS=10.0.0.${NUMBER:-1}
 BOOT_SECONDS=120
 INSTALLED=systemd,systemd-sysv,bash-completion,man-db,ca-certificates,curl${NUMBER:+,openssh-server,sudo,iproute2,iptables,jq}
-# What the package depends on and recommends, and HAProxy. apt finds them on the host as if it had fetched them.
-FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy)
+# What the package depends on and recommends, HAProxy, and restic for servers. apt finds them on the host as if it had fetched them.
+FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic})
 
 die() { printf 'debian host: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || die "must run as root"
@@ -97,7 +97,7 @@ boot() { # ROOT
 }
 
 command_up() { # SUITE
-  local end group pid file=$CACHE/${1:-}${NUMBER:+-server}.tar
+  local end group pid file=$CACHE/${1:-}${NUMBER:+-server-2}.tar
   [[ ${1:-} =~ ^(bookworm|trixie)$ ]] || die "up needs bookworm or trixie"
   make_root "$1" "$file"
   command_down
