@@ -18,11 +18,16 @@ const CALLS_HOSTS = /^skein cluster up/;
 /** The headline of a screen. */
 const OUTPUT = /^skein \w+:/;
 
-const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'))];
+const pages = [
+  'README.md',
+  ...readdirSync(join(ROOT, 'docs'))
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `docs/${name}`),
+];
 
 /** The lines of code blocks that begin with `skein`, or feed it by a pipe. */
 function commandsIn(page: string): readonly string[] {
-  const text = readFileSync(join(ROOT, page === 'README.md' ? page : `docs/${page}`), 'utf8');
+  const text = readFileSync(join(ROOT, page), 'utf8');
   const blocks = [...text.matchAll(/^```\w*\n([\s\S]*?)^```/gm)].map(([, block = '']) => block);
   return (
     blocks

@@ -1,7 +1,7 @@
-// The pages for users hold together: links lead somewhere, README names every page, and the messages that
+// The pages for users hold together: links lead somewhere, the index names every page, and the messages that
 // docs/troubleshooting.md explains are those of the source.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { readSources, ROOT } from '../rules/sources.ts';
 
@@ -69,10 +69,10 @@ it('a design page has fewer than 150 lines', () => {
   expect(design.filter((page) => read(page).trimEnd().split('\n').length >= 150)).toEqual([]);
 });
 
-it('README names every page for users', () => {
-  const text = read(README);
-  const forUsers = pages.filter((page) => dirname(page) === 'docs');
-  expect(forUsers.filter((page) => !text.includes(`(${page})`))).toEqual([]);
+it('the index names every page', () => {
+  const index = 'docs/README.md';
+  const text = read(index);
+  expect(pages.filter((page) => page !== index && !text.includes(`(${relative('docs', page)})`))).toEqual([]);
 });
 
 it('explained messages are in the source', () => {
