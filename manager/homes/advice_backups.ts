@@ -130,8 +130,8 @@ function restoreCommands(
     ({ spec, copy }) => copy.trouble !== undefined && !usersOn(view, spec.name, home.nodeId).some(hasStarted),
   );
   return running.length === 0 || (isIdle && target === undefined)
-    ? [restore]
-    : [scaleCommand(running, () => 0), restore, scaleCommand(running, replicasOf)];
+    ? [...cancelCommands(on), restore]
+    : [...cancelCommands(on), scaleCommand(running, () => 0), restore, scaleCommand(running, replicasOf)];
 }
 
 /**
