@@ -102,16 +102,14 @@ function takeNewer(
 }
 
 /** True if no task can have started on this home since the newer generation began. */
-function isOutdated(
-  { tx, places }: HomeWriter,
-  name: string,
-  { nodeId, restoredAt, trouble }: Copy,
-): boolean {
+function isOutdated({ tx, places }: HomeWriter, name: string, home: Copy): boolean {
+  const { nodeId, restoredAt, trouble } = home;
+  const told = places.marks.get(nodeId, name);
   return (
     restoredAt !== undefined ||
     trouble === 'older' ||
     tx.get('node', nodeId) === undefined ||
-    places.marks.get(nodeId, name)?.state === 'left'
+    (told?.state === 'left' && isSameMark(told.mark, markOf(home)))
   );
 }
 

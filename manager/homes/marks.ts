@@ -41,7 +41,8 @@ export function issueMark(
   nodeId: Id,
   earlier: readonly (DataMark | undefined)[],
 ): DataMark {
-  const id = earlier.find((mark) => mark !== undefined)?.id ?? newDataId(tx, name, nodeId);
+  const origin = newDataId(tx, name, nodeId);
+  const id = earlier.find((mark) => mark !== undefined)?.id ?? origin;
   const known = [
     ...earlier,
     ...copiesOf(tx, name).flatMap(({ mark, nextMark }) => [mark, nextMark]),
@@ -49,7 +50,7 @@ export function issueMark(
     places.marks.get(nodeId, name)?.mark,
   ];
   const generations = known.map((mark) => (mark?.id === id ? mark.generation : 0));
-  return { id, generation: Math.max(0, ...generations) + 1, origin: nodeId };
+  return { id, generation: Math.max(0, ...generations) + 1, origin };
 }
 
 /** Gives a home from before marks the one that its node has, or a new one. */

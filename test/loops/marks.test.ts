@@ -2,13 +2,14 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { replaceManagers } from '../../manager/backup/restore.ts';
 import { homeClaims } from '../../manager/homes/claims.ts';
+import { issueMark } from '../../manager/homes/marks.ts';
 import { changeHome, stopUsers } from '../../manager/homes/move_steps.ts';
 import { copiesOf, copyOn, putCopy } from '../../manager/homes/records.ts';
 import { forgetRemoved } from '../../manager/homes/release.ts';
 import { nextTask } from '../../manager/homes/next_task.ts';
 import { siteOf, whereabouts } from '../../manager/homes/whereabouts.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
-import type { DataMark, MarkOrder, NodeMark } from '../../shared/model/volumes/mark.ts';
+import { type DataMark, isSameMark, type MarkOrder, type NodeMark } from '../../shared/model/volumes/mark.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';
 import { node, taskSpec } from '../support/objects.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
@@ -31,6 +32,7 @@ const copies = () =>
   Object.fromEntries(copiesOf(loops.store.view, 'data').map(({ nodeId, state }) => [nodeId, state]));
 const record = (nodeId = home) => copyOn(loops.store.view, 'data', nodeId);
 const later = (mark: DataMark, origin = other) => ({ ...mark, generation: mark.generation + 1, origin });
+const afterOf = (mark: DataMark) => later(mark, expect.any(String));
 
 function markAt(nodeId = home): DataMark {
   const copy = record(nodeId);
@@ -89,7 +91,7 @@ it('a home of 1.1.0 gets its mark once every manager knows marks, and its task r
   await loops.settle();
   expect(orders[0]).toEqual({ nodeId: home, action: 'stamp', name: 'data', mark: markAt() });
   await register(home, markAt());
-  expect(record()).toMatchObject({ mark: { generation: 1, origin: home } });
+  expect(record()).toMatchObject({ mark: { generation: 1 } });
   expect(loops.running('db')).toEqual([task]);
 });
 
@@ -126,7 +128,7 @@ describe('a home with a mark', () => {
   it('gets the next generation by a release, and the old node is told', async () => {
     await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
     await pass();
-    expect(markAt(where())).toEqual(later(first, where()));
+    expect(markAt(where())).toEqual(afterOf(first));
     expect(orders).toContainEqual({ nodeId: home, action: 'leave', name: 'data', mark: first });
   });
 
@@ -134,7 +136,7 @@ describe('a home with a mark', () => {
     await register(home);
     await loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
     await pass();
-    expect(markAt(where())).toEqual(later(first, where()));
+    expect(markAt(where())).toEqual(afterOf(first));
   });
 
   it('is one copy after its release, although its host has reported it under two ids', async () => {
@@ -216,7 +218,7 @@ describe('a home with a mark', () => {
     await register(other, second);
     await register(other, second, 'removed');
     await crash();
-    expect([second, markAt(where()).id === first.id]).toEqual([later(first), false]);
+    expect([second, markAt(where()).id === first.id]).toEqual([afterOf(first), false]);
   });
 
   it('does not give a node the mark of a copy that was removed there', async () => {
@@ -225,7 +227,25 @@ describe('a home with a mark', () => {
     await loops.store.update((tx) =>
       changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other)),
     );
-    expect(markAt(other)).toEqual(later(removed));
+    expect(markAt(other)).toEqual(afterOf(removed));
+  });
+
+  it('tells apart two generations that got one number on one node, as after a restore of the state', async () => {
+    const issue = async () => {
+      await pass();
+      return loops.store.update((tx) => issueMark({ tx, places: loops.volumes }, 'data', home, [first]));
+    };
+    const [before, after] = [await issue(), await issue()];
+    expect([after.generation, isSameMark(before, after)]).toEqual([before.generation, false]);
+  });
+
+  it('lets a person choose between a restore and an unknown copy of the same generation', async () => {
+    await register(home, first, 'left');
+    await loops.store.update((tx) =>
+      changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, home)),
+    );
+    await register(other, later(first));
+    expect(copies()).toEqual({ [home]: 'home', [other]: 'home' });
   });
 
   it('takes no late report of an earlier plan for a newer copy', async () => {

@@ -31,7 +31,7 @@ const MAX_UNLISTED_LENGTH = 32 * 1024;
 const MAX_ADDRESS_LENGTH = 255;
 /** Letters of a held view's id and digest together. Today they have 89. */
 const MAX_HELD_VIEW_LENGTH = 255;
-/** Letters of a mark's id and origin together. Today they have 49. */
+/** Letters of a mark's id and origin together. Today they have 48. */
 const MAX_MARK_LENGTH = 128;
 /** The leader must be able to count on from a reported generation. */
 const MAX_GENERATION = 2 ** 48;

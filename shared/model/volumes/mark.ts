@@ -1,6 +1,5 @@
 // The identity of a piece of data. A home says on which node the data is, and a mark says which bytes those are. The store
 // has it, and so has the disk of the node.
-import type { Id } from '../meta.ts';
 
 /** A node reports so many marks at most. It is twice the number of volumes that it reports. */
 export const MAX_TOLD_MARKS = 2_000;
@@ -10,8 +9,8 @@ export interface DataMark {
   readonly id: string;
   /** Each of those raises it. */
   readonly generation: number;
-  /** The node on which this generation began. A restored state may give a number again, and this tells the two apart. */
-  readonly origin: Id;
+  /** Stands for the node and the moment at which this generation began, because a restored state may give a number again. */
+  readonly origin: string;
 }
 
 /** What a task must find on its node before it starts. */
