@@ -238,7 +238,8 @@ export function withWriter(view: ReadView, copy: Copy, task: Task): Copy {
     .filter((one) => one !== known && !(isFull && view.byName('service', one.service).length === 0))
     .concat({ service: task.serviceName, slot: task.slot, constraints })
     .sort((a, b) => (a.service < b.service ? -1 : 1));
-  return { ...copy, ...siteOf(view, copy.nodeId), writers };
+  const hostname = view.get('node', copy.nodeId)?.description?.hostname ?? copy.hostname;
+  return { ...copy, hostname, writers };
 }
 
 /** Names of the services that have read a copy of their own on another node for at least so long. */

@@ -1,6 +1,7 @@
 // One database, one server: the real control API and loops, with simulated agents on n1, n2 and n3.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkSharing } from '../../daemon/doctor/sharing_checks.ts';
+import { copiesOf, putCopy } from '../../manager/homes/records.ts';
 import { IMAGE_VOLUME_LABEL } from '../../shared/api/stack_names.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
@@ -265,6 +266,21 @@ describe('a database whose service is gone', () => {
     await expect(create('new', { constraints: elsewhere })).rejects.toThrow('the constraints exclude');
     await create('new', { constraints: elsewhere, labels: SHARED });
     expect(where('new')).toEqual(['n2']);
+  });
+
+  it('keeps the name of a removed host for its heir', async () => {
+    const { hostname } = copiesOf(loops.store.view, 'data')[0] ?? expect.fail('no home');
+    await loops.store.update((tx) => {
+      putCopy(tx, 'data', {
+        ...(copiesOf(tx, 'data')[0] ?? expect.fail('no home')),
+        hostname: `${hostname}x`,
+      });
+      tx.remove('node', 'n1');
+    });
+    await create('new');
+    expect(copiesOf(loops.store.view, 'data')).toMatchObject([
+      { hostname: `${hostname}x`, writers: [{ service: 'new' }] },
+    ]);
   });
 
   it('gets none by a mount that a person adds', async () => {
