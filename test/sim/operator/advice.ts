@@ -67,7 +67,8 @@ export async function followAdvice(
       }
       return;
     }
-    if (isPatient && accounts.some((account) => !account.isStranger && canReturn(day, account))) {
+    const known = accounts.filter((one) => !one.isStranger && !terminal.ledger.isUnmarkedStray(one));
+    if (isPatient && known.some((account) => canReturn(day, account))) {
       return day.bringAllBack();
     }
   }

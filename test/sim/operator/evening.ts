@@ -2,13 +2,11 @@
 // in place, its task must then run without a person.
 import type { ReadView } from '../../../manager/store/api.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
-import { copyOn } from '../../../manager/homes/records.ts';
 import { allows, siteOf } from '../../../manager/homes/whereabouts.ts';
 import { Violation } from '../world.ts';
 import { followAdvice, waitsIn } from './advice.ts';
 import { type Application, constraintsOf, servicesOf } from './applications.ts';
 import type { Day } from './day.ts';
-import type { Account } from './ledger.ts';
 import { pick } from './steps.ts';
 
 /** Longer than the faults of the last step. */
@@ -60,13 +58,6 @@ async function followAllAdvice(day: Day): Promise<void> {
   }
 }
 
-/** A moved or restored volume whose host has got a new node id before the volume got its mark. */
-function isUnmarkedStray(view: ReadView, { name, files }: Account, nodeId: string): boolean {
-  return (
-    files?.arrivedBy !== undefined && files.note === undefined && copyOn(view, name, nodeId) === undefined
-  );
-}
-
 function needlessWaits(
   { terminal: { ledger } }: Day,
   view: ReadView,
@@ -84,7 +75,7 @@ function needlessWaits(
         account.isForked ||
         account.hasRival ||
         account.isStranger ||
-        isUnmarkedStray(view, account, holder.nodeId) ||
+        ledger.isUnmarkedStray(account) ||
         ledger.serversOf(account).length > 0 ||
         !allows(view, constraintsOf(service), siteOf(view, holder.nodeId))
       ) {

@@ -1,10 +1,12 @@
 // The rows that clients were promised, and the checks that servers have them. It looks at disks and containers, and asks
 // the store only which tasks a person's command has ended. It knows nothing of marks or homes.
+import { copyOn } from '../../../manager/homes/records.ts';
 import type { Commit, ReadView } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
 import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import type { Fleet } from '../fleet.ts';
 import type { Files } from '../machine/data_disk.ts';
@@ -74,6 +76,15 @@ export class Ledger {
     return this.fleet.hosts
       .flatMap(({ containers }) => containers.running())
       .filter((task) => this.accountsOf(task).includes(account));
+  }
+
+  /** Moved or restored data that has no mark yet, and of which the records know nothing under its host's present id. */
+  isUnmarkedStray(account: Account): boolean {
+    const { name, files } = account;
+    const holder = this.holderOf(account);
+    const note = isFolder(name) ? holder?.containers.data.noteFile.get(name) : files?.note;
+    const isRecorded = holder && this.view && copyOn(this.view, name, holder.nodeId) !== undefined;
+    return holder !== undefined && files?.arrivedBy !== undefined && note === undefined && !isRecorded;
   }
 
   /** Every server acknowledges one more row, also while it stops or is cut off. */
