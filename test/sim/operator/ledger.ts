@@ -87,6 +87,15 @@ export class Ledger {
     return holder !== undefined && files?.arrivedBy !== undefined && note === undefined && !isRecorded;
   }
 
+  /** An older state may give a node a task that was ended before it ever had one. That is a new server. */
+  forgetEnded({ disowned }: Account): void {
+    for (const id of disowned) {
+      if (!this.fleet.hosts.some(({ containers }) => containers.kept.has(id))) {
+        disowned.delete(id);
+      }
+    }
+  }
+
   /** Every server acknowledges one more row, also while it stops or is cut off. */
   write(): void {
     this.followPioneers();

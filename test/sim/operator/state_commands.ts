@@ -68,6 +68,7 @@ export class StateCommands {
     for (const account of terminal.ledger.all()) {
       account.unknownFor = saved.files.get(account.name) === account.files ? 0 : REPORT_WRITES;
       account.hasBackup = false;
+      terminal.ledger.forgetEnded(account);
       account.isStranger ||=
         account.files !== undefined && saved.ids.get(account.name) !== this.idOf(account);
     }
