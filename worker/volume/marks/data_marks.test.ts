@@ -80,6 +80,14 @@ describe('a volume', () => {
     expect((await marks.list()).map((one) => one.mark)).toEqual([mark(2)]);
   });
 
+  it('does not pass its mark to a restored one by an order that comes late', async () => {
+    await marks.release('t1');
+    await volumes.stage('restore', { name: 'data', labels: {}, options: {}, createdAt: 0 });
+    await volumes.install('restore', 'data');
+    await marks.obey({ action: 'stamp', name: 'data', mark: mark() });
+    expect(await marks.check(expected('data', 'unmarked', mark(2)))).toBeUndefined();
+  });
+
   it('is awaited while its disk is away, and found without a restart', async () => {
     const mount = unmount(join(root, 'volumes'));
     boot();

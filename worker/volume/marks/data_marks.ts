@@ -8,6 +8,7 @@ import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { same } from '../../../shared/model/same.ts';
 import {
+  type DataMark,
   type DataTrouble,
   type ExpectedData,
   isSameMark,
@@ -38,6 +39,8 @@ export class DataMarks implements Startable {
   private readonly users = new Map<Id, readonly string[]>();
   /** What was wrong with the files behind a note at the last look. */
   private readonly troubles = new Map<string, DataTrouble>();
+  /** The last mark that each name got. An order for it may be repeated late, when a restore has brought other files. */
+  private readonly stamped = new Map<string, DataMark>();
   private readonly listeners = new Set<() => void>();
   private timer: Timer | undefined;
   private isStopped = false;
@@ -119,6 +122,9 @@ export class DataMarks implements Startable {
   async obey({ action, name, mark }: MarkOrder): Promise<void> {
     try {
       if (action === 'stamp') {
+        if (isSameMark(this.stamped.get(name), mark)) {
+          return;
+        }
         // What a task writes now is the home, whatever it was before.
         await this.stamp({ name, mark, accepts: this.isInUse(name) ? 'any' : 'unmarked' });
       } else {
@@ -198,6 +204,7 @@ export class DataMarks implements Startable {
       const note = nextNote(sight, mark, sight.place ?? '');
       if (trouble === undefined && sight.place !== undefined && !same(sight.note, note)) {
         await this.write(name, note);
+        this.stamped.set(name, mark);
       }
       return trouble;
     });
