@@ -28,6 +28,8 @@ import { CompactLogSwitch } from './membership/compact_log.ts';
 import { MembershipKeeper } from './membership/keeper.ts';
 import { MembershipService, type MembershipServiceDependencies } from './membership/service.ts';
 import { KeyManager } from './network_keys/key_manager.ts';
+import { OperationProgress } from './operations/progress.ts';
+import { OperationRunner } from './operations/runner.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { RaftNode } from './raft/api.ts';
 import { Advisor } from './scheduler/advisor.ts';
@@ -87,6 +89,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   });
   const { identity, moveSteps } = dependencies;
   const volumes = new VolumePlaces();
+  const progress = new OperationProgress();
   const ca = new CaServer({ store, clock, random, identity, log: log.child({ part: 'ca' }) });
   const advisor = new Advisor({ clock, random, volumes });
   const control = new ControlApi({
@@ -100,6 +103,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     prepareRoot: (cluster, request, signal) =>
       prepareRoot({ clock, random, identity, signal }, cluster, request),
     volumes,
+    progress,
   });
   const served = (part: string) => ({
     store,
@@ -130,6 +134,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new CertificateKeeper(loop('certificates')),
     new Orderer({ ...loop('acme'), connect: (settings, signal) => connectAcme(clock, settings, signal) }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
+    new OperationRunner({ ...loop('operations'), progress, drivers: {} }),
     ...(moveSteps === undefined ? [] : [new Mover({ ...loop('data-moves'), volumes, steps: moveSteps })]),
   ];
   return { store, volumes, ca, control, dispatcher, logs, figures, membership, createLoops };

@@ -39,6 +39,7 @@ import { serviceRoutes } from './swarm/services.ts';
 import { swarmRoutes } from './swarm/swarm.ts';
 import { type SystemBackend, systemRoutes } from './system/system.ts';
 import { nodeVolumeRoutes, type VolumeBackend, volumeRoutes } from './volumes/volumes.ts';
+import { operationRoutes } from './operations/operations.ts';
 import { dataMoveRoutes } from './volumes/data_moves.ts';
 import { type MoveStepBackend, moveStepRoutes } from './volumes/move_steps.ts';
 
@@ -92,6 +93,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   nodeVolumeRoutes,
   clusterVolumeRoutes,
   dataMoveRoutes,
+  operationRoutes,
   moveStepRoutes,
   containerRoutes,
   containerChangeRoutes,

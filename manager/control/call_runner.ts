@@ -11,6 +11,7 @@ import type { Forecast, TaskExplanation } from '../../shared/protocol/advice.ts'
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { CallEnd, whenEnded } from '../../shared/rpc/call_end.ts';
+import type { OperationProgress } from '../operations/progress.ts';
 import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../store/api.ts';
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
@@ -56,6 +57,7 @@ export interface ControlDependencies {
   ) => Promise<Cluster>;
   /** Which nodes have which volumes. */
   readonly volumes: VolumePlaces;
+  readonly progress: OperationProgress;
 }
 
 const REFUSALS: ReadonlySet<ErrorKind> = new Set([

@@ -14,6 +14,7 @@ import { HomeCalls } from './calls/homes.ts';
 import { MoveCalls } from './calls/moves.ts';
 import { NetworkCalls } from './calls/networks.ts';
 import { NodeCalls } from './calls/nodes.ts';
+import { OperationCalls } from './calls/operations.ts';
 import { ServiceCalls } from './calls/services.ts';
 import { TaskCalls } from './calls/tasks.ts';
 import { promote } from './calls/rollouts.ts';
@@ -46,6 +47,9 @@ export class ControlApi implements ControlService, DataCatalogService {
   readonly locateData: DataCatalogService['locateData'];
   readonly listDataMoves: Call<'listDataMoves'>;
   readonly cancelDataMove: Call<'cancelDataMove'>;
+  readonly listOperations: Call<'listOperations'>;
+  readonly getOperation: Call<'getOperation'>;
+  readonly cancelOperation: Call<'cancelOperation'>;
   readonly streamTasks: Call<'streamTasks'>;
   readonly tryCreateService: Call<'tryCreateService'>;
   readonly tryUpdateService: Call<'tryUpdateService'>;
@@ -120,6 +124,11 @@ export class ControlApi implements ControlService, DataCatalogService {
     this.locateData = (request, context) => homes.locate(request, context);
     this.listDataMoves = (context) => dataMoves.list(context);
     this.cancelDataMove = (request, context) => dataMoves.cancel(request, context);
+
+    const operations = new OperationCalls(runner, dependencies.progress);
+    this.listOperations = (context) => operations.list(context);
+    this.getOperation = (request, context) => operations.get(request, context);
+    this.cancelOperation = (request, context) => operations.cancel(request, context);
 
     const tasks = new TaskCalls(runner, dependencies.volumes, advisor);
     this.streamTasks = (request, context) => tasks.stream(request, context);

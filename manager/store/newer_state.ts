@@ -25,6 +25,9 @@ export function hasMarks(view: ReadView): boolean {
 
 /** The newest feature that a further manager needs for this state. */
 export function neededFeature(view: ReadView): Feature | undefined {
+  if (view.count('operation') > 0) {
+    return 'operations';
+  }
   if (hasMarks(view)) {
     return 'data-marks';
   }

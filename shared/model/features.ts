@@ -61,6 +61,8 @@ const FEATURES = [
   'stack-commands',
   // Hooks after a container's start and before its stop, and tasks in the network of another task.
   'compose-keys',
+  // Records of operations, stacks and releases. Only managers need it.
+  'operations',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

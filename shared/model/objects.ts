@@ -4,6 +4,7 @@ import type { Certificate, Issuers } from './certificate.ts';
 import type { Cluster } from './cluster.ts';
 import type { Network } from './networks/network.ts';
 import type { Node } from './node.ts';
+import type { Operation } from './operation.ts';
 import type { Config, Secret } from './secret.ts';
 import type { Service } from './service.ts';
 import type { Task } from './task.ts';
@@ -20,6 +21,7 @@ export interface ModelObjects {
   readonly volume: Volume;
   readonly certificate: Certificate;
   readonly issuers: Issuers;
+  readonly operation: Operation;
 }
 
 export type TableName = keyof ModelObjects;
@@ -36,4 +38,5 @@ export const TABLE_NAMES = [
   'volume',
   'certificate',
   'issuers',
+  'operation',
 ] as const satisfies readonly TableName[];

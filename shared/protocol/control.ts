@@ -16,6 +16,7 @@ import type {
   MoveDataRequest,
   ReleaseDataRequest,
 } from './data.ts';
+import type { CancelOperationRequest, GetOperationRequest, OperationView } from './operations.ts';
 import type { CallContext } from './peer.ts';
 import type { ListedTask } from './task_stream.ts';
 
@@ -141,6 +142,11 @@ export interface ControlService {
   listDataMoves(context: CallContext): Promise<DataMoves>;
   /** @param request names one of the move's volumes */
   cancelDataMove(request: Reference, context: CallContext): Promise<void>;
+
+  listOperations(context: CallContext): Promise<readonly OperationView[]>;
+  getOperation(request: GetOperationRequest, context: CallContext): Promise<OperationView>;
+  /** The operation ends soon after the answer. */
+  cancelOperation(request: CancelOperationRequest, context: CallContext): Promise<void>;
 
   /** These two refuse what the real calls would, and store nothing. */
   tryCreateService(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun>;

@@ -34,6 +34,20 @@ const dataMoves = record({
   moves: list(record({ id: values.id, move: model.dataMove, progress, starting: values.texts })),
   notes: values.texts,
 });
+const operationView = record({
+  ...model.operationFields,
+  kind: fc.constantFrom('move'),
+  phase: values.text,
+  waitsFor: values.text,
+  parts: list(
+    record({
+      name: values.text,
+      state: fc.constantFrom('busy', 'done', 'failed', 'blocked'),
+      text: values.text,
+    }),
+  ),
+  revision: values.text,
+});
 const dataCopy = record({
   name: values.text,
   nodeId: values.id,
@@ -134,6 +148,9 @@ const control: Cases<typeof controlMethods> = {
   ],
   listDataMoves: [nothing, dataMoves],
   cancelDataMove: [reference, done],
+  listOperations: [nothing, list(operationView)],
+  getOperation: [record({ ref: values.text, after: values.text }), operationView],
+  cancelOperation: [record({ ref: values.text, author: values.text }), done],
   releaseData: [
     record({ names: values.texts, node: values.text, dryRun: fc.boolean() }),
     record({ notes: values.texts }),

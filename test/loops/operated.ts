@@ -1,4 +1,5 @@
 // For tests: the loops of `harness.ts` behind the real control API, on nodes of this release.
+import { OperationProgress } from '../../manager/operations/progress.ts';
 import { ControlApi } from '../../manager/control/control_api.ts';
 import { forecast } from '../../manager/forecast/forecast.ts';
 import { Advisor } from '../../manager/scheduler/advisor.ts';
@@ -17,6 +18,7 @@ export class OperatedLoops extends Loops {
   private readonly common = { clock: this.clock, random: seededRandom(3), volumes: this.volumes };
   readonly advisor = new Advisor(this.common);
   readonly api = new ControlApi({
+    progress: new OperationProgress(),
     ...this.common,
     store: this.store,
     advisor: this.advisor,

@@ -7,6 +7,7 @@ import type { RaftMember } from '../../shared/protocol/raft.ts';
 import type { WriteTransaction } from '../../manager/store/api.ts';
 import { VolumePlaces } from '../../manager/store/volume_places.ts';
 import type { ReplicatedStore } from '../../manager/store/store.ts';
+import { OperationProgress } from '../../manager/operations/progress.ts';
 import { ControlApi } from '../../manager/control/control_api.ts';
 import { forecast } from '../../manager/forecast/forecast.ts';
 import { Advisor } from '../../manager/scheduler/advisor.ts';
@@ -31,6 +32,7 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
   const volumes = new VolumePlaces();
   const advisor = new Advisor({ clock, random: seededRandom(2), volumes });
   const api = new ControlApi({
+    progress: new OperationProgress(),
     store,
     volumes,
     clock,

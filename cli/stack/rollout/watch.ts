@@ -12,7 +12,7 @@ import { dependenciesOf, groupBy } from '../model.ts';
 import type { Step } from '../plan/step.ts';
 import { hasFailed, newestFirst, type Standing, standingOf } from '../plan/standing.ts';
 import { currentTasks, stackServices } from '../read_cluster.ts';
-import { Board } from './board.ts';
+import { Board } from '../../operation/board.ts';
 import { type Lease, LeaseLost, rest } from './lease.ts';
 
 const PACE = { leastMs: 100, mostMs: 3_000, restPerPoll: 4 };
@@ -66,7 +66,7 @@ export class Watch {
       if (standings) {
         answeredAt = context.now();
         pace.note(answeredAt - askedAt);
-        board.show(standings);
+        board.show([...standings].map(([Name, { state, text }]) => ({ Name, State: state, Text: text })));
         const isBusy = [...standings.values()].some(({ state }) => state === 'busy');
         if (!isBusy || answeredAt - this.begunAt >= this.options.timeoutMs) {
           const changed = this.options.steps.filter(({ action }) => action !== 'keep');

@@ -80,6 +80,7 @@ export const INDEXES: TableIndexes = {
   },
   certificate: {},
   issuers: {},
+  operation: {},
 };
 
 /** False if the object's place in the index may differ. */

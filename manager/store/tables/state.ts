@@ -21,6 +21,7 @@ function emptyTables(): AllTables {
     volume: new Table('volume'),
     certificate: new Table('certificate'),
     issuers: new Table('issuers'),
+    operation: new Table('operation'),
   };
 }
 

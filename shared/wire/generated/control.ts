@@ -14,6 +14,7 @@ import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _s
 import type { BindOptions as _skein_v1_BindOptions, BindOptions__Output as _skein_v1_BindOptions__Output } from './skein/v1/BindOptions.ts';
 import type { BroughtCertificate as _skein_v1_BroughtCertificate, BroughtCertificate__Output as _skein_v1_BroughtCertificate__Output } from './skein/v1/BroughtCertificate.ts';
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
+import type { CancelOperationRequest as _skein_v1_CancelOperationRequest, CancelOperationRequest__Output as _skein_v1_CancelOperationRequest__Output } from './skein/v1/CancelOperationRequest.ts';
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
@@ -56,6 +57,7 @@ import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FilterValues as _skein_v1_FilterValues, FilterValues__Output as _skein_v1_FilterValues__Output } from './skein/v1/FilterValues.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
+import type { GetOperationRequest as _skein_v1_GetOperationRequest, GetOperationRequest__Output as _skein_v1_GetOperationRequest__Output } from './skein/v1/GetOperationRequest.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from './skein/v1/GetServiceRequest.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
@@ -111,8 +113,12 @@ import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_Node
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from './skein/v1/NodeVerdict.ts';
 import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
+import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from './skein/v1/Operation.ts';
+import type { OperationList as _skein_v1_OperationList, OperationList__Output as _skein_v1_OperationList__Output } from './skein/v1/OperationList.ts';
+import type { OperationView as _skein_v1_OperationView, OperationView__Output as _skein_v1_OperationView__Output } from './skein/v1/OperationView.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { Page as _skein_v1_Page, Page__Output as _skein_v1_Page__Output } from './skein/v1/Page.ts';
+import type { PartProgress as _skein_v1_PartProgress, PartProgress__Output as _skein_v1_PartProgress__Output } from './skein/v1/PartProgress.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
@@ -201,6 +207,7 @@ export interface ProtoGrpcType {
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       BroughtCertificate: MessageTypeDefinition<_skein_v1_BroughtCertificate, _skein_v1_BroughtCertificate__Output>
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
+      CancelOperationRequest: MessageTypeDefinition<_skein_v1_CancelOperationRequest, _skein_v1_CancelOperationRequest__Output>
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
@@ -252,6 +259,7 @@ export interface ProtoGrpcType {
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FilterValues: MessageTypeDefinition<_skein_v1_FilterValues, _skein_v1_FilterValues__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
+      GetOperationRequest: MessageTypeDefinition<_skein_v1_GetOperationRequest, _skein_v1_GetOperationRequest__Output>
       GetServiceRequest: MessageTypeDefinition<_skein_v1_GetServiceRequest, _skein_v1_GetServiceRequest__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
@@ -314,8 +322,15 @@ export interface ProtoGrpcType {
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
       NodeVerdict: MessageTypeDefinition<_skein_v1_NodeVerdict, _skein_v1_NodeVerdict__Output>
       OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
+      Operation: MessageTypeDefinition<_skein_v1_Operation, _skein_v1_Operation__Output>
+      OperationKind: EnumTypeDefinition
+      OperationList: MessageTypeDefinition<_skein_v1_OperationList, _skein_v1_OperationList__Output>
+      OperationState: EnumTypeDefinition
+      OperationView: MessageTypeDefinition<_skein_v1_OperationView, _skein_v1_OperationView__Output>
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       Page: MessageTypeDefinition<_skein_v1_Page, _skein_v1_Page__Output>
+      PartProgress: MessageTypeDefinition<_skein_v1_PartProgress, _skein_v1_PartProgress__Output>
+      PartState: EnumTypeDefinition
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
       Platform: MessageTypeDefinition<_skein_v1_Platform, _skein_v1_Platform__Output>

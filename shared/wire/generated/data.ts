@@ -82,6 +82,7 @@ import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_N
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
 import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
+import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from './skein/v1/Operation.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
@@ -237,6 +238,8 @@ export interface ProtoGrpcType {
       NodeState: EnumTypeDefinition
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
       OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
+      Operation: MessageTypeDefinition<_skein_v1_Operation, _skein_v1_Operation__Output>
+      OperationState: EnumTypeDefinition
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>

@@ -115,6 +115,7 @@ import type { NodeVolume as _skein_v1_NodeVolume, NodeVolume__Output as _skein_v
 import type { NodeVolumes as _skein_v1_NodeVolumes, NodeVolumes__Output as _skein_v1_NodeVolumes__Output } from './skein/v1/NodeVolumes.ts';
 import type { OpenChannel as _skein_v1_OpenChannel, OpenChannel__Output as _skein_v1_OpenChannel__Output } from './skein/v1/OpenChannel.ts';
 import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
+import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from './skein/v1/Operation.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { PathFinding as _skein_v1_PathFinding, PathFinding__Output as _skein_v1_PathFinding__Output } from './skein/v1/PathFinding.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
@@ -322,6 +323,8 @@ export interface ProtoGrpcType {
       NodeVolumes: MessageTypeDefinition<_skein_v1_NodeVolumes, _skein_v1_NodeVolumes__Output>
       OpenChannel: MessageTypeDefinition<_skein_v1_OpenChannel, _skein_v1_OpenChannel__Output>
       OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
+      Operation: MessageTypeDefinition<_skein_v1_Operation, _skein_v1_Operation__Output>
+      OperationState: EnumTypeDefinition
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       PathFinding: MessageTypeDefinition<_skein_v1_PathFinding, _skein_v1_PathFinding__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>

@@ -44,6 +44,12 @@ import {
   releaseDataRequest,
 } from '../calls/data.ts';
 import { emptyResponse } from '../calls/empty.ts';
+import {
+  cancelOperationRequest,
+  getOperationRequest,
+  operationList,
+  operationView,
+} from '../calls/operations.ts';
 import { objectBytes } from '../objects/objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
 import { taskList } from '../objects/task_bytes.ts';
@@ -91,6 +97,10 @@ export const controlMethods: MethodTable<ControlService> = {
   moveData: control.unary('MoveData', moveDataRequest, dataMoves),
   listDataMoves: control.readWithoutRequest('ListDataMoves', dataMoves),
   cancelDataMove: control.unary('CancelDataMove', reference, emptyResponse),
+
+  listOperations: control.readWithoutRequest('ListOperations', operationList),
+  getOperation: control.read('GetOperation', getOperationRequest, operationView),
+  cancelOperation: control.unary('CancelOperation', cancelOperationRequest, emptyResponse),
 
   tryCreateService: control.read('TryCreateService', createServiceRequest, dryRun),
   tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),

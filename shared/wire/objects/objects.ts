@@ -9,6 +9,7 @@ import type { StoreObject__Output } from '../generated/skein/v1/StoreObject.ts';
 import { messages } from '../messages.ts';
 import { decodeNetwork, encodeNetwork } from './network.ts';
 import { decodeNode, encodeNode } from './node.ts';
+import { decodeOperation, encodeOperation } from './operation.ts';
 import type { BytesCodec, Encoded, MessageCodec } from '../schema.ts';
 import { bytesCodec } from '../schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from './secret.ts';
@@ -33,6 +34,7 @@ const NONE: Encoded<StoreObject__Output> = {
   volume: undefined,
   certificate: undefined,
   issuers: undefined,
+  operation: undefined,
   sibling: undefined,
 };
 
@@ -68,6 +70,7 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
     decodeCertificate,
   ),
   issuers: objectCodec('issuers', messages.message('Issuers'), encodeIssuers, decodeIssuers),
+  operation: objectCodec('operation', messages.message('Operation'), encodeOperation, decodeOperation),
 };
 
 /** An object with the name of its table; `object` fits `table`. */

@@ -39,6 +39,7 @@ const storeTable = enumCodec<StoreTable__Output, TableName>()({
   STORE_TABLE_VOLUME: 'volume',
   STORE_TABLE_CERTIFICATE: 'certificate',
   STORE_TABLE_ISSUERS: 'issuers',
+  STORE_TABLE_OPERATION: 'operation',
 });
 
 // The messages around a whole task are framed here, so that it goes through `task_bytes.ts`.

@@ -35,6 +35,7 @@ import type {
 } from '../../../shared/model/service.ts';
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../../shared/model/task.ts';
+import type { Operation } from '../../../shared/model/operation.ts';
 import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
@@ -552,6 +553,23 @@ const issuers = record<Issuers>(
   ['account', 'failure'],
 );
 
+export const operationFields = {
+  id,
+  meta,
+  subject: text,
+  claims: fc.array(text),
+  author: text,
+  state: fc.constantFrom('waiting', 'running', 'done', 'failed', 'cancelled'),
+  round: fc.nat(),
+  cancelledBy: text,
+  error: text,
+  notes: fc.array(text),
+} as const;
+const storedOperation = { ...operationFields, turn: fc.maxSafeNat() };
+const operation = fc.oneof(
+  record<Operation>({ ...storedOperation, kind: fc.constant('move'), move: dataMove }),
+);
+
 /** The arbitrary of each table's objects. */
 export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Table]> } = {
   cluster,
@@ -564,4 +582,5 @@ export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Ta
   volume,
   certificate,
   issuers,
+  operation,
 };

@@ -2,6 +2,7 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { CancelOperationRequest as _skein_v1_CancelOperationRequest, CancelOperationRequest__Output as _skein_v1_CancelOperationRequest__Output } from '../../skein/v1/CancelOperationRequest.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from '../../skein/v1/Cluster.ts';
 import type { ClusterEvent as _skein_v1_ClusterEvent, ClusterEvent__Output as _skein_v1_ClusterEvent__Output } from '../../skein/v1/ClusterEvent.ts';
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from '../../skein/v1/Config.ts';
@@ -15,6 +16,7 @@ import type { DataRelease as _skein_v1_DataRelease, DataRelease__Output as _skei
 import type { DrainNodeRequest as _skein_v1_DrainNodeRequest, DrainNodeRequest__Output as _skein_v1_DrainNodeRequest__Output } from '../../skein/v1/DrainNodeRequest.ts';
 import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Output } from '../../skein/v1/DryRun.ts';
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
+import type { GetOperationRequest as _skein_v1_GetOperationRequest, GetOperationRequest__Output as _skein_v1_GetOperationRequest__Output } from '../../skein/v1/GetOperationRequest.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from '../../skein/v1/GetServiceRequest.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from '../../skein/v1/ListConfigsResponse.ts';
 import type { ListDataRequest as _skein_v1_ListDataRequest, ListDataRequest__Output as _skein_v1_ListDataRequest__Output } from '../../skein/v1/ListDataRequest.ts';
@@ -31,6 +33,8 @@ import type { MoveDataRequest as _skein_v1_MoveDataRequest, MoveDataRequest__Out
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
 import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v1_NodeCounts__Output } from '../../skein/v1/NodeCounts.ts';
+import type { OperationList as _skein_v1_OperationList, OperationList__Output as _skein_v1_OperationList__Output } from '../../skein/v1/OperationList.ts';
+import type { OperationView as _skein_v1_OperationView, OperationView__Output as _skein_v1_OperationView__Output } from '../../skein/v1/OperationView.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from '../../skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from '../../skein/v1/Reference.ts';
@@ -59,6 +63,15 @@ export interface ControlClient extends grpc.Client {
   cancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   cancelDataMove(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   cancelDataMove(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
+  CancelOperation(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelOperation(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelOperation(argument: _skein_v1_CancelOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelOperation(argument: _skein_v1_CancelOperationRequest, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelOperation(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelOperation(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelOperation(argument: _skein_v1_CancelOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelOperation(argument: _skein_v1_CancelOperationRequest, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
   CancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   CancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -177,6 +190,15 @@ export interface ControlClient extends grpc.Client {
   getNode(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
   getNode(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Node__Output>): grpc.ClientUnaryCall;
   
+  GetOperation(argument: _skein_v1_GetOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  GetOperation(argument: _skein_v1_GetOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  GetOperation(argument: _skein_v1_GetOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  GetOperation(argument: _skein_v1_GetOperationRequest, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  getOperation(argument: _skein_v1_GetOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  getOperation(argument: _skein_v1_GetOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  getOperation(argument: _skein_v1_GetOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  getOperation(argument: _skein_v1_GetOperationRequest, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
+  
   GetSecret(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Secret__Output>): grpc.ClientUnaryCall;
   GetSecret(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Secret__Output>): grpc.ClientUnaryCall;
   GetSecret(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Secret__Output>): grpc.ClientUnaryCall;
@@ -257,6 +279,15 @@ export interface ControlClient extends grpc.Client {
   listNodes(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListNodesResponse__Output>): grpc.ClientUnaryCall;
   listNodes(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNodesResponse__Output>): grpc.ClientUnaryCall;
   listNodes(argument: _skein_v1_ListRequest, callback: grpc.requestCallback<_skein_v1_ListNodesResponse__Output>): grpc.ClientUnaryCall;
+  
+  ListOperations(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  ListOperations(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  ListOperations(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  ListOperations(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  listOperations(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  listOperations(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  listOperations(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
+  listOperations(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_OperationList__Output>): grpc.ClientUnaryCall;
   
   ListSecrets(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListSecretsResponse__Output>): grpc.ClientUnaryCall;
   ListSecrets(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListSecretsResponse__Output>): grpc.ClientUnaryCall;
@@ -462,6 +493,8 @@ export interface ControlClient extends grpc.Client {
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   CancelDataMove: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
+  CancelOperation: grpc.handleUnaryCall<_skein_v1_CancelOperationRequest__Output, _skein_v1_Empty>;
+  
   CancelRebalance: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
   CountNodes: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_NodeCounts>;
@@ -488,6 +521,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetNode: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Node>;
   
+  GetOperation: grpc.handleUnaryCall<_skein_v1_GetOperationRequest__Output, _skein_v1_OperationView>;
+  
   GetSecret: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Secret>;
   
   GetService: grpc.handleUnaryCall<_skein_v1_GetServiceRequest__Output, _skein_v1_Service>;
@@ -505,6 +540,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ListNetworks: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse>;
   
   ListNodes: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse>;
+  
+  ListOperations: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_OperationList>;
   
   ListSecrets: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse>;
   
@@ -556,6 +593,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
   CancelDataMove: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
+  CancelOperation: MethodDefinition<_skein_v1_CancelOperationRequest, _skein_v1_Empty, _skein_v1_CancelOperationRequest__Output, _skein_v1_Empty__Output>
   CancelRebalance: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   CountNodes: MethodDefinition<_skein_v1_Empty, _skein_v1_NodeCounts, _skein_v1_Empty__Output, _skein_v1_NodeCounts__Output>
   CreateConfig: MethodDefinition<_skein_v1_CreateConfigRequest, _skein_v1_Config, _skein_v1_CreateConfigRequest__Output, _skein_v1_Config__Output>
@@ -569,6 +607,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetLocalRoot: MethodDefinition<_skein_v1_Empty, _skein_v1_LocalRoot, _skein_v1_Empty__Output, _skein_v1_LocalRoot__Output>
   GetNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Network, _skein_v1_Reference__Output, _skein_v1_Network__Output>
   GetNode: MethodDefinition<_skein_v1_Reference, _skein_v1_Node, _skein_v1_Reference__Output, _skein_v1_Node__Output>
+  GetOperation: MethodDefinition<_skein_v1_GetOperationRequest, _skein_v1_OperationView, _skein_v1_GetOperationRequest__Output, _skein_v1_OperationView__Output>
   GetSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Secret, _skein_v1_Reference__Output, _skein_v1_Secret__Output>
   GetService: MethodDefinition<_skein_v1_GetServiceRequest, _skein_v1_Service, _skein_v1_GetServiceRequest__Output, _skein_v1_Service__Output>
   GetTask: MethodDefinition<_skein_v1_Reference, _skein_v1_Task, _skein_v1_Reference__Output, _skein_v1_Task__Output>
@@ -578,6 +617,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListDataMoves: MethodDefinition<_skein_v1_Empty, _skein_v1_DataMoves, _skein_v1_Empty__Output, _skein_v1_DataMoves__Output>
   ListNetworks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNetworksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse__Output>
   ListNodes: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNodesResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse__Output>
+  ListOperations: MethodDefinition<_skein_v1_Empty, _skein_v1_OperationList, _skein_v1_Empty__Output, _skein_v1_OperationList__Output>
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
   ListServices: MethodDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesResponse, _skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse__Output>
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>

@@ -11,6 +11,7 @@ import type { Volume as _skein_v1_Volume, Volume__Output as _skein_v1_Volume__Ou
 import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from '../../skein/v1/SiblingTask.ts';
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from '../../skein/v1/Certificate.ts';
 import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from '../../skein/v1/Issuers.ts';
+import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from '../../skein/v1/Operation.ts';
 
 export interface StoreObject {
   'cluster'?: (_skein_v1_Cluster | null);
@@ -24,7 +25,8 @@ export interface StoreObject {
   'sibling'?: (_skein_v1_SiblingTask | null);
   'certificate'?: (_skein_v1_Certificate | null);
   'issuers'?: (_skein_v1_Issuers | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers";
+  'operation'?: (_skein_v1_Operation | null);
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation";
   '_sibling'?: "sibling";
 }
 
@@ -40,6 +42,7 @@ export interface StoreObject__Output {
   'sibling'?: (_skein_v1_SiblingTask__Output | null);
   'certificate'?: (_skein_v1_Certificate__Output | null);
   'issuers'?: (_skein_v1_Issuers__Output | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers";
+  'operation'?: (_skein_v1_Operation__Output | null);
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation";
   '_sibling'?: "sibling";
 }

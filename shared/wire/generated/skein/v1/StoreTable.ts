@@ -12,6 +12,7 @@ export const StoreTable = {
   STORE_TABLE_VOLUME: 'STORE_TABLE_VOLUME',
   STORE_TABLE_CERTIFICATE: 'STORE_TABLE_CERTIFICATE',
   STORE_TABLE_ISSUERS: 'STORE_TABLE_ISSUERS',
+  STORE_TABLE_OPERATION: 'STORE_TABLE_OPERATION',
 } as const;
 
 export type StoreTable =
@@ -37,5 +38,7 @@ export type StoreTable =
   | 9
   | 'STORE_TABLE_ISSUERS'
   | 10
+  | 'STORE_TABLE_OPERATION'
+  | 11
 
 export type StoreTable__Output = typeof StoreTable[keyof typeof StoreTable]

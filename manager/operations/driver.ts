@@ -1,0 +1,20 @@
+// What the runner needs to know of a kind of operation.
+import type { Operation, OperationKind, OperationOf } from '../../shared/model/operation.ts';
+import type { WriteTransaction } from '../store/api.ts';
+import type { Attempt } from './attempt.ts';
+
+export interface Driver<O extends Operation> {
+  /** Further operations of the kind wait. */
+  readonly atOnce: number;
+  /**
+   * Takes the operation from its stored phase to its end. It is `done` unless the driver has written another end.
+   * After an error that is not a final `SkeinError`, and after an election, another attempt follows.
+   */
+  run(attempt: Attempt<O>): Promise<void>;
+  /** @returns the form from which the next attempt begins, or undefined if the operation must fail. Absent: as it is */
+  retry?(operation: O, tx: WriteTransaction): O | undefined;
+  /** Runs in the transaction in which an error or a person ends the operation. It must not throw. */
+  giveUp?(operation: O, tx: WriteTransaction): O;
+}
+
+export type Drivers = { readonly [Kind in OperationKind]?: Driver<OperationOf<Kind>> };

@@ -1,0 +1,62 @@
+// Long work that the leader drives, and that outlives its client and an election. docs/design/operations.md explains it.
+import type { Id, Meta } from './meta.ts';
+import type { DataMove } from './volumes/data_move.ts';
+
+export type OperationState = 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
+
+export interface OperationBase {
+  readonly id: Id;
+  readonly meta: Meta;
+  /** What it works on, for people. */
+  readonly subject: string;
+  /** Two operations that share a claim take turns. */
+  readonly claims: readonly string[];
+  /** A later operation has a greater number. */
+  readonly turn: number;
+  /** Who began it. */
+  readonly author: string;
+  readonly state: OperationState;
+  /** Counts the attempts. Only the newest one may write. */
+  readonly round: number;
+  /** Who has asked to end it; empty if nobody has. */
+  readonly cancelledBy: string;
+  /** Why it has failed, or why it tries again. */
+  readonly error: string;
+  /** What it has to tell, oldest first. The list only grows. */
+  readonly notes: readonly string[];
+}
+
+/** What a kind needs to go on after an election. */
+export type OperationDetails = { readonly kind: 'move'; readonly move: DataMove };
+
+export type Operation = OperationBase & OperationDetails;
+export type OperationKind = Operation['kind'];
+export type OperationOf<Kind extends OperationKind> = Extract<Operation, { readonly kind: Kind }>;
+
+/** One part of an operation, such as a service of a rollout. Only the leader's memory has it. */
+export interface PartProgress {
+  readonly name: string;
+  /** `blocked`: it waits for a part that has failed. */
+  readonly state: 'busy' | 'done' | 'failed' | 'blocked';
+  readonly text: string;
+}
+
+export function hasEnded({ state }: Pick<OperationBase, 'state'>): boolean {
+  return state !== 'waiting' && state !== 'running';
+}
+
+export function phaseOf(details: OperationDetails): string {
+  switch (details.kind) {
+    case 'move':
+      return details.move.phase;
+  }
+}
+
+export function stackClaim(stack: string): string {
+  return `stack ${stack}`;
+}
+
+/** @param name of a volume, or the path of a bound folder */
+export function dataClaim(name: string): string {
+  return `data ${name}`;
+}

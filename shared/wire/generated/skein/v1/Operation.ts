@@ -1,0 +1,38 @@
+// Original file: proto/objects.proto
+
+import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from '../../skein/v1/Meta.ts';
+import type { OperationState as _skein_v1_OperationState, OperationState__Output as _skein_v1_OperationState__Output } from '../../skein/v1/OperationState.ts';
+import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from '../../skein/v1/DataMove.ts';
+import type { Long } from '@grpc/proto-loader';
+
+export interface Operation {
+  'id'?: (string);
+  'meta'?: (_skein_v1_Meta | null);
+  'subject'?: (string);
+  'claims'?: (string)[];
+  'turn'?: (number | string | Long);
+  'author'?: (string);
+  'state'?: (_skein_v1_OperationState);
+  'round'?: (number);
+  'cancelledBy'?: (string);
+  'error'?: (string);
+  'notes'?: (string)[];
+  'move'?: (_skein_v1_DataMove | null);
+  'variant'?: "move";
+}
+
+export interface Operation__Output {
+  'id': (string);
+  'meta': (_skein_v1_Meta__Output | null);
+  'subject': (string);
+  'claims': (string)[];
+  'turn': (number);
+  'author': (string);
+  'state': (_skein_v1_OperationState__Output);
+  'round': (number);
+  'cancelledBy': (string);
+  'error': (string);
+  'notes': (string)[];
+  'move'?: (_skein_v1_DataMove__Output | null);
+  'variant'?: "move";
+}
