@@ -13,13 +13,13 @@ import type { Copy } from '../../shared/model/volumes/volume.ts';
 import type { BackupChange, BackupReport, RepositoryContents } from '../../shared/protocol/backup.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { notSupported, precondition } from '../control/errors.ts';
-import { imageVolumesAmong } from '../homes/backup_gaps.ts';
-import { localHomes } from '../homes/backups.ts';
+import { imageVolumesAmong } from './status/backup_gaps.ts';
+import { localHomes } from './status/backups.ts';
 import { lineageOf } from '../homes/marks.ts';
 import { copyOn, putCopy } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { lastSaved, nextAfter, oldAfter, savedNames, withLastGood } from '../homes/backup_outcomes.ts';
+import { lastSaved, nextAfter, oldAfter, savedNames, withLastGood } from './status/backup_outcomes.ts';
 
 const MAX_ERROR_LENGTH = 500;
 /** Records in one transaction. */

@@ -10,7 +10,7 @@ import type { Random } from '../../shared/random.ts';
 import { storeCodec } from '../../shared/wire/objects/store.ts';
 import { forgetNode, hasLiveTasks, orphanTasks } from '../control/calls/nodes.ts';
 import { tieOf } from '../homes/claims.ts';
-import { localHomes } from '../homes/backups.ts';
+import { localHomes } from './status/backups.ts';
 import { inBatches } from '../store/commit/weight.ts';
 import { isOnNode, putCopy } from '../homes/records.ts';
 import { adoptRestored } from '../homes/settle.ts';

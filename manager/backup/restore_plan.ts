@@ -10,15 +10,17 @@ import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/proto
 import { absence } from '../../shared/task_volumes.ts';
 import { invalid, precondition } from '../control/errors.ts';
 import { resolve } from '../control/reference.ts';
-import { adviceWithoutFiles } from '../homes/advice_backups.ts';
-import { isActive } from '../homes/advice_case.ts';
-import { isNodeAway, localHomes, mountOf } from '../homes/backups.ts';
+import { adviceWithoutFiles } from '../advice/advice_backups.ts';
+import { isActive } from '../advice/advice_case.ts';
+import { isNodeAway } from '../homes/absent_nodes.ts';
+import { localHomes, mountOf } from './status/backups.ts';
 import { isSingle } from '../homes/claims.ts';
 import { lastBackupOf } from '../homes/last_backup.ts';
 import { lineageOf } from '../homes/marks.ts';
-import { constraintProblem } from '../homes/move_plan.ts';
-import { activeMoveOf } from '../homes/move_records.ts';
-import { changeHome, stopUsers } from '../homes/move_steps.ts';
+import { constraintProblem } from '../data_moves/plan/move_plan.ts';
+import { activeMoveOf } from '../operations/move_records.ts';
+import { changeHome } from '../homes/change_home.ts';
+import { stopUsers } from '../homes/release.ts';
 import { nextTask } from '../homes/next_task.ts';
 import {
   bindingCopies,
@@ -30,7 +32,7 @@ import {
   usersOn,
 } from '../homes/records.ts';
 import { recordOf } from '../homes/spares.ts';
-import { hostsText, listed } from '../homes/waits.ts';
+import { hostsText, listed } from '../advice/words/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
 import type { HomeWriter } from '../homes/settle.ts';
 import type { ReadView } from '../store/api.ts';

@@ -23,7 +23,7 @@ import type { RaftNode } from '../raft/api.ts';
 import type { Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { type BackupSecret, sealBackup } from './format.ts';
-import { backupStatus } from '../homes/backups.ts';
+import { backupStatus } from './status/backups.ts';
 import { dataJobs, type ImageCopy, imageJobs } from './backup_plan.ts';
 import { changeBackups, inheritLabels, recordBackup } from './records.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';

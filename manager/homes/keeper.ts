@@ -32,7 +32,7 @@ import {
 } from './records.ts';
 import { recordsOn, shutDown } from './release.ts';
 import { adoptRunning, type HomeWriter, isAstray, weightWithHomes } from './settle.ts';
-import { isLostNode } from './backups.ts';
+import { isLostNode } from './absent_nodes.ts';
 import { compareMark, namesToCompare, ordersFor } from './compare_marks.ts';
 import { expectsOtherData, leftBehind } from './marks.ts';
 import type { HomeSources } from './whereabouts.ts';

@@ -6,7 +6,7 @@ import { isEarlierMark, isSameMark, type NodeMark } from '../../shared/model/vol
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { WriteTransaction } from '../store/api.ts';
 import { confirmed, leftBehind } from './marks.ts';
-import { stopUsers } from './move_steps.ts';
+import { stopUsers } from './release.ts';
 import { copiesOf, copyOn, forgetCopy, hasStarted, isOnNode, putCopy } from './records.ts';
 import type { HomeWriter } from './settle.ts';
 import { siteOf } from './whereabouts.ts';

@@ -6,7 +6,7 @@ import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
 import { leftBehind, managersKnowMarks } from './marks.ts';
-import { moveRecords } from './move_records.ts';
+import { moveRecords } from '../operations/move_records.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
 import type { HomeWriter } from './settle.ts';
 import { outlivesNode } from './spares.ts';
@@ -41,6 +41,14 @@ export function releaseNode({ tx, places }: HomeWriter, nodeId: Id): void {
 
 export function recordsOn(view: ReadView, nodeId: Id) {
   return view.volumesByNode(nodeId).filter(isCopyRecord);
+}
+
+export function stopUsers(tx: WriteTransaction, names: readonly string[], nodeId: Id): void {
+  for (const name of names) {
+    for (const task of usersOn(tx, name, nodeId)) {
+      shutDown(tx, task);
+    }
+  }
 }
 
 export function shutDown(tx: WriteTransaction, task: Task): void {

@@ -3,7 +3,7 @@ import { isSameMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { isNodeAway } from './backups.ts';
+import { isNodeAway } from './absent_nodes.ts';
 import { lastBackupOf } from './last_backup.ts';
 import { lineageOf } from './marks.ts';
 import { type CopyRecord, copiesOf, copyOn, isCopyRecord, putCopy } from './records.ts';

@@ -4,7 +4,7 @@ import { same } from '../../shared/model/same.ts';
 import type { Service, ServiceSpec, UpdateState } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/api/overview.ts';
-import { replicaName, waitsBegunBy } from '../homes/waiters.ts';
+import { replicaName, waitsBegunBy } from '../advice/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { imageName, MAX_TEXT_CHARACTERS, MAX_WAIT_CHARACTERS, nodeName } from './summaries.ts';
 

@@ -17,9 +17,9 @@ import type {
 } from '../../shared/api/overview.ts';
 import { countTasks } from '../control/calls/services.ts';
 import { isUpToDate } from '../control/calls/tasks.ts';
-import { dataWaitOf } from '../homes/waiters.ts';
+import { dataWaitOf } from '../advice/waiters.ts';
 import type { ReadView } from '../store/api.ts';
-import { backupsOfService, leftOutOfService } from '../homes/backups.ts';
+import { backupsOfService, leftOutOfService } from '../backup/status/backups.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */

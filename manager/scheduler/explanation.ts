@@ -11,7 +11,7 @@ import { beginningOf } from '../../shared/text.ts';
 import { claimsOf } from '../homes/claims.ts';
 import { destinationOf } from '../homes/destination.ts';
 import { bindingCopies } from '../homes/records.ts';
-import { dataWaitOf } from '../homes/waiters.ts';
+import { dataWaitOf } from '../advice/waiters.ts';
 import { DataPlacement, type DataSources } from './data_placement.ts';
 import { filtersFor } from './filters.ts';
 import { type Demand, demandOf } from './group.ts';

@@ -12,7 +12,7 @@ import { slotOf, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { destinationOf, stillHolds } from '../homes/destination.ts';
-import { moveHold } from '../homes/move_records.ts';
+import { moveHold } from '../data_moves/plan/move_hold.ts';
 import { serverHold } from '../homes/second_server.ts';
 import { adoptFound, type HomeWriter, planHomes, weightWithHomes } from '../homes/settle.ts';
 import type { HomeSources } from '../homes/whereabouts.ts';

@@ -2,10 +2,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
 import { planRestore } from '../../manager/backup/restore_plan.ts';
-import { backupStatus } from '../../manager/homes/backups.ts';
-import { beginMove, stopUsers } from '../../manager/homes/move_steps.ts';
+import { backupStatus } from '../../manager/backup/status/backups.ts';
+import { beginMove } from '../../manager/data_moves/plan/move_steps.ts';
+import { stopUsers } from '../../manager/homes/release.ts';
 import { copyOn, putCopy } from '../../manager/homes/records.ts';
-import { dataWaitOf } from '../../manager/homes/waiters.ts';
+import { dataWaitOf } from '../../manager/advice/waiters.ts';
 import { siteOf } from '../../manager/homes/whereabouts.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';

@@ -5,7 +5,7 @@ import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
 import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
-import { backupStatus } from '../../manager/homes/backups.ts';
+import { backupStatus } from '../../manager/backup/status/backups.ts';
 import { bindingCopies, forgetCopy, putCopy } from '../../manager/homes/records.ts';
 import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
 import { inSlices } from '../../shared/async/slices.ts';

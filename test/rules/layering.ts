@@ -13,6 +13,15 @@ const GROUND = [
 /** Files that every part of the node's networking may use. */
 const NETWORK_WORDS = ['worker/network/api.ts', 'worker/network/errors.ts', 'worker/network/coalescer.ts'];
 
+/** The pure rules about users' data, which the manager's loops share. Each has a row that orders them. */
+const DATA_RULES = [
+  'manager/homes',
+  'manager/backup/status',
+  'manager/data_moves/plan',
+  'manager/advice',
+  'manager/operations/move_records.ts',
+];
+
 /** The folders and files from which each folder may import, besides itself. The longest matching path counts. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/model': [
@@ -54,11 +63,21 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/raft': ['shared'],
   'manager/store': ['shared', 'manager/raft/api.ts'],
   'manager/operations': ['shared', 'manager/store'],
-  'manager/homes': ['shared', 'manager/store'],
+  'manager/homes': ['shared', 'manager/operations/move_records.ts', 'manager/store'],
+  'manager/backup/status': ['shared', 'manager/homes', 'manager/store'],
+  'manager/advice/words': ['shared', 'manager/homes', 'manager/store'],
+  'manager/data_moves/plan': [
+    'shared',
+    'manager/advice/words',
+    'manager/homes',
+    'manager/operations',
+    'manager/store',
+  ],
+  'manager/advice': ['shared', ...DATA_RULES, 'manager/store'],
   'manager/start_order': ['shared', 'manager/homes', 'manager/store'],
   'manager/allocator': ['shared', 'manager/store'],
-  'manager/scheduler': ['shared', 'manager/homes', 'manager/start_order', 'manager/store'],
-  'manager/orchestrator': ['shared', 'manager/homes', 'manager/start_order', 'manager/store'],
+  'manager/scheduler': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
+  'manager/orchestrator': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
   'manager/forecast': [
     'shared',
     'manager/homes',
@@ -74,7 +93,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/control': [
     'shared',
     'manager/certificates',
-    'manager/homes',
+    ...DATA_RULES,
     'manager/operations',
     'manager/start_order',
     'manager/store',
@@ -84,8 +103,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/certificates': ['shared', 'manager/store'],
   'manager/membership': ['shared', 'manager/store', 'manager/raft/api.ts'],
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
-  'manager/backup': ['shared', 'manager/control', 'manager/homes', 'manager/raft', 'manager/store'],
-  'manager/data_moves': ['shared', 'manager/channels', 'manager/homes', 'manager/store'],
+  'manager/backup': ['shared', 'manager/control', ...DATA_RULES, 'manager/raft', 'manager/store'],
+  'manager/data_moves': ['shared', 'manager/channels', ...DATA_RULES, 'manager/operations', 'manager/store'],
   'manager/channels': ['shared'],
   'manager/hosts': ['shared', 'manager/dispatcher', 'manager/raft'],
   'manager/leader': ['shared', 'manager/raft'],
@@ -93,7 +112,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared',
     'manager/certificates/status.ts',
     'manager/control',
-    'manager/homes',
+    ...DATA_RULES,
     'manager/dispatcher',
     'manager/raft',
     'manager/store',
@@ -102,7 +121,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared',
     'manager/certificates/status.ts',
     'manager/control',
-    'manager/homes',
+    ...DATA_RULES,
     'manager/store',
   ],
   manager: ['shared', 'manager'],

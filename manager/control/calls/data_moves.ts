@@ -15,13 +15,13 @@ import {
   sourceProblem,
   stopProblem,
   targetProblem,
-} from '../../homes/move_plan.ts';
-import { activeMoveOf, activeMoves, type MoveRecord, moveRecords } from '../../homes/move_records.ts';
-import { beginMove, failMove } from '../../homes/move_steps.ts';
+} from '../../data_moves/plan/move_plan.ts';
+import { activeMoveOf, activeMoves, type MoveRecord, moveRecords } from '../../operations/move_records.ts';
+import { beginMove, failMove } from '../../data_moves/plan/move_steps.ts';
 import { bindingCopies } from '../../homes/records.ts';
 import { recordsOn } from '../../homes/release.ts';
-import { replicaName } from '../../homes/waiters.ts';
-import { hostsText, listed } from '../../homes/waits.ts';
+import { replicaName } from '../../advice/waiters.ts';
+import { hostsText, listed } from '../../advice/words/waits.ts';
 import { type Site, siteOf } from '../../homes/whereabouts.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner, ControlDependencies } from '../call_runner.ts';

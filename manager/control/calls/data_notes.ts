@@ -5,7 +5,7 @@ import type { Task } from '../../../shared/model/task.ts';
 import { WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.ts';
 import { absence, dataVolumes, ranWithData } from '../../../shared/task_volumes.ts';
 import { copyOn } from '../../homes/records.ts';
-import { dataWaitOf } from '../../homes/waiters.ts';
+import { dataWaitOf } from '../../advice/waiters.ts';
 import type { ReadView } from '../../store/api.ts';
 import { SplitMap } from '../../store/tables/split_map.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';

@@ -15,16 +15,16 @@ import {
   type ReleaseDataRequest,
 } from '../../../shared/protocol/data.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { keepingWays, removalWay, waysText } from '../../homes/advice.ts';
-import type { AdviceSources } from '../../homes/advice_case.ts';
-import { withAdvice } from '../../homes/advised_copies.ts';
-import { absenceOf, inventory, replicasOf } from '../../homes/inventory.ts';
-import { activeMoveOf } from '../../homes/move_records.ts';
-import { outlook } from '../../homes/outlook.ts';
+import { keepingWays, removalWay, waysText } from '../../advice/advice.ts';
+import type { AdviceSources } from '../../advice/advice_case.ts';
+import { withAdvice } from '../../advice/advised_copies.ts';
+import { absenceOf, inventory, replicasOf } from '../../advice/inventory.ts';
+import { activeMoveOf } from '../../operations/move_records.ts';
+import { outlook } from '../../advice/outlook.ts';
 import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/records.ts';
 import { releaseHome } from '../../homes/release.ts';
-import { awaitedHomes, replicaName } from '../../homes/waiters.ts';
-import { hostsText, listed } from '../../homes/waits.ts';
+import { awaitedHomes, replicaName } from '../../advice/waiters.ts';
+import { hostsText, listed } from '../../advice/words/waits.ts';
 import { isPinnedTo } from '../../homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';

@@ -17,10 +17,10 @@ import type {
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../homes/second_server.ts';
-import { withTypedConstraints } from '../../homes/constraint_change.ts';
+import { withTypedConstraints } from '../checks/constraint_change.ts';
 import { keepingLasting } from '../../homes/lasting.ts';
 import { inheritHomes } from '../../homes/heirs.ts';
-import { dataWarnings } from '../../homes/warnings.ts';
+import { dataWarnings } from '../../advice/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView } from '../../store/api.ts';
 import { scanService } from '../../store/task_scans.ts';

@@ -1,7 +1,7 @@
 // Refuses a change of a service, if constraints that nobody typed for it exclude the home of its data.
 import type { Service } from '../../../shared/model/service.ts';
-import type { AdviceSources } from '../../homes/advice_case.ts';
-import { exclusionProblem } from '../../homes/constraint_change.ts';
+import type { AdviceSources } from '../../advice/advice_case.ts';
+import { exclusionProblem } from './constraint_change.ts';
 import { precondition } from '../errors.ts';
 
 /** @param stored absent for a new service */

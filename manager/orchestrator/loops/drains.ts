@@ -4,7 +4,7 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { isDraining } from '../../../shared/model/move.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Task } from '../../../shared/model/task.ts';
-import { activeMoves } from '../../homes/move_records.ts';
+import { activeMoves } from '../../operations/move_records.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import type { DueWork } from '../../store/loops/due_loop.ts';
 import { isStopped } from '../plan/instance.ts';

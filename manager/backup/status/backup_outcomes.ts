@@ -4,9 +4,9 @@ import {
   NO_OUTCOME,
   type SavedForm,
   type SavedName,
-} from '../../shared/model/volumes/backup.ts';
-import type { RepositoryContents } from '../../shared/protocol/backup.ts';
-import { nextTime } from '../../shared/schedule/times.ts';
+} from '../../../shared/model/volumes/backup.ts';
+import type { RepositoryContents } from '../../../shared/protocol/backup.ts';
+import { nextTime } from '../../../shared/schedule/times.ts';
 
 /** Characters of all names and marks. They are part of the cluster's object, which is written often. */
 const MAX_SAVED_NAMES_LENGTH = 64 * 1024;

@@ -1,19 +1,19 @@
 // Judges new constraints of a service against the homes of its data. Only those that a person types into `service update` may
 // give up a home. Any other change that excludes one is refused. Pure.
-import { same } from '../../shared/model/same.ts';
-import type { Service } from '../../shared/model/service.ts';
-import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import type { ReadView } from '../store/api.ts';
-import { exclusionWays, waysText } from './advice.ts';
-import type { AdviceSources } from './advice_case.ts';
-import { homeClaims } from './claims.ts';
-import { homesOf } from './heirs.ts';
-import { managersKnowMarks } from './marks.ts';
-import { activeMoveOf } from './move_records.ts';
-import { bindingCopies, writerOf } from './records.ts';
-import { listed } from './waits.ts';
-import { nextTask, nextTasks } from './next_task.ts';
-import { allows, constraintsOf } from './whereabouts.ts';
+import { same } from '../../../shared/model/same.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import type { ReadView } from '../../store/api.ts';
+import { exclusionWays, waysText } from '../../advice/advice.ts';
+import type { AdviceSources } from '../../advice/advice_case.ts';
+import { homeClaims } from '../../homes/claims.ts';
+import { homesOf } from '../../homes/heirs.ts';
+import { managersKnowMarks } from '../../homes/marks.ts';
+import { activeMoveOf } from '../../operations/move_records.ts';
+import { bindingCopies, writerOf } from '../../homes/records.ts';
+import { listed } from '../../advice/words/waits.ts';
+import { nextTask, nextTasks } from '../../homes/next_task.ts';
+import { allows, constraintsOf } from '../../homes/whereabouts.ts';
 
 /** @returns the changed service, which remembers the typed constraints that may send it away from its data */
 export function withTypedConstraints(

@@ -1,24 +1,24 @@
 // Finds what services write that no backup saves, because it has no home, or because a dump may lack it. It reads only
 // the store. Pure.
-import type { GapReason, LeftOutData } from '../../shared/api/backups.ts';
-import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
-import type { Mount } from '../../shared/model/container.ts';
-import { isPerNode } from '../../shared/model/job.ts';
-import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
-import type { ImageVolume } from '../../shared/model/volumes/backup.ts';
-import type { Copy } from '../../shared/model/volumes/volume.ts';
-import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
-import { cleanTarget } from '../../shared/mount_target.ts';
-import type { UnnamedVolume } from '../../shared/protocol/backup.ts';
-import { dataUses, nameFor, sourceOf } from '../../shared/task_data.ts';
-import { beginningOf } from '../../shared/text.ts';
-import type { ReadView } from '../store/api.ts';
-import { clusterOf } from '../store/the_cluster.ts';
+import type { GapReason, LeftOutData } from '../../../shared/api/backups.ts';
+import { PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
+import type { Mount } from '../../../shared/model/container.ts';
+import { isPerNode } from '../../../shared/model/job.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import type { Task } from '../../../shared/model/task.ts';
+import type { ImageVolume } from '../../../shared/model/volumes/backup.ts';
+import type { Copy } from '../../../shared/model/volumes/volume.ts';
+import { readVolumeOptions } from '../../../shared/model/volumes/volume_options.ts';
+import { cleanTarget } from '../../../shared/mount_target.ts';
+import type { UnnamedVolume } from '../../../shared/protocol/backup.ts';
+import { dataUses, nameFor, sourceOf } from '../../../shared/task_data.ts';
+import { beginningOf } from '../../../shared/text.ts';
+import type { ReadView } from '../../store/api.ts';
+import { clusterOf } from '../../store/the_cluster.ts';
 import { sharesDump, wishOf } from './backup_labels.ts';
-import { claimsOf, isSingle } from './claims.ts';
-import { copiesOf, copyOn, hasStarted, isOnNode } from './records.ts';
-import { siteOf } from './whereabouts.ts';
+import { claimsOf, isSingle } from '../../homes/claims.ts';
+import { copiesOf, copyOn, hasStarted, isOnNode } from '../../homes/records.ts';
+import { siteOf } from '../../homes/whereabouts.ts';
 
 /** So that the status fits into one message. */
 export const MAX_GAPS = 2_000;

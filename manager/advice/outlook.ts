@@ -4,9 +4,9 @@ import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { releasedWays, waysText } from './advice.ts';
-import { destinationOf } from './destination.ts';
+import { destinationOf } from '../homes/destination.ts';
 import { choiceText, replicaName } from './waiters.ts';
-import type { HomeSources, Site } from './whereabouts.ts';
+import type { HomeSources, Site } from '../homes/whereabouts.ts';
 
 export function outlook(sources: HomeSources, task: Task, released: Site): string {
   const name = replicaName(task);

@@ -9,11 +9,11 @@ import type { DataCopy, DataList } from '../../shared/protocol/data.ts';
 import { dataUses, sourceOf } from '../../shared/task_data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import type { ReadView } from '../store/api.ts';
-import { homeClaims } from './claims.ts';
-import { copyOn, isCopyRecord } from './records.ts';
-import { storedSharings } from './second_server.ts';
+import { homeClaims } from '../homes/claims.ts';
+import { copyOn, isCopyRecord } from '../homes/records.ts';
+import { storedSharings } from '../homes/second_server.ts';
 import { awaitedHomes, replicaName } from './waiters.ts';
-import { allows, constraintsOf, type HomeSources, siteOf } from './whereabouts.ts';
+import { allows, constraintsOf, type HomeSources, siteOf } from '../homes/whereabouts.ts';
 
 /** So that the list fits into one message. */
 const MAX_COPIES = 10_000;

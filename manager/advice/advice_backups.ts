@@ -26,14 +26,15 @@ import {
   scaleCommand,
   way,
   wordsOf,
-} from './advice_commands.ts';
-import { isLostNode, isNodeAway, methodOf } from './backups.ts';
-import { type LastBackup, lastBackupOf } from './last_backup.ts';
-import { cargoOf } from './move_plan.ts';
-import { type CopyRecord, hasStarted, usersOn } from './records.ts';
-import { recordOf } from './spares.ts';
-import { listed } from './waits.ts';
-import type { Site } from './whereabouts.ts';
+} from './words/advice_commands.ts';
+import { isLostNode, isNodeAway } from '../homes/absent_nodes.ts';
+import { methodOf } from '../backup/status/backups.ts';
+import { type LastBackup, lastBackupOf } from '../homes/last_backup.ts';
+import { cargoOf } from '../data_moves/plan/move_plan.ts';
+import { type CopyRecord, hasStarted, usersOn } from '../homes/records.ts';
+import { recordOf } from '../homes/spares.ts';
+import { listed } from './words/waits.ts';
+import type { Site } from '../homes/whereabouts.ts';
 
 /** @param target absent: the restore chooses */
 export function backupWays(on: Case, target?: Site): readonly Way[] {

@@ -1,19 +1,19 @@
 // Says how each home is backed up, and how that last went. It reads only the store, so every manager can answer. Pure.
-import type { BackupFacts, BackupStatus, DataBackup, LeftOutData } from '../../shared/api/backups.ts';
-import type { Mount } from '../../shared/model/container.ts';
-import type { Id } from '../../shared/model/meta.ts';
-import type { Service } from '../../shared/model/service.ts';
-import { PAUSED_FOR_BACKUP } from '../../shared/model/task.ts';
-import { hasFeature } from '../../shared/model/features.ts';
-import { type BackupOutcome, NO_OUTCOME } from '../../shared/model/volumes/backup.ts';
-import { nameFor, sourceOf } from '../../shared/task_data.ts';
+import type { BackupFacts, BackupStatus, DataBackup, LeftOutData } from '../../../shared/api/backups.ts';
+import type { Mount } from '../../../shared/model/container.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import { PAUSED_FOR_BACKUP } from '../../../shared/model/task.ts';
+import { hasFeature } from '../../../shared/model/features.ts';
+import { type BackupOutcome, NO_OUTCOME } from '../../../shared/model/volumes/backup.ts';
+import { nameFor, sourceOf } from '../../../shared/task_data.ts';
 import { withLastGood } from './backup_outcomes.ts';
-import type { ReadView } from '../store/api.ts';
-import { clusterOf } from '../store/the_cluster.ts';
+import type { ReadView } from '../../store/api.ts';
+import { clusterOf } from '../../store/the_cluster.ts';
 import { gapsOfService, MAX_GAPS } from './backup_gaps.ts';
 import { type Method, wishOf } from './backup_labels.ts';
-import { lastBackupOf } from './last_backup.ts';
-import { type CopyRecord, isCopyRecord, writerOf } from './records.ts';
+import { lastBackupOf } from '../../homes/last_backup.ts';
+import { isNodeAway } from '../../homes/absent_nodes.ts';
+import { type CopyRecord, isCopyRecord, writerOf } from '../../homes/records.ts';
 
 /** The web page shows the data of so many replicas of a service. */
 const MAX_SHOWN_SLOTS = 100;
@@ -24,14 +24,6 @@ function isLocalHome({ copy }: Pick<CopyRecord, 'copy'>): boolean {
 
 export function localHomes(view: ReadView): readonly CopyRecord[] {
   return [...view.all('volume')].filter(isCopyRecord).filter(isLocalHome);
-}
-
-export function isLostNode(view: ReadView, nodeId: Id): boolean {
-  return clusterOf(view)?.lostNodes?.some((lost) => lost.nodeId === nodeId) === true;
-}
-
-export function isNodeAway(view: ReadView, nodeId: Id): boolean {
-  return (view.get('node', nodeId)?.status.state ?? 'down') === 'down';
 }
 
 /** If the writers disagree, the method that saves most wins. */

@@ -3,9 +3,9 @@ import { mapped, type Sliced } from '../../shared/async/slices.ts';
 import type { DataCopy, DataList, Way } from '../../shared/protocol/data.ts';
 import { homeWays, removalWay } from './advice.ts';
 import type { AdviceSources } from './advice_case.ts';
-import { cargoOf, isHome } from './move_plan.ts';
-import type { CopyRecord } from './records.ts';
-import { isSuperseded, outlivesNode, recordOf } from './spares.ts';
+import { cargoOf, isHome } from '../data_moves/plan/move_plan.ts';
+import type { CopyRecord } from '../homes/records.ts';
+import { isSuperseded, outlivesNode, recordOf } from '../homes/spares.ts';
 
 /** So that the list fits into one message. */
 const MAX_ADVISED = 500;

@@ -7,11 +7,11 @@ import type { ReadView, StoreChange } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
 import { choiceWays, foundWays, homeWays, silentWriterWays, troubleWays, waysText } from './advice.ts';
 import type { AdviceSources } from './advice_case.ts';
-import { isNodeAway } from './backups.ts';
-import { claimsOf, homeClaims, isAtHome, tieOf } from './claims.ts';
-import { bindingCopies, isOnNode, writerOf } from './records.ts';
-import { choiceFact, foundFact, homeFact, silentWriterFact } from './waits.ts';
-import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
+import { isNodeAway } from '../homes/absent_nodes.ts';
+import { claimsOf, homeClaims, isAtHome, tieOf } from '../homes/claims.ts';
+import { bindingCopies, isOnNode, writerOf } from '../homes/records.ts';
+import { choiceFact, foundFact, homeFact, silentWriterFact } from './words/waits.ts';
+import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from '../homes/whereabouts.ts';
 
 export interface DataWait {
   readonly task: Task;

@@ -25,16 +25,23 @@ import {
   unpinCommands,
   updateCommand,
   way,
-} from './advice_commands.ts';
-import { isLostNode, isNodeAway } from './backups.ts';
-import { homeClaims } from './claims.ts';
-import { lastBackupOf } from './last_backup.ts';
-import { lineageOf } from './marks.ts';
-import { cargoOf } from './move_plan.ts';
-import { bindingCopies, copyOn, writerOf } from './records.ts';
-import { namesakeWith, recordOf, sparesOf } from './spares.ts';
-import { listed } from './waits.ts';
-import { allows, constraintsOf, isPinnedTo, type Site, siteOf, type Whereabouts } from './whereabouts.ts';
+} from './words/advice_commands.ts';
+import { isLostNode, isNodeAway } from '../homes/absent_nodes.ts';
+import { homeClaims } from '../homes/claims.ts';
+import { lastBackupOf } from '../homes/last_backup.ts';
+import { lineageOf } from '../homes/marks.ts';
+import { cargoOf } from '../data_moves/plan/move_plan.ts';
+import { bindingCopies, copyOn, writerOf } from '../homes/records.ts';
+import { namesakeWith, recordOf, sparesOf } from '../homes/spares.ts';
+import { listed } from './words/waits.ts';
+import {
+  allows,
+  constraintsOf,
+  isPinnedTo,
+  type Site,
+  siteOf,
+  type Whereabouts,
+} from '../homes/whereabouts.ts';
 
 export function waysText(ways: readonly Way[]): string {
   return ways.map(({ text }) => text).join(', or ');

@@ -4,12 +4,12 @@ import type { Way } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
-import { MAX_NAMED, referenceOf, unpinCommands, way, wordsOf } from './advice_commands.ts';
-import { cargoOf } from './move_plan.ts';
-import { activeMoveOf } from './move_records.ts';
-import { bindingCopies, copyOn } from './records.ts';
-import type { SpareSources } from './spares.ts';
-import { type Site, siteOf } from './whereabouts.ts';
+import { MAX_NAMED, referenceOf, unpinCommands, way, wordsOf } from './words/advice_commands.ts';
+import { cargoOf } from '../data_moves/plan/move_plan.ts';
+import { activeMoveOf } from '../operations/move_records.ts';
+import { bindingCopies, copyOn } from '../homes/records.ts';
+import type { SpareSources } from '../homes/spares.ts';
+import { type Site, siteOf } from '../homes/whereabouts.ts';
 
 export interface AdviceSources extends SpareSources {
   /** Absent for a text that is stored, because an age would soon be wrong. */

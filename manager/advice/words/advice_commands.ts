@@ -1,10 +1,10 @@
 // Spells the commands that the advice names, and joins them into ways. It decides nothing about their order. Pure.
-import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
-import type { Way } from '../../shared/protocol/data.ts';
-import { shellWord } from '../../shared/text.ts';
-import type { ReadView } from '../store/api.ts';
-import { allows, constraintsOf, type Site } from './whereabouts.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import type { Task } from '../../../shared/model/task.ts';
+import type { Way } from '../../../shared/protocol/data.ts';
+import { shellWord } from '../../../shared/text.ts';
+import type { ReadView } from '../../store/api.ts';
+import { allows, constraintsOf, type Site } from '../../homes/whereabouts.ts';
 
 /** A command names so many volumes, and a way changes so many services. */
 export const MAX_NAMED = 8;

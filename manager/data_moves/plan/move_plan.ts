@@ -1,21 +1,27 @@
 // Decides what must move together with a volume, and what stands in the way. The leader asks again before each step, because
 // services change meanwhile. Pure.
-import { upgradeProblem } from '../../shared/model/features.ts';
-import type { Id } from '../../shared/model/meta.ts';
-import { immobility } from '../../shared/model/move.ts';
-import type { Service } from '../../shared/model/service.ts';
-import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { containerSpecOf } from '../../shared/model/task_spec.ts';
-import type { DataMove } from '../../shared/model/volumes/data_move.ts';
-import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import type { ReadView } from '../store/api.ts';
-import { activateCommand, commandsText, MAX_NAMED, unmetOn, unpinCommands } from './advice_commands.ts';
-import { homeClaims } from './claims.ts';
-import { bindingCopies, copyOn, usersOn, writerOf } from './records.ts';
-import { recordsOn } from './release.ts';
-import { nextTask } from './next_task.ts';
-import { hostText, listed } from './waits.ts';
-import { allows, homesAround, type Site } from './whereabouts.ts';
+import { upgradeProblem } from '../../../shared/model/features.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import { immobility } from '../../../shared/model/move.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import { isTerminal, type Task } from '../../../shared/model/task.ts';
+import { containerSpecOf } from '../../../shared/model/task_spec.ts';
+import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import type { ReadView } from '../../store/api.ts';
+import {
+  activateCommand,
+  commandsText,
+  MAX_NAMED,
+  unmetOn,
+  unpinCommands,
+} from '../../advice/words/advice_commands.ts';
+import { homeClaims } from '../../homes/claims.ts';
+import { bindingCopies, copyOn, usersOn, writerOf } from '../../homes/records.ts';
+import { recordsOn } from '../../homes/release.ts';
+import { nextTask } from '../../homes/next_task.ts';
+import { hostText, listed } from '../../advice/words/waits.ts';
+import { allows, homesAround, type Site } from '../../homes/whereabouts.ts';
 
 /** The homes of a group change in one transaction, and its tasks stop in one. */
 const MAX_VOLUMES = 50;

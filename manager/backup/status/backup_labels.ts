@@ -1,10 +1,10 @@
 // Reads from the labels of a service and its volumes how they want their data saved. Pure.
 import { posix } from 'node:path';
-import type { Mount } from '../../shared/model/container.ts';
-import type { Id, Labels } from '../../shared/model/meta.ts';
-import type { Service, ServiceSpec } from '../../shared/model/service.ts';
-import { BACKUP_LABEL, DUMP_LABEL, EXCLUDE_LABEL } from '../../shared/model/volumes/backup.ts';
-import { labelFlag, sourceOf } from '../../shared/task_data.ts';
+import type { Mount } from '../../../shared/model/container.ts';
+import type { Id, Labels } from '../../../shared/model/meta.ts';
+import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
+import { BACKUP_LABEL, DUMP_LABEL, EXCLUDE_LABEL } from '../../../shared/model/volumes/backup.ts';
+import { labelFlag, sourceOf } from '../../../shared/task_data.ts';
 
 /** In one label. Each is an argument of restic and a tag. */
 const MAX_EXCLUDED = 50;

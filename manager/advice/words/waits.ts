@@ -1,8 +1,8 @@
 // Says what a task waits for. `advice.ts` says what a person can do about it. Pure.
-import { dataText } from '../../shared/model/volumes/volume.ts';
-import { absence } from '../../shared/task_volumes.ts';
-import type { ReadView } from '../store/api.ts';
-import type { Site, Whereabouts } from './whereabouts.ts';
+import { dataText } from '../../../shared/model/volumes/volume.ts';
+import { absence } from '../../../shared/task_volumes.ts';
+import type { ReadView } from '../../store/api.ts';
+import type { Site, Whereabouts } from '../../homes/whereabouts.ts';
 
 /** A text names so many nodes or volumes, and counts the rest. */
 const MAX_NAMED = 8;

@@ -5,11 +5,11 @@ import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
 import { unpinWays, waysText } from './advice.ts';
-import { excludeWarnings } from './backup_labels.ts';
-import { homeClaims, tieOf } from './claims.ts';
-import { nextTasks } from './next_task.ts';
-import { hostsText } from './waits.ts';
-import { type HomeSources, whereabouts } from './whereabouts.ts';
+import { excludeWarnings } from '../backup/status/backup_labels.ts';
+import { homeClaims, tieOf } from '../homes/claims.ts';
+import { nextTasks } from '../homes/next_task.ts';
+import { hostsText } from './words/waits.ts';
+import { type HomeSources, whereabouts } from '../homes/whereabouts.ts';
 
 const MAX_WARNINGS = 10;
 
