@@ -1,18 +1,12 @@
-// Reads the JSON in which the source of a move describes its volumes. The leader and the target both check it.
+// Checks how the source of a move describes its volumes. The leader and the target both do that.
 import { SkeinError } from './errors.ts';
-import type { Fields } from './json_fields.ts';
 import { same } from './model/same.ts';
 import { readVolumeOptions } from './model/volumes/volume_options.ts';
 import type { Offer } from './protocol/move_steps.ts';
 
 /** Refuses other volumes than these, and options that would make the target mount something. */
-export function readOffer(json: Fields, names: readonly string[]): Offer {
-  const volumes = json.objects('volumes').map((one) => ({
-    name: one.string('name'),
-    labels: one.stringMap('labels'),
-    options: one.stringMap('options'),
-    createdAt: one.unsigned('createdAt'),
-  }));
+export function checkedOffer(offer: Offer, names: readonly string[]): Offer {
+  const { volumes } = offer;
   const offered = volumes.map(({ name }) => name);
   if (!same(offered, names)) {
     throw new SkeinError('invalid', 'bad-offer', 'the source offers other volumes than those of the move');
@@ -22,6 +16,5 @@ export function readOffer(json: Fields, names: readonly string[]): Offer {
     const message = `volume ${mounted.name} has a file system of its own, which skein does not move`;
     throw new SkeinError('invalid', 'bad-offer', message);
   }
-  const shipped = names.filter((name) => json.strings('shipped').includes(name));
-  return { volumes, shipped, bytes: json.unsigned('bytes'), diskBytes: json.unsigned('diskBytes') };
+  return { ...offer, shipped: names.filter((name) => offer.shipped.includes(name)) };
 }

@@ -5,11 +5,11 @@ import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
-import type { Fields } from '../../shared/json_fields.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { DataMove, MoveEnd } from '../../shared/model/volumes/data_move.ts';
-import { readOffer } from '../../shared/move_offer.ts';
+import { checkedOffer } from '../../shared/move_offer.ts';
 import type { MoveSteps, Offer, Pass } from '../../shared/protocol/move_steps.ts';
+import { type MoveMethods, moveSteps } from '../../shared/wire/methods/move_steps.ts';
 import { postToNode, upgradeAtNode } from '../channels/node_calls.ts';
 
 /** A step may walk through millions of files. */
@@ -41,15 +41,15 @@ export class NodeSteps implements MoveSteps {
   }
 
   async offer(): Promise<Offer> {
-    return readOffer(await this.ask(this.move.from, { step: 'offer' }), this.move.names);
+    return checkedOffer(await this.ask(this.move.from, 'offer', {}), this.move.names);
   }
 
   async accept(offer: Offer, paths: readonly string[]): Promise<void> {
-    await this.ask(this.move.to, { step: 'accept', offer, paths });
+    await this.ask(this.move.to, 'accept', { offer, paths });
   }
 
   async mark(isFinal: boolean): Promise<number> {
-    return (await this.ask(this.move.from, { step: 'mark', isFinal })).unsigned('time');
+    return (await this.ask(this.move.from, 'mark', { isFinal })).time;
   }
 
   async copy(pass: Pass, onBytes: (count: number) => void): Promise<boolean> {
@@ -65,31 +65,31 @@ export class NodeSteps implements MoveSteps {
       pipeInBatches(this.dependencies.clock, source, target);
       target.on('error', () => source.destroy()).pipe(source);
       const [sent] = await Promise.all([
-        this.ask(from, { step: 'send', ...pass }, limit),
-        this.ask(to, { step: 'receive', ...pass }, limit),
+        this.ask(from, 'send', pass, limit),
+        this.ask(to, 'receive', pass, limit),
       ]);
-      return sent.boolean('isWhole');
+      return sent.isWhole;
     } finally {
       ending.abort();
     }
   }
 
   async flush(isFinal: boolean): Promise<void> {
-    await this.ask(this.move.to, { step: 'flush', isFinal });
+    await this.ask(this.move.to, 'flush', { isFinal });
   }
 
   async install(): Promise<readonly string[]> {
-    const names = (await this.ask(this.move.to, { step: 'install' })).strings('names');
+    const { names } = await this.ask(this.move.to, 'install', {});
     return names.slice(0, this.move.names.length).map((name) => name.slice(0, NAME_LENGTH));
   }
 
   async confirm(since: number): Promise<void> {
-    await this.ask(this.move.from, { step: 'confirm', since });
+    await this.ask(this.move.from, 'confirm', { since });
   }
 
   async end(nodeId: Id): Promise<readonly string[]> {
     const { from, to } = this.move;
-    return (await this.ask(nodeId === to.nodeId ? to : from, { step: 'end' })).strings('names');
+    return (await this.ask(nodeId === to.nodeId ? to : from, 'end', {})).names;
   }
 
   private async pipe(node: MoveEnd, signal: AbortSignal): Promise<Duplex> {
@@ -97,16 +97,18 @@ export class NodeSteps implements MoveSteps {
     return upgradeAtNode(channel, `${this.path}/pipe?round=${this.move.round}`, signal).catch(failedAt(node));
   }
 
-  private ask(
+  private async ask<Step extends keyof MoveMethods>(
     node: MoveEnd,
-    step: object,
+    step: Step,
+    request: Omit<MoveMethods[Step]['request'], 'round' | 'names'>,
     limit = { limitMs: STEP_MS, signal: this.signal },
-  ): Promise<Fields> {
+  ): Promise<MoveMethods[Step]['answer']> {
     const { clock, channels } = this.dependencies;
     const { round, names } = this.move;
-    return withTimeLimit({ clock, ...limit }, (signal) =>
-      postToNode(channels.openOrdinary(node.nodeId), this.path, { ...step, round, names }, signal),
+    const answer = await withTimeLimit({ clock, ...limit }, (signal) =>
+      postToNode(channels.openOrdinary(node.nodeId), this.path, { ...request, step, round, names }, signal),
     ).catch(failedAt(node));
+    return moveSteps.readAnswer(step, answer);
   }
 }
 

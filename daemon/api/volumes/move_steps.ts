@@ -4,16 +4,16 @@ import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Fields } from '../../../shared/json_fields.ts';
-import { readOffer } from '../../../shared/move_offer.ts';
+import { checkedOffer } from '../../../shared/move_offer.ts';
 import type { Round } from '../../../shared/protocol/move_steps.ts';
+import type { JsonHandlers } from '../../../shared/wire/json_service.ts';
+import { type MoveMethods, moveSteps } from '../../../shared/wire/methods/move_steps.ts';
 import { badVolume } from '../../../worker/volume/errors.ts';
 import type { VolumeMoves } from '../../../worker/volume/move/volume_moves.ts';
 import { VOLUME_NAME } from '../../../worker/volume/volume_records.ts';
 import { isFromManager } from '../client_name.ts';
 import { body, callContext, parameter } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
-
-const STEPS = ['offer', 'accept', 'mark', 'send', 'receive', 'flush', 'install', 'confirm', 'end'] as const;
 
 export interface MoveStepBackend {
   readonly volumeMoves: VolumeMoves;
@@ -26,16 +26,9 @@ export function moveStepRoutes(
 ): void {
   app.post('/skein/volumes/steps/:id', async (request, reply) => {
     requireManager(request.raw);
-    const asked = body(request, 'Step');
-    const round = {
-      id: parameter(request, 'id'),
-      round: asked.unsigned('round'),
-      names: asked.strings('names'),
-    };
-    if (!isId(round.id) || round.names.length === 0 || !round.names.every((name) => VOLUME_NAME.test(name))) {
-      throw badVolume('a step needs the id of a move and the names of its volumes');
-    }
-    return (await step(volumeMoves, round, asked, callContext(reply).signal)) ?? {};
+    const json = body(request, 'Step');
+    const handlers = handlersOf(volumeMoves, parameter(request, 'id'), callContext(reply).signal);
+    return take(handlers, json.word('step', moveSteps.methods), json);
   });
 
   upgrades.add('GET', '/skein/volumes/steps/:id/pipe', ({ request, socket, id, query }) => {
@@ -45,39 +38,33 @@ export function moveStepRoutes(
   });
 }
 
-async function step(moves: VolumeMoves, round: Round, asked: Fields, signal: AbortSignal): Promise<unknown> {
+function take<Step extends keyof MoveMethods>(handlers: JsonHandlers<MoveMethods>, step: Step, json: Fields) {
+  return handlers[step](moveSteps.readRequest(step, json));
+}
+
+function handlersOf(moves: VolumeMoves, id: string, signal: AbortSignal): JsonHandlers<MoveMethods> {
   const { source, target } = moves;
-  const pass = {
-    name: asked.string('name'),
-    since: asked.unsigned('since'),
-    isFinal: asked.boolean('isFinal'),
-    isReceipt: asked.boolean('isReceipt'),
+  const roundOf = ({ round, names }: Omit<Round, 'id'>): Round => {
+    if (!isId(id) || names.length === 0 || !names.every((name) => VOLUME_NAME.test(name))) {
+      throw badVolume('a step needs the id of a move and the names of its volumes');
+    }
+    return { id, round, names };
   };
-  switch (asked.word('step', STEPS)) {
-    case 'offer':
-      return source.offer(round, signal);
-    case 'accept':
-      return target.accept(
-        round,
-        readOffer(asked.section('offer'), round.names),
-        asked.strings('paths'),
-        signal,
-      );
-    case 'mark':
-      return { time: await source.mark(round, pass.isFinal, signal) };
-    case 'send':
-      return { isWhole: await source.send(round, pass, signal) };
-    case 'receive':
-      return target.receive(round, pass, signal);
-    case 'flush':
-      return target.flush(round, pass.isFinal, signal);
-    case 'install':
-      return { names: await target.install(round) };
-    case 'confirm':
-      return source.confirm(round, pass.since, signal);
-    case 'end':
-      return { names: await moves.end(round) };
-  }
+  const nothing = () => ({});
+  return {
+    offer: (asked) => source.offer(roundOf(asked), signal),
+    accept: (asked) =>
+      target
+        .accept(roundOf(asked), checkedOffer(asked.offer, asked.names), asked.paths, signal)
+        .then(nothing),
+    mark: async (asked) => ({ time: await source.mark(roundOf(asked), asked.isFinal, signal) }),
+    send: async (asked) => ({ isWhole: await source.send(roundOf(asked), asked, signal) }),
+    receive: (asked) => target.receive(roundOf(asked), asked, signal).then(nothing),
+    flush: (asked) => target.flush(roundOf(asked), asked.isFinal, signal).then(nothing),
+    install: async (asked) => ({ names: await target.install(roundOf(asked)) }),
+    confirm: (asked) => source.confirm(roundOf(asked), asked.since, signal).then(nothing),
+    end: async (asked) => ({ names: await moves.end(roundOf(asked)) }),
+  };
 }
 
 function requireManager(request: IncomingMessage): void {

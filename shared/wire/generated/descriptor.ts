@@ -149,8 +149,18 @@ export const MESSAGES = {
   MetricsText: {"fields":{"text":{"type":"string","id":1}}},
   Mount: {"oneofs":{"_consistency":{"oneof":["consistency"]},"_bind":{"oneof":["bind"]},"_volume":{"oneof":["volume"]},"_tmpfs":{"oneof":["tmpfs"]}},"fields":{"type":{"type":"MountType","id":1},"source":{"type":"string","id":2},"target":{"type":"string","id":3},"readOnly":{"type":"bool","id":4},"consistency":{"type":"string","id":5,"options":{"proto3_optional":true}},"bind":{"type":"BindOptions","id":6,"options":{"proto3_optional":true}},"volume":{"type":"VolumeOptions","id":7,"options":{"proto3_optional":true}},"tmpfs":{"type":"TmpfsOptions","id":8,"options":{"proto3_optional":true}}}},
   Move: {"fields":{"taskId":{"type":"string","id":1},"slot":{"type":"int64","id":2},"fromNodeId":{"type":"string","id":3},"toNodeId":{"type":"string","id":4}}},
+  MoveAcceptance: {"fields":{"round":{"type":"uint32","id":1},"names":{"rule":"repeated","type":"string","id":2},"offer":{"type":"MoveOffer","id":3},"paths":{"rule":"repeated","type":"string","id":4}}},
+  MoveConfirmation: {"fields":{"round":{"type":"uint32","id":1},"names":{"rule":"repeated","type":"string","id":2},"since":{"type":"uint64","id":3}}},
   MoveDataRequest: {"oneofs":{"_drainMs":{"oneof":["drainMs"]}},"fields":{"name":{"type":"string","id":1},"from":{"type":"string","id":2},"to":{"type":"string","id":3},"drainMs":{"type":"int64","id":4,"options":{"proto3_optional":true}}}},
+  MoveMark: {"fields":{"time":{"type":"uint64","id":1}}},
+  MoveOffer: {"fields":{"volumes":{"rule":"repeated","type":"MovedVolume","id":1},"shipped":{"rule":"repeated","type":"string","id":2},"bytes":{"type":"uint64","id":3},"diskBytes":{"type":"uint64","id":4}}},
+  MovePass: {"oneofs":{"_isReceipt":{"oneof":["isReceipt"]}},"fields":{"round":{"type":"uint32","id":1},"names":{"rule":"repeated","type":"string","id":2},"name":{"type":"string","id":3},"since":{"type":"uint64","id":4},"isFinal":{"type":"bool","id":5},"isReceipt":{"type":"bool","id":6,"options":{"proto3_optional":true}}}},
+  MovePassBound: {"fields":{"round":{"type":"uint32","id":1},"names":{"rule":"repeated","type":"string","id":2},"isFinal":{"type":"bool","id":3}}},
   MoveProgress: {"fields":{"bytes":{"type":"int64","id":1},"totalBytes":{"type":"int64","id":2},"elapsedMs":{"type":"int64","id":3}}},
+  MoveRound: {"fields":{"round":{"type":"uint32","id":1},"names":{"rule":"repeated","type":"string","id":2}}},
+  MoveSent: {"fields":{"isWhole":{"type":"bool","id":1}}},
+  MoveVolumeNames: {"fields":{"names":{"rule":"repeated","type":"string","id":1}}},
+  MovedVolume: {"fields":{"name":{"type":"string","id":1},"labels":{"keyType":"string","type":"string","id":2},"options":{"keyType":"string","type":"string","id":3},"createdAt":{"type":"uint64","id":4}}},
   Network: {"oneofs":{"_vni":{"oneof":["vni"]},"_allocationError":{"oneof":["allocationError"]}},"fields":{"id":{"type":"string","id":1},"meta":{"type":"Meta","id":2},"spec":{"type":"NetworkSpec","id":3},"vni":{"type":"uint32","id":4,"options":{"proto3_optional":true}},"subnets":{"rule":"repeated","type":"Subnet","id":5},"allocationError":{"type":"string","id":6,"options":{"proto3_optional":true}}}},
   NetworkAttachment: {"oneofs":{"_local":{"oneof":["local"]}},"fields":{"networkId":{"type":"string","id":1},"addresses":{"rule":"repeated","type":"string","id":2},"aliases":{"rule":"repeated","type":"string","id":3},"local":{"type":"NetworkSpec","id":4,"options":{"proto3_optional":true}}}},
   NetworkAttachmentConfig: {"fields":{"target":{"type":"string","id":1},"aliases":{"rule":"repeated","type":"string","id":2},"driverOptions":{"keyType":"string","type":"string","id":3}}},
@@ -336,4 +346,8 @@ export const ENUMS: Record<string, IEnum & Pick<IType, "reserved">> = {
   UpdateState: {"values":{"UPDATE_STATE_UNSPECIFIED":0,"UPDATE_STATE_UPDATING":1,"UPDATE_STATE_PAUSED":2,"UPDATE_STATE_COMPLETED":3,"UPDATE_STATE_ROLLBACK_STARTED":4,"UPDATE_STATE_ROLLBACK_PAUSED":5,"UPDATE_STATE_ROLLBACK_COMPLETED":6}},
   Verdict: {"values":{"VERDICT_UNSPECIFIED":0,"VERDICT_CHOSEN":1,"VERDICT_POSSIBLE":2,"VERDICT_REFUSED":3}},
   WayKind: {"values":{"WAY_KIND_UNSPECIFIED":0,"WAY_KIND_RETURN":1,"WAY_KIND_MOVE":2,"WAY_KIND_RESTORE":3,"WAY_KIND_DUMP":4,"WAY_KIND_COPY":5,"WAY_KIND_CHOOSE":6,"WAY_KIND_GIVE_UP":7,"WAY_KIND_REMOVE":8}},
+};
+
+export const JSON_SERVICES = {
+  MoveSteps: {"methods":{"Offer":{"requestType":"MoveRound","responseType":"MoveOffer"},"Mark":{"requestType":"MovePassBound","responseType":"MoveMark"},"Send":{"requestType":"MovePass","responseType":"MoveSent"},"Confirm":{"requestType":"MoveConfirmation","responseType":"Empty"},"Accept":{"requestType":"MoveAcceptance","responseType":"Empty"},"Receive":{"requestType":"MovePass","responseType":"Empty"},"Flush":{"requestType":"MovePassBound","responseType":"Empty"},"Install":{"requestType":"MoveRound","responseType":"MoveVolumeNames"},"End":{"requestType":"MoveRound","responseType":"MoveVolumeNames"}}},
 };

@@ -7,9 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { systemClock as clock } from '../../../shared/clock.ts';
-import { Fields } from '../../../shared/json_fields.ts';
 import { silentLogger as log } from '../../../shared/log.ts';
-import { readOffer } from '../../../shared/move_offer.ts';
+import { checkedOffer } from '../../../shared/move_offer.ts';
 import { attributesOf, setAttribute } from '../../../shared/system_calls/open_file.ts';
 import { limitDirectory } from '../../kernel/files/quota.ts';
 import { LocalVolumes } from '../local_volumes.ts';
@@ -258,5 +257,6 @@ it.each([
   [{ name: 'other' }, 'other volumes'],
   [{ name: 'data', options: { type: 'none', o: 'bind', device: '/srv' } }, 'a file system of its own'],
 ])('an offer of %j is refused', (volume, message) => {
-  expect(() => readOffer(new Fields({ volumes: [volume] }, 'Offer'), ['data'])).toThrow(message);
+  const volumes = [{ labels: {}, options: {}, createdAt: 0, ...volume }];
+  expect(() => checkedOffer({ volumes, shipped: [], bytes: 0, diskBytes: 0 }, ['data'])).toThrow(message);
 });

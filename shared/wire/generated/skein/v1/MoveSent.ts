@@ -1,0 +1,10 @@
+// Original file: proto/move_steps.proto
+
+
+export interface MoveSent {
+  'isWhole'?: (boolean);
+}
+
+export interface MoveSent__Output {
+  'isWhole': (boolean);
+}
