@@ -13,6 +13,8 @@ export interface DataCopy {
   readonly Bytes: number;
   readonly Users: readonly string[];
   readonly Replicas: readonly string[];
+  /** When a task began this data. A move keeps that. Absent for data that was found or restored. */
+  readonly BeganAt?: string;
   /** What a person can do if the copy is out of reach, best first. */
   readonly Ways?: readonly { readonly Text: string }[];
   /** A backup or a copy exists, so that the removal of its node does not give it up. */

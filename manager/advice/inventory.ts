@@ -146,6 +146,7 @@ function described(view: ReadView, { name, nodeId, state, record }: Found, usage
     users,
     replicas: namesOf(bound.map(replicaName)),
     apart: namesOf(apart.map(({ serviceName }) => serviceName)),
+    ...(record?.beganAt !== undefined && { beganAt: record.beganAt }),
   };
 }
 

@@ -80,7 +80,7 @@ export function planHomes(on: HomeWriter, task: Task): Task {
     const isPlan = before.state === 'planned' || returns;
     const planned = isPlan ? withWriter(tx, { ...before, state: 'planned' }, task) : before;
     const copy = planned.storage === 'local' ? withNextMark(on, name, planned, task) : planned;
-    putCopy(tx, name, copy);
+    putCopy(tx, name, copy.nextMark === undefined ? copy : { ...copy, beganAt: tx.now });
     if (copy.nextMark !== undefined) {
       data.push({ name, mark: copy.nextMark, accepts: 'any' });
     }

@@ -73,7 +73,11 @@ export function noteLineage(tx: WriteTransaction, name: string, from: Site, to: 
   const home = copyOn(tx, name, to.nodeId);
   const mark = home && markOf(home);
   if (source !== undefined && home !== undefined && mark !== undefined) {
-    putCopy(tx, name, { ...home, lineage: [mark, ...lineageOf(source)].slice(0, MAX_LINEAGE) });
+    putCopy(tx, name, {
+      ...home,
+      lineage: [mark, ...lineageOf(source)].slice(0, MAX_LINEAGE),
+      ...(source.beganAt !== undefined && { beganAt: source.beganAt }),
+    });
   }
 }
 

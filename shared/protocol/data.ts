@@ -28,6 +28,8 @@ export interface DataCopy {
   readonly replicas: readonly string[];
   /** Services that use another copy of this name, although their constraints allow this home. */
   readonly apart: readonly string[];
+  /** As in its record. */
+  readonly beganAt?: number;
   /** Best first. For a home that cannot run tasks, and for a left copy that is safe to remove. */
   readonly ways?: readonly Way[];
   /** The removal of its node does not give up this home, because a backup or a copy exists. */

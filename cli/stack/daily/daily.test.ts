@@ -257,7 +257,8 @@ it.each([
       Spec: { ...Spec, Labels: { ...Spec.Labels, [STOPPED_LABEL]: 'true' } },
       JobStatus: { Runs: [{ State }] },
     })) as unknown as Service[];
-    const [db, job] = makePlan(await project(change), { ...cluster, services }, { prune: false }).steps;
+    const copies = [{ Name: '/srv/old', State: 'home' }] as DataCopy[];
+    const [db, job] = makePlan(await project(change), { ...cluster, services, copies }, { prune: false }).steps;
     expect(db?.changes).toContain('State: stopped -> started');
     expect([job?.action, job && requestOf(job, new Map()).TaskTemplate.ForceUpdate]).toEqual([
       action,

@@ -23,7 +23,7 @@ import { lastingRemarks, withLasting } from './lasting.ts';
 import { networkAmong, type PresentNetwork, planNetworks, unusedNetworks } from './networks.ts';
 import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { dataByName, referenceProblems } from './references.ts';
-import { releasedDataWarnings, withReruns } from './reruns.ts';
+import { withReruns } from './reruns.ts';
 import { scaleWarnings, type Step, stepOf, withReplicas, withWrittenMode } from './step.ts';
 
 export interface Plan extends Remarks {
@@ -145,10 +145,8 @@ function planSteps(
     }),
   );
   // A rollback says by itself that its jobs stay.
-  const idle = present
-    .map(({ Spec }) => Spec)
-    .filter(({ Name }) => rollbackTo === undefined && spared?.has(Name));
-  const { steps, warnings } = withReruns(ordered.steps, idle, tasks);
+  const idle = present.filter(({ Spec }) => rollbackTo === undefined && spared?.has(Spec.Name));
+  const { steps, warnings } = withReruns(ordered.steps, idle, { tasks, copies: cluster.copies });
   const asWritten = ({ spec }: Step) => chosen.get(spec.Name) ?? spec;
   const lasting = steps.map((step) => lastingRemarks(asWritten(step), step, cluster));
   return {
@@ -159,7 +157,6 @@ function planSteps(
       ...lasting.flatMap((remarks) => remarks.warnings),
       ...steps.flatMap((step) => scaleWarnings(asWritten(step), step)),
       ...warnings,
-      ...releasedDataWarnings(steps, cluster.copies),
     ],
     problems: [...ordered.problems, ...lasting.flatMap(({ problems }) => problems), ...portProblems(steps)],
   };

@@ -124,6 +124,7 @@ function writeCopy(copy: DataCopy, size = UNKNOWN_SIZE): object {
     Users: copy.users,
     Replicas: copy.replicas,
     Apart: copy.apart,
+    ...(copy.beganAt !== undefined && { BeganAt: new Date(copy.beganAt).toISOString() }),
     ...(copy.ways && {
       Ways: copy.ways.map(({ kind, text, commands }) => ({ Kind: kind, Text: text, Commands: commands })),
     }),

@@ -49,6 +49,8 @@ export interface Copy {
   readonly trouble?: DataTrouble;
   /** When this home came from a backup of the state, until a task starts there. Nodes may know of a newer copy. */
   readonly restoredAt?: number;
+  /** When a task was sent to begin this data. A move keeps that. Absent for data that was found or restored. */
+  readonly beganAt?: number;
   /** The node has seen the files of a database server in it. */
   readonly isDatabase?: true;
 }

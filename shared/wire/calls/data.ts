@@ -11,7 +11,7 @@ import type {
   ReleaseDataRequest,
   Way,
 } from '../../protocol/data.ts';
-import { enumCodec, integer, required } from '../fields.ts';
+import { decodeTime, encodeTime, enumCodec, integer, required } from '../fields.ts';
 import type { DataState__Output } from '../generated/skein/v1/DataState.ts';
 import type { WayKind__Output } from '../generated/skein/v1/WayKind.ts';
 import { messages } from '../messages.ts';
@@ -62,8 +62,9 @@ export const dataHomes = bytesCodec(
 export const dataList = bytesCodec(
   messages.message('DataList'),
   ({ copies, omitted }: DataList) => ({
-    copies: copies.map((copy) => ({
+    copies: copies.map(({ beganAt, ...copy }) => ({
       ...copy,
+      beganAtUs: beganAt === undefined ? undefined : encodeTime(beganAt),
       state: states.encode(copy.state),
       users: [...copy.users],
       replicas: [...copy.replicas],
@@ -91,6 +92,7 @@ export const dataList = bytesCodec(
           commands,
         })),
       }),
+      ...(copy.beganAtUs !== undefined && { beganAt: decodeTime(copy.beganAtUs, 'DataCopy.began_at') }),
       ...(copy.outlivesNode && { outlivesNode: true }),
       ...(copy.sharing.length > 0 && { sharing: copy.sharing }),
     })),

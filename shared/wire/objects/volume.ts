@@ -26,7 +26,7 @@ const copyState = enumCodec<CopyState__Output, Copy['state']>()({
   COPY_STATE_LEFT: 'left',
 });
 
-function encodeCopy({ restoredAt, ...copy }: Copy): Encoded<VolumeCopy__Output> {
+function encodeCopy({ restoredAt, beganAt, ...copy }: Copy): Encoded<VolumeCopy__Output> {
   return {
     ...copy,
     state: copyState.encode(copy.state),
@@ -37,6 +37,7 @@ function encodeCopy({ restoredAt, ...copy }: Copy): Encoded<VolumeCopy__Output> 
     lineage: copy.lineage ?? [],
     trouble: copy.trouble && troubleCodec.encode(copy.trouble),
     restoredAtUs: restoredAt === undefined ? undefined : encodeTime(restoredAt),
+    beganAtUs: beganAt === undefined ? undefined : encodeTime(beganAt),
     isDatabase: copy.isDatabase === true,
   };
 }
@@ -59,6 +60,7 @@ function decodeCopy(wire: VolumeCopy__Output): Copy {
     ...(wire.nextMark && { nextMark: decodeMark(wire.nextMark) }),
     ...(wire.lineage.length > 0 && { lineage: wire.lineage.map(decodeMark) }),
     ...(wire.trouble !== undefined && { trouble: troubleCodec.decode(wire.trouble, 'VolumeCopy.trouble') }),
+    ...(wire.beganAtUs !== undefined && { beganAt: decodeTime(wire.beganAtUs, 'VolumeCopy.began_at') }),
     ...(wire.restoredAtUs !== undefined && {
       restoredAt: decodeTime(wire.restoredAtUs, 'VolumeCopy.restored_at'),
     }),

@@ -2,6 +2,7 @@
 
 import type { DataState as _skein_v1_DataState, DataState__Output as _skein_v1_DataState__Output } from '../../skein/v1/DataState.ts';
 import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from '../../skein/v1/Way.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface DataCopy {
   'name'?: (string);
@@ -15,6 +16,8 @@ export interface DataCopy {
   'sharing'?: (string)[];
   'ways'?: (_skein_v1_Way)[];
   'outlivesNode'?: (boolean);
+  'beganAtUs'?: (number | string | Long);
+  '_beganAtUs'?: "beganAtUs";
 }
 
 export interface DataCopy__Output {
@@ -29,4 +32,6 @@ export interface DataCopy__Output {
   'sharing': (string)[];
   'ways': (_skein_v1_Way__Output)[];
   'outlivesNode': (boolean);
+  'beganAtUs'?: (number);
+  '_beganAtUs'?: "beganAtUs";
 }

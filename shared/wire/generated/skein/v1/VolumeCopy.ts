@@ -22,11 +22,13 @@ export interface VolumeCopy {
   'restoredAtUs'?: (number | string | Long);
   'isDatabase'?: (boolean);
   'lineage'?: (_skein_v1_DataMark)[];
+  'beganAtUs'?: (number | string | Long);
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";
   '_trouble'?: "trouble";
   '_restoredAtUs'?: "restoredAtUs";
+  '_beganAtUs'?: "beganAtUs";
 }
 
 export interface VolumeCopy__Output {
@@ -43,9 +45,11 @@ export interface VolumeCopy__Output {
   'restoredAtUs'?: (number);
   'isDatabase': (boolean);
   'lineage': (_skein_v1_DataMark__Output)[];
+  'beganAtUs'?: (number);
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";
   '_trouble'?: "trouble";
   '_restoredAtUs'?: "restoredAtUs";
+  '_beganAtUs'?: "beganAtUs";
 }
