@@ -304,6 +304,15 @@ it.each([
   await expect(loops.create('db', spec)).rejects.toThrow(text);
 });
 
+it('a guest is refused until its provider has one replica', async () => {
+  await loops.create('vpn', { ...single({}), mode: { kind: 'replicated', replicas: 2 } });
+  await expect(loops.create('db', guestOf('service:vpn'))).rejects.toThrow('`skein service scale vpn=1`');
+  await loops.change('vpn', { mode: { kind: 'replicated', replicas: 1 } });
+  await loops.create('db', guestOf('service:vpn'));
+  await pass();
+  expect(loops.running('db')).toHaveLength(1);
+});
+
 it('an older node gets no task with hooks, and prevents new ones', async () => {
   const hooked = single({ labels: { 'skein.post-start': '[{"command":["ls"]}]' } });
   await loops.create('db', { ...hooked, mode: { kind: 'global' } });

@@ -59,6 +59,10 @@ function providerProblem(view: ReadView, spec: ServiceSpec): string | undefined 
   if (found.length > 1) {
     return `${found[0]?.name} and ${found[1]?.name} both have the container_name ${provider.name}: rename one`;
   }
+  const several = found.find(({ mode }) => mode.kind === 'replicated' && mode.replicas > 1);
+  if (several !== undefined) {
+    return `${several.name} has several replicas, and a service can join the network of only one: first run \`skein service scale ${several.name}=1\``;
+  }
   return found.length === 0 && provider.kind === 'container'
     ? `no service has the container_name ${provider.name}, so its network cannot be joined: deploy its stack first`
     : undefined;
