@@ -1,7 +1,8 @@
 // Finds the homes that belong to one moment: those of one node that a service uses together, and nested folders. Pure.
 import { isPerNode } from '../../shared/model/job.ts';
 import { foldersAbove } from '../../shared/task_data.ts';
-import { type CopyRecord, copyOn } from '../homes/records.ts';
+import { nextTask } from '../homes/next_task.ts';
+import { type CopyRecord, copyOn, mounts } from '../homes/records.ts';
 import type { ReadView } from '../store/api.ts';
 
 export type HomeGroup = readonly [CopyRecord, ...CopyRecord[]];
@@ -32,9 +33,13 @@ export function groupHomes(view: ReadView, homes: readonly CopyRecord[]): readon
 function linksOf(view: ReadView, { spec: { name }, copy }: CopyRecord): readonly string[] {
   const users = view.servicesByData(name).filter(({ spec }) => !isPerNode(spec.mode));
   const around = foldersAbove(name).filter((folder) => copyOn(view, folder, copy.nodeId) !== undefined);
+  // A record keeps a writer that no longer mounts the data. One that is gone may come back with all of it.
+  const writers = copy.writers.filter(({ service, slot }) =>
+    view.byName('service', service).every((one) => mounts(nextTask(view, one, slot), name)),
+  );
   return [
     ...[name, ...around].map((data) => `data ${data}`),
     ...users.map(({ id }) => `service ${id}`),
-    ...copy.writers.map(({ service, slot }) => `replica ${service}.${slot}`),
+    ...writers.map(({ service, slot }) => `replica ${service}.${slot}`),
   ].map((link) => `${copy.nodeId} ${link}`);
 }
