@@ -1,7 +1,8 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
 import { namesText } from '../../shared/formats/amount_text.ts';
+import type { Service } from '../../shared/model/service.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
-import type { DataCopy } from '../../shared/protocol/data.ts';
+import { type DataCopy, isAway } from '../../shared/protocol/data.ts';
 import { type Finding, START_DAEMON } from './finding.ts';
 
 /** People paste the doctor's commands, so these findings have one that deletes nothing. */
@@ -64,6 +65,21 @@ export function waitCommands(service: string, copies: readonly DataCopy[]): Part
   // A disk that comes back keeps more than a backup, and no command of skein brings it.
   const needsHands = first?.commands.length === 0 && home?.absence !== 'removed';
   return command === undefined || needsHands ? { otherwise: lines } : { command, otherwise };
+}
+
+/** A global service has no task on a node that is away, so no task tells of its wait. */
+export function globalWait({ spec }: Service, copies: readonly DataCopy[]): readonly Finding[] {
+  const homes =
+    spec.mode.kind === 'global' ? copies.filter(({ replicas }) => replicas.includes(spec.name)) : [];
+  return homes
+    .filter(isAway)
+    .slice(0, 1)
+    .map(({ name, hostname, absence, ways = [] }) => ({
+      ...SHOWN,
+      severity: 'critical',
+      problem: `${spec.name} waits for ${hostname} (${absence}), the home of ${dataText(name)}: ${ways.map(({ text }) => text).join(', or ')}.`,
+      ...waitCommands(spec.name, copies),
+    }));
 }
 
 /** The leader names a removal only where that loses nothing. */

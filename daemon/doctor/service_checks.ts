@@ -9,7 +9,7 @@ import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import type { DataCopy } from '../../shared/protocol/data.ts';
 import { shellWord } from '../../shared/text.ts';
-import { waitCommands } from './data_checks.ts';
+import { globalWait, waitCommands } from './data_checks.ts';
 import type { Finding } from './finding.ts';
 
 export function checkServices(
@@ -40,9 +40,8 @@ export function checkServices(
       mayEnd: (spec.task.restart?.condition ?? 'any') !== 'any',
       update: updateStatus,
     };
-    return serviceFaults(judged, tasksOf.get(id) ?? [], now).map((fault) =>
-      findingOf(spec.name, fault, copies),
-    );
+    const faults = serviceFaults(judged, tasksOf.get(id) ?? [], now);
+    return [...globalWait(service, copies), ...faults.map((fault) => findingOf(spec.name, fault, copies))];
   });
 }
 

@@ -13,7 +13,7 @@ export function checkSharing(copies: readonly DataCopy[]): readonly Finding[] {
       (text): Finding => ({
         ...SHOWN,
         severity: 'warning',
-        problem: `Data has more than one writer: ${text}.`,
+        problem: `Check who may write this data: ${text}.`,
       }),
     ),
     ...twins(copies),

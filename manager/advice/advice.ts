@@ -14,8 +14,11 @@ import {
   caseOf,
   freeingCommands,
   giveUpWay,
+  globalsOf,
   isActive,
   otherNodes,
+  targetOf,
+  withGlobals,
 } from './advice_case.ts';
 import {
   activateCommand,
@@ -28,6 +31,7 @@ import {
 } from './words/advice_commands.ts';
 import { isLostNode, isNodeAway } from '../homes/absent_nodes.ts';
 import { homeClaims } from '../homes/claims.ts';
+import { namesWrittenBy } from '../homes/global_servers.ts';
 import { lastBackupOf } from '../homes/last_backup.ts';
 import { lineageOf } from '../homes/marks.ts';
 import { cargoOf } from '../data_moves/plan/move_plan.ts';
@@ -261,15 +265,23 @@ function returnWay(on: Case): Way {
 }
 
 /** @param target absent: the person chooses */
-function moveWays(on: Case, target?: Site): readonly Way[] {
+function moveWays(on: Case, asked?: Site): readonly Way[] {
   const [name] = on.names;
-  if (name === undefined || cargoOf(on.view, on.names, on.home.nodeId).names.some(isFolder)) {
+  const cargo = cargoOf(on.view, on.names, on.home.nodeId).names;
+  // Data that began with a global service has no home, and would stay behind.
+  const isWhole = globalsOf(on)
+    .flatMap((service) => namesWrittenBy(on.view, service))
+    .every((one) => cargo.includes(one));
+  if (name === undefined || cargo.some(isFolder) || !isWhole) {
     return [];
   }
+  const target = targetOf(on, asked);
   const hasOtherHome = bindingCopies(on.view, name).some(({ nodeId }) => nodeId !== on.home.nodeId);
   const from = hasOtherHome ? `--from ${referenceOf(on.view, on.home)} ` : '';
   const move = `skein volume move ${from}${shellWord(name)} ${target ? referenceOf(on.view, target) : 'NODE'}`;
-  return [way('move', 'move the data with', [...freeingCommands(on, target), move])];
+  return [
+    way('move', 'move the data with', [...freeingCommands(on, target), ...withGlobals(on, target, [move])]),
+  ];
 }
 
 /** After an automatic rollback, the constraints may exclude the home and name the node that had the data before. */

@@ -17,6 +17,8 @@ import {
   freeingCommands,
   giveUpWay,
   isActive,
+  targetOf,
+  withGlobals,
 } from './advice_case.ts';
 import {
   commandsText,
@@ -80,7 +82,11 @@ export function freshBackupWays(on: Case): readonly Way[] {
   if (target === undefined) {
     return [];
   }
-  const commands = ['skein backup now', ...freeingCommands(on, target), restoreCommand(view, names, target)];
+  const commands = [
+    'skein backup now',
+    ...freeingCommands(on, target),
+    ...withGlobals(on, target, [restoreCommand(view, names, target)]),
+  ];
   return [way('restore', `take the data to ${target.hostname} by a new backup with`, commands)];
 }
 
@@ -118,21 +124,22 @@ function restoreCommands(
   const { view, home, tasks } = on;
   const names = records.map(({ spec }) => spec.name);
   if (isNodeAway(view, home.nodeId)) {
+    const site = targetOf(on, target);
     return [
       ...cancelCommands(on),
-      ...freeingCommands(on, target),
-      restoreCommand(view, names.slice(0, 1), target),
+      ...freeingCommands(on, site),
+      ...withGlobals(on, site, [restoreCommand(view, names.slice(0, 1), site)]),
     ];
   }
-  const restore = restoreCommand(view, names, target);
+  const restore = withGlobals(on, target, [restoreCommand(view, names, target)]);
   const running = tasks.flatMap(({ serviceId }) => view.get('service', serviceId) ?? []).filter(replicasOf);
   // A restore replaces the tasks that only wait for their data.
   const isIdle = records.every(
     ({ spec, copy }) => copy.trouble !== undefined && !usersOn(view, spec.name, home.nodeId).some(hasStarted),
   );
   return running.length === 0 || (isIdle && target === undefined)
-    ? [...cancelCommands(on), restore]
-    : [...cancelCommands(on), scaleCommand(running, () => 0), restore, scaleCommand(running, replicasOf)];
+    ? [...cancelCommands(on), ...restore]
+    : [...cancelCommands(on), scaleCommand(running, () => 0), ...restore, scaleCommand(running, replicasOf)];
 }
 
 /**

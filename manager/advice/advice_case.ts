@@ -1,12 +1,24 @@
 // The data that a piece of advice is about, and the commands that several ways share. Pure.
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
+import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Way } from '../../shared/protocol/data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
-import { MAX_NAMED, referenceOf, unpinCommands, way, wordsOf } from './words/advice_commands.ts';
+import {
+  MAX_NAMED,
+  pinCommand,
+  referenceOf,
+  switchCommand,
+  unpinCommands,
+  way,
+  wordsOf,
+} from './words/advice_commands.ts';
 import { cargoOf } from '../data_moves/plan/move_plan.ts';
 import { activeMoveOf } from '../operations/move_records.ts';
+import { globalServers } from '../homes/global_servers.ts';
+import { nextTask } from '../homes/next_task.ts';
 import { bindingCopies, copyOn } from '../homes/records.ts';
 import type { SpareSources } from '../homes/spares.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
@@ -43,7 +55,49 @@ export function giveUpWay(on: Case): Way {
     ...cancelCommands(on),
     ...(isActive(view, home) ? [] : freeingCommands(on)),
     ...(bound.length === 0 ? [] : [`skein volume release ${node}${wordsOf(bound)}`]),
+    ...(isActive(view, home) ? [] : followCommands(on, easiestNode(on))),
   ]);
+}
+
+export function globalsOf({ view, names, home }: Case): readonly Service[] {
+  return globalServers(view, names, home).slice(0, MAX_NAMED);
+}
+
+/** The commands for a global service name a node, so the advice must choose one if the person has not. */
+export function targetOf(on: Case, target: Site | undefined): Site | undefined {
+  return target ?? (globalsOf(on).length > 0 ? easiestNode(on) : undefined);
+}
+
+/**
+ * Adds to a move or a restore what global services need. They stop for it, and then get the new home as a constraint.
+ * @param target undefined: the data stays on its node
+ */
+export function withGlobals(
+  on: Case,
+  target: Site | undefined,
+  commands: readonly string[],
+): readonly string[] {
+  const running = (isActive(on.view, on.home) || isPaused(on) ? globalsOf(on) : [])
+    .filter(({ spec }) => !isStoppedByUser(spec))
+    .map(({ spec }) => spec.name);
+  return [
+    ...running.map((name) => switchCommand('stop', name)),
+    ...commands,
+    ...followCommands(on, target),
+    ...running.map((name) => switchCommand('start', name)),
+  ];
+}
+
+/** A paused node keeps its tasks. */
+function isPaused({ view, home }: Case): boolean {
+  return view.get('node', home.nodeId)?.spec.availability === 'pause';
+}
+
+/** They come after the change of the home. Before it, they would ask for a second server. */
+function followCommands(on: Case, target: Site | undefined): readonly string[] {
+  return target === undefined
+    ? []
+    : globalsOf(on).map((service) => pinCommand(on.view, nextTask(on.view, service, 1), target));
 }
 
 /** A move waits minutes for a node that is away, and nothing else may take its data meanwhile. */

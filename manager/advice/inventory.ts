@@ -10,6 +10,7 @@ import { dataUses, sourceOf } from '../../shared/task_data.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import type { ReadView } from '../store/api.ts';
 import { homeClaims } from '../homes/claims.ts';
+import { globalServers } from '../homes/global_servers.ts';
 import { copyOn, isCopyRecord } from '../homes/records.ts';
 import { storedSharings } from '../homes/second_server.ts';
 import { awaitedHomes, replicaName } from './waiters.ts';
@@ -133,7 +134,10 @@ function described(view: ReadView, { name, nodeId, state, record }: Found, usage
   const writers = (state === 'home' ? (record?.writers ?? []) : [])
     .map(({ service }) => service)
     .filter((service) => view.byName('service', service).length > 0);
-  const users = namesOf([...writers, ...here.map(({ serviceName }) => serviceName)]);
+  const globals = (state === 'home' ? globalServers(view, [name], site) : [])
+    .filter(({ spec }) => !isStoppedByUser(spec))
+    .map(({ spec }) => spec.name);
+  const users = namesOf([...writers, ...globals, ...here.map(({ serviceName }) => serviceName)]);
   const apart = (bound.length === 0 ? [] : [...(usage.get(name)?.values() ?? [])].flat())
     .filter((task) => task.nodeId !== nodeId && !users.includes(task.serviceName))
     .filter((task) => needsHome(task) && allows(view, constraintsOf(task), site));
@@ -144,7 +148,7 @@ function described(view: ReadView, { name, nodeId, state, record }: Found, usage
     state,
     absence: absenceOf(view, nodeId),
     users,
-    replicas: namesOf(bound.map(replicaName)),
+    replicas: namesOf([...bound.map(replicaName), ...globals]),
     apart: namesOf(apart.map(({ serviceName }) => serviceName)),
     ...(record?.beganAt !== undefined && { beganAt: record.beganAt }),
   };

@@ -94,10 +94,10 @@ function silenceOf(sources: AdviceSources, task: Task): DataWait | undefined {
   return site && waitOf(task, site, silentWriterFact(view, site), silentWriterWays(view, site));
 }
 
+/** A task of a global service has no claims. It has the marks that it must find. */
 function namesAtHome(view: ReadView, task: Task): readonly string[] {
-  return claimsOf(view, task)
-    .filter((claim) => isAtHome(view, task, claim))
-    .map(({ name }) => name);
+  const claims = claimsOf(view, task).filter((claim) => isAtHome(view, task, claim));
+  return (claims.length > 0 ? claims : (task.data ?? [])).map(({ name }) => name);
 }
 
 function waitOf(task: Task, { hostname }: Site, fact: string, ways: readonly Way[]): DataWait {

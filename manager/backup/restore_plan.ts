@@ -11,6 +11,7 @@ import { absence } from '../../shared/task_volumes.ts';
 import { invalid, precondition } from '../control/errors.ts';
 import { resolve } from '../control/reference.ts';
 import { adviceWithoutFiles } from '../advice/advice_backups.ts';
+import { commandsText, switchCommand } from '../advice/words/advice_commands.ts';
 import { isActive } from '../advice/advice_case.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
 import { localHomes, mountOf } from './status/backups.ts';
@@ -295,7 +296,13 @@ function useObstacle(view: ReadView, names: readonly string[], site: Site): stri
   const isHeld = (task: Task) =>
     waitsForData(task) || (!hasStarted(task) && names.some((name) => isLost(view, name, site.nodeId)));
   const users = [...new Set(tasks.filter((task) => !isHeld(task)).map((task) => task.serviceName))];
+  const isGlobal = (name: string) => view.byName('service', name)[0]?.spec.mode.kind === 'global';
+  const scaled = users.filter((name) => !isGlobal(name)).map((name) => `${name}=0`);
+  const stops = [
+    ...(scaled.length === 0 ? [] : [`skein service scale ${scaled.join(' ')}`]),
+    ...users.filter(isGlobal).map((name) => switchCommand('stop', name)),
+  ];
   return users.length === 0
     ? ''
-    : `it is in use on ${site.hostname}: run \`skein service scale ${users.map((name) => `${name}=0`).join(' ')}\` first, or restore it beside the present copy with --as`;
+    : `it is in use on ${site.hostname}: run ${commandsText(stops)} first, or restore it beside the present copy with --as`;
 }

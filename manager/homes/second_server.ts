@@ -190,7 +190,7 @@ function replicasText(seeker: Seeker, data: Written, stored: Service | undefined
         ({ name, role }) => name === data.name && role === 'writer',
       );
     const wasReleased =
-      stored !== undefined &&
+      stored?.spec.mode.kind === 'replicated' &&
       replicasOf(stored) === 0 &&
       copiesOf(view, data.name).some(
         (copy) => copy.state === 'left' && writerOf(copy, service.name) !== undefined,

@@ -368,3 +368,99 @@ it('a restore right after a scale to 0 awaits the end of the task, and one besid
   await scene.pass();
   expect(plan()?.obstacle).toBe('');
 });
+
+describe('a database that has become a global service at its home', () => {
+  const names = ['data', 'log'];
+  const homes = () =>
+    names.map((name) => Object.entries(scene.copies(name)).find(([, is]) => is === 'home')?.[0]);
+  const adviceOf = async (kind: Way['kind']) => {
+    const { copies } = await scene.api.listData({ node: 'n1' }, CONTEXT);
+    return copies[0]?.ways?.find((way) => way.kind === kind)?.commands ?? expect.fail(`no ${kind}`);
+  };
+  const refusalOf = (call: Promise<unknown>) => call.then(String, (error: Error) => error.message);
+
+  beforeEach(async () => {
+    await scene.create('db', using(names, 'node.id==n1'));
+    scene.volumes.replace(
+      'n1',
+      names.map((name) => ({ name, createdAt: 0, usedAt: 0, isDatabase: true })),
+    );
+    await scene.pass();
+    await scene.remove('db');
+    await scene.create('db', { ...using(names, 'node.id==n1'), mode: { kind: 'global' } });
+    await scene.backUp(...names);
+    await scene.pass();
+  });
+
+  it('waits for a dead host in the doctor, whose restore starts it with all its data', async () => {
+    await scene.setNode('n1', { state: 'down' });
+    const [wait] = await findings();
+    expect(wait).toMatchObject({
+      severity: 'critical',
+      problem: expect.stringMatching(/^db waits for \S+ \(down/),
+    });
+    await scene.type(...(wait?.otherwise?.[0]?.split(' && ') ?? []));
+    expect([scene.where(), ...homes()]).toEqual(['n2', 'n2', 'n2']);
+    expect((await findings()).filter(({ severity }) => severity !== 'note')).toEqual([]);
+  });
+
+  it('starts elsewhere when the data is given up', async () => {
+    await scene.setNode('n1', { state: 'down' });
+    await scene.type(...(await adviceOf('give-up')));
+    expect(scene.where()).toBe('n2');
+  });
+
+  it('follows the note of a restore', async () => {
+    await scene.setNode('n1', { state: 'down' });
+    const [group] = planRestore(scene.store.view, { names, node: 'n3', as: '' });
+    await scene.type('skein volume restore --node n3 data', ...commandsIn(group?.note ?? ''));
+    expect(scene.where()).toBe('n3');
+  });
+
+  it('is stopped by the advice of a restore in place', async () => {
+    const refusal = await refusalOf(scene.type('skein volume restore data'));
+    await scene.type(...commandsIn(refusal), 'skein volume restore data');
+    expect([scene.where(), ...homes()]).toEqual(['', 'n1', 'n1']);
+  });
+
+  it('moves from a drained node', async () => {
+    await scene.setNode('n1', { availability: 'drain' });
+    await scene.type(...(await adviceOf('move')));
+    expect([scene.where(), ...homes()]).toEqual(['n2', 'n2', 'n2']);
+  });
+
+  it('moves while it runs, for a successor that needs another node', async () => {
+    const spec = serviceSpec({ name: 'next', ...using(names, 'node.id==n3') });
+    const refusal = await refusalOf(scene.api.tryCreateService({ spec }, CONTEXT));
+    await scene.type(...commandsIn(refusal.slice(0, refusal.indexOf(', or '))));
+    expect([scene.where(), ...homes()]).toEqual(['n3', 'n3', 'n3']);
+  });
+});
+
+it('a volume that its service no longer mounts need not follow a restore', async () => {
+  await scene.create('db', using(['old', 'data']));
+  await scene.change('db', using(['data']));
+  await scene.backUp('data');
+  const other = scene.where() === 'n3' ? 'n2' : 'n3';
+  await scene.type(`skein volume restore --node ${other} data`);
+  expect(scene.where()).toBe(other);
+});
+
+it('a move keeps the time at which the data began, a restore has none, and a release leads to a new one', async () => {
+  const beganAt = async () =>
+    (await scene.api.listData({ node: '' }, CONTEXT)).copies.find(({ state }) => state === 'home')?.beganAt;
+  const before = scene.store.now();
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  const first = await beganAt();
+  expect(first).toBeGreaterThanOrEqual(before);
+  await scene.change('db', using(['data']));
+  await scene.type('skein volume move data n2');
+  await scene.endAll('db', 'failed');
+  await scene.pass();
+  expect(await beganAt()).toBe(first);
+  await scene.backUp('data');
+  await scene.type('skein volume restore --node n1 data');
+  expect([scene.where(), await beganAt()]).toEqual(['n1', undefined]);
+  await scene.type('skein volume release data');
+  expect(await beganAt()).toBeGreaterThan(first ?? Number.NaN);
+});

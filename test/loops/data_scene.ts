@@ -8,6 +8,7 @@ import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
 import { Mover } from '../../manager/data_moves/mover.ts';
 import { copiesOf } from '../../manager/homes/records.ts';
+import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
@@ -151,7 +152,11 @@ export class DataScene extends OperatedLoops {
     const last = words.at(-1) ?? '';
     switch (command) {
       case 'service update':
-        return this.constrain(last, values('--constraint-rm'), values('--constraint-add'));
+        return [...values('--label-add'), ...values('--label-rm')].some((one) =>
+          one.startsWith(STOPPED_LABEL),
+        )
+          ? this.switch(last, words.includes('--label-add'))
+          : this.constrain(last, values('--constraint-rm'), values('--constraint-add'));
       case 'service scale':
         for (const [name = '', count] of words.map((word) => word.split('='))) {
           await this.change(name, { mode: { kind: 'replicated', replicas: Number(count) } });
@@ -174,6 +179,11 @@ export class DataScene extends OperatedLoops {
       default:
         throw new Error(`the scene cannot type skein ${command}`);
     }
+  }
+
+  private switch(ref: string, isStopped: boolean): Promise<unknown> {
+    const { [STOPPED_LABEL]: _, ...labels } = this.service(ref).spec.labels;
+    return this.change(ref, { labels: isStopped ? { ...labels, [STOPPED_LABEL]: 'true' } : labels });
   }
 
   private constrain(ref: string, removed: readonly string[], added: readonly string[]): Promise<unknown> {

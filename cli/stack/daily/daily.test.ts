@@ -258,7 +258,11 @@ it.each([
       JobStatus: { Runs: [{ State }] },
     })) as unknown as Service[];
     const copies = [{ Name: '/srv/old', State: 'home' }] as DataCopy[];
-    const [db, job] = makePlan(await project(change), { ...cluster, services, copies }, { prune: false }).steps;
+    const [db, job] = makePlan(
+      await project(change),
+      { ...cluster, services, copies },
+      { prune: false },
+    ).steps;
     expect(db?.changes).toContain('State: stopped -> started');
     expect([job?.action, job && requestOf(job, new Map()).TaskTemplate.ForceUpdate]).toEqual([
       action,

@@ -1,4 +1,5 @@
 // Spells the commands that the advice names, and joins them into ways. It decides nothing about their order. Pure.
+import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { Way } from '../../../shared/protocol/data.ts';
@@ -9,10 +10,15 @@ import { allows, constraintsOf, type Site } from '../../homes/whereabouts.ts';
 /** A command names so many volumes, and a way changes so many services. */
 export const MAX_NAMED = 8;
 
+/** A global service gets the site in their place, because it would run on every node without a constraint. */
 export function unpinCommands(view: ReadView, tasks: readonly Task[], site: Site): readonly string[] {
   return tasks
     .filter((task) => unmetOn(view, task, site).length > 0)
-    .map((task) => updateCommand(task.serviceName, unmetOn(view, task, site), []));
+    .map((task) =>
+      view.get('service', task.serviceId)?.spec.mode.kind === 'global'
+        ? pinCommand(view, task, site)
+        : updateCommand(task.serviceName, unmetOn(view, task, site), []),
+    );
 }
 
 /** Sends the task to the site. Only a constraint that is new gives up the home, so this avoids those that it has. */
@@ -46,6 +52,12 @@ export function activateCommand(view: ReadView, site: Site): string {
 
 export function scaleCommand(services: readonly Service[], count: (service: Service) => number): string {
   return `skein service scale ${services.map((one) => `${one.spec.name}=${count(one)}`).join(' ')}`;
+}
+
+/** For a global service, which has no number of replicas. */
+export function switchCommand(verb: 'stop' | 'start', service: string): string {
+  const change = verb === 'stop' ? `--label-add ${STOPPED_LABEL}=true` : `--label-rm ${STOPPED_LABEL}`;
+  return `skein service update -d ${change} ${service}`;
 }
 
 export function replicasOf({ spec: { mode } }: Service): number {

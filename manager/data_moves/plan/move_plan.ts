@@ -17,11 +17,12 @@ import {
   unpinCommands,
 } from '../../advice/words/advice_commands.ts';
 import { homeClaims } from '../../homes/claims.ts';
+import { globalServers, namesWrittenBy } from '../../homes/global_servers.ts';
 import { bindingCopies, copyOn, usersOn, writerOf } from '../../homes/records.ts';
 import { recordsOn } from '../../homes/release.ts';
 import { nextTask } from '../../homes/next_task.ts';
 import { hostText, listed } from '../../advice/words/waits.ts';
-import { allows, homesAround, type Site } from '../../homes/whereabouts.ts';
+import { allows, homesAround, type Site, siteOf } from '../../homes/whereabouts.ts';
 
 /** The homes of a group change in one transaction, and its tasks stop in one. */
 const MAX_VOLUMES = 50;
@@ -48,7 +49,7 @@ export function cargoOf(view: ReadView, first: readonly string[], nodeId: Id): C
         }
       }
     }
-    for (const other of ofRemovedWriters(view, name, nodeId)) {
+    for (const other of [...ofRemovedWriters(view, name, nodeId), ...ofGlobalServers(view, name, nodeId)]) {
       names.add(other);
     }
   }
@@ -189,5 +190,11 @@ function ofRemovedWriters(view: ReadView, name: string, nodeId: Id): readonly st
       recordsOn(view, nodeId).filter(({ copy }) => writerOf(copy, service)?.slot === slot),
     )
     .map(({ spec }) => spec.name)
+    .filter((other) => isHome(view, other, nodeId));
+}
+
+function ofGlobalServers(view: ReadView, name: string, nodeId: Id): readonly string[] {
+  return globalServers(view, [name], siteOf(view, nodeId))
+    .flatMap((service) => namesWrittenBy(view, service))
     .filter((other) => isHome(view, other, nodeId));
 }
