@@ -113,7 +113,7 @@ export async function resize({ api, stdout }: Context, id: string, tty: boolean)
   }
 }
 
-async function start({ api }: Context, id: string): Promise<void> {
+export async function start({ api }: Context, id: string): Promise<void> {
   await api.post(`/containers/${id}/start`, { endless: true }).catch((error: unknown) => {
     if (!(error instanceof ApiError)) {
       return neverRan(error);

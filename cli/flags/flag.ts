@@ -14,6 +14,8 @@ export interface Flag<T> {
   readonly initial: T;
   /** True for a flag of docker that the daemon refuses by name. It is sent all the same, and --help does not list it. */
   readonly isUnserved?: boolean;
+  /** Of a flag that the command itself refuses: what to do instead. */
+  readonly refusal?: string;
   /** `present` is the value so far: lists grow. @throws UsageError */
   parse(text: string, present: T): T;
 }
@@ -26,6 +28,11 @@ export type Values<F extends FlagTable> = {
 
 export function unserved<T>(flag: Flag<T>): Flag<T> {
   return { ...flag, isUnserved: true };
+}
+
+/** For a flag that people know from another program. */
+export function refused(refusal: string, short?: string): Flag<boolean> {
+  return { ...unserved(toggle('', short)), refusal };
 }
 
 /** The flags that --help, manual and completion list, in order of their names. */

@@ -35,6 +35,12 @@ export function parseFlags<F extends FlagTable>(
   return { flags, args, changed: (name) => line.values.has(name) };
 }
 
+function checkServed({ refusal }: Flag<unknown>, typed: string): void {
+  if (refusal !== undefined) {
+    throw new UsageError(`${typed} is not supported: ${refusal}`);
+  }
+}
+
 class Line {
   readonly values = new Map<string, unknown>();
   private readonly table: FlagTable;
@@ -87,6 +93,7 @@ class Line {
       }
       throw new UsageError(`unknown flag: --${name}`);
     }
+    checkServed(flag, `--${name}`);
     const inline = cut === -1 ? undefined : body.slice(cut + 1);
     this.set(name, flag, inline ?? this.valueFor(flag, `--${name}`), `--${name}`);
   }
@@ -102,6 +109,7 @@ class Line {
         throw new UsageError(`unknown shorthand flag: '${letter}' in -${body}`);
       }
       const [name, flag] = found;
+      checkServed(flag, `-${letter}`);
       const shown = `-${letter}, --${name}`;
       const after = body.slice(at + 1);
       if (after.startsWith('=')) {

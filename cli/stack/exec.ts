@@ -6,6 +6,7 @@ import { defineCommand } from '../command.ts';
 import { execIn } from '../container/exec.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle, unsigned } from '../flags/flag.ts';
+import { REFUSED_BY_EXEC } from './daily/compose_flags.ts';
 import { PROCESS_FLAGS, splitCommand, wantsTerminal } from './daily/process_flags.ts';
 import { findTarget, noSuchService, serviceAmong, TARGET_FLAGS } from './daily/target.ts';
 import { isStopped } from './model.ts';
@@ -21,6 +22,7 @@ export const command = defineCommand({
   flags: {
     ...TARGET_FLAGS,
     ...PROCESS_FLAGS,
+    ...REFUSED_BY_EXEC,
     detach: toggle('Run the command in the background', 'd'),
     index: unsigned('The number of the replica (default: the first that runs)'),
     privileged: toggle('Give extended privileges to the command'),

@@ -1,6 +1,7 @@
 // skein stack restart
 import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
+import { REFUSED_BY_RESTART } from './daily/compose_flags.ts';
 import { beginSwitch, restartServices, START_FLAGS, startServices } from './daily/switch.ts';
 import { isJob, isScheduled, isStopped } from './model.ts';
 
@@ -11,7 +12,7 @@ export const command = defineCommand({
     ['stack restart web', "restart one service of this folder's project"],
     ['stack restart shop', 'restart all services of the stack shop, but run no job'],
   ],
-  flags: START_FLAGS,
+  flags: { ...START_FLAGS, ...REFUSED_BY_RESTART },
   args: { min: 0 },
   async run(context, call) {
     const { progress, choice, isWhole } = await beginSwitch(context, call);

@@ -1,5 +1,6 @@
 // skein stack start
 import { defineCommand } from '../command.ts';
+import { REFUSED_BY_START } from './daily/compose_flags.ts';
 import { beginSwitch, START_FLAGS, startServices } from './daily/switch.ts';
 
 export const command = defineCommand({
@@ -9,7 +10,7 @@ export const command = defineCommand({
     ['stack start', "start all services of this folder's project"],
     ['stack start web', 'start web, and the services that it depends on'],
   ],
-  flags: START_FLAGS,
+  flags: { ...START_FLAGS, ...REFUSED_BY_START },
   args: { min: 0 },
   async run(context, call) {
     const { progress, choice } = await beginSwitch(context, call);

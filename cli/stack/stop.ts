@@ -1,5 +1,6 @@
 // skein stack stop
 import { defineCommand } from '../command.ts';
+import { REFUSED_BY_STOP } from './daily/compose_flags.ts';
 import { beginSwitch, SWITCH_FLAGS, stopServices } from './daily/switch.ts';
 
 export const command = defineCommand({
@@ -9,7 +10,7 @@ export const command = defineCommand({
     ['stack stop', "stop all services of this folder's project"],
     ['stack stop shop worker', 'stop one service of the stack shop'],
   ],
-  flags: SWITCH_FLAGS,
+  flags: { ...SWITCH_FLAGS, ...REFUSED_BY_STOP },
   args: { min: 0 },
   async run(context, call) {
     const { progress, choice } = await beginSwitch(context, call);

@@ -7,6 +7,10 @@
 export const ONE_OFF_LABEL = 'skein.one-off';
 /** The leader removes a job that no client has updated for so long. An election or a short network cut is over sooner. */
 export const ONE_OFF_LEASE_MS = 20_000;
+/** Of a job that needs no client once its program has started. */
+export const DETACHED_LABEL = 'skein.one-off.detached';
+/** After its end, such a job stays so long, so that people can read its logs and its exit code. */
+export const DETACHED_KEPT_MS = 60 * 60_000;
 
 export function isOneOff({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean {
   return ONE_OFF_LABEL in labels;

@@ -165,6 +165,14 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     await folder.skein('stack start');
     expect(await replicas()).toBe('day_agent:3/3\nday_db:1/1\nday_web:2/2\n');
 
+    const server = 'mkdir -p /tmp/own; echo served >/tmp/own/index.html; busybox httpd -f -p 81 -h /tmp/own';
+    const detached = await folder.skein('stack run -d -p 8391:81 tools sh -c', server);
+    expect(detached).toMatch(/^day_tools-run-\w+\n$/);
+    const fetch = ['curl', '-fsS', '-m', '5', '--noproxy', '*', `http://${addressOf('h2')}:8391`];
+    const answer = await eventually('the port of the command', WAIT_MS, () => lab.exec('client', fetch));
+    expect(answer.stdout).toBe('served\n');
+    await folder.skein(`service rm ${detached.trim()}`);
+
     const client = spawn('env', folder.words('stack run tools sh -c', 'echo here; sleep 600'));
     await once(client.stdout, 'data');
     client.kill('SIGKILL');
@@ -394,6 +402,23 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       const states = await folder.skein('service ps --format {{.CurrentState}} told_once');
       return states.match(/Complete/g)?.length === 2;
     });
+  });
+
+  test('runs a migration again after a deploy of the database alone has given it new data', async ({
+    folder,
+  }) => {
+    const write = (volume: string) => {
+      const db = { ...BOX, volumes: [`${volume}:/db`] };
+      const deploy = { mode: 'replicated-job' };
+      const migrate = { image: 'web:1', command: 'true', depends_on: ['db'], deploy };
+      folder.write(compose({ db, migrate }, { name: 'fresh', volumes: { [volume]: {} } }));
+    };
+    write('old');
+    await folder.skein('stack deploy');
+    write('new');
+    await folder.skein('stack deploy --service db');
+    expect(await folder.skein('stack deploy')).toContain('the data of fresh_db is newer');
+    expect(await folder.skein('stack deploy')).toContain('nothing to change');
   });
 
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {

@@ -4,7 +4,12 @@ import { checkServices } from '../../daemon/doctor/service_checks.ts';
 import { countTasks } from '../../manager/control/calls/services.ts';
 import { hostnamesOf } from '../../manager/dispatcher/views/task_hostname.ts';
 import { copiesOf } from '../../manager/homes/records.ts';
-import { ONE_OFF_LABEL, ONE_OFF_LEASE_MS } from '../../shared/api/one_off.ts';
+import {
+  DETACHED_KEPT_MS,
+  DETACHED_LABEL,
+  ONE_OFF_LABEL,
+  ONE_OFF_LEASE_MS,
+} from '../../shared/api/one_off.ts';
 import { COMPOSE_LABEL, STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
 import { DEPENDS_ON_LABEL } from '../../shared/model/dependency.ts';
@@ -266,6 +271,20 @@ describe('a one-off command', () => {
     await loops.api.removeService({ ref: 'db-run' }, CONTEXT);
     await pass();
     expect(where('db')).toEqual(home);
+  });
+
+  it('needs no client if it is detached and runs, and goes an hour after its end', async () => {
+    const labels = { [ONE_OFF_LABEL]: 'db', [DETACHED_LABEL]: 'true' };
+    const placement = { constraints: ['node.id==none'], preferences: [], maxReplicas: 0, platforms: [] };
+    await loops.create('db-run', { mode: JOB, labels });
+    await loops.create('never', { mode: JOB, labels, task: taskSpec({ placement }) });
+    await pass(3 * ONE_OFF_LEASE_MS);
+    expect(names()).toEqual(['db-run']);
+    await loops.endAll('db-run', 'complete');
+    await pass(DETACHED_KEPT_MS - 1_000);
+    expect(names()).toEqual(['db-run']);
+    await pass();
+    expect(names()).toEqual([]);
   });
 
   it('lives while its client renews it, runs only once, and goes with its secrets when the client has gone', async () => {

@@ -72,6 +72,10 @@ describe('the stack that a command means', () => {
     ['exec shop web', 'name a command to execute in web'],
     ['logs shop wbe', 'stack shop has no service wbe'],
     ['rm', 'stack shop was deployed from /elsewhere'],
+    ['run -v /a:/a web', '-v is not supported: the command may run on any node'],
+    ['run -P -p 1:1 web', 'give either --service-ports or --publish'],
+    ['restart -t 5 web', '-t is not supported: write stop_grace_period'],
+    ['start --wait', '--wait is not supported: it waits unless'],
     ['stop ', 'an argument is empty'],
     ['stop other', 'nothing found in stack: other'],
     ['deploy --prune shop web', '--prune works on the whole stack'],
@@ -121,6 +125,7 @@ describe('the job of a one-off command', () => {
     workdir: undefined,
     tty: false,
     stdin: true,
+    isDetached: false,
   };
   const specOf = async (web: object, setting = {}) =>
     (await wantedOf({ web }, setting)).services[0] as ServiceSpec;

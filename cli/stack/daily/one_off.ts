@@ -1,10 +1,10 @@
 // Runs the job of a one-off command: creates it, keeps it alive, attaches to its container, and removes it. If this
-// command dies, the leader removes what it has made.
-import { ONE_OFF_LABEL, ONE_OFF_LEASE_MS } from '../../../shared/api/one_off.ts';
+// command dies, the leader removes what it has made. A detached command is left to the leader once it runs.
+import { DETACHED_LABEL, ONE_OFF_LABEL, ONE_OFF_LEASE_MS } from '../../../shared/api/one_off.ts';
 import { ApiError } from '../../client/client.ts';
 import { registryAuthFor } from '../../client/registry_auth.ts';
 import type { DataObject, Service, ServiceSpec, Task } from '../../client/types.ts';
-import { exitCodeOfRefusal, resize, runAttached } from '../../container/run.ts';
+import { exitCodeOfRefusal, resize, runAttached, start } from '../../container/run.ts';
 import type { Context } from '../../context.ts';
 import { CliError, EXIT_INTERRUPTED, EXIT_USAGE } from '../../errors.ts';
 import type { ClusterState } from '../model.ts';
@@ -38,7 +38,8 @@ export async function runOneOff(context: Context, oneOff: OneOff): Promise<numbe
   let forget: (() => void) | undefined;
   try {
     const service = await create(context, oneOff, made);
-    void keepAlive(context, service, ended.signal);
+    // Somebody may remove the job while this waits for its task.
+    void keepAlive(context, service, ended.signal).then(() => ended.abort());
     // The program gets the signals too, but it may ignore them.
     forget = context.onSignal((signal) => {
       if (signal === 'SIGTERM' || signal === 'SIGHUP') {
@@ -46,7 +47,15 @@ export async function runOneOff(context: Context, oneOff: OneOff): Promise<numbe
         api.delete(`/services/${service.ID}`).catch(() => undefined);
       }
     });
-    return await attend(context, service, await prepared(context, service, oneOff.cluster, ended.signal));
+    const task = await prepared(context, service, oneOff.cluster, ended.signal);
+    const container = `${service.Spec.Name}.1.${task.ID}`;
+    if (service.Spec.Labels?.[DETACHED_LABEL] === undefined) {
+      return await attend(context, service, container);
+    }
+    await start(context, container);
+    made.length = 0;
+    context.stdout.write(`${service.Spec.Name}\n`);
+    return 0;
   } finally {
     forget?.();
     ended.abort();
@@ -102,6 +111,7 @@ function withCopies(spec: ServiceSpec, copies: ReadonlyMap<string, string>): Ser
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
 }
 
+/** Resolves when the job is gone, or on the signal. */
 async function keepAlive({ api, sleep }: Context, service: Service, signal: AbortSignal): Promise<void> {
   let isGone = false;
   while (!isGone) {
@@ -148,9 +158,8 @@ async function prepared(
   throw new CliError('interrupted: the command has not run', { exitCode: EXIT_INTERRUPTED });
 }
 
-async function attend(context: Context, { Spec }: Service, task: Task): Promise<number> {
+async function attend(context: Context, { Spec }: Service, container: string): Promise<number> {
   const { TTY: tty = false, OpenStdin: stdin = false } = Spec.TaskTemplate.ContainerSpec;
-  const container = `${Spec.Name}.1.${task.ID}`;
   await resize(context, container, tty);
   const options = { tty, isRemoved: false, detachKeys: undefined, passesSignals: true };
   return runAttached(context, container, { stdin, stdout: true, stderr: true }, options);

@@ -1,11 +1,11 @@
 // Makes the job of a one-off command from the spec of a service. It has the service's image, environment, secrets, networks
 // and data, and nothing by which a client could reach it in place of the service. Pure.
 import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
-import { ONE_OFF_LABEL } from '../../../shared/api/one_off.ts';
+import { DETACHED_LABEL, ONE_OFF_LABEL } from '../../../shared/api/one_off.ts';
 import { archiveTarget, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
 import { COMPOSE_LABEL, SERVICE_KEY_LABEL } from '../../../shared/api/stack_labels.ts';
 import { hostnameLabels, replicaVolume, shortName } from '../../../shared/api/stack_names.ts';
-import type { ContainerSpec, ServiceSpec, Task } from '../../client/types.ts';
+import type { ContainerSpec, Port, ServiceSpec, Task } from '../../client/types.ts';
 import {
   dataMounts,
   IMAGE_ID_LABEL,
@@ -46,6 +46,7 @@ export interface OneOffWish {
   readonly workdir: string | undefined;
   readonly tty: boolean;
   readonly stdin: boolean;
+  readonly isDetached: boolean;
 }
 
 /** @param tasks of the deployed service */
@@ -59,6 +60,7 @@ export function oneOffSpec(blueprint: ServiceSpec, wish: OneOffWish, tasks: read
       ...hostnameLabels(Labels),
       [SERVICE_KEY_LABEL]: Labels[SERVICE_KEY_LABEL] ?? shortName(Labels[STACK_LABEL] ?? '', Name),
       [ONE_OFF_LABEL]: Name,
+      ...(wish.isDetached && { [DETACHED_LABEL]: 'true' }),
     },
     Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } },
     EndpointSpec: { Mode: 'dnsrr' },
@@ -73,6 +75,11 @@ export function oneOffSpec(blueprint: ServiceSpec, wish: OneOffWish, tasks: read
       RestartPolicy: { Condition: 'none' },
     },
   };
+}
+
+/** The routing mesh needs a virtual address. */
+export function withPorts(spec: ServiceSpec, Ports: readonly Port[]): ServiceSpec {
+  return Ports.length === 0 ? spec : { ...spec, EndpointSpec: { Mode: 'vip', Ports } };
 }
 
 function containerOf(blueprint: ServiceSpec, wish: OneOffWish): ContainerSpec {

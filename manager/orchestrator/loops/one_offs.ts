@@ -1,6 +1,7 @@
-// Removes one-off commands whose client has gone, and the secrets and configs that were made for them.
-import { isOneOff, ONE_OFF_LEASE_MS } from '../../../shared/api/one_off.ts';
+// Removes one-off commands whose client has gone, detached ones that have ended, and the secrets and configs that were made for them.
+import { DETACHED_KEPT_MS, DETACHED_LABEL, isOneOff, ONE_OFF_LEASE_MS } from '../../../shared/api/one_off.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { hasStarted } from '../../homes/records.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import type { DueWork } from '../../store/loops/due_loop.ts';
 import type { LoopDependencies } from './loop_dependencies.ts';
@@ -57,10 +58,23 @@ export class OneOffs implements DueWork {
         return {
           table,
           name: object.spec.name,
-          dueAt: Math.max(expiresAt, isUsed ? now + IN_USE_PAUSE_MS : 0),
+          dueAt: Math.max(expiresAt, isUsed ? now + IN_USE_PAUSE_MS : 0, detachedUntil(view, id, now)),
         };
       }
     }
     return undefined;
   }
+}
+
+/** 0 for any other object, and for a detached command that its client has not started. */
+function detachedUntil(view: ReadView, id: Id, now: number): number {
+  const service = view.get('service', id);
+  if (service === undefined || !(DETACHED_LABEL in service.spec.labels)) {
+    return 0;
+  }
+  const endedAt = service.runs?.[0]?.endedAt;
+  if (endedAt !== undefined) {
+    return endedAt + DETACHED_KEPT_MS;
+  }
+  return view.tasksByService(id).some(hasStarted) ? now + ONE_OFF_LEASE_MS : 0;
 }
